@@ -66,7 +66,12 @@ class InputFlags:
         ),
     ] = field(default_factory=list)
     recursive: Annotated[
-        bool, typer.Option("-R", "--recursive", help="Read -f directories recursively.")
+        bool,
+        typer.Option(
+            "-R",
+            "--recursive",
+            help="Read -f directories recursively, and build the kustomizations in them.",
+        ),
     ] = False
     kustomize: Annotated[
         str,
@@ -85,6 +90,18 @@ class InputFlags:
             metavar="NAMESPACE",
             help="Namespace for objects that do not set one [default: from the kubeconfig, "
             "else default].",
+        ),
+    ] = ""
+    enable_helm: Annotated[
+        bool,
+        typer.Option("--enable-helm", help="Let kustomize download and render Helm charts."),
+    ] = False
+    environment: Annotated[
+        str,
+        typer.Option(
+            "--environment",
+            metavar="NAME",
+            help="With -R, the overlay to use if several define the same service, such as prod.",
         ),
     ] = ""
 

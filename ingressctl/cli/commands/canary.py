@@ -105,6 +105,7 @@ def command(
             whole=True,
             with_descendants=action == "status",
             reconciles_base=dry_run,
+            as_written=True,
         )
         found = target.find(name, context, input_flags.namespace)
         return found if action == "status" else target.with_revisions(found, baseline, printer)

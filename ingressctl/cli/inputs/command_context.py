@@ -6,7 +6,7 @@ Every invalid flag or input is raised as a CommandError.
 from __future__ import annotations
 
 import os
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, field, replace
 from datetime import UTC, datetime
 from pathlib import Path
@@ -19,6 +19,7 @@ from ingressctl.cli.inputs import (
     cluster_reader,
     config_location,
     git_base,
+    input_files,
     installation_reader,
     knative_serving,
     manifest_files,
@@ -40,6 +41,8 @@ from ingressctl.plan.manifests.overlay import Overlay
 from ingressctl.plan.routing import knative_ingresses
 from ingressctl.plan.simulate import config_overrides, directory_base
 from ingressctl.reconcile.resources import kinds
+
+read_inputs = input_files.read_inputs
 
 CONFIG_MAPS: Kind = ("", "ConfigMap")
 CONFIG_MAP = config_location.CONFIG_MAP
@@ -69,6 +72,8 @@ class CommandContext:
     """Whether the base snapshot holds the input paths at a git commit."""
     prune_notice: str = ""
     """Without --prune, the notice that counts the base objects missing from the input."""
+    environment: str = ""
+    """The environment of the input, if the command covers several."""
 
 
 def build(
@@ -82,25 +87,66 @@ def build(
     whole: bool = False,
     with_descendants: bool = False,
     reconciles_base: bool = False,
+    as_written: bool = False,
 ) -> CommandContext:
     """Load the inputs and the base snapshot. Raises CommandError.
 
     Set `whole` if the command covers the entire base, not only the inputs. `with_descendants` also
     reads Pods, Revisions and similar kinds in the selected namespace. `reconciles_base` means that
-    the command simulates a cluster's objects even if there are no inputs.
+    the command simulates a cluster's objects even if there are no inputs. A command that edits
+    files needs them `as_written`, with no kustomization applied.
     """
+    flags = (input_flags, reconcile_flags, provider_flags, base)
+    return next(
+        build_each(
+            *flags,
+            printer,
+            need_files=need_files,
+            whole=whole,
+            with_descendants=with_descendants,
+            reconciles_base=reconciles_base,
+            as_written=as_written,
+            use_all=False,
+        )
+    )
+
+
+def build_each(
+    input_flags: options.InputFlags,
+    reconcile_flags: options.SimulationFlags,
+    provider_flags: options.ProviderFlags,
+    base: options.BaselineFlags,
+    printer: Printer,
+    *,
+    need_files: bool = True,
+    whole: bool = False,
+    with_descendants: bool = False,
+    reconciles_base: bool = False,
+    as_written: bool = False,
+    use_all: bool = True,
+) -> Iterator[CommandContext]:
+    """Like `build`, but yield a context for each environment. A cluster is only one of them."""
     settings, providers = resolve_settings(
         reconcile_flags, provider_flags, assume=reconcile_flags.assume
     )
     if reconcile_flags.knative_serving:
         settings = knative_serving.enable(settings)
-    loader = _Loader(input_flags, reconcile_flags, base, printer, settings, providers)
-    loader.read(need_files=need_files, with_descendants=with_descendants)
-    if reconcile_flags.knative_serving is None:
-        loader.detect_serving(reconciles_base=reconciles_base)
-    context = loader.build_context(whole=whole)
-    _report_context(context, reconcile_flags, provider_flags, printer)
-    return context
+    cluster_reader.parse_duration(base.request_timeout)  # validate it even when offline
+    files = input_files.read(
+        input_flags, base.against, printer, need_files=need_files, as_written=as_written
+    )
+    use_all = use_all and not _uses_cluster(base)
+    names = files.choose_environments(input_flags.environment, printer, use_all=use_all)
+    for name in names:
+        loader = _Loader(input_flags, reconcile_flags, base, printer, settings, providers)
+        loader.read(
+            files.select(name, with_notices=name == names[0]), with_descendants=with_descendants
+        )
+        if reconcile_flags.knative_serving is None:
+            loader.detect_serving(reconciles_base=reconciles_base)
+        context = replace(loader.build_context(whole=whole), environment=name if names[1:] else "")
+        _report_context(context, reconcile_flags, provider_flags, printer)
+        yield context
 
 
 @dataclass(slots=True)
@@ -129,28 +175,21 @@ class _Loader:
     def namespace(self) -> str:
         return self.input_flags.namespace or self.baseline.namespace or "default"
 
-    def read(self, *, need_files: bool, with_descendants: bool) -> None:
-        """Load the input, and then the base, which depends on its paths and its ConfigMap."""
-        flags, printer = self.input_flags, self.printer
-        if self.on_commit:
-            _validate_input_flags(flags, need_files=True)
-            committed, self.sources = git_base.read(self.base.against, flags)
-        else:
-            committed, self.sources = None, read_inputs(flags, need_files=need_files)
+    def read(self, files: input_files.InputFiles, *, with_descendants: bool) -> None:
+        """Load the base, which depends on the input's ConfigMap."""
+        flags, printer, self.sources = self.input_flags, self.printer, files.current
         self.sources.documents = config_location.default_namespace(
             self.sources.documents, self.settings.config_namespace
         )
         settings = self._locate_input_config(self.settings)
-        if committed is not None:
-            self.baseline, _ = _build_file_base(committed, settings, printer, flags.namespace)
-        else:
-            self.baseline = load_base(
-                self.base,
-                settings,
-                printer,
-                namespace=flags.namespace,
-                with_descendants=with_descendants,
-            )
+        self.baseline = load_base(
+            self.base,
+            settings,
+            printer,
+            namespace=flags.namespace,
+            with_descendants=with_descendants,
+            files=files.base,
+        )
         if self.baseline.is_empty and not (flags.filename or flags.kustomize):
             raise _build_no_input_error(self.base)
         if self.on_cluster:
@@ -314,25 +353,6 @@ def add_base_routes(
     return directory_base.deploy_base(overlaid, settings, now=now, providers=providers, whole=whole)
 
 
-def read_inputs(
-    input_flags: options.InputFlags, *, need_files: bool
-) -> manifest_files.LoadedManifests:
-    """Read the manifests from -f or -k. Raises CommandError."""
-    _validate_input_flags(input_flags, need_files=need_files)
-    return manifest_files.read(
-        input_flags.filename, recursive=input_flags.recursive, kustomization=input_flags.kustomize
-    )
-
-
-def _validate_input_flags(input_flags: options.InputFlags, *, need_files: bool) -> None:
-    if input_flags.filename and input_flags.kustomize:
-        raise CommandError.of("-f and -k cannot be used together", "pass only one of them")
-    if need_files and not (input_flags.filename or input_flags.kustomize):
-        raise CommandError.of(
-            "no input specified", "pass files with -f, or a kustomization with -k"
-        )
-
-
 def resolve_settings(
     reconcile_flags: options.ReconcileFlags,
     provider_flags: options.ProviderFlags,
@@ -442,9 +462,9 @@ def load_base(
     *,
     namespace: str = "",
     with_descendants: bool = False,
+    files: manifest_files.LoadedManifests | None = None,
 ) -> BaseSnapshot:
-    """Load the base snapshot that --against selects. Raises CommandError."""
-    cluster_reader.parse_duration(base.request_timeout)  # validate it even when offline
+    """Load the base that --against selects, from `files` if they are read. Raises CommandError."""
     against = base.against or _choose_default_base(base, printer)
     if against == "none":
         return BaseSnapshot(Snapshot({}), is_empty=True)
@@ -452,9 +472,9 @@ def load_base(
         return cluster_reader.read(
             base, settings, printer, namespace=namespace, with_descendants=with_descendants
         )
-    sources = manifest_files.read_base_directory(against)
+    sources = files or manifest_files.read_base_directory(against)
     baseline, notices = _build_file_base(sources, settings, printer, namespace)
-    printer.print_notices(notices)
+    printer.print_notices(() if against.startswith(git_base.PREFIX) else notices)
     return baseline
 
 
@@ -472,8 +492,14 @@ def _build_file_base(
     return BaseSnapshot(world, is_directory=True), notices
 
 
+def _uses_cluster(base: options.BaselineFlags) -> bool:
+    if base.against:
+        return base.against == "cluster"
+    return bool(base.kubeconfig or base.context or manifest_files.has_kubeconfig())
+
+
 def _choose_default_base(base: options.BaselineFlags, printer: Printer) -> str:
-    if base.kubeconfig or base.context or manifest_files.has_kubeconfig():
+    if _uses_cluster(base):
         target = cluster_reader.describe_target(base)
         printer.info(f"notice: using {target}; pass --against none to work offline")
         return "cluster"

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import os
 import tempfile
+from collections.abc import Iterable
 from functools import cache
 from pathlib import Path, PurePosixPath
 
@@ -11,34 +12,49 @@ from ingressctl.cli import options
 from ingressctl.cli.exit_status import CommandError
 from ingressctl.cli.inputs import manifest_files
 from ingressctl.cli.inputs.git_repository import Commit, Entry
-from ingressctl.cli.inputs.manifest_files import LoadedManifests
+from ingressctl.cli.inputs.loaded_manifests import LoadedManifests
+from ingressctl.cli.inputs.repository import reader
+from ingressctl.cli.inputs.repository.trees import CommitTree
 from ingressctl.core.results.outcome import Origin
 from ingressctl.plan.manifests.loader import Diagnostic
 
 PREFIX = "git:"
 
 
-def read(against: str, flags: options.InputFlags) -> tuple[LoadedManifests, LoadedManifests]:
+def read(
+    against: str, flags: options.InputFlags, *, as_written: bool = False
+) -> tuple[LoadedManifests, LoadedManifests]:
     """Return the committed and the current manifests. Raises CommandError.
 
     A path may be missing on one side, because a change can add or delete it.
     """
     ref, resolve = against.removeprefix(PREFIX), cache(Commit.resolve)
     before, committed = LoadedManifests(), set()
+    folders: dict[Commit, list[Entry]] = {}
     for name in flags.filename or [flags.kustomize]:
         path = _to_local_path(name)
         commit = resolve(ref, next(filter(os.path.isdir, (path, *path.parents))))
         entry = commit.find(PurePosixPath(os.path.relpath(path, commit.root)))
         if entry and flags.kustomize:
-            before = _build_kustomization(commit, entry, ref)
+            before = _build_kustomization(commit, entry, ref, enable_helm=flags.enable_helm)
+        elif entry and entry.type == "tree" and flags.recursive and not as_written:
+            committed.add(name)
+            folders.setdefault(commit, []).append(entry)
         elif entry:
             committed.add(name)
-            _read_entry(commit, entry, ref, before, recursive=flags.recursive)
+            files = _list_files(commit, entry, ref, recursive=flags.recursive)
+            contents = {str(path): data for path, data in commit.read(files)}
+            manifest_files.parse_folder(contents, before, prefix=f"{ref}:")
+    for commit, entries in folders.items():
+        for found in _read_deployed(commit, entries, ref, enable_helm=flags.enable_helm):
+            before.extend(found)
     current = manifest_files.read(
         flags.filename,
         recursive=flags.recursive,
         kustomization=flags.kustomize,
         optional=committed if before.documents else (),
+        enable_helm=flags.enable_helm,
+        as_written=as_written,
     )
     # The commit cannot be corrected, and the change that repairs it must be able to pass.
     current.notices += (
@@ -57,23 +73,34 @@ def _to_local_path(name: str) -> Path:
     return Path(os.path.realpath(name))
 
 
-def _read_entry(
-    commit: Commit, entry: Entry, ref: str, loaded: LoadedManifests, *, recursive: bool
-) -> None:
+def _read_deployed(
+    commit: Commit, folders: list[Entry], ref: str, *, enable_helm: bool
+) -> Iterable[LoadedManifests]:
+    tree = CommitTree(commit, ref)
+    files = {
+        path: str(commit.root / folder.path)
+        for folder in folders
+        for path in tree.fetch(_list_files(commit, folder, ref, recursive=True))
+    }
+    return reader.read(files, tree, enable_helm=enable_helm).values()
+
+
+def _list_files(commit: Commit, entry: Entry, ref: str, *, recursive: bool) -> list[Entry]:
     files = [entry]
     if entry.type == "tree":
         found = commit.walk(entry, recursive=recursive)
-        files = sorted(item for item in found if item.path.suffix in manifest_files.SUFFIXES)
+        files = sorted(item for item in found if manifest_files.is_candidate(item.path.name))
     for item in files:
         if item.size > manifest_files.JSON_LIMIT:
             raise CommandError.of(
                 "is too large to read", "pass narrower paths", f"{ref}:{item.path}"
             )
-    contents = {str(path): data for path, data in commit.read(files)}
-    manifest_files.parse_folder(contents, loaded, prefix=f"{ref}:")
+    return files
 
 
-def _build_kustomization(commit: Commit, entry: Entry, ref: str) -> LoadedManifests:
+def _build_kustomization(
+    commit: Commit, entry: Entry, ref: str, *, enable_helm: bool
+) -> LoadedManifests:
     """Build from a temporary copy of the whole commit, because bases can be anywhere in it."""
     root = Entry(PurePosixPath(), "tree", commit.id, 0)
     files = [
@@ -89,7 +116,10 @@ def _build_kustomization(commit: Commit, entry: Entry, ref: str) -> LoadedManife
                 Path(directory, path).parent.mkdir(parents=True, exist_ok=True)
                 Path(directory, path).write_bytes(data)
             return manifest_files.read(
-                (), recursive=False, kustomization=str(Path(directory, entry.path))
+                (),
+                recursive=False,
+                kustomization=str(Path(directory, entry.path)),
+                enable_helm=enable_helm,
             )
         except (CommandError, OSError) as error:
             raise CommandError.of(

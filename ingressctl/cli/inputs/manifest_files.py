@@ -7,79 +7,74 @@ devices and symlink loops are rejected because reading them might never finish.
 from __future__ import annotations
 
 import os.path
-import shutil
 import stat
-import subprocess
 import sys
 from collections.abc import Container, Iterable, Iterator, Mapping
-from dataclasses import dataclass, field
 from pathlib import Path
 from typing import BinaryIO
 
-from ingressctl.cli.exit_status import CommandError, Problem
+from ingressctl.cli.exit_status import CommandError
+from ingressctl.cli.inputs.loaded_manifests import LoadedManifests as LoadedManifests  # noqa: PLC0414
+from ingressctl.cli.inputs.repository import kustomize, reader
+from ingressctl.cli.inputs.repository.trees import WorkTree
 from ingressctl.cluster.client.kubeconfig.paths import list_search_paths
-from ingressctl.core.results.outcome import Origin
-from ingressctl.plan.manifests import folder_filter, loader
-from ingressctl.plan.manifests.loader import Diagnostic, Document
+from ingressctl.plan.manifests import folder_filter
 
-SUFFIXES = (".yaml", ".yml", ".json")
+SUFFIXES = folder_filter.SUFFIXES
 YAML_LIMIT = 32 << 20
 JSON_LIMIT = 512 << 20
 """Size limits in bytes. JSON gets more because whole-cluster dumps use it."""
 
 URL_SECONDS = 15
-KUSTOMIZE_SECONDS = 120
+KUSTOMIZE_SECONDS = kustomize.SECONDS
 STDIN = "-"
 
 
-@dataclass(slots=True)
-class LoadedManifests:
-    """The objects that were read, in argument order, with notices and problems."""
-
-    documents: list[Document] = field(default_factory=list)
-    notices: list[Diagnostic] = field(default_factory=list)
-    problems: list[Problem] = field(default_factory=list)
-    texts: dict[str, bytes] = field(default_factory=dict)
-    skipped: list[str] = field(default_factory=list)
-    """The files in folders that are not manifests."""
-
-    def add_problem(self, where: str, cause: str, remedy: str) -> None:
-        """Record an error for one path."""
-        self.problems.append(Problem(cause, remedy, where))
-
-
 def read(
-    files: Iterable[str], *, recursive: bool, kustomization: str = "", optional: Container[str] = ()
+    files: Iterable[str],
+    *,
+    recursive: bool,
+    kustomization: str = "",
+    optional: Container[str] = (),
+    enable_helm: bool = False,
+    as_written: bool = False,
 ) -> LoadedManifests:
     """Read all objects from these paths. Raises one CommandError with all problems.
 
-    Paths in `optional` may be missing, or be directories without manifests.
+    Paths in `optional` may be missing, or be directories without manifests. Directories that are
+    read recursively yield what they deploy, unless `as_written` is set.
     """
+    names = [name for name in files if name not in optional or os.path.lexists(name)]
+    folders = [name for name in names if name != STDIN and os.path.isdir(name)]
     loaded = LoadedManifests()
-    for name in files:
-        if name not in optional or os.path.lexists(name):
-            _read_one(name, recursive, loaded, allow_empty=name in optional)
+    contents = {name: _read_folder(Path(name), recursive, loaded) for name in folders}
+    is_readable = not loaded.problems
+    is_deployed = recursive and not as_written
+    deployed = _read_deployed(contents, enable_helm=enable_helm) if is_deployed else {}
+    for name in names:
+        if name not in contents:
+            _read_one(name, loaded)
+            continue
+        found = deployed.get(os.path.abspath(name)) or LoadedManifests()
+        if not is_deployed:
+            parse_folder(contents[name], found)
+        loaded.extend(found)
+        is_empty = not any(item.documents or item.problems for item in (found, *deployed.values()))
+        if is_readable and name not in optional and (is_empty or not contents[name]):
+            loaded.add_problem(str(Path(name)), *_describe_empty(contents[name], found, recursive))
     if kustomization:
-        _parse(_run_kustomize(kustomization), kustomization, loaded)
+        output, notices = kustomize.build_in_place(kustomization, enable_helm=enable_helm)
+        loaded.notices += notices
+        loaded.add_file(output, kustomization)
     if loaded.problems:
-        raise CommandError(loaded.problems)
-    loaded.notices += _report_skipped(loaded.skipped)
+        raise CommandError(dict.fromkeys(loaded.problems))
+    loaded.notices = [*dict.fromkeys(loaded.notices), *loaded.report_skipped()]
     return loaded
 
 
-def _report_skipped(names: list[str]) -> Iterator[Diagnostic]:
-    """Yield one notice for all skipped files, if there are any."""
-    if not names:
-        return
-    count = (
-        f"{len(names)} files that are not manifests"
-        if names[1:]
-        else "1 file that is not a manifest"
-    )
-    listed = ", ".join(names[:3]) + (f" and {len(names) - 3} more" if names[3:] else "")
-    has_kustomization = any(name.endswith(folder_filter.KUSTOMIZATIONS) for name in names)
-    remedy = "use -k to build a kustomization" if has_kustomization else ""
-    yield Diagnostic(f"skipped {count}: {listed}", remedy, Origin("inputs"))
+def is_candidate(name: str) -> bool:
+    """Return whether a file of this name is read when it is found in a directory."""
+    return os.path.splitext(name)[1] in SUFFIXES or name in folder_filter.KUSTOMIZATIONS
 
 
 def parse_folder(files: Mapping[str, bytes], loaded: LoadedManifests, *, prefix: str = "") -> None:
@@ -89,54 +84,42 @@ def parse_folder(files: Mapping[str, bytes], loaded: LoadedManifests, *, prefix:
         if name in tool_files:
             loaded.skipped.append(prefix + name)
         else:
-            _parse(data, prefix + name, loaded, in_directory=True)
+            loaded.add_file(data, prefix + name, in_directory=True)
 
 
-def read_base_directory(name: str) -> LoadedManifests:
+def _read_deployed(
+    contents: Mapping[str, Mapping[str, bytes]], *, enable_helm: bool
+) -> dict[str, LoadedManifests]:
+    """Read all folders together, because one may have the overlays of the bases in another."""
+    known, folders = {}, {}
+    for folder, files in contents.items():
+        for name, data in files.items():
+            path = os.path.abspath(name)
+            known[path], folders[path] = data, os.path.abspath(folder)
+    return reader.read(folders, WorkTree(contents, known), enable_helm=enable_helm)
+
+
+def read_base_directory(name: str, *, enable_helm: bool = False) -> LoadedManifests:
     """Recursively read the directory passed to --against."""
     if not Path(name).is_dir():
         raise CommandError.of(
             f"{name!r} is not a directory", "set --against to cluster, none, git:REF or a directory"
         )
-    return read([name], recursive=True)
+    return read([name], recursive=True, enable_helm=enable_helm)
 
 
-def _read_one(name: str, recursive: bool, loaded: LoadedManifests, *, allow_empty: bool) -> None:
+def _read_one(name: str, loaded: LoadedManifests) -> None:
     try:
         if name == STDIN:
-            _parse(_read_limited(sys.stdin.buffer, "standard input"), "standard input", loaded)
+            loaded.add_file(_read_limited(sys.stdin.buffer, "standard input"), "standard input")
         elif name.startswith(("http://", "https://")):
-            _parse(_download(name), name, loaded)
-        elif Path(name).is_dir():
-            _read_directory(Path(name), recursive, loaded, allow_empty=allow_empty)
+            loaded.add_file(_download(name), name)
         else:
-            _parse(_read_file(Path(name)), name, loaded)
+            loaded.add_file(_read_file(Path(name)), name)
     except CommandError as failure:
         loaded.problems.extend(failure.problems)
     except OSError as error:
         loaded.add_problem(name, *_describe_os_error(error))
-
-
-def _parse(data: bytes, name: str, loaded: LoadedManifests, *, in_directory: bool = False) -> None:
-    if in_directory and folder_filter.is_other_json(data):
-        loaded.skipped.append(name)
-        return
-    is_optional = folder_filter.is_optional if in_directory else None
-    parsed = loader.parse(data, name, is_optional=is_optional)
-    has_errors = any(item.text != loader.EMPTY_FILE_MESSAGE for item in parsed.errors)
-    is_invalid = has_errors or (parsed.notices and not parsed.documents)
-    if in_directory and is_invalid and not folder_filter.is_broken_manifest(data):
-        loaded.skipped.append(name)
-        return
-    loaded.texts[name] = data
-    loaded.documents.extend(parsed.documents)
-    loaded.notices.extend(parsed.notices)
-    for failure in parsed.errors:
-        if in_directory and failure.text == loader.EMPTY_FILE_MESSAGE:
-            loaded.notices.append(failure)
-            continue
-        where = f"{failure.origin}: {failure.path}" if failure.path else str(failure.origin)
-        loaded.add_problem(where, failure.text, failure.remedy)
 
 
 def _read_file(path: Path) -> bytes:
@@ -181,32 +164,34 @@ def _describe_os_error(error: OSError) -> tuple[str, str]:
     return f"cannot be read: {text}", "check the path"
 
 
-def _read_directory(
-    directory: Path, recursive: bool, loaded: LoadedManifests, *, allow_empty: bool
-) -> None:
-    before = len(loaded.documents), len(loaded.problems)
-    files = list(_list_files(directory, recursive, (), loaded))
+def _read_folder(directory: Path, recursive: bool, loaded: LoadedManifests) -> dict[str, bytes]:
     contents: dict[str, bytes] = {}
-    for path in files:
+    for path in list(_list_files(directory, recursive, (), loaded)):
         try:
             contents[str(path)] = _read_file(path)
         except CommandError as failure:
             loaded.problems.extend(failure.problems)
         except OSError as error:
             loaded.add_problem(str(path), *_describe_os_error(error))
-    parse_folder(contents, loaded)
-    if allow_empty or before != (len(loaded.documents), len(loaded.problems)):
-        return
-    if files:
-        remedy = "add a manifest, or check that the export succeeded"
-        if not contents.keys().isdisjoint(loaded.skipped):
-            remedy = (
-                "use -R for subdirectories, -k for a kustomization, or helm template for a chart"
-            )
-        loaded.add_problem(str(directory), "none of its files contains an object", remedy)
-    else:
-        remedy = "add -R to read subdirectories" if not recursive else "check the path"
-        loaded.add_problem(str(directory), f"has no manifests ({', '.join(SUFFIXES)})", remedy)
+    return contents
+
+
+def _describe_empty(
+    files: Mapping[str, bytes], found: LoadedManifests, recursive: bool
+) -> tuple[str, str]:
+    """Return a message and a suggested fix for a directory without objects."""
+    if not files:
+        remedy = "check the path" if recursive else "add -R to read subdirectories"
+        return f"has no manifests ({', '.join(SUFFIXES)})", remedy
+    remedy = "add a manifest, or check that the export succeeded"
+    notes = (
+        item for item in found.notices if item.origin.file.endswith(folder_filter.KUSTOMIZATIONS)
+    )
+    if note := next(notes, None):
+        remedy = "; ".join(filter(None, (str(note), note.remedy)))
+    elif found.skipped:
+        remedy = "use -R for subdirectories, -k for a kustomization, or helm template for a chart"
+    return "none of its files contains an object", remedy
 
 
 def _list_files(
@@ -228,9 +213,9 @@ def _list_files(
         return
     for entry in entries:
         if entry.is_dir():
-            if recursive:
+            if recursive and entry.name != ".git":
                 yield from _list_files(entry, recursive, (*ancestors, identity), loaded)
-        elif entry.suffix in SUFFIXES:
+        elif is_candidate(entry.name):
             yield entry
 
 
@@ -253,38 +238,6 @@ def _download(url: str) -> bytes:
             "check the network, or download it and pass -f FILE",
             url,
         ) from None
-
-
-def _run_kustomize(directory: str) -> bytes:
-    """Build a kustomization with kustomize or kubectl."""
-    program = _find_kustomize()
-    try:
-        result = subprocess.run(
-            [*program, directory], capture_output=True, timeout=KUSTOMIZE_SECONDS, check=False
-        )
-    except subprocess.TimeoutExpired:
-        raise CommandError.of(
-            f"{' '.join(program)} took more than {KUSTOMIZE_SECONDS} s",
-            "run it by hand and pipe the result to -f -",
-            directory,
-        ) from None
-    if result.returncode:
-        stderr = result.stderr.decode(errors="replace").strip().replace("\n", "; ")
-        raise CommandError.of(
-            f"{' '.join(program)} failed: {stderr}", "correct the kustomization", directory
-        )
-    return result.stdout
-
-
-def _find_kustomize() -> list[str]:
-    if shutil.which("kustomize"):
-        return ["kustomize", "build"]
-    if shutil.which("kubectl"):
-        return ["kubectl", "kustomize"]
-    raise CommandError.of(
-        "-k needs kustomize or kubectl, and neither is on the PATH",
-        "install one of them, or pass the built manifests with -f",
-    )
 
 
 def has_kubeconfig() -> bool:

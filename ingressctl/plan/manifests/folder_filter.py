@@ -21,6 +21,7 @@ from ingressctl.plan.manifests import encoding, variables, yaml_parser
 from ingressctl.plan.manifests.knative_operator import KNATIVE_SERVING
 from ingressctl.reconcile.resources import kinds
 
+SUFFIXES = (".yaml", ".yml", ".json")
 KUSTOMIZATIONS = ("kustomization.yaml", "kustomization.yml", "Kustomization")
 
 _CHART_DIRECTORIES = ("templates", "charts", "ci", "tests")
@@ -32,6 +33,7 @@ _ROUTING_CONFIG = re.compile(
 )
 _KIND_NAMES = frozenset((KNATIVE_SERVING[1], *(item.kind for item in kinds.RESOURCES)))
 _GROUPS = frozenset(item.group for item in kinds.RESOURCES)
+_ROUTING_GROUPS = _GROUPS.difference(_SUPPORTING_GROUPS) | {KNATIVE_SERVING[0]}
 _TYPE_FIELD = re.compile(
     rb"""(?:^|[{,])[ \t-]*["']?(apiVersion|kind)["']?[ \t]*:[ \t]*["']?([\w./-]+)""", re.MULTILINE
 )
@@ -71,6 +73,14 @@ def defines_routing(obj: Raw) -> bool:
     if ref[:2] == CONFIG_MAP:
         return bool(_ROUTING_CONFIG.fullmatch(str(ref.name)))
     return _is_read(ref[:2]) and ref.group not in _SUPPORTING_GROUPS
+
+
+def mentions_routing(data: bytes) -> bool:
+    """Return whether a file may contain an object that `defines_routing`, without parsing it."""
+    versions = (text.decode() for key, text in _TYPE_FIELD.findall(data) if key == b"apiVersion")
+    return bool(_ROUTING_CONFIG.search(data.decode(errors="replace"))) or any(
+        group_of(version) in _ROUTING_GROUPS for version in versions
+    )
 
 
 def is_optional(value: Any) -> bool:

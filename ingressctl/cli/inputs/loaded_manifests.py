@@ -1,0 +1,87 @@
+"""The objects that were read from the input, and the messages about it."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator
+from dataclasses import dataclass, field
+
+from ingressctl.api.refs import Raw
+from ingressctl.cli.exit_status import Problem
+from ingressctl.core.results.outcome import Origin
+from ingressctl.plan.manifests import folder_filter, loader
+from ingressctl.plan.manifests.loader import Diagnostic, Document
+
+
+@dataclass(slots=True)
+class LoadedManifests:
+    """The objects that were read, in argument order, with notices and problems."""
+
+    documents: list[Document] = field(default_factory=list)
+    notices: list[Diagnostic] = field(default_factory=list)
+    problems: list[Problem] = field(default_factory=list)
+    texts: dict[str, bytes] = field(default_factory=dict)
+    skipped: list[str] = field(default_factory=list)
+    """The files in folders that are not manifests."""
+    unlisted: list[str] = field(default_factory=list)
+    """The manifests below a kustomization that none lists."""
+    warnings: list[Diagnostic] = field(default_factory=list)
+    """The ways in which the objects may differ from those that are deployed."""
+
+    def add_problem(self, where: str, cause: str, remedy: str) -> None:
+        """Record an error for one path."""
+        self.problems.append(Problem(cause, remedy, where))
+
+    def add_file(
+        self,
+        data: bytes,
+        name: str,
+        *,
+        in_directory: bool = False,
+        prepare: Callable[[Raw], Raw] | None = None,
+    ) -> None:
+        """Parse a file. One that was only found `in_directory` need not be a manifest."""
+        if in_directory and folder_filter.is_other_json(data):
+            self.skipped.append(name)
+            return
+        is_optional = folder_filter.is_optional if in_directory else None
+        parsed = loader.parse(data, name, prepare=prepare, is_optional=is_optional)
+        has_errors = any(item.text != loader.EMPTY_FILE_MESSAGE for item in parsed.errors)
+        is_invalid = has_errors or (parsed.notices and not parsed.documents)
+        if in_directory and is_invalid and not folder_filter.is_broken_manifest(data):
+            self.skipped.append(name)
+            return
+        self.texts[name] = data
+        self.documents.extend(parsed.documents)
+        self.notices.extend(parsed.notices)
+        for failure in parsed.errors:
+            if in_directory and failure.text == loader.EMPTY_FILE_MESSAGE:
+                self.notices.append(failure)
+                continue
+            where = f"{failure.origin}: {failure.path}" if failure.path else str(failure.origin)
+            self.add_problem(where, failure.text, failure.remedy)
+
+    def extend(self, other: LoadedManifests) -> None:
+        """Append everything that was read from other input."""
+        self.documents += other.documents
+        self.notices += other.notices
+        self.problems += other.problems
+        self.texts |= other.texts
+        self.skipped += other.skipped
+        self.unlisted += other.unlisted
+        self.warnings += other.warnings
+
+    def report_skipped(self) -> Iterator[Diagnostic]:
+        """Yield one notice for each sort of skipped file."""
+        if names := list(dict.fromkeys(self.skipped)):
+            count = f"{len(names)} files that are not manifests"
+            count = count if names[1:] else "1 file that is not a manifest"
+            has_kustomization = any(name.endswith(folder_filter.KUSTOMIZATIONS) for name in names)
+            remedy = "use -R or -k to build a kustomization" if has_kustomization else ""
+            yield Diagnostic(f"skipped {count}: {_summarize(names)}", remedy, Origin("inputs"))
+        if self.unlisted:
+            text = f"skipped what no kustomization lists: {_summarize(self.unlisted)}"
+            yield Diagnostic(text, "add it to resources, or pass it with -f", Origin("inputs"))
+
+
+def _summarize(names: list[str]) -> str:
+    return ", ".join(names[:3]) + (f" and {len(names) - 3} more" if names[3:] else "")

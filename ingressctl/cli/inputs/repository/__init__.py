@@ -1,0 +1,1 @@
+"""Read folders as they are deployed, for -R and -k."""

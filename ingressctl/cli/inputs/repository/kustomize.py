@@ -1,0 +1,108 @@
+"""Run kustomize. Plugins and KRM functions are never enabled."""
+
+from __future__ import annotations
+
+import os.path
+import shutil
+import subprocess
+import tempfile
+from collections.abc import Iterator
+from contextlib import suppress
+from functools import lru_cache
+from pathlib import Path
+
+from ingressctl.cli.exit_status import CommandError
+from ingressctl.cli.inputs.repository.trees import WorkTree
+from ingressctl.core.results.outcome import Origin
+from ingressctl.plan.manifests import yaml_parser
+from ingressctl.plan.manifests.loader import Diagnostic
+from ingressctl.plan.repository import kustomization
+from ingressctl.plan.repository.kustomization import Build
+
+SECONDS = 120
+HELM_REMEDY = "pass --enable-helm to render charts"
+
+
+def find_program() -> tuple[str, ...]:
+    """Return the command that builds a kustomization, or ()."""
+    if shutil.which("kustomize"):
+        return ("kustomize", "build")
+    return ("kubectl", "kustomize") if shutil.which("kubectl") else ()
+
+
+def build_in_place(directory: str, *, enable_helm: bool) -> tuple[bytes, list[Diagnostic]]:
+    """Build the directory or URL of -k as kubectl does, with remote bases. Raises CommandError."""
+    if not (program := find_program()):
+        raise CommandError.of(
+            "-k needs kustomize or kubectl, and neither is on the PATH",
+            "install one of them, or pass the built manifests with -f",
+        )
+    notices = list(_inspect(directory, enable_helm=enable_helm))
+    argument = f"./{directory}" if directory.startswith("-") else directory
+    return _run(program, [argument], directory, enable_helm=enable_helm), notices
+
+
+def _inspect(directory: str, *, enable_helm: bool) -> Iterator[Diagnostic]:
+    tree, path = WorkTree([directory], {}), os.path.abspath(directory)
+    with suppress(yaml_parser.YamlError):  # kustomize reports it
+        file = kustomization.find(path, tree)
+        content = kustomization.parse(tree.read(file) or b"") if file else None
+        build = kustomization.collect(path, content or {}, tree, enable_helm=False)
+        if enable_helm:
+            _refuse_helm_options(build, directory)
+        for url in dict.fromkeys(build.remote):
+            text = f"fetching {url}, which can change without a change to this repository"
+            yield Diagnostic(text, "", Origin(directory))
+
+
+def build_copy(build: Build, program: tuple[str, ...], *, enable_helm: bool) -> bytes:
+    """Build from a temporary copy of the collected files. Raises CommandError."""
+    if enable_helm:
+        _refuse_helm_options(build, "")
+    return _build_staged(tuple(build.stage().items()), build.directory, program, enable_helm)
+
+
+@lru_cache(maxsize=4096)
+def _build_staged(
+    files: tuple[tuple[str, bytes], ...], root: str, program: tuple[str, ...], enable_helm: bool
+) -> bytes:
+    """Cached, because most kustomizations are the same in the baseline and in the input."""
+    with tempfile.TemporaryDirectory() as copy:
+        try:
+            for name, data in files:
+                path = Path(copy + name)
+                path.parent.mkdir(parents=True, exist_ok=True)
+                path.write_bytes(data)
+            arguments = [copy + root, "--load-restrictor", "LoadRestrictionsNone"]
+            return _run(program, arguments, "", enable_helm=enable_helm)
+        except (OSError, ValueError) as error:
+            raise CommandError.of(f"cannot be copied: {error}", "check its paths") from None
+        except CommandError as error:
+            cause, remedy = error.problems[0].cause, error.problems[0].remedy
+            raise CommandError.of(cause.replace(copy, ""), remedy) from None
+
+
+def _refuse_helm_options(build: Build, where: str) -> None:
+    if build.unsafe:
+        cause = f"the chart setting {build.unsafe[0]!r} would reach Helm as an option or a path"
+        raise CommandError.of(cause, "use a plain name", where)
+
+
+def _run(program: tuple[str, ...], arguments: list[str], where: str, *, enable_helm: bool) -> bytes:
+    command = [*program, *arguments, *(["--enable-helm"] if enable_helm else [])]
+    try:
+        result = subprocess.run(
+            command, stdin=subprocess.DEVNULL, capture_output=True, timeout=SECONDS, check=False
+        )
+    except subprocess.TimeoutExpired:
+        raise CommandError.of(
+            f"{' '.join(program)} took more than {SECONDS} s",
+            "run it by hand and pipe the result to -f -",
+            where,
+        ) from None
+    if result.returncode:
+        lines = result.stderr.decode(errors="replace").strip().split("\n")
+        stderr = "; ".join(line for line in lines if not line.startswith("# Warning"))
+        remedy = HELM_REMEDY if "specify --enable-helm" in stderr else "correct the kustomization"
+        raise CommandError.of(f"{' '.join(program)} failed: {stderr}", remedy, where)
+    return result.stdout

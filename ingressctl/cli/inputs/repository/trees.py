@@ -1,0 +1,125 @@
+"""The files that kustomizations may refer to: those of the work tree, or of a commit."""
+
+from __future__ import annotations
+
+import os
+from bisect import bisect_left
+from collections.abc import Iterable, Mapping, Sequence
+from contextlib import suppress
+from functools import cached_property
+from pathlib import Path, PurePath, PurePosixPath
+
+from ingressctl.cli.inputs.git_repository import Commit, Entry
+
+FILE_LIMIT = 32 << 20
+"""The size in bytes above which a referenced file counts as missing."""
+
+
+class WorkTree:
+    """The file system. In a Git repository, only its files can be referred to, except ``.git``."""
+
+    def __init__(self, folders: Iterable[str], known: Mapping[str, bytes]) -> None:
+        """`known` has the files that the user passed, wherever their links lead."""
+        self._names = {os.path.abspath(name): name for name in folders}
+        self._roots = {folder: _find_git_root(folder) for folder in self._names}
+        self._files: dict[str, bytes | None] = dict(known)
+
+    def read(self, path: str) -> bytes | None:
+        """Return the content of a regular file, or None."""
+        if path not in self._files:
+            self._files[path] = None
+            with suppress(OSError, ValueError):
+                is_small = os.path.isfile(path) and os.path.getsize(path) <= FILE_LIMIT
+                if is_small and self._is_inside(path):
+                    self._files[path] = Path(path).read_bytes()
+        return self._files[path]
+
+    def _is_inside(self, path: str) -> bool:
+        real = PurePath(os.path.realpath(path))
+        return ".git" not in real.parts and any(
+            not root or real.is_relative_to(os.path.realpath(root)) for root in self._roots.values()
+        )
+
+    def list_files(self, directory: str) -> Sequence[str]:
+        """Return the files in and below a directory, without following links to directories."""
+        if not (os.path.isdir(directory) and self._is_inside(directory)):
+            return []
+        walk = os.walk(directory)
+        return sorted(os.path.join(parent, name) for parent, _, names in walk for name in names)
+
+    def list_roots(self, path: str) -> Sequence[str]:
+        """Return the Git root, or else the folder and its parents up to the current directory."""
+        roots: list[str] = []
+        for folder, root in self._roots.items():
+            parents = (item for item in PurePath(folder).parents if item.is_relative_to(Path.cwd()))
+            roots += [root] if root else [folder, *map(str, parents)]
+        return list(dict.fromkeys(roots))
+
+    def format_path(self, path: str) -> str:
+        """Spell a path like the folder that the user passed."""
+        for folder, name in self._names.items():
+            if path.startswith(folder + os.sep):
+                return str(PurePath(name, path[len(folder) + 1 :]))
+        return path if all(map(os.path.isabs, self._names.values())) else os.path.relpath(path)
+
+
+def _find_git_root(folder: str) -> str:
+    candidates = (Path(folder), *Path(folder).parents)
+    return next((str(item) for item in candidates if os.path.lexists(item / ".git")), "")
+
+
+class CommitTree:
+    """The files of a commit, under the paths that they have in the work tree."""
+
+    def __init__(self, commit: Commit, ref: str) -> None:
+        self._commit, self._ref = commit, ref
+        self._files: dict[str, bytes] = {}
+
+    @cached_property
+    def _entries(self) -> Mapping[str, Entry]:
+        root = Entry(PurePosixPath(), "tree", self._commit.id, 0)
+        return {
+            str(self._commit.root / entry.path): entry
+            for entry in self._commit.walk(root, recursive=True)
+            if {"..", ".git"}.isdisjoint(entry.path.parts) and not entry.path.is_absolute()
+        }
+
+    @cached_property
+    def _paths(self) -> Sequence[str]:
+        return sorted(self._entries)
+
+    def fetch(self, entries: Sequence[Entry]) -> list[str]:
+        """Read many files with one call to Git, and return their paths."""
+        files = {str(self._commit.root / path): data for path, data in self._commit.read(entries)}
+        self._files |= files
+        return list(files)
+
+    def read(self, path: str) -> bytes | None:
+        """Return the content of a file, or None."""
+        if path not in self._files and path in self._entries:
+            # Neighbors tend to be needed next, and each call starts a process.
+            directory = self._entries[path].path.parent
+            entries = (self._entries[name] for name in self.list_files(os.path.dirname(path)))
+            self.fetch(
+                [
+                    entry
+                    for entry in entries
+                    if entry.path.parent == directory
+                    and entry.size <= FILE_LIMIT
+                    and (entry.path.suffix in (".yaml", ".yml") or entry is self._entries[path])
+                ]
+            )
+        return self._files.get(path)
+
+    def list_files(self, directory: str) -> Sequence[str]:
+        """Return the files in and below a directory."""
+        start, end = (bisect_left(self._paths, directory + edge) for edge in "/0")
+        return self._paths[start:end]
+
+    def list_roots(self, path: str) -> Sequence[str]:
+        """Return the root of the repository."""
+        return [str(self._commit.root)]
+
+    def format_path(self, path: str) -> str:
+        """Return ``REF:PATH``."""
+        return f"{self._ref}:{os.path.relpath(path, self._commit.root)}"

@@ -1,0 +1,1 @@
+"""Work out what a GitOps repository deploys: kustomizations, Flux, Argo CD and environments."""

@@ -1,0 +1,299 @@
+"""Collect the files of a kustomization, so that it can be built without trusting it.
+
+Kustomize never sees the repository. It gets a copy in which every path has been resolved and
+rewritten, and from which plugins and remote bases are removed. A build therefore runs no code,
+uses no network and reads no other file, although bases may lie anywhere, as Flux allows.
+"""
+
+from __future__ import annotations
+
+import json
+import os.path
+import re
+from collections.abc import Iterator
+from dataclasses import dataclass, field
+from typing import Any, NamedTuple
+
+from ingressctl.plan.manifests import encoding, yaml_parser
+from ingressctl.plan.manifests.folder_filter import KUSTOMIZATIONS
+from ingressctl.plan.repository import partial_build
+from ingressctl.plan.repository.tree import Tree
+
+MAX_VISITS = 20_000
+"""Bounds a build whose bases include each other many times over."""
+MAX_DEPTH = 50
+
+_RESOURCE_FIELDS = ("resources", "bases", "components")
+_PLUGIN_FIELDS = ("generators", "transformers", "validators")
+_GENERATOR_FIELDS = ("configMapGenerator", "secretGenerator")
+_ENTRY_FIELDS = (*_GENERATOR_FIELDS, "patches", "patchesJson6902", "replacements", "openapi")
+_FILE_FIELDS = ("crds", "configurations", "patchesStrategicMerge")
+_HELM_FIELDS = ("helmCharts", "helmGlobals", "helmChartInflationGenerator")
+_CANONICAL = {
+    name.casefold(): name
+    for name in (*_RESOURCE_FIELDS, *_PLUGIN_FIELDS, *_ENTRY_FIELDS, *_FILE_FIELDS, *_HELM_FIELDS)
+}
+"""Kustomize matches field names in any case."""
+_PATH_KEYS = frozenset(
+    (
+        "path",
+        "paths",
+        "files",
+        "env",
+        "envs",
+        "targetfilepath",
+        "valuesfile",
+        "additionalvaluesfiles",
+    )
+)
+_PLAIN_FIELDS = frozenset(("apiVersion", "kind", "metadata", "namespace", *_RESOURCE_FIELDS))
+_REMOTE = re.compile(r"[a-z]+://|git::|[a-z][a-z0-9-]*@|github\.com[/:]", re.IGNORECASE)
+
+
+class Resource(NamedTuple):
+    """A manifest file, and the namespace that kustomizations set on its objects."""
+
+    path: str
+    data: bytes
+    namespace: str
+
+
+@dataclass(slots=True)
+class Build:
+    """The input of one build. If it `is_plain`, `resources` is already its result."""
+
+    directory: str
+    kustomizations: dict[str, dict[str, Any]] = field(default_factory=dict)
+    """The rewritten kustomizations, by directory."""
+    files: dict[str, bytes] = field(default_factory=dict)
+    resources: list[Resource] = field(default_factory=list)
+    referenced: set[str] = field(default_factory=set)
+    """The files that the build uses, including the kustomizations of its bases."""
+    remote: list[str] = field(default_factory=list)
+    charts: list[str] = field(default_factory=list)
+    plugins: list[str] = field(default_factory=list)
+    """What was left out. Charts are included if Helm is enabled."""
+    errors: list[str] = field(default_factory=list)
+    unsafe: list[str] = field(default_factory=list)
+    """The chart settings that Helm would take for options, such as --post-renderer."""
+    is_plain: bool = True
+
+    @property
+    def is_partial(self) -> bool:
+        """Whether objects may be missing from the result."""
+        return bool(self.remote or self.charts or self.plugins)
+
+    def stage(self) -> dict[str, bytes]:
+        """Return the files to give to kustomize."""
+        staged = dict(self.files)
+        kustomizations = self.kustomizations
+        if self.is_partial:
+            kustomizations = partial_build.adapt(kustomizations, staged)
+        for directory, content in kustomizations.items():
+            origins = (
+                {"buildMetadata": ["originAnnotations"]} if directory == self.directory else {}
+            )
+            for name in KUSTOMIZATIONS:
+                staged.pop(os.path.join(directory, name), None)
+            path = os.path.join(directory, KUSTOMIZATIONS[0])
+            staged[path] = json.dumps(content | origins, ensure_ascii=False).encode()
+        return staged
+
+
+def find(directory: str, tree: Tree) -> str:
+    """Return the path of a directory's kustomization file, or ""."""
+    paths = (os.path.join(directory, name) for name in KUSTOMIZATIONS)
+    return next((path for path in paths if tree.read(path) is not None), "")
+
+
+def parse(data: bytes) -> dict[str, Any] | None:
+    """Return a kustomization's fields, or None if the file is something else. Raises YamlError."""
+    values = [item.value for item in yaml_parser.load(encoding.to_utf8(data)) if item.value]
+    if not values or not isinstance(values[0], dict):
+        return None
+    if not str(values[0].get("apiVersion", "kustomize.config.")).startswith("kustomize.config."):
+        return None  # Flux's kind of the same name
+    return {_CANONICAL.get(key.casefold(), str(key)): value for key, value in values[0].items()}
+
+
+def has_content(content: dict[str, Any]) -> bool:
+    """Return whether a kustomization lists what is deployed, even if that is nothing."""
+    return not content.keys().isdisjoint(
+        (*_RESOURCE_FIELDS, *_GENERATOR_FIELDS, "generators", "helmCharts")
+    )
+
+
+def collect(directory: str, content: dict[str, Any], tree: Tree, *, enable_helm: bool) -> Build:
+    """Follow the references of a kustomization in `directory`."""
+    collector = _Collector(Build(directory), tree, enable_helm)
+    collector.visit(content, "", (directory,))
+    return collector.build
+
+
+def _to_list(value: Any) -> list[Any]:
+    return value if isinstance(value, list) else [] if value is None else [value]
+
+
+def _to_relative(path: str, directory: str) -> str:
+    """The leading dot keeps kustomize from taking the path for a URL."""
+    return f"./{os.path.relpath(path, directory)}"
+
+
+@dataclass(slots=True)
+class _Collector:
+    build: Build
+    tree: Tree
+    enable_helm: bool
+    visits: int = 0
+
+    def visit(self, content: dict[str, Any], namespace: str, chain: tuple[str, ...]) -> None:
+        """Add the kustomization of the last directory in `chain`. An outer `namespace` wins."""
+        directory, own = chain[-1], str(content.get("namespace") or "")
+        is_component = content.get("kind") == "Component"
+        if any(content[key] for key in content.keys() - _PLAIN_FIELDS) or (own and is_component):
+            self.build.is_plain = False
+        staged = {key: value for key, value in content.items() if key not in _HELM_FIELDS}
+        for key, value in content.items():
+            if key in _RESOURCE_FIELDS:
+                added = (
+                    self._add_resource(str(item), namespace or own, chain)
+                    for item in _to_list(value)
+                )
+                staged[key] = list(filter(None, added))
+            elif key in _PLUGIN_FIELDS:
+                staged[key] = [
+                    text
+                    for item in _to_list(value)
+                    for text in self._add_builtins(str(item), directory)
+                ]
+            elif key in _ENTRY_FIELDS:
+                staged[key] = self._rewrite(value, directory, is_optional=key in _GENERATOR_FIELDS)
+            elif key in _FILE_FIELDS:
+                staged[key] = [self._add_file(str(item), directory) for item in _to_list(value)]
+        self.build.kustomizations[directory] = staged | self._add_charts(content, directory)
+
+    def _add_resource(self, name: str, namespace: str, chain: tuple[str, ...]) -> str:
+        """Add a file or a base, and return its new name, or "" if it is left out."""
+        path = os.path.normpath(os.path.join(chain[-1], name))
+        self.visits += 1
+        if _REMOTE.match(name):
+            self.build.remote.append(name)
+            return ""
+        if path in chain or len(chain) > MAX_DEPTH or self.visits > MAX_VISITS:
+            self.build.errors.append(f"{name} includes itself, or too many bases")
+            return ""
+        if file := find(path, self.tree):
+            self.build.referenced.add(file)
+            try:
+                self.visit(parse(self.tree.read(file) or b"") or {}, namespace, (*chain, path))
+            except yaml_parser.YamlError as error:
+                where = f"{self.tree.format_path(file)}:{error.line}"
+                self.build.errors.append(f"{where} is not valid YAML: {error}")
+            return _to_relative(path, chain[-1])
+        if (data := self._read(name, chain[-1])) is not None:
+            self.build.resources.append(Resource(path, data, namespace))
+        return _to_relative(path, chain[-1])
+
+    def _read(self, name: str, directory: str, *, is_optional: bool = False) -> bytes | None:
+        path = os.path.normpath(os.path.join(directory, name))
+        data = None if os.path.isabs(name) else self.tree.read(path)
+        if data is not None:
+            self.build.referenced.add(path)
+            self.build.files[path] = encoding.to_utf8(data)
+        elif not is_optional:
+            where = self.tree.format_path(directory)
+            self.build.errors.append(f"{name}, listed in {where}, is not in the repository")
+        return data
+
+    def _add_inline(self, text: str, directory: str) -> str:
+        """Move inline content to a file, because kustomize may also try it as a path."""
+        name = f".inline-{len(self.build.files)}.yaml"
+        self.build.files[os.path.join(directory, name)] = text.encode()
+        return f"./{name}"
+
+    def _add_file(self, name: str, directory: str, *, is_optional: bool = False) -> str:
+        """Add a file and return its new name. An optional one, often kept out of Git, is empty."""
+        if "\n" in name or name.startswith("{"):
+            return self._add_inline(name, directory)
+        path = os.path.normpath(os.path.join(directory, name))
+        if _REMOTE.match(name):
+            self.build.remote.append(name)
+        elif self._read(name, directory, is_optional=is_optional) is not None:
+            return _to_relative(path, directory)
+        path = os.path.join(directory, ".missing", os.path.basename(path) or "file")
+        self.build.files[path] = b""
+        return _to_relative(path, directory)
+
+    def _rewrite(self, value: Any, directory: str, *, is_optional: bool = False) -> Any:
+        """Add the files of a patch, generator or similar entry, or of a list of them."""
+        if isinstance(value, list):
+            return [self._rewrite(item, directory, is_optional=is_optional) for item in value]
+        if not isinstance(value, dict):
+            return value and self._add_file(str(value), directory)
+        result = dict(value)
+        for key, item in value.items():
+            folded = key.casefold()
+            if folded == "replacements":
+                result[key] = self._rewrite(item, directory)
+            elif folded in _PATH_KEYS and item:
+                names = [
+                    self._add_named(name, folded, directory, is_optional) for name in _to_list(item)
+                ]
+                result[key] = names if isinstance(item, list) else names[0]
+        return result
+
+    def _add_named(self, entry: Any, key: str, directory: str, is_optional: bool) -> str:
+        """Add a path, which in a generator's `files` may be written ``KEY=PATH``."""
+        label, equals, name = str(entry).rpartition("=") if key == "files" else ("", "", str(entry))
+        return label + equals + self._add_file(name, directory, is_optional=is_optional)
+
+    def _add_builtins(self, entry: str, directory: str) -> Iterator[str]:
+        """Add an entry's built-in generators or transformers. Plugins are left out."""
+        is_inline = "\n" in entry
+        data = entry.encode() if is_inline else self._read(entry, directory, is_optional=True)
+        try:
+            configs = [item.value for item in yaml_parser.load(data or b"") if item.value]
+        except yaml_parser.YamlError:
+            configs = []
+        if not (configs and all(map(_is_builtin, configs))):
+            self.build.plugins.append("an inline plugin" if is_inline else entry)
+            return
+        for item in configs:
+            yield self._add_inline(json.dumps(self._rewrite(item, directory)), directory)
+
+    def _add_charts(self, content: dict[str, Any], directory: str) -> dict[str, Any]:
+        """Return the Helm fields to keep, and add the local charts."""
+        charts = [item for item in _to_list(content.get("helmCharts")) if isinstance(item, dict)]
+        legacy = _to_list(content.get("helmChartInflationGenerator"))
+        self.build.plugins += ["helmChartInflationGenerator"] if legacy else []
+        self.build.unsafe += _list_options([*charts, *legacy])
+        if not self.enable_helm:
+            self.build.charts += (str(chart.get("name")) for chart in charts)
+        if not (self.enable_helm and charts):
+            return {}
+        settings = content.get("helmGlobals")
+        name = str((settings.get("chartHome") if isinstance(settings, dict) else "") or "charts")
+        home = os.path.normpath(os.path.join(directory, name))
+        for path in self.tree.list_files(home):
+            self._read(os.path.relpath(path, directory), directory, is_optional=True)
+        return {
+            "helmCharts": self._rewrite(charts, directory),
+            "helmGlobals": {"chartHome": _to_relative(home, directory)},
+        }
+
+
+def _is_builtin(config: Any) -> bool:
+    return (
+        isinstance(config, dict)
+        and config.get("apiVersion") == "builtin"
+        and "helm" not in str(config.get("kind")).casefold()
+    )
+
+
+def _list_options(charts: list[Any]) -> Iterator[str]:
+    for chart in charts:
+        for key, value in chart.items() if isinstance(chart, dict) else ():
+            for text in map(str, () if isinstance(value, dict) else _to_list(value)):
+                leaves_home = key.casefold() == "name" and (".." in text or os.path.isabs(text))
+                if leaves_home or text.startswith("-"):
+                    yield f"{key}: {text}"

@@ -1,0 +1,100 @@
+"""Flux and Argo CD decide the namespace, the patches and the variables of a path."""
+
+import json
+
+import pytest
+
+from tests.cli.cli_runner import run
+from tests.cli.repository.files import (
+    ALL,
+    commit,
+    domain,
+    flux,
+    ksvc,
+    list_hosts,
+    needs_kustomize,
+    obj,
+    write,
+)
+
+
+def test_flux_sets_the_namespace_and_the_variables():
+    settings = {
+        "substitute": {"APP": "oak"},
+        "substituteFrom": [{"kind": "ConfigMap", "name": "s"}],
+    }
+    write(
+        {
+            "cluster/self.yaml": flux("flux-system", "./cluster"),
+            "cluster/oak.yaml": flux(
+                "oak", "./apps/oak", targetNamespace="lab", postBuild=settings
+            ),
+            "cluster/knative.yaml": flux("knative", "./knative", postBuild=settings),
+            "cluster/other.yaml": flux("other-repository", "./deploy", targetNamespace="x"),
+            "cluster/settings.yaml": obj("v1", "ConfigMap", "s", data={"DOMAIN": "corp.test"}),
+            "apps/oak/oak.yaml": ksvc("${APP}-${SIZE:=small}"),
+            "apps/oak/notes.yaml": {"owner": "someone"},
+            "knative/kustomization.yaml": {"resources": ["domain.yaml"]},
+            "knative/domain.yaml": domain("${DOMAIN}"),
+        }
+    )
+    assert list_hosts() == list_hosts("-f", "cluster", "-R") == {"oak-small.lab.corp.test"}
+    commit()
+    write({"cluster/settings.yaml": obj("v1", "ConfigMap", "s", data={"DOMAIN": "new.test"})})
+    assert "IC3501" in run("check", "-f", "cluster", "-R", "--against", "git:HEAD").out
+
+
+@needs_kustomize
+def test_a_parent_patches_its_children_and_a_secret_variable_gets_a_placeholder():
+    child = flux(
+        "any", "./knative", postBuild={"substituteFrom": [{"kind": "Secret", "name": "s"}]}
+    )
+    del child["spec"]["path"]
+    patch = {"patch": json.dumps(child), "target": {"kind": "Kustomization"}}
+    write(
+        {
+            "cluster/apps.yaml": flux("apps", "./apps", patches=[patch]),
+            "apps/lab/kustomization.yaml": {"resources": ["oak/ks.yaml"]},
+            "apps/lab/oak/ks.yaml": flux("oak", "./apps/lab/oak/app"),
+            "apps/lab/oak/app/oak.yaml": (ksvc(namespace="lab"), domain("${SECRET_ZONE}.org")),
+        }
+    )
+    assert list_hosts() == {"oak.lab.secret-zone.org"}
+    assert "assuming SECRET_ZONE=secret-zone" in run("check", *ALL).err
+
+
+def test_argo_cd_sets_only_a_missing_namespace():
+    spec = {"source": {"path": "models"}, "destination": {"namespace": "lab"}}
+    application = obj("argoproj.io/v1alpha1", "Application", "models", "argocd", spec=spec)
+    write({"argocd/models.yaml": application, "models/m.yaml": (ksvc(), ksvc("elm", "own"))})
+    assert list_hosts() == {"oak.lab.example.com", "elm.own.example.com"}
+
+
+def test_deployers_that_deploy_each_other_end():
+    write(
+        {
+            "a/a.yaml": (flux("a", "./b"), ksvc("elm", "lab")),
+            "b/b.yaml": (flux("b", "./a"), ksvc("oak", "lab")),
+        }
+    )
+    assert list_hosts() == {"elm.lab.example.com", "oak.lab.example.com"}
+    assert "IC1502" not in run("check", *ALL).out
+
+
+@pytest.mark.parametrize("prefix", ["", "config-"])
+def test_a_domain_change_in_the_operator_fails_the_gate(prefix):
+    def write_operator(config):
+        version = "operator.knative.dev/v1beta1"
+        serving = obj(
+            version, "KnativeServing", "serving", "knative-serving", spec={"config": config}
+        )
+        write({"knative.yaml": serving, "oak.yaml": ksvc(namespace="lab")})
+
+    write_operator({f"{prefix}domain": {"corp.test": ""}})
+    commit()
+    gate = ("check", *ALL, "--against", "git:HEAD", "--fail-on", "warning")
+    assert run(*gate).code == 0
+    for config in ({f"{prefix}domain": {"new.test": ""}}, {}):
+        write_operator(config)
+        done = run(*gate)
+        assert (done.code, "oak.lab.corp.test" in done.out) == (1, True)

@@ -1,7 +1,8 @@
 """Remove the route features that a provider cannot express, and report them.
 
 An unsupported match is dropped, never widened. The weight of a dropped backend goes to the first
-backend. Each removal produces one finding per route and feature.
+backend. Each removal produces one finding per route and feature. It is only an info if the user did
+not ask for the feature and the route works without it.
 """
 
 from __future__ import annotations
@@ -23,8 +24,11 @@ from ingressctl.core.provider import Capability
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.values import Value, replace
 
-REQUEST_HEADERS = "the request headers"
-"""Start of the description of dropped headers in finding IC4001."""
+_DEFAULT_HEADERS = frozenset({"KServe-Isvc-Name", "KServe-Isvc-Namespace"})
+"""The request headers that every InferenceService gets, and that no model server requires."""
+
+_Losses = dict[str, bool]
+"""The descriptions of removed features, each with whether the loss is minor."""
 
 
 class Limits(Value, frozen=True):
@@ -65,51 +69,52 @@ def lower(
     findings: dict[Finding, None] = {}
     lowered = []
     for route in routes:
-        lost: dict[str, None] = {}
+        lost: _Losses = {}
         groups = [
             kept
             for group in route.groups
-            if (kept := _lower_group(group, limits, lost)).rules and kept.hosts
+            if (kept := _lower_group(group, route, limits, lost)).rules and kept.hosts
         ]
         lowered.append(_lower_public_access(route.with_groups(tuple(groups)), limits, lost))
-        for what in lost:
-            findings[emitting.loss(route, limits.provider, what)] = None
+        for what, is_minor in lost.items():
+            findings[emitting.loss(route, limits.provider, what).lower_if(is_minor)] = None
     return tuple(lowered), tuple(findings)
 
 
-def _lower_public_access(route: Route, limits: Limits, lost: dict[str, None]) -> Route:
+def _lower_public_access(route: Route, limits: Limits, lost: _Losses) -> Route:
     if route.cors and not limits.can("cors"):
-        lost["the CORS policy"] = None
+        lost["the CORS policy"] = False
         route = replace(route, cors=None)
     if route.https_redirect and not limits.can("https-redirect"):
-        lost["the redirect to HTTPS"] = None
+        lost["the redirect to HTTPS"] = False
         route = replace(route, https_redirect=False)
     return route
 
 
-def _lower_group(group: HostGroup, limits: Limits, lost: dict[str, None]) -> HostGroup:
+def _lower_group(group: HostGroup, route: Route, limits: Limits, lost: _Losses) -> HostGroup:
     hosts = group.hosts
     if not limits.can("wildcard-host"):
         hosts = tuple(host for host in hosts if host.kind != "wildcard")
-        lost |= {f"host {host.name}": None for host in group.hosts if host.kind == "wildcard"}
+        lost |= {f"host {host.name}": False for host in group.hosts if host.kind == "wildcard"}
     entries = tuple(filter(limits.enters, group.entries))
     if group.entries and not entries and not limits.can("local-entry"):
-        lost |= {f"in-cluster host {host.name}": None for host in hosts}
+        is_public = any(host.reach == "public" for one in route.groups for host in one.hosts)
+        lost |= {f"in-cluster host {host.name}": is_public for host in hosts}
         return replace(group, entries=(), rules=())
     rules = [kept for rule in group.rules if (kept := _lower_rule(rule, limits, lost))]
     return replace(group, hosts=hosts, entries=entries, rules=tuple(rules))
 
 
-def _lower_rule(rule: Rule, limits: Limits, lost: dict[str, None]) -> Rule | None:
+def _lower_rule(rule: Rule, limits: Limits, lost: _Losses) -> Rule | None:
     matches = rule.matches
     if not all(map(limits.matches, matches)):
         matches = tuple(filter(limits.matches, matches))
-        lost[f"the matches of rule {rule.name}"] = None
+        lost[f"the matches of rule {rule.name}"] = False
     if not matches:
         return None
     blocker = _find_blocking_feature(rule, limits)
     if blocker:
-        lost[f"{blocker} of rule {rule.name}, so the rule is dropped"] = None
+        lost[f"{blocker} of rule {rule.name}, so the rule is dropped"] = False
         return None
     supported = rule if matches is rule.matches else replace(rule, matches=matches)
     return _lower_weights(_lower_filters(supported, limits, lost), limits, lost)
@@ -131,21 +136,22 @@ def _find_blocking_feature(rule: Rule, limits: Limits) -> str:
     return ""
 
 
-def _lower_filters(rule: Rule, limits: Limits, lost: dict[str, None]) -> Rule:
+def _lower_filters(rule: Rule, limits: Limits, lost: _Losses) -> Rule:
     kept: tuple[Filter, ...] = rule.filters
-    if not limits.can("set-headers") and rule.filter(SetHeaders) is not None:
+    if not limits.can("set-headers") and (headers := rule.filter(SetHeaders)) is not None:
         kept = tuple(item for item in kept if not isinstance(item, SetHeaders))
-        lost[f"{REQUEST_HEADERS} of rule {rule.name}"] = None
+        is_default = _DEFAULT_HEADERS.issuperset(dict(headers.headers))
+        lost[f"the request headers of rule {rule.name}"] = is_default
     timeout = rule.timeout
     if timeout and not limits.can("timeout"):
-        lost[f"the timeout {timeout} of rule {rule.name}"] = None
+        lost[f"the timeout {timeout} of rule {rule.name}"] = False
         timeout = ""
     if (kept, timeout) == (rule.filters, rule.timeout):
         return rule
     return replace(rule, filters=kept, timeout=timeout)
 
 
-def _lower_weights(rule: Rule, limits: Limits, lost: dict[str, None]) -> Rule:
+def _lower_weights(rule: Rule, limits: Limits, lost: _Losses) -> Rule:
     max_backends = limits.backends if limits.can("weights") else 1
     if not max_backends or len(rule.splits) <= max_backends:
         return rule
@@ -153,5 +159,5 @@ def _lower_weights(rule: Rule, limits: Limits, lost: dict[str, None]) -> Rule:
     first = rule.splits[0]
     if first.weight is not None:
         first = replace(first, weight=first.weight + extra)
-    lost[f"the weights of rule {rule.name} beyond {max_backends} backend(s)"] = None
+    lost[f"the weights of rule {rule.name} beyond {max_backends} backend(s)"] = False
     return replace(rule, splits=(first, *rule.splits[1:max_backends]))

@@ -17,7 +17,7 @@ def test_the_first_preview_prints_one_notice():
 def test_findings_about_defaults_remain_available():
     assert "IC5007" in run("check", *MINIMAL).out
     assert "IC5007" in run("preview", *MINIMAL, "--show-all").err
-    assert "IC5007" in run("preview", *MINIMAL, "--fail-on", "warning").err
+    assert "IC5007" in run("preview", *MINIMAL, "--fail-on", "info").err
 
 
 def test_explain_honors_ignore():

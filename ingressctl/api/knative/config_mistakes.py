@@ -17,6 +17,13 @@ from ingressctl.api.knative import (
 from ingressctl.api.knative.admission import warnings
 from ingressctl.api.knative.admission.fields import Node
 
+CONFIG_MAPS = tuple(
+    f"config-{name}"
+    for name in "autoscaler certmanager contour defaults deployment domain features gateway gc "
+    "istio kourier leader-election logging network observability tracing".split()
+)
+"""The ConfigMaps of Knative Serving and its network layers."""
+
 _QUANTITIES = tuple(
     f"{name}-{side}" for name in deployment_config.RESOURCES for side in deployment_config.SIDES
 )

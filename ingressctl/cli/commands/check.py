@@ -131,6 +131,7 @@ def _check_overlay(context: CommandContext, installed: Installation | None) -> t
     applied, _ = dry_run.apply(context.overlay, context.settings)
     return (
         *context.overlay.duplicates,
+        *dry_run.review_updates(context.overlay, context.settings),
         *_run_checks(applied.world, context.overlay.world, context, installed),
     )
 
@@ -150,7 +151,8 @@ def _check_traffic(context: CommandContext) -> tuple[Finding, ...]:
 
 
 def _should_compare(context: CommandContext) -> bool:
-    return bool(context.overlay.inputs or context.overlay.deleted) and len(context.overlay.base) > 0
+    overlaid = context.overlay
+    return bool(overlaid.inputs or overlaid.deleted) and len(overlaid.base) > len(overlaid.assumed)
 
 
 def _run_checks(

@@ -11,7 +11,6 @@ from ingressctl.cli.inputs import command_context, pruning
 from ingressctl.cli.output import console, preview_format, traffic_format
 from ingressctl.cli.output.progress import Progress
 from ingressctl.cli.output.route_map import content, page
-from ingressctl.core import lowering
 from ingressctl.core.results.outcome import Finding
 from ingressctl.plan.checks import finding_report
 from ingressctl.plan.preview import builder, redaction
@@ -160,7 +159,7 @@ def _is_about_defaults(finding: Finding, context: command_context.CommandContext
         case "IC1203":  # the assumed runtime's image only appears in workloads
             return "workloads" not in context.settings.write
         case "IC4001" if not context.settings.provider:  # the headers that KServe always adds
-            return str(dict(finding.args).get("what")).startswith(lowering.REQUEST_HEADERS)
+            return finding.is_minor
         case "IC5007":  # the default ingress class, with no cluster to look it up in
             return context.uses_defaults
     return False
@@ -185,10 +184,12 @@ def _print(
         printer.print_lines(preview_format.format_github(result, findings, traffic.changes, notice))
         return
     if output_format == "traffic":
+        if traffic.changes or not traffic.failures:
+            printer.print_lines(
+                traffic_format.format_report(traffic.changes, printer.paint, everything=everything)
+            )
         printer.print_lines(
-            ["Traffic changes are unknown."]
-            if traffic.failures
-            else traffic_format.format_report(traffic.changes, printer.paint, everything=everything)
+            f"Traffic changes are unknown for {item.refs[0]}." for item in traffic.failures
         )
         printer.print_lines([preview_format.format_totals(result, findings)])
         return

@@ -10,8 +10,11 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, replace
 
+from ingressctl.api.knative import config_mistakes
+from ingressctl.api.kserve import configmaps
 from ingressctl.api.refs import Raw, Ref, owner_of, ref_of
 from ingressctl.api.schemas import statuses
+from ingressctl.core.kinds import CONFIG_MAP, SECRET
 from ingressctl.core.results.outcome import Finding, Origin
 from ingressctl.core.snapshot import Snapshot
 from ingressctl.plan.manifests import last_applied
@@ -24,6 +27,11 @@ SET_FLAG_ORIGIN = Origin("--set")
 
 _MAX_KIND_NOTICES = 3
 """More ignored kinds than this, as in a rendered chart, share one notice."""
+
+_INCIDENTAL_KINDS = frozenset(
+    {"Deployment", "HorizontalPodAutoscaler", "Namespace", "OpenTelemetryCollector", "ScaledObject"}
+)
+"""Known kinds that repositories repeat, and that rarely decide a route."""
 
 REPLACED_METADATA = ("labels", "annotations")
 """Metadata fields that a manifest replaces even if it omits them."""
@@ -58,6 +66,8 @@ class Overlay:
     """The inputs that were not looked up in the cluster, so they cannot be compared."""
     borrowed: frozenset[Ref] = frozenset()
     """The inputs that a directory base lacks, and that its routes were generated with."""
+    assumed: frozenset[Ref] = frozenset()
+    """The base objects that only stand for a command-line flag."""
 
     def with_inputs(self, inputs: Iterable[InputObject]) -> Overlay:
         """Return the overlay of other input objects on the same base."""
@@ -101,7 +111,7 @@ def merge(
     duplicates: list[Finding] = []
     for document in namespaced:
         ref = ref_of(document.obj)
-        if ref in inputs and document.origin != SET_FLAG_ORIGIN:
+        if ref in inputs and document.origin != SET_FLAG_ORIGIN and _affects_routing(document.obj):
             duplicates.append(_report_duplicate(ref, document.origin, inputs[ref].origin))
         before = base.get(ref)
         inputs[ref] = InputObject(ref, merge_object(before, document.obj), document.origin, before)
@@ -204,6 +214,16 @@ def _report_unknown_kinds(documents: tuple[Document, ...]) -> Iterable[Diagnosti
         kind_name = f"{kind} ({group})" if group else kind
         text = f"{_summarize_names(found)}: kind {kind_name} is not used for routing and is ignored"
         yield Diagnostic(text, "", found[0].origin)
+
+
+def _affects_routing(obj: Raw) -> bool:
+    """Return whether it matters for routes which of an object's definitions is used."""
+    ref = ref_of(obj)
+    if ref[:2] == CONFIG_MAP:
+        return ref.name == configmaps.NAME or ref.name in config_mistakes.CONFIG_MAPS
+    if ref[:2] == SECRET:
+        return obj.get("type") == "kubernetes.io/tls"
+    return kinds.is_known(ref[:2]) and ref.kind not in _INCIDENTAL_KINDS
 
 
 def _report_duplicate(ref: Ref, later: Origin, earlier: Origin) -> Finding:

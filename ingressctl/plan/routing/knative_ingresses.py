@@ -101,7 +101,8 @@ def default_to_provider(
         return overlaid
     data = {**(config.get("data") or {}), "ingress-class": adapter.ingress_class}
     base = overlaid.base.overlay(({**config, "data": data},))
-    return replace(overlaid, base=base).with_inputs(overlaid.inputs)
+    assumed = frozenset({ref_of(empty)} if config is empty else ())
+    return replace(overlaid, base=base, assumed=assumed).with_inputs(overlaid.inputs)
 
 
 def repoint_aliases(world: Snapshot, gateway_host: str) -> Snapshot:

@@ -28,6 +28,16 @@ def apply(overlaid: Overlay, settings: Settings) -> tuple[Overlay, tuple[Finding
     return overlaid.with_inputs(stored), tuple(rejections)
 
 
+def review_updates(overlaid: Overlay, settings: Settings) -> Iterator[Finding]:
+    """Yield what the webhook would report about the inputs that change an existing object."""
+    for item in overlaid.inputs:
+        if item.before is not None and item.before != item.obj:
+            result = admission_review.review(
+                item.obj, old=item.before, world=overlaid.world, settings=settings
+            )
+            yield from (*result.rejections, *result.warnings)
+
+
 def readmit(items: Iterable[InputObject], world: Snapshot, settings: Settings) -> Snapshot:
     """Return a snapshot in which `items` are admitted again under different settings."""
     admitted = _admit_all(items, world, settings, [])

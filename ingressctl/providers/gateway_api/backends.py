@@ -10,7 +10,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from ingressctl.api.refs import Raw, Ref
+from ingressctl.api.refs import Raw, Ref, is_alias
 from ingressctl.core.kinds import REFERENCE_GRANT
 from ingressctl.core.model import External, Service, Target, WeightedBackend
 from ingressctl.core.snapshot import Kind, Reader
@@ -55,8 +55,12 @@ def read(
     reads: Reader,
     is_mesh: bool = False,
     is_istio: bool = False,
+    alias_refuser: str = "",
 ) -> Iterator[WeightedBackend | InvalidBackend]:
-    """Yield each backendRef as valid or rejected. A mesh needs no ReferenceGrants."""
+    """Yield each backendRef as valid or rejected. A mesh needs no ReferenceGrants.
+
+    `alias_refuser` names the implementation if it refuses ExternalName Services.
+    """
     for backend in rule.get("backendRefs") or ():
         kind = get_kind(backend)
         namespace, name = str(backend.get("namespace") or ref.namespace), str(backend.get("name"))
@@ -71,10 +75,14 @@ def read(
             _read_headers(backend),
         )
         referent = Ref(*kind, namespace, name)
-        reason = "" if is_mesh else _check_grant(referent, ref, reads)
+        is_permitted = is_mesh or may_refer(ref, referent, reads)
+        reason = "" if is_permitted else describe_missing_grant(ref, referent)
         if reason := reason or _check_kind(referent, reads, is_istio=is_istio):
             yield InvalidBackend(split, INVALID_BACKEND_STATUS, reason, is_bad_reference=True)
         elif reason := _check_service(split, kind, namespace, name, reads):
+            yield InvalidBackend(split, INVALID_BACKEND_STATUS, reason)
+        elif alias_refuser and kind == SERVICE and is_alias(reads.get(referent) or {}):
+            reason = f"{alias_refuser} does not route to the ExternalName {referent}"
             yield InvalidBackend(split, INVALID_BACKEND_STATUS, reason)
         else:
             yield split
@@ -103,15 +111,18 @@ def _read_headers(backend: Mapping[str, Any]) -> tuple[tuple[str, str], ...]:
     )
 
 
-def _check_grant(backend: Ref, route: Ref, reads: Reader) -> str:
-    namespace = backend.namespace
-    if namespace == route.namespace or is_granted(
-        backend[:2], namespace, backend.name, route, reads
-    ):
-        return ""
+def may_refer(source: Ref, target: Ref, reads: Reader) -> bool:
+    """Return whether the target is in the source's namespace, or a ReferenceGrant covers it."""
+    return target.namespace == source.namespace or is_granted(
+        target[:2], target.namespace, target.name, source, reads
+    )
+
+
+def describe_missing_grant(source: Ref, target: Ref) -> str:
+    """Return the message for a reference that `may_refer` denies."""
     return (
-        f"no ReferenceGrant in namespace {namespace} lets {route.kind}s of {route.namespace} "
-        f"refer to {backend.kind} {backend.name}"
+        f"no ReferenceGrant in namespace {target.namespace} lets {source.kind}s of "
+        f"{source.namespace} refer to {target.kind} {target.name}"
     )
 
 
@@ -151,6 +162,15 @@ def _check_service(
 def _list_ports(service: Raw) -> tuple[int, ...]:
     listed = (service.get("spec") or {}).get("ports") or ()
     return tuple(int(port.get("port") or 0) for port in listed)
+
+
+def knows_grants(namespace: str, reads: Reader) -> bool:
+    """Return whether a ReferenceGrant that the snapshot lacks can be taken not to exist."""
+    return (
+        REFERENCE_GRANT in reads.settings.listed
+        or reads.has_any(REFERENCE_GRANT, namespace)
+        or reads.get(Ref("", "Namespace", "", namespace)) is not None
+    )
 
 
 def is_granted(kind: Kind, namespace: str, name: str, ref: Ref, reads: Reader) -> bool:

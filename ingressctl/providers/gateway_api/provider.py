@@ -162,4 +162,9 @@ def _check_reference_grants(routes: tuple[Route, ...], reads: Reader) -> Iterato
             f"{route.ref.namespace} to reference it, so requests fail with 500",
             f"add a ReferenceGrant in namespace {target.namespace} for HTTPRoutes of "
             f"{route.ref.namespace}",
-        )
+        ).lower_if(_may_be_granted_elsewhere(route, target.namespace, reads))
+
+
+def _may_be_granted_elsewhere(route: Route, namespace: str, reads: Reader) -> bool:
+    """Return whether the route comes from files that say nothing about the namespace's grants."""
+    return route.owner.ref in reads.settings.fresh and not backends.knows_grants(namespace, reads)

@@ -67,7 +67,8 @@ def merge_findings(losses: tuple[Finding, ...]) -> tuple[Finding, ...]:
     if not losses:
         return ()
     lost = dict.fromkeys(str(dict(finding.args)["what"]) for finding in losses)
-    return (replace(losses[0], args=(*_get_other_args(losses[0]), ("what", "; ".join(lost)))),)
+    merged = replace(losses[0], args=(*_get_other_args(losses[0]), ("what", "; ".join(lost))))
+    return (merged.lower_if(all(finding.is_minor for finding in losses)),)
 
 
 def _get_other_args(finding: Finding) -> tuple[tuple[str, Any], ...]:

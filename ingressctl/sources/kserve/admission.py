@@ -5,10 +5,11 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ingressctl.api import admission, limits
+from ingressctl.api.admission import modes
 from ingressctl.api.admission.graphs import cross_graph
-from ingressctl.api.kserve import configmaps, inferencegraphs
+from ingressctl.api.kserve import configmaps, inferencegraphs, inferenceservices
 from ingressctl.api.kserve.inferenceservices import FieldTypeError, InferenceService
-from ingressctl.api.refs import Raw, Ref, annotations_of, ref_of
+from ingressctl.api.refs import Raw, Ref, annotations_of, ref_of, uid_of
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Kind, Reader, Snapshot
 from ingressctl.sources.kserve.common import configuration, deployment_modes, public_access
@@ -31,7 +32,7 @@ def admit(
     try:
         return admission.admit(
             obj,
-            old=old,
+            old=old and _assume_deployed(old, world, settings),
             operation="create" if old is None else "update",
             config=_read_config(world, settings),
             differs=settings.compat.is_enabled,
@@ -54,6 +55,17 @@ def find_service_errors(obj: Raw, reads: Reader) -> tuple[admission.FieldError, 
 def find_graph_errors(obj: Raw, reads: Reader) -> tuple[admission.FieldError, ...]:
     """Return the errors, beyond those of `admit`, for which the reconciler would reject a graph."""
     return tuple(public_access.find_errors(annotations_of(obj)))
+
+
+def _assume_deployed(old: Raw, world: Snapshot, settings: Settings) -> Raw:
+    """Give a previous version from a file the mode that its status records in the cluster."""
+    if uid_of(old) or old.get("status") or ref_of(old)[:2] != inferenceservices.KIND:
+        return old
+    has_config = world.get(Ref("", "ConfigMap", settings.config_namespace, configuration.NAME))
+    if not has_config and inferenceservices.MODE_ANNOTATION not in annotations_of(old):
+        return old  # the cluster's default mode is unknown
+    mode = modes.resolve(None, annotations_of(old), _read_config(world, settings))
+    return {**old, "status": {"deploymentMode": mode}}
 
 
 def _read_config(world: Snapshot, settings: Settings) -> dict[str, str]:

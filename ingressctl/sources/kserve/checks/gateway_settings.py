@@ -59,7 +59,7 @@ def _check_istio_class(service: InferenceService, context: KServeContext) -> Ite
             service.ref,
             name="istio",
             gateway_api=_describe_gateway_api_settings(context.ingress),
-        )
+        ).lower_if(INGRESS_CLASS not in context.settings.listed)
 
 
 def _check_class_annotation(service: InferenceService, context: KServeContext) -> Iterator[Finding]:

@@ -208,6 +208,18 @@ class RejectedRoute:
 
 
 @dataclass(frozen=True, slots=True)
+class UnknownRoute:
+    """An object that its provider can read only in part or not at all, with the reason."""
+
+    source: Ref
+    reason: str
+
+    def to_finding(self) -> Finding:
+        """Return the finding that reports the object."""
+        return Finding.of("IC3327", self.source, text=self.reason)
+
+
+@dataclass(frozen=True, slots=True)
 class SkippedRule:
     """A rule that was not selected, with the reason."""
 
@@ -270,6 +282,7 @@ class Table:
     findings: tuple[Finding, ...] = ()
     known: tuple[str, ...] = ()
     any_spelling: bool = False
+    unknown: tuple[UnknownRoute, ...] = ()
 
     @cached_property
     def _by_host(self) -> Mapping[tuple[str, str], tuple[VirtualHost, ...]]:

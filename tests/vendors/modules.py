@@ -10,6 +10,11 @@ from pathlib import Path
 
 import pytest
 
+CONTOUR = "github.com/projectcontour/contour@v1.33.5"
+GATEWAY_API = "sigs.k8s.io/gateway-api@v1.6.3"
+ISTIO = "istio.io/api@v1.32.0"
+KNATIVE_NETWORKING = "knative.dev/networking@v0.0.0-20260120131110-a7cdca238a0d"
+KNATIVE_SERVING = "knative.dev/serving@v0.48.1"
 OPENSHIFT = "github.com/openshift/api@v0.0.0-20260501191448-a49973eaef53"
 TRAEFIK = "github.com/traefik/traefik/v3@v3.7.13"
 

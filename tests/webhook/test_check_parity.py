@@ -28,7 +28,7 @@ NOT_DENIED = {
         "IC1304 IC2004 IC2101 IC2503 IC2505 IC3001 IC4201 IC4401 IC5001 IC5003 IC5101"
     ),
     "it is about routes, policies or gateways, which the webhook does not intercept": (
-        "IC2201 IC2202 IC2203 IC2301 IC3302 IC3305 IC3401 IC4604 IC5004 IC5005 IC5009"
+        "IC2201 IC2202 IC2203 IC2301 IC3302 IC3305 IC3328 IC3401 IC4604 IC5004 IC5005 IC5009"
     ),
     "it is about the installation, not about an object": ("IC1980 IC57*"),
     "only the controller reports it, after a write": "IC7104",

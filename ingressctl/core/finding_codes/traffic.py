@@ -246,6 +246,14 @@ DEFINITIONS = (
         "add the gateway's Deployment or Service to the input",
     ),
     FindingDefinition(
+        "IC3327",
+        "info",
+        "routes of an object unknown",
+        "the routes of this object are not fully known: {text}",
+        "check this object separately; the results for other objects do not include it",
+    ),
+    FindingDefinition("IC3328", "error", "invalid route", "{judge} rejects {text}", "{remedy}"),
+    FindingDefinition(
         "IC3401",
         "error",
         "backend port not found",
@@ -278,6 +286,13 @@ DEFINITIONS = (
         ("F15",),
     ),
     FindingDefinition(
+        "IC3405",
+        "warning",
+        "ExternalName backend",
+        "{service} has type ExternalName, which {gateway} {verdict}",
+        "{remedy}",
+    ),
+    FindingDefinition(
         "IC3501",
         "warning",
         "URL stops answering",
@@ -295,7 +310,7 @@ DEFINITIONS = (
         "IC3503",
         "warning",
         "traffic changes unknown",
-        "the routes cannot be compared: {text}",
-        "fix the route or the provider's read.yaml.j2",
+        "the routes of this object cannot be compared: {text}",
+        "review this object's change yourself; the traffic report covers all other objects",
     ),
 )

@@ -26,6 +26,7 @@ from ingressctl.plan.checks import (
     installation,
     listeners,
     shadowing,
+    unknown_routes,
 )
 from ingressctl.plan.simulate.engine import Simulation
 from ingressctl.reconcile import registry
@@ -44,6 +45,7 @@ CHECKS: tuple[Check, ...] = (
     shadowing.check,
     backends.check,
     backend_refs.check,
+    unknown_routes.check,
     *source_registry.CHECKS,
     approval.check,
 )
@@ -124,7 +126,8 @@ def get_sort_key(finding: Finding) -> tuple[str, tuple[str, ...], str, str]:
 
 def build_context(simulation: Simulation, *, base: Snapshot, settings: Settings) -> CheckContext:
     """Build the check context for a simulation."""
-    reads = Reader(simulation.world, settings, providers=registry.load_providers())
+    providers = {**registry.load_providers(), **(simulation.providers or {})}
+    reads = Reader(simulation.world, settings, providers=providers)
     return CheckContext(
         simulation,
         base,

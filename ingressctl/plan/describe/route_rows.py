@@ -14,6 +14,7 @@ from ingressctl.api.refs import Ref, controller_ref
 from ingressctl.core.model import HeaderMatch, Redirect, Service, WeightedBackend
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.table import (
+    NO_BACKEND,
     RejectedRoute,
     Table,
     TableMatch,
@@ -21,6 +22,7 @@ from ingressctl.core.table import (
     VirtualHost,
     header_matches,
     pattern_fault,
+    sources,
 )
 from ingressctl.plan.describe import ready_state
 from ingressctl.plan.describe.tag_routes import TagRoute
@@ -73,7 +75,11 @@ def list_rows(
     """Return the rows of included objects, sorted by namespace, host and rule order."""
     merged: dict[tuple[Ref, str, str, str], RouteRow] = {}
     for table in route_tables:
-        for row in (*_list_accepted(table, reads, include), *_list_rejected(table, include)):
+        for row in (
+            *_list_accepted(table, reads, include),
+            *_list_rejected(table, include),
+            *_list_unread(table, include),
+        ):
             key = (row.source, row.host, row.rule, row.backend)
             before = merged.get(key)
             merged[key] = row if before is None else _merge_rows(before, row)
@@ -191,6 +197,15 @@ def _list_rejected(table: Table, include: Callable[[Ref], bool]) -> Iterator[Rou
             yield from _expand_rejection(table.provider, refusal)
 
 
+def _list_unread(table: Table, include: Callable[[Ref], bool]) -> Iterator[RouteRow]:
+    """Yield a row for each object of which no rule is known."""
+    read = sources((table,)) if table.unknown else ()
+    for item in table.unknown:
+        if include(item.source) and item.source not in read:
+            cells = (UNKNOWN, UNKNOWN, UNKNOWN, None, table.provider, UNKNOWN)
+            yield RouteRow(item.source, *cells, (), item.reason)
+
+
 def _expand_rejection(provider: str, refusal: RejectedRoute) -> Iterator[RouteRow]:
     entries = (refusal.entry,) if refusal.entry else ()
     for host in refusal.hosts or ("*",):
@@ -205,6 +220,8 @@ def _get_ready(source: Ref, reads: Reader) -> str:
 
 
 def _format_direct_response(rule: TableRule) -> str:
+    if rule.status == NO_BACKEND and any(match.undecided for match in rule.matches):
+        return UNKNOWN
     redirect = next((item for item in rule.filters if isinstance(item, Redirect)), None)
     return f"redirect:{redirect.status}" if redirect else f"status:{rule.status}"
 

@@ -99,6 +99,7 @@ def explain(
     answer = Explanation(request, attempts, tuple(trace.findings), private)
     if not answer.missed:
         return answer
+    trace.record(item.to_finding() for table in tables for item in table.unknown)
     trace.record(no_route_hints.check_internal_domain(request, reads))
     return replace(answer, findings=tuple(trace.findings))
 

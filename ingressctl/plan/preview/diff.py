@@ -210,7 +210,7 @@ def _identify(value: Any) -> str:
         return str(value["type"])
     matches = value.get("matches") or value.get("match")
     if matches:
-        return ", ".join(_format_match(match) for match in matches)
+        return ", ".join(map(_format_match, matches if isinstance(matches, list) else [matches]))
     is_rule = "route" in value or "backendRefs" in value
     return _get_item_name(value) or ("catch-all" if is_rule else _to_compact_json(value))
 

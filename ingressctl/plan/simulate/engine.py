@@ -116,6 +116,8 @@ class Simulation:
     start: Snapshot
     now: datetime | None = None
     """The time of the simulation, if one ran."""
+    providers: Mapping[str, Provider] | None = None
+    """The providers that it ran with, if they were given."""
 
 
 def run(
@@ -148,10 +150,10 @@ def run(
             pending, world, settings, now=now, sources=sources, steps=steps, providers=providers
         )
         if world is before:
-            return Simulation(world, tuple(steps.values()), number, start, now)
+            return Simulation(world, tuple(steps.values()), number, start, now, providers)
         if settings.replaces_serving:
             settings = _assume_new_specs_ready(settings, changes, before, world)
-    return Simulation(world, tuple(steps.values()), passes, start, now)
+    return Simulation(world, tuple(steps.values()), passes, start, now, providers)
 
 
 def _is_left_out(obj: Raw, settings: Settings) -> bool:

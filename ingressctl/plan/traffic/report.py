@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Container, Iterable, Iterator, Mapping
 from dataclasses import dataclass, replace
 from datetime import datetime
 from typing import get_args
@@ -12,6 +12,7 @@ from ingressctl.core.provider import Provider
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Reader
+from ingressctl.core.source.checks import get_spec
 from ingressctl.plan.manifests import overlay
 from ingressctl.plan.preview.builder import Preview
 from ingressctl.plan.routing import proxy_routes
@@ -19,7 +20,6 @@ from ingressctl.plan.simulate.engine import Simulation
 from ingressctl.plan.traffic import comparison, restarts, snapshots
 from ingressctl.plan.traffic.model import ChangeKind, TrafficChange
 from ingressctl.plan.traffic.routing_state import RoutingState
-from ingressctl.providers.template.errors import ProviderTemplateError
 
 FINDING_CODES: Mapping[ChangeKind, str] = {"lost": "IC3501", "public": "IC3502"}
 MAX_SEPARATE_FINDINGS = 5
@@ -33,7 +33,7 @@ class TrafficReport:
     changes: tuple[TrafficChange, ...]
     after: RoutingState
     failures: tuple[Finding, ...] = ()
-    """Why the routes could not be compared."""
+    """The changed objects whose routes could not be compared."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -66,17 +66,32 @@ def build_report(
         current = Reader(simulation.world, settings, providers=providers)
         return snapshots.read_state(current, tables, followed)
 
-    try:
-        previous, state = read(before), read(after)
-    except ProviderTemplateError as error:  # the preview of a repair must still work
-        return TrafficReport((), RoutingState((), reads), (Finding.of("IC3503", text=str(error)),))
+    previous, state = read(before), read(after)
     changes = (
         *comparison.compare(previous, state),
         *restarts.iter_restarts(before, after, reads, now),
     )
     # A failed reconcile emits nothing, but the controller keeps the owner's routes.
     failed = {ref for ref, _ in preview.errors}
-    return TrafficReport(tuple(item for item in changes if item.owner not in failed), state)
+    unknown = {item.source for table in state.tables for item in table.unknown}
+    kept = (item for item in changes if item.owner not in failed and not _is_unsure(item, unknown))
+    return TrafficReport(tuple(kept), state, _report_unknown_changes(previous, state))
+
+
+def _is_unsure(change: TrafficChange, unknown: Container[Ref]) -> bool:
+    """Return whether a URL may only appear lost because its route can no longer be read."""
+    return change.kind == "lost" and bool(change.before and change.before.rule.source in unknown)
+
+
+def _report_unknown_changes(before: RoutingState, after: RoutingState) -> tuple[Finding, ...]:
+    """Report the changed objects whose routes are not fully known, before or afterward."""
+    tables = (*before.tables, *after.tables)
+    reasons = {item.source: item.reason for table in tables for item in table.unknown}
+    return tuple(
+        Finding.of("IC3503", ref, text=reason)
+        for ref, reason in reasons.items()
+        if get_spec(before.reads.world.get(ref) or {}) != get_spec(after.reads.world.get(ref) or {})
+    )
 
 
 def group_changes(changes: Iterable[TrafficChange]) -> list[ChangeGroup]:

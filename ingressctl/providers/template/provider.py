@@ -23,7 +23,7 @@ from ingressctl.core.provider import (
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Kind, Reader
 from ingressctl.core.table import Table
-from ingressctl.providers.template import context, definition, sandbox, table_reader
+from ingressctl.providers.template import context, definition, expressions, sandbox, table_reader
 from ingressctl.providers.template.definition import (
     Definition,
     ProviderDefinitionError,
@@ -44,6 +44,7 @@ def _format_object_name(name: str, suffix: str = "") -> str:
 
 
 _FILTERS: Mapping[str, Callable[..., Any]] = {
+    "alternatives": expressions.list_alternatives,
     "objectName": _format_object_name,
     "regex_groups": table_reader.find_regex_groups,
 }
@@ -140,12 +141,13 @@ class TemplateProvider:
             for obj in matching
             for ref in [ref_of(obj)]
         }
-        described = []
-        for obj in matching:
-            values = {"object": obj, "peers": peers, **_build_globals(reads)}
-            text = sandbox.render(self._read, file, values)
-            described.append((ref_of(obj), _parse_documents(text, file)))
-        return table_reader.build_table(self.name, described, file)
+        shared = {"peers": peers, **_build_globals(reads)}
+
+        def describe(obj: Raw) -> list[dict[str, Any]]:
+            text = sandbox.render(self._read, file, {"object": obj, **shared})
+            return _parse_documents(text, file)
+
+        return table_reader.read_objects(self.name, matching, describe, file)
 
     def readiness(self, route: Route, *, reads: Reader) -> Readiness:
         """Check the conditions named in provider.yaml on each of the owner's objects."""

@@ -22,6 +22,7 @@ MAX_TEXT = 256 * 1024
 MAX_ITEMS = 10_000
 
 _STEPS: ContextVar[list[int]] = ContextVar("steps")
+_DATA_ERRORS = (ArithmeticError, AttributeError, LookupError, RecursionError, TypeError, ValueError)
 _STRING_METHODS = frozenset(
     "startswith endswith lower upper title strip lstrip rstrip removeprefix removesuffix "
     "split rsplit partition rpartition count find isdigit isalnum".split()
@@ -175,7 +176,7 @@ def render(template: jinja2.Template, file: str, values: Mapping[str, Any]) -> s
         return "".join(parts)
     except jinja2.TemplateError as error:
         raise ProviderTemplateError(_format_error(error, file)) from None
-    except (TypeError, ValueError, ArithmeticError, LookupError, RecursionError) as error:
+    except _DATA_ERRORS as error:
         raise ProviderTemplateError(f"{file}: {error}") from None
     finally:
         _STEPS.reset(token)

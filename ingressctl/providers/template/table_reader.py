@@ -10,18 +10,21 @@ gateway's evaluation order:
     backends: [{service, namespace, port, weight}]
     setHeaders: [{name, value}]       rewriteHost: ""            timeout: 60s
     rewritePath: {kind: prefix|full|regex, value, pattern}
+    note: ""                          (what is not evaluated, but leaves the backends as they are)
+    unknown: ""                       (what makes the match or the backends unknown)
 """
 
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Mapping
+from collections.abc import Callable, Iterable, Mapping
+from dataclasses import replace
 from typing import Any, Literal
 
 import pydantic
 
 from ingressctl.api.formats import pydantic_errors
-from ingressctl.api.refs import Raw, Ref
+from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.core.model import (
     Filter,
     HeaderMatch,
@@ -34,7 +37,7 @@ from ingressctl.core.model import (
     WeightedBackend,
 )
 from ingressctl.core.provider import Readiness
-from ingressctl.core.table import Table, TableMatch, TableRule, VirtualHost
+from ingressctl.core.table import Table, TableMatch, TableRule, UnknownRoute, VirtualHost
 from ingressctl.providers.template import definition
 from ingressctl.providers.template.errors import ProviderTemplateError
 
@@ -90,6 +93,8 @@ class _Rule(_Model):
     rewriteHost: str = ""
     rewritePath: _Rewrite | None = None
     timeout: str = ""
+    note: str = ""
+    unknown: str = ""
 
 
 def find_regex_groups(text: str, pattern: str) -> list[list[str]]:
@@ -97,14 +102,38 @@ def find_regex_groups(text: str, pattern: str) -> list[list[str]]:
     return [list(found.groups("")) for found in re.finditer(pattern, text)]
 
 
+def read_objects(
+    provider: str,
+    objects: Iterable[Raw],
+    describe: Callable[[Raw], list[dict[str, Any]]],
+    file: str,
+) -> Table:
+    """Build a table from what `describe` returns. An object for which it fails is unknown."""
+    described, failed = [], []
+    for obj in objects:
+        try:
+            described.append((ref_of(obj), describe(obj)))
+        except ProviderTemplateError as error:
+            failed.append(UnknownRoute(ref_of(obj), str(error).removeprefix(f"{file}: ")))
+    table = build_table(provider, described, file)
+    return replace(table, unknown=(*failed, *table.unknown))
+
+
 def build_table(
     provider: str, described: Iterable[tuple[Ref, list[dict[str, Any]]]], file: str
 ) -> Table:
     """Build a table with one virtual host per host and set of gateways."""
     rules: dict[tuple[str, tuple[str, ...]], list[tuple[int, TableRule]]] = {}
+    unknown: dict[Ref, str] = {}
     for ref, documents in described:
         for document in documents:
-            rule = _parse(document, ref, file)
+            try:
+                rule = _Rule.model_validate(document)
+            except pydantic.ValidationError as error:
+                unknown[ref] = _describe_error(error, file)
+                continue
+            if rule.unknown:
+                unknown.setdefault(ref, f"{rule.unknown} is not evaluated")
             for host in rule.hosts:
                 key = (host.lower(), rule.entries)
                 rules.setdefault(key, []).append((rule.priority, _build_table_rule(rule, ref)))
@@ -112,22 +141,17 @@ def build_table(
         VirtualHost(entries, (host,), tuple(rule for _, rule in sorted(found, key=_rank)))
         for (host, entries), found in rules.items()
     )
-    return Table(provider, hosts)
+    return Table(provider, hosts, unknown=tuple(UnknownRoute(*item) for item in unknown.items()))
 
 
 def _rank(ranked: tuple[int, TableRule]) -> int:
     return -ranked[0]
 
 
-def _parse(document: Mapping[str, Any], ref: Ref, file: str) -> _Rule:
-    try:
-        return _Rule.model_validate(document)
-    except pydantic.ValidationError as error:
-        first = error.errors()[0]
-        path = ".".join(str(part) for part in first["loc"])
-        raise ProviderTemplateError(
-            f"{file}: for {ref}: {path}: {pydantic_errors.get_message(first)}"
-        ) from None
+def _describe_error(error: pydantic.ValidationError, file: str) -> str:
+    first = error.errors()[0]
+    path = ".".join(str(part) for part in first["loc"])
+    return f"in the output of {file}, {path}: {pydantic_errors.get_message(first)}"
 
 
 def _build_table_rule(rule: _Rule, ref: Ref) -> TableRule:
@@ -135,16 +159,23 @@ def _build_table_rule(rule: _Rule, ref: Ref) -> TableRule:
     path = (
         None if rule.match.path is None else PathMatch(rule.match.path.kind, rule.match.path.value)
     )
+    match = TableMatch(
+        Match(path, headers, rule.match.method),
+        prefix=rule.prefix,
+        never=rule.unknown and f"depends on {rule.unknown}, which is not evaluated",
+        undecided=bool(rule.unknown),
+    )
     return TableRule(
         source=ref,
         name=rule.name or ref.name,
-        matches=(TableMatch(Match(path, headers, rule.match.method), prefix=rule.prefix),),
+        matches=(match,),
         splits=tuple(
             WeightedBackend(Service(item.namespace, item.service), item.port, item.weight)
             for item in rule.backends
         ),
         filters=tuple(_build_filters(rule)),
         timeout=rule.timeout,
+        note=rule.note,
     )
 
 

@@ -14,7 +14,6 @@ from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.core.status import route_record
 from ingressctl.core.status.route_status import URL_ANNOTATION
 from ingressctl.core.values import Value, replace
-from ingressctl.providers.template.errors import ProviderTemplateError
 from ingressctl.reconcile import registry
 from ingressctl.reconcile.diff import sync_and_prune
 from ingressctl.reconcile.pipeline import ReconcileResult
@@ -70,10 +69,7 @@ class HostReader:
     ) -> list[tuple[Ref, tuple[str, ...]]]:
         """Ask the provider, for kinds that keep their hosts in a field of their own."""
         reads = Reader(self._cache, self._settings, providers=self._providers)
-        try:
-            table = provider.read(routes, reads=reads)
-        except ProviderTemplateError:  # broken routes serve nothing, and must remain repairable
-            return []
+        table = provider.read(routes, reads=reads)
         return [(rule.source, entry.hosts) for entry in table.hosts for rule in entry.rules]
 
     def find_removed(self, served: Served, step: ReconcileResult) -> set[str]:

@@ -2402,7 +2402,11 @@ MOVED: dict[str, tuple[str, dict[str, str]]] = {
     ),
     "plan.checks.configuration": (
         "sources.kserve.checks.configuration",
-        {"KNATIVE": "KNATIVE_CONFIG_MAPS", "find": "check", "find(picture)": "context"},
+        {
+            "KNATIVE": "api.knative.config_mistakes:CONFIG_MAPS",
+            "find": "check",
+            "find(picture)": "context",
+        },
     ),
     "plan.checks.gateways": (
         "plan.checks.gateways",

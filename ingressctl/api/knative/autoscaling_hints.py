@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping
 
 from ingressctl.api.formats import spelling
 from ingressctl.api.knative.autoscaler_config import HPA, KPA
@@ -30,6 +30,33 @@ _REMEDIES: Mapping[str, str] = {
     "target-utilization-percentage": "use a number from 1 to 100, without a unit",
     "window": "use a duration in whole seconds such as 60s, from 6s to 1h",
 }
+_KPA_ONLY = (
+    "activation-scale",
+    "metric-aggregation-algorithm",
+    "panic-threshold-percentage",
+    "panic-window-percentage",
+    "scale-down-delay",
+    "scale-to-zero-pod-retention-period",
+)
+
+
+def find_ignored(values: Mapping[str, str]) -> Iterator[tuple[str, str, str]]:
+    """Yield the key, problem and remedy of each annotation that has no effect."""
+    for key in values:
+        if closest := suggest_key(key):
+            yield key, "the annotation is ignored", f"did you mean {closest}?"
+    if (annotations := Annotations(values)).get("class") == HPA:
+        yield from find_kpa_only(annotations)
+
+
+def find_kpa_only(annotations: Annotations) -> Iterator[tuple[str, str, str]]:
+    """Yield the key, problem and remedy of each annotation that the HPA class ignores."""
+    remedy = f"remove it, or use the class {KPA}"
+    if annotations.get("min-scale") == "0":
+        message = "min-scale 0 does not scale to zero, because the HPA class keeps one replica"
+        yield annotations.get_key("min-scale"), message, remedy
+    for name in filter(annotations.get, _KPA_ONLY):
+        yield annotations.get_key(name), f"the HPA class ignores {name}", remedy
 
 
 def find_name(key: str) -> str:

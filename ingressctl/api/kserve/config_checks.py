@@ -224,7 +224,7 @@ def find_example_edits(
     stock = checksum is None and STOCK_HEADING in example
     return tuple(
         ConfigNotice("example", path)
-        for name, value in _parse_example(example).items()
+        for name, value in parse_example(example).items()
         for path in _find_edited_paths(name, value, data.get(name), stock=stock)
     )
 
@@ -237,7 +237,7 @@ def compute_checksums(example: str) -> frozenset[str]:
     return frozenset(f"{zlib.crc32(text.encode()):08x}" for text in texts)
 
 
-def _parse_example(example: str) -> Mapping[str, str]:
+def parse_example(example: str) -> Mapping[str, str]:
     """Return the uncommented settings, or {} if the example is not a YAML mapping."""
     try:
         loaded = yaml.load(example, yaml.CSafeLoader)

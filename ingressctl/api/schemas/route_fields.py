@@ -1,4 +1,4 @@
-"""The valid field names of VirtualServices, HTTPRoutes, GRPCRoutes and Ingresses.
+"""The valid field names of the routes and gateways of Istio, Gateway API and Ingress.
 
 Gateway API's experimental channel is included.
 """
@@ -117,7 +117,31 @@ _INGRESS = build_tree(
     tls=build_tree("hosts secretName"),
 )
 
+_NAMESPACES = build_tree("from selector")
+_LISTENER = build_tree(
+    "hostname name port protocol",
+    allowedRoutes=build_tree(kinds=build_tree("group kind"), namespaces=_NAMESPACES),
+    tls=build_tree("frontendValidation mode options", certificateRefs=build_tree(_REFERENCE)),
+)
+_GATEWAY = build_tree(
+    "addresses backendTLS defaultScope gatewayClassName infrastructure tls",
+    allowedListeners=build_tree(namespaces=_NAMESPACES),
+    listeners=_LISTENER,
+)
+_GRANT = build_tree(
+    to=build_tree("group kind name"), **{"from": build_tree("group kind namespace")}
+)
+_ISTIO_GATEWAY = build_tree(
+    "selector",
+    servers=build_tree(
+        "bind defaultEndpoint hosts name tls", port=build_tree("name number protocol targetPort")
+    ),
+)
+
 FIELD_TREES: Mapping[Kind, FieldTree] = {
+    ("gateway.networking.k8s.io", "Gateway"): build_object_tree(_GATEWAY),
+    ("gateway.networking.k8s.io", "ReferenceGrant"): build_object_tree(_GRANT),
+    ("networking.istio.io", "Gateway"): build_object_tree(_ISTIO_GATEWAY),
     ("gateway.networking.k8s.io", "GRPCRoute"): build_object_tree(_GRPC_ROUTE),
     ("gateway.networking.k8s.io", "HTTPRoute"): build_object_tree(_HTTP_ROUTE),
     ("networking.istio.io", "VirtualService"): build_object_tree(_VIRTUAL_SERVICE),

@@ -47,12 +47,14 @@ _EXTRA_COMPONENT_FIELDS = frozenset({"scaleMetricType", "storageContainerName"})
 class FieldTree(NamedTuple):
     """The valid field names at one level, and the subtrees to check below them.
 
-    For a map with arbitrary keys, `each` is the subtree for every value.
+    For a map with arbitrary keys, `each` is the subtree for every value. An open level accepts any
+    name, and checks only its `children`.
     """
 
     names: frozenset[str]
     children: Mapping[str, FieldTree]
     each: FieldTree | None = None
+    is_open: bool = False
 
 
 class UnknownField(NamedTuple):
@@ -79,7 +81,7 @@ def _find_in(value: Any, level: FieldTree, path: str) -> Iterator[UnknownField]:
         field_path = f"{path}.{name}" if path else str(name)
         if level.each is not None:
             yield from _find_in(inner, level.each, field_path)
-        elif level is not UNCHECKED and name not in level.names:
+        elif not level.is_open and name not in level.names:
             yield UnknownField(field_path, str(name), spelling.suggest(str(name), level.names))
         elif name in level.children:
             yield from _find_in(inner, level.children[name], field_path)
@@ -91,7 +93,7 @@ def _make_tree(names: frozenset[str], **children: FieldTree) -> FieldTree:
 
 def build_object_tree(spec: FieldTree) -> FieldTree:
     """Return the tree of a Kubernetes object with the given spec."""
-    return _make_tree(_OBJECT, metadata=_make_tree(_METADATA), spec=spec)
+    return _make_tree(_OBJECT, metadata=METADATA, spec=spec)
 
 
 def _get_field_names(*kinds: type[pods.StrictModel]) -> frozenset[str]:
@@ -146,7 +148,8 @@ def _build_graph_tree() -> FieldTree:
     return build_object_tree(spec)
 
 
-UNCHECKED = FieldTree(frozenset(), {})
+UNCHECKED = FieldTree(frozenset(), {}, is_open=True)
+METADATA = _make_tree(_METADATA)
 FIELD_TREES: Mapping[str, FieldTree] = {
     "InferenceService": _build_service_tree(),
     "InferenceGraph": _build_graph_tree(),

@@ -265,6 +265,13 @@ DEFINITIONS = (
         'set ingress.urlScheme to "https"',
     ),
     FindingDefinition(
+        "IC5804",
+        "warning",
+        "reference to another namespace not permitted",
+        "{text}",
+        "create a {permit} in namespace {namespace}, or add the existing one to the input",
+    ),
+    FindingDefinition(
         "IC1980",
         "error",
         "Knative Serving is running",

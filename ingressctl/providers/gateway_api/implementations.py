@@ -16,6 +16,13 @@ from ingressctl.core.snapshot import Reader
 HEADER_FILTERS = frozenset({"RequestHeaderModifier", "ResponseHeaderModifier"})
 STANDARD_FILTERS = HEADER_FILTERS | {"URLRewrite", "RequestRedirect", "RequestMirror", "CORS"}
 
+_EXTERNAL_NAME_REFUSERS = {
+    "gateway.envoyproxy.io/gatewayclass-controller": "Envoy Gateway",
+    "io.cilium/gateway-controller": "Cilium",
+    "traefik.io/gateway-controller": "Traefik",
+}
+_USUAL_CLASS_NAMES = {"cilium": "Cilium", "eg": "Envoy Gateway", "traefik": "Traefik"}
+
 
 class GatewayClass(NamedTuple):
     """What is known about a Gateway's class. `listed` is empty unless it publishes its features."""
@@ -68,6 +75,14 @@ def is_istio(entry: str, reads: Reader) -> bool:
     class_name, known = _find_class(entry, reads)
     controller = str((known.get("spec") or {}).get("controllerName") or class_name)
     return controller.partition("/")[0] in ("istio", "istio.io")
+
+
+def find_external_name_refuser(entry: str, reads: Reader) -> str:
+    """Return the name of a Gateway's implementation if it refuses ExternalName Services."""
+    class_name, known = _find_class(entry, reads)
+    if controller := (known.get("spec") or {}).get("controllerName"):
+        return _EXTERNAL_NAME_REFUSERS.get(controller, "")
+    return _USUAL_CLASS_NAMES.get(class_name, "")
 
 
 def _find_class(entry: str, reads: Reader) -> tuple[str, Raw]:

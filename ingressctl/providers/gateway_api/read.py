@@ -126,7 +126,11 @@ def _find_error(obj: Raw, profile: ImplementationProfile) -> str:
 def _read_rules(obj: Raw, entry: str, builder: _TableBuilder) -> tuple[TableRule, ...]:
     profile = builder.get_profile(entry)
     rules = route_rules.read(
-        obj, builder.reads, is_mesh=profile is _MESH, is_istio=profile is ISTIO
+        obj,
+        builder.reads,
+        is_mesh=profile is _MESH,
+        is_istio=profile is ISTIO,
+        alias_refuser=implementations.find_external_name_refuser(entry, builder.reads),
     )
     return tuple(
         replace(rule, retries=profile.retries) if profile.retries else rule for rule in rules

@@ -16,7 +16,12 @@ from ingressctl.core.model import MESH
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Kind, Reader
 from ingressctl.core.table import RejectedRoute, host_matches
-from ingressctl.providers.gateway_api import implementations, listeners, service_parents
+from ingressctl.providers.gateway_api import (
+    certificate_refs,
+    implementations,
+    listeners,
+    service_parents,
+)
 from ingressctl.providers.gateway_api.listeners import Listener
 
 GROUP = "gateway.networking.k8s.io"
@@ -148,6 +153,7 @@ def _attach_to_listener(
 ) -> Iterator[AttachmentResult]:
     owner, hostname = listener.owner, str(listener.spec.get("hostname") or "")
     reason = listener.conflict or check_listener(listener.spec, ref, owner.namespace, reads)
+    reason = reason or certificate_refs.check_listener(listener.spec, owner, reads)
     hosts = intersect_hostnames(hostname, hostnames)
     if reason or not hosts:
         reason = reason or f"admits only {hostname}"

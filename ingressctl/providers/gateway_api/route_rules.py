@@ -32,12 +32,23 @@ def list_specs(route: Raw) -> list[Raw]:
     return [{}] if rules is None and route.get("kind") == "HTTPRoute" else rules or []
 
 
-def read(route: Raw, reads: Reader, *, is_mesh: bool, is_istio: bool) -> Iterator[TableRule]:
+def read(
+    route: Raw, reads: Reader, *, is_mesh: bool, is_istio: bool, alias_refuser: str = ""
+) -> Iterator[TableRule]:
     """Yield the rules in the order they are written."""
     ref = ref_of(route)
     read_match = _read_grpc_match if ref[:2] == GRPC_ROUTE else _read_match
     for index, rule in enumerate(list_specs(route)):
-        found = tuple(backends.read(rule, ref, reads=reads, is_mesh=is_mesh, is_istio=is_istio))
+        found = tuple(
+            backends.read(
+                rule,
+                ref,
+                reads=reads,
+                is_mesh=is_mesh,
+                is_istio=is_istio,
+                alias_refuser=alias_refuser,
+            )
+        )
         splits = tuple(item for item in found if isinstance(item, WeightedBackend))
         refused = tuple(item for item in found if isinstance(item, InvalidBackend))
         backend_filters = tuple(

@@ -20,7 +20,7 @@ from ingressctl.core.results.outcome import Finding
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Snapshot
 from ingressctl.core.source.checks import CheckContext, get_spec
-from ingressctl.sources.knative import config_maps
+from ingressctl.sources.knative import config_maps, examples
 
 KINDS = tuple(("serving.knative.dev", kind) for kind in validation.KINDS)
 
@@ -49,6 +49,7 @@ def check_config_maps(context: CheckContext) -> Iterator[Finding]:
     for name in config_maps.NAMES:
         if obj := config_maps.find(name, context.world, context.settings):
             yield from config_maps.check(obj)
+    yield from examples.check(context)
 
 
 def _admit(obj: Raw, old: Raw | None, config: validation.Config) -> Admitted:
@@ -63,7 +64,10 @@ def _admit(obj: Raw, old: Raw | None, config: validation.Config) -> Admitted:
     if obj["kind"] == "Service" and "template" not in get_spec(obj):
         # Such a manifest describes only the routing of a Service that is defined elsewhere.
         return Admitted(obj, tuple(one for one in refusals if "spec.template" not in one.path))
-    mistakes = list(warnings.find_mistakes(stored))
+    mistakes = [
+        *warnings.find_mistakes(stored),
+        *warnings.find_unmet_requests(stored, config.autoscaler),
+    ]
     if config.autoscaler is UNKNOWN_AUTOSCALER and not refusals:
         mistakes += warnings.find_default_violations(stored)
     return Admitted(stored, refusals, tuple(mistakes), warnings.CODE)

@@ -108,6 +108,11 @@ def _validate_domain_mapping(root: Node, config: Config) -> Iterator[FieldError]
     if namespace and target.get_text("namespace") not in ("", namespace):
         remedy = "create the DomainMapping in the namespace of its target"
         yield target.refuse("namespace", "mismatched namespaces", remedy)
+    if spec.has("tls"):
+        tls = spec.get_child("tls")
+        yield from fields.check_fields(tls, ("secretName",), {"secret": "secretName"})
+        if not tls.has("secretName"):
+            yield tls.refuse_absence("secretName")
 
 
 def _validate_template(template: Node, parent: Node, config: Config) -> Iterator[FieldError]:

@@ -15,6 +15,7 @@ from ingressctl.api.refs import Raw
 
 CODE = "IC1920"
 
+_ROLLOUT_DURATION = "serving.knative.dev/rollout-duration"
 _POD_OR_CONTAINER_FIELDS = ("runAsNonRoot", "seccompProfile")
 _FIELDS = ("allowPrivilegeEscalation", "capabilities", *_POD_OR_CONTAINER_FIELDS)
 
@@ -26,6 +27,9 @@ def find_mistakes(obj: Raw) -> Iterator[FieldError]:
     for key in filter(annotations.has, metadata.SIDECAR_PERCENTAGE):
         remedy = "use the annotations for the queue-proxy's CPU and memory requests and limits"
         yield annotations.refuse(key, "the annotation is deprecated", remedy)
+    if annotations.has(_ROLLOUT_DURATION):
+        message = "the annotation is ignored on the template"
+        yield annotations.refuse(_ROLLOUT_DURATION, message, "move it to metadata.annotations")
     for context in _list_security_contexts(template.get_child("spec")):
         capabilities = context.get_child("capabilities")
         if capabilities.data.get("drop") == ["all"]:
@@ -65,10 +69,21 @@ def find_insecure_defaults(obj: Raw, features: Features) -> Iterator[FieldError]
             yield context.refuse("", message, f"set them, or secure-pod-defaults in {FEATURES}")
 
 
+def find_unmet_requests(obj: Raw, config: AutoscalerConfig) -> Iterator[FieldError]:
+    """Yield the settings that config-autoscaler makes ineffective. Raises WrongTypeError."""
+    annotations = _get_template(obj).get_child("metadata").get_child("annotations")
+    written = autoscaling.Annotations(annotations.data)
+    if written.get("min-scale") == "0" and not config.enable_scale_to_zero:
+        message = "min-scale 0 does not scale to zero, because enable-scale-to-zero is false"
+        remedy = "use 1, or change that key of config-autoscaler"
+        yield annotations.refuse(written.get_key("min-scale"), message, remedy)
+    elif config.pod_autoscaler_class == HPA and written.get("class") is None:
+        yield from (annotations.refuse(*one) for one in autoscaling_hints.find_kpa_only(written))
+
+
 def _check_autoscaling(annotations: Node) -> Iterator[FieldError]:
-    for key in map(str, annotations.data):
-        if closest := autoscaling_hints.suggest_key(key):
-            yield annotations.refuse(key, "the annotation is ignored", f"did you mean {closest}?")
+    texts = {str(key): str(value) for key, value in annotations.data.items()}
+    yield from (annotations.refuse(*one) for one in autoscaling_hints.find_ignored(texts))
     key = f"{autoscaling.PREFIX}class"
     name = annotations.get_text(key)
     if annotations.has(key) and (problem := describe_unknown_class(name)):

@@ -15,28 +15,13 @@ from ingressctl.core.snapshot import Reader
 from ingressctl.sources.kserve.checks.context import KServeContext
 from ingressctl.sources.kserve.common import configuration
 
-KNATIVE_CONFIG_MAPS = (
-    "config-network",
-    "config-domain",
-    "config-defaults",
-    "config-features",
-    "config-istio",
-)
-
 
 def check(context: KServeContext) -> Iterator[Finding]:
-    """Report ineffective settings in the KServe and Knative ConfigMaps."""
+    """Report ineffective settings in inferenceservice-config."""
     kserve_ref = Ref(*CONFIG_MAP, context.settings.config_namespace, configuration.NAME)
     stored = context.world.get(kserve_ref)
     if stored is not None:
         yield from check_kserve_config(stored, context.reads)
-    for name in KNATIVE_CONFIG_MAPS:
-        obj = context.world.get(Ref(*CONFIG_MAP, context.settings.knative_namespace, name))
-        if obj is not None:
-            notices = config_checks.find_example_edits(
-                _get_data(obj), annotations=annotations_of(obj)
-            )
-            yield from (_to_finding(ref_of(obj), notice) for notice in notices)
 
 
 def check_kserve_config(obj: Raw, reads: Reader) -> Iterator[Finding]:

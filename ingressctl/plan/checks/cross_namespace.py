@@ -1,0 +1,83 @@
+"""Check the references to other namespaces that the target namespace has to permit.
+
+`backend_refs` covers the backends of HTTPRoutes and GRPCRoutes.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from ingressctl.api.refs import Raw, Ref
+from ingressctl.core.kinds import GATEWAY, HTTP_PROXY, HTTP_ROUTE
+from ingressctl.core.results.outcome import Finding
+from ingressctl.core.source.checks import CheckContext, get_spec
+from ingressctl.plan.manifests import overlay
+from ingressctl.providers.gateway_api import backends, certificate_refs, listeners
+
+_GROUP = HTTP_ROUTE[0]
+_DELEGATION = (HTTP_PROXY[0], "TLSCertificateDelegation")
+
+
+def check(context: CheckContext) -> Iterator[Finding]:
+    """Report missing ReferenceGrants and TLSCertificateDelegations."""
+    for source, target in _list_denied(context):
+        yield Finding.of(
+            "IC5804",
+            source,
+            text=backends.describe_missing_grant(source, target),
+            permit="ReferenceGrant",
+            namespace=target.namespace,
+        )
+    for ref, obj in context.list_objects(HTTP_PROXY):
+        # Delegations are not read from a cluster, whose status reports a missing one.
+        if not (overlay.is_live(obj) or context.settings.listed or ref in context.owners):
+            yield from _check_delegation(ref, obj, context)
+
+
+def _list_denied(context: CheckContext) -> Iterator[tuple[Ref, Ref]]:
+    for kind in (GATEWAY, *listeners.LISTENER_SETS):
+        for ref, obj in context.list_objects(kind):
+            yield from ((ref, one) for one in certificate_refs.list_denied(obj, context.reads))
+    for name in ("HTTPRoute", "GRPCRoute", "TCPRoute", "TLSRoute", "UDPRoute"):
+        for ref, obj in context.list_objects((_GROUP, name)):
+            for backend in _list_unchecked_backends(obj) if ref.namespace else ():
+                namespace = str(backend.get("namespace") or ref.namespace)
+                target = Ref(*backends.get_kind(backend), namespace, str(backend.get("name")))
+                if not backends.may_refer(ref, target, context.reads):
+                    yield ref, target
+
+
+def _list_unchecked_backends(route: Raw) -> list[Raw]:
+    """Return the backends that route tables omit: those of filters, and of stream routes."""
+    rules = _select([route], "spec", "rules")
+    if route["kind"] not in ("HTTPRoute", "GRPCRoute"):
+        return _select(rules, "backendRefs")
+    filters = _select([*rules, *_select(rules, "backendRefs")], "filters")
+    return _select(
+        [*_select(filters, "requestMirror"), *_select(filters, "externalAuth")], "backendRef"
+    )
+
+
+def _check_delegation(ref: Ref, obj: Raw, context: CheckContext) -> Iterator[Finding]:
+    secret = ((get_spec(obj).get("virtualhost") or {}).get("tls") or {}).get("secretName")
+    namespace, _, name = str(secret or "").rpartition("/")
+    if namespace in ("", ref.namespace):
+        return
+    for item in _select(list(context.world.list(_DELEGATION, namespace)), "spec", "delegations"):
+        targets = item.get("targetNamespaces")
+        is_target = isinstance(targets, list) and ("*" in targets or ref.namespace in targets)
+        if is_target and item.get("secretName") == name:
+            return
+    text = (
+        f"no {_DELEGATION[1]} in namespace {namespace} delegates Secret {name} to {ref.namespace}"
+    )
+    yield Finding.of("IC5804", ref, text=text, permit=_DELEGATION[1], namespace=namespace)
+
+
+def _select(holders: list[Raw], *keys: str) -> list[Raw]:
+    """Return the mappings at a path, through any lists. Values of other types are skipped."""
+    for key in keys:
+        values = (holder.get(key) for holder in holders)
+        items = (item for one in values for item in (one if isinstance(one, list) else [one]))
+        holders = [item for item in items if isinstance(item, dict)]
+    return holders

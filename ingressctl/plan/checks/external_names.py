@@ -1,0 +1,55 @@
+"""Check for ExternalName Services behind gateways that refuse them or need a setting for them."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from ingressctl.api.refs import Ref, is_alias
+from ingressctl.core.kinds import GATEWAY, HTTP_PROXY, SERVICE
+from ingressctl.core.model import MESH, Service
+from ingressctl.core.results.outcome import Finding
+from ingressctl.core.source import route_tables
+from ingressctl.core.source.checks import CheckContext
+from ingressctl.providers.gateway_api import implementations
+
+_REMEDY = "refer to a Service that has endpoints, or to the gateway's own kind of backend"
+
+
+def check(context: CheckContext) -> Iterator[Finding]:
+    """Report each such backend. It is an info unless the gateway is known to refuse it."""
+    reads = context.reads
+    if not any(map(is_alias, context.world.list(SERVICE))):
+        return
+    for route, service, entry in _list_aliases("gateway_api", context):
+        namespace, _, name = entry.partition("/")
+        is_known = entry != MESH.name and reads.get(Ref(*GATEWAY, namespace, name))
+        if is_known and not implementations.is_istio(entry, reads):
+            title = implementations.find_external_name_refuser(entry, reads)
+            verdict = "does not route to" if title else "may refuse, as Gateway API recommends"
+            args = {"gateway": title or f"Gateway {entry}", "verdict": verdict, "remedy": _REMEDY}
+            refs = (route, context.get_owner(route))
+            yield Finding.of("IC3405", *refs, service=str(service), **args).lower_if(not title)
+    for route, service, _ in _list_aliases("contour", context):
+        if route[:2] == HTTP_PROXY and route not in context.owners:
+            yield Finding.of(
+                "IC3405",
+                route,
+                service=str(service),
+                gateway="Contour",
+                verdict="refuses by default",
+                remedy="set enableExternalNameService in Contour's configuration",
+            ).lower_if(True)
+
+
+def _list_aliases(provider: str, context: CheckContext) -> Iterator[tuple[Ref, Ref, str]]:
+    """Yield each route with an ExternalName Service that it sends requests to, and its gateway."""
+    hosts = (
+        route_tables.load(provider, context).hosts if provider in context.reads.providers else ()
+    )
+    for host in hosts:
+        for rule in host.rules:
+            for split, share in rule.shares():
+                if share and isinstance(target := split.target, Service):
+                    ref = Ref(*SERVICE, target.namespace, target.name)
+                    if is_alias(context.world.get(ref) or {}):
+                        yield from ((rule.source, ref, entry) for entry in host.entries or ("",))

@@ -43,7 +43,8 @@ class GraphRequestFlags:
             "-d",
             "--data",
             metavar="BODY",
-            help="Request body, or @FILE, to run through the steps of an InferenceGraph.",
+            help="Request body, or @FILE. It selects the model at the model host, and runs "
+            "through the steps of an InferenceGraph.",
         ),
     ] = None
     answer: Annotated[

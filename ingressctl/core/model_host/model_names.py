@@ -24,14 +24,18 @@ _PREFIX = "model "
 """Keeps the claims on model names apart from those on hosts, which have no space."""
 
 
-def list_claims(obj: Raw, reads: Reader, *, is_public: bool) -> tuple[Claim, ...]:
-    """Claim the names that an object still serves and, if it is public, those that it lists."""
+def list_claims(obj: Raw, reads: Reader, *, is_eligible: bool) -> tuple[Claim, ...]:
+    """Claim the names that an object still serves, and those that it lists.
+
+    `is_eligible` means that it asks the envoy provider for a public host. Any other object would
+    block names that it cannot serve.
+    """
     annotations = annotations_of(obj)
     if not (api.MODELS in annotations or tenancy.get_model_host(reads)) or is_marked_private(obj):
         return ()
     desired = None
     with suppress(api.MembershipError):
-        desired = api.parse(annotations) if is_public else None
+        desired = api.parse(annotations) if is_eligible else None
     owner, served = owner_of(obj), _list_names(read_served(obj))
     return tuple(
         Claim(owner.ref, _PREFIX + name, name in served, owner.created)

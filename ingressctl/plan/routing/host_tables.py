@@ -11,7 +11,8 @@ from collections.abc import Iterable, Iterator
 from dataclasses import replace
 
 from ingressctl.api.kserve import configmaps, inferencegraphs, inferenceservices
-from ingressctl.api.refs import Raw, Ref, controller_of, group_of, ref_of
+from ingressctl.api.model_host import MODELS
+from ingressctl.api.refs import Raw, Ref, annotations_of, controller_of, group_of, ref_of
 from ingressctl.core import naming
 from ingressctl.core.kinds import KNATIVE_INGRESS, KNATIVE_SERVICE, SERVICE
 from ingressctl.core.provider import list_route_kinds
@@ -141,7 +142,7 @@ def relevant(
 
     This lets `explain` reconcile a few services instead of all of them. It relies on an object's
     name appearing in its hosts and paths, so nothing is dropped if a template omits the name. The
-    targets of a kept graph and of user-written routes are kept too.
+    targets of a kept graph and of user-written routes are kept too, as are the model host's members.
     """
     try:
         ingress = config.load_ingress(Reader(world, settings, providers={}))
@@ -151,12 +152,16 @@ def relevant(
     if not all(_NAME.search(template) for template in templates):
         return frozenset(refs)
     text = f"{request.bare_host} {request.path}".lower()
+    is_for_models = bool(ingress.modelHost) and request.bare_host.startswith(ingress.modelHost)
     candidates = frozenset(refs)
     referenced = references.list_names(world)
     kept = frozenset(
         ref
         for ref in candidates
-        if ref[:2] not in _NAME_IN_HOST_KINDS or ref.name in text or ref.name in referenced
+        if ref[:2] not in _NAME_IN_HOST_KINDS
+        or ref.name in text
+        or ref.name in referenced
+        or (is_for_models and MODELS in annotations_of(world.get(ref) or {}))
     )
     return kept | (candidates & _find_graph_targets(kept, world))
 

@@ -18,6 +18,8 @@ NEGATIVE_CONDITIONS = frozenset({"Stopped"})
 MAX_LISTED = 5
 """The number of hosts or services listed by name; the rest are counted."""
 
+_MAX_MODELS = 5
+
 
 def format_change(before: Sequence[str], after: Sequence[str]) -> str:
     """Return a summary such as ``serving 8 hosts; added: a, b; removed: c``."""
@@ -78,3 +80,10 @@ def _explain_owner(obj: Raw, served: ServedRoutes) -> str:
             detail = condition.get("message") or condition.get("reason") or ""
             return f"has no route: {kind} is {status}{': ' if detail else ''}{detail}"
     return "has no route"
+
+
+def format_model_host(host: str, models: list[str], port: int, netloc: str) -> str:
+    """Format the base URL for OpenAI clients. Most of them resolve any name below localhost."""
+    is_local = host in ("localhost", netloc.rpartition(":")[0]) or host.endswith(".localhost")
+    shown = ", ".join(models[:_MAX_MODELS]) + (", ..." if models[_MAX_MODELS:] else "")
+    return f"OpenAI base URL for {shown}: http://{host}{'' if is_local else '.localhost'}:{port}/v1"

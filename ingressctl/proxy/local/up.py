@@ -312,7 +312,9 @@ class UpRunner:
             self.info(f"  {host}")
         if len(hosts) > MAX_LISTED:
             self.info(f"  and {len(hosts) - MAX_LISTED} more")
-        if hosts:
+        if model_host := self._find_model_host():
+            self.info(messages.format_model_host(*model_host, self._port, netloc))
+        elif hosts:
             body = """ -d '{"instances": [[1]]}'""" if self.backend_manager.has_graphs else ""
             self.info(f"try: curl -H 'Host: {hosts[0]}'{body} http://{netloc}/")
         self._announce_https()
@@ -347,6 +349,15 @@ class UpRunner:
         return sorted(
             key.host for key in self.resource_cache.bindings if key.listener == names.PUBLIC
         )
+
+    def _find_model_host(self) -> tuple[str, list[str]] | None:
+        """Return the model host and its models, if it has any."""
+        assert self.resource_cache is not None
+        for key, bindings in self.resource_cache.bindings.items():
+            members = filter(None, (binding.group.dispatch for binding in bindings))
+            if models := sorted({name for member in members for name in member.names}):
+                return key.host, models
+        return None
 
     def _report_findings(self, served: ServedRoutes) -> None:
         """Print the failures and findings that are new since the previous reload."""

@@ -30,11 +30,11 @@ def join(obj: Raw, routes: Routes, reads: Reader) -> Joined:
     return membership.join(obj, routes, reads, is_main=lambda _, host: host.name not in tagged)
 
 
-def list_claims(obj: Raw, reads: Reader, *, is_public: bool) -> tuple[Claim, ...]:
+def list_claims(obj: Raw, reads: Reader, *, is_eligible: bool) -> tuple[Claim, ...]:
     """Claim the object's model names."""
     if _SERVICE_LABEL in labels_of(obj):
         return ()
-    return model_names.list_claims(obj, reads, is_public=is_public)
+    return model_names.list_claims(obj, reads, is_eligible=is_eligible)
 
 
 def _mark_second_hop(obj: Raw, routes: Routes, reads: Reader) -> Routes:

@@ -41,7 +41,10 @@ def list_claims(obj: Raw, reads: Reader) -> tuple[Claim, ...]:
     hosts = _list_host_claims(obj, reads)
     if MODELS not in annotations_of(obj) or reads.exists(Ref(*KNATIVE_INGRESS, *ref_of(obj)[2:])):
         return hosts
-    return (*hosts, *model_host.list_claims(obj, reads, is_public=True))
+    return (
+        *hosts,
+        *model_host.list_claims(obj, reads, is_eligible=reads.settings.provider == PROVIDER),
+    )
 
 
 def _list_host_claims(obj: Raw, reads: Reader) -> tuple[Claim, ...]:

@@ -66,7 +66,7 @@ class ModelHost:
 
 
 @contextlib.asynccontextmanager
-async def serve(folder, objects, pods, *, settings=None, **ingress):
+async def serve(folder, objects, pods, *, settings=None, server=MockServer, **ingress):
     """`pods` has the number of pods of each Service. They are named SERVICE/0, SERVICE/1, ..."""
     path = folder / "models.yaml"
     path.write_text(yaml.safe_dump_all([config(**ingress), *objects]))
@@ -75,7 +75,7 @@ async def serve(folder, objects, pods, *, settings=None, **ingress):
         for service, count in pods.items():
             names = [f"{service}/{index}" for index in range(count)]
             for name in names:
-                servers[name] = await stack.enter_async_context(MockServer(name).run())
+                servers[name] = await stack.enter_async_context(server(name).run())
             backends.append(Backend(service, "", tuple(servers[name].address for name in names)))
         settings = settings or Settings(provider="envoy", assume="ready")
         run = await stack.enter_async_context(

@@ -38,15 +38,15 @@ class MockServer:
 
     @contextlib.asynccontextmanager
     async def run(self):
-        async with backends.serve(self._handle) as self.address:
+        async with backends.serve(self.handle) as self.address:
             yield self
 
-    async def _handle(self, request):
+    async def handle(self, request):
         body = await request.content.read()
         headers = {name.lower(): value for name, value in request.headers.items()}
         self.received.append(Received(request.raw_path, headers, body))
         await asyncio.sleep(self.delay)
-        if b'"stream":true' in body.replace(b" ", b""):
+        if "/chat/" in request.path and b'"stream":true' in body.replace(b" ", b""):
             return await self._stream(request, json.loads(body))
         message = {"role": "assistant", "content": self.name}
         return web.json_response({"choices": [{"index": 0, "message": message}], "usage": USAGE})

@@ -24,7 +24,8 @@ DISPATCH_ROUTE, LIST_ROUTE = "dispatch", "model-list"
 MODEL_KEY = "model "
 """Precedes a model's name in the dispatch script's context."""
 
-INFERENCE = Match(PathMatch("regex", "|".join(api.INFERENCE_PATHS)), method="POST")
+_ENDPOINTS = "|".join(path.removeprefix("/v1/") for path in api.INFERENCE_PATHS)
+INFERENCE = Match(PathMatch("regex", f"/v1/({_ENDPOINTS})"), method="POST")
 
 _LIST = Match(PathMatch("prefix", api.LIST_PATH), method="GET")
 _NO_CLUSTER = "none"

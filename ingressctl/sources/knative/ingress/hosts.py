@@ -64,8 +64,10 @@ def list_claims(obj: Raw, reads: Reader) -> tuple[Claim, ...]:
         for host in sorted(hosts):
             keys = _list_claim_keys(_CLASSES.get(kind, ""), host, owner.ref.namespace, reads)
             add(keys, holds=True, serves=True)
-    is_public = not all(rule.is_local for rule in rules)
-    return (*claims.values(), *model_host.list_claims(obj, reads, is_public=is_public))
+    is_eligible = ingress_class == _CLASSES[stored_routes.XDS] and not all(
+        rule.is_local for rule in rules
+    )
+    return (*claims.values(), *model_host.list_claims(obj, reads, is_eligible=is_eligible))
 
 
 CLAIMANT = Claimant(ingresses.KIND, list_claims)

@@ -1,0 +1,79 @@
+"""Trace a request to the model host, whose body selects the service."""
+
+from __future__ import annotations
+
+import json
+from dataclasses import replace
+
+from ingressctl.api import model_host as api
+from ingressctl.core.table import NoRoute, Request, Table
+from ingressctl.plan.explain.model import Attempt, Explanation
+
+
+class InvalidBodyError(ValueError):
+    """The gateway rejects the body. The message completes "the request body"."""
+
+
+class _Members(list[tuple[str, object]]):
+    """The members of a JSON object, including repeated keys."""
+
+
+def read_model(body: bytes) -> str:
+    """Return the model that the gateway finds in a body. Raises InvalidBodyError."""
+    try:
+        text = body.decode("utf-8", "surrogatepass")
+        document = json.loads(text, object_pairs_hook=_Members, parse_int=float)
+    except (ValueError, RecursionError):
+        document = None
+    if not isinstance(document, _Members):
+        raise InvalidBodyError("is not a valid JSON object")
+    if sum(key.lower() == "model" for key, _ in document) > 1:
+        raise InvalidBodyError("has more than one field named model")
+    model = dict(document).get("model")
+    if not isinstance(model, str):
+        raise InvalidBodyError("needs a string in its field model")
+    return model
+
+
+def list_models(request: Request, tables: tuple[Table, ...]) -> list[str]:
+    """Return the models among which the request's body chooses, if it is for the model host."""
+    if request.method != "POST" or request.bare_path not in api.INFERENCE_PATHS:
+        return []
+    hosts = (
+        host
+        for table in tables
+        for entry in table.entries or ("",)
+        for _, host in table.candidates(replace(request, entry=entry))
+    )
+    matches = (match.match for host in hosts for rule in host.rules for match in rule.matches)
+    headers = (header for match in matches for header in match.headers)
+    return sorted({header.value for header in headers if header.name == api.MODEL_HEADER})
+
+
+def add_model(request: Request, body: bytes) -> Request:
+    """Return the request with its model, if the body has one."""
+    try:
+        return replace(request, headers={**request.headers, api.MODEL_HEADER: read_model(body)})
+    except InvalidBodyError:
+        return request
+
+
+def describe_miss(explanation: Explanation, body: bytes, models: list[str]) -> Explanation:
+    """Add the gateway's reason to the trace of a request that selects none of the models."""
+    choices = f"The model host serves: {', '.join(models)}."
+    try:
+        model = read_model(body)
+    except InvalidBodyError as error:
+        example = json.dumps({"model": models[0]})
+        hints = (f"The request body {error}. Try -d '{example}'.", choices)
+        return replace(explanation, attempts=tuple(map(_reject, explanation.attempts)), hints=hints)
+    if model in models:
+        return explanation
+    missing = f"The model {model[: api.MAX_NAME_LENGTH]!r} does not exist."
+    return replace(explanation, hints=(missing, choices))
+
+
+def _reject(attempt: Attempt) -> Attempt:
+    if not isinstance(attempt.answer, NoRoute):
+        return attempt
+    return replace(attempt, answer=replace(attempt.answer, status=400))

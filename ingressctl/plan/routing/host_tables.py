@@ -142,7 +142,8 @@ def relevant(
 
     This lets `explain` reconcile a few services instead of all of them. It relies on an object's
     name appearing in its hosts and paths, so nothing is dropped if a template omits the name. The
-    targets of a kept graph and of user-written routes are kept too, as are the model host's members.
+    targets of a kept graph and of user-written routes are kept too.
+    For the model host, its members are kept.
     """
     try:
         ingress = config.load_ingress(Reader(world, settings, providers={}))

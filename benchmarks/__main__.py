@@ -169,6 +169,29 @@ BENCHMARKS = (
         runs=1,
     ),
     Benchmark(
+        "models-cpu",
+        ("-m", "benchmarks.model_host", "cpu"),
+        (
+            ("added_ms_32768", "model host, 32 KB body: added gateway CPU", "ms", "<= 0.5"),
+            ("ratio_32768", "model host, 32 KB body: CPU / a service's own host", "", ""),
+            ("added_ms_1048576", "model host, 1 MB body: added gateway CPU", "ms", ""),
+        ),
+    ),
+    Benchmark(
+        "models-affinity",
+        ("-m", "benchmarks.model_host", "affinity"),
+        tuple(
+            (key + suffix, f"8 simulated pods, {label}: cache hits{what}", unit, target)
+            for key, label in (("shared", "shared prompts"), ("conversations", "conversations"))
+            for suffix, what, unit, target in (
+                ("_baseline", ", least request", "%", ""),
+                ("_hashed", ", affinity", "%", ""),
+                ("", ", affinity / least request", "", ">= 2"),
+            )
+        ),
+        runs=1,
+    ),
+    Benchmark(
         "activator",
         ("-m", "benchmarks.activator", "5000"),
         (

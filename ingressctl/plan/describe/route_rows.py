@@ -10,6 +10,7 @@ from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass, replace
 
 from ingressctl.api.knative import ingresses
+from ingressctl.api.model_host import MODEL_HEADER
 from ingressctl.api.refs import Ref, controller_ref
 from ingressctl.core.model import HeaderMatch, Redirect, Service, WeightedBackend
 from ingressctl.core.snapshot import Reader
@@ -245,7 +246,7 @@ def format_matches(rule: TableRule) -> str:
 
 
 def format_match(table_match: TableMatch) -> str:
-    """Format a match without spaces, as in ``POST:/v1/models/*,x-user=me``."""
+    """Format a match without spaces, as in ``POST:/v1/models/*,x-user=me`` or ``model=llama``."""
     inner = table_match.match
     method = f"{inner.method}:" if inner.method else ""
     parts = [
@@ -254,6 +255,8 @@ def format_match(table_match: TableMatch) -> str:
         if item.name not in HOST_HEADERS
     ]
     parts += [f"!{_format_header(item)}" for item in table_match.without]
+    if inner.headers and inner.headers[0].name == MODEL_HEADER:  # all models have the same paths
+        return "".join(",".join(parts).removeprefix(":").split())
     return "".join(f"{method}{','.join([_format_path(table_match), *parts])}".split())
 
 

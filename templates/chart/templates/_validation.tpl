@@ -81,6 +81,9 @@
 {{- fail "configuration.ingress.httpsRedirect would redirect every request: set tls.enabled, or gateway.trustedProxies if a load balancer terminates TLS" -}}
 {{- end -}}
 {{- end -}}
+{{- if and .Values.configuration.ingress.modelHost (not (and .Values.configuration.create (has "envoy" .Values.providers))) -}}
+{{- fail "configuration.ingress.modelHost needs configuration.create and envoy among providers; with KServe's ConfigMap, set ingress.modelHost there" -}}
+{{- end -}}
 {{- if and .Values.gatewayResource.create (not .Values.configuration.create) -}}
 {{- fail "gatewayResource.create needs configuration.create, which selects the Gateway: enable it, or create the Gateway yourself" -}}
 {{- end -}}

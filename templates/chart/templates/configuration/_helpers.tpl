@@ -46,12 +46,15 @@
   | toJson -}}
 {{- end -}}
 
-{{/* A JSON list of the configured domains, each followed by its wildcard. */}}
+{{/* A JSON list of the configured domains, each followed by its wildcard, and of other hosts. */}}
 {{- define "ingressctl.configuration.hosts" -}}
 {{- $ingress := .Values.configuration.ingress -}}
 {{- $hosts := list -}}
 {{- range prepend ($ingress.additionalIngressDomains | default list) ($ingress.ingressDomain | default "example.com") -}}
 {{- $hosts = concat $hosts (list . (printf "*.%s" .)) -}}
+{{- end -}}
+{{- with $ingress.modelHost -}}
+{{- if not (has (regexReplaceAll "^[^.]+" . "*") $hosts) }}{{ $hosts = append $hosts . }}{{ end -}}
 {{- end -}}
 {{- concat $hosts ($ingress.pathTemplateHosts | default list) | uniq | toJson -}}
 {{- end -}}

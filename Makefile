@@ -15,6 +15,7 @@ help:
 	@echo "make check  check formatting, types, import layers and released interfaces"
 	@echo "make e2e    run the tests on a real API server, istiod and a real node (needs Go and root)"
 	@echo "make e2e-full  also run every provider, Knative's conformance suites and the long scenarios"
+	@echo "make e2e-llama  serve a small language model with llama.cpp (downloads 500 MB)"
 	@echo "make soak   run the long fuzz, load and fault tests"
 	@echo "make bench  run the benchmarks"
 	@echo "make docs   regenerate the generated parts of the documentation"
@@ -22,18 +23,19 @@ help:
 	@echo "make dist   build the wheel and the chart (needs Helm)"
 	@echo "make image  build the image for amd64 and arm64 (needs Docker Buildx)"
 
-.PHONY: help test e2e e2e-full e2e-node e2e-traffic e2e-rest e2e-knative soak e2e-shell node-shell check bench demo docs readme chart lock clean
-.PHONY: check-workflows dist image site
+.PHONY: help test e2e e2e-full e2e-node e2e-traffic e2e-rest e2e-knative e2e-llama soak e2e-shell node-shell check bench demo docs readme chart lock clean
+.PHONY: llama-files check-workflows dist image site
 
 test: $(STAMP)
 	$(BIN)/python -m pytest -n 2 --dist worksteal tests $(ARGS)
 
 # The cluster binaries are built once per machine. Without Go, the tests are skipped.
 e2e: MARKERS = not soak and not full
-e2e-full e2e-knative: MARKERS = not soak
+e2e-full e2e-knative e2e-llama: MARKERS = not soak
 e2e-full e2e-knative: PROGRAMS = build-all
 PROGRAMS = build
 
+e2e-full: llama-files
 e2e e2e-full: $(STAMP)
 	$(BIN)/python -m e2e.bed $(PROGRAMS)
 	$(BIN)/python -m e2e.pods.images.kserve_home
@@ -63,6 +65,12 @@ e2e-knative: $(STAMP)
 	$(BIN)/python -m e2e.bed $(PROGRAMS)
 	$(BIN)/python -m e2e.pods.images.kserve_home
 	$(E2E) $(KNATIVE_TESTS) $(ARGS)
+
+e2e-llama: llama-files
+	$(E2E) e2e/test_llama.py $(ARGS)
+
+llama-files: $(STAMP)
+	$(BIN)/python -m e2e.llama
 
 SOAK_SECONDS ?= 3600
 SOAK_SEED ?= 1

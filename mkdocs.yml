@@ -20,6 +20,7 @@ nav:
   - Getting started:
       - getting-started/local.md
       - getting-started/cluster.md
+      - getting-started/local-models.md
   - Install:
       - install/helm.md
       - install/platforms.md
@@ -55,6 +56,7 @@ nav:
       - knative/commands.md
   - Operations:
       - operations/troubleshooting.md
+      - operations/sizing.md
       - operations/security.md
       - operations/admission.md
       - operations/mass-change-guard.md

@@ -14,6 +14,7 @@ from e2e import charts
 from e2e.bed import gateways, prerequisites, timing
 from e2e.bed.bed import ALL, CRDS, Bed
 from e2e.knative.network_layers import NetworkLayer
+from e2e.llama import files as llama_files
 from e2e.node import bucket
 from e2e.node.node import Node
 from e2e.pods.images import kserve_home
@@ -120,6 +121,15 @@ def kserve() -> Path:
     """Provide a Python interpreter with the kserve package installed."""
     try:
         return kserve_home.ensure_python()
+    except prerequisites.UnavailableError as error:
+        _skip_or_fail(error)
+
+
+@pytest.fixture(scope="session")
+def llama() -> tuple[Path, Path]:
+    """Provide llama.cpp's server and a model for it."""
+    try:
+        return llama_files.ensure_server(), llama_files.ensure_model()
     except prerequisites.UnavailableError as error:
         _skip_or_fail(error)
 

@@ -1,0 +1,60 @@
+"""Two releases share a cluster as the sizing page describes, each with its own namespaces."""
+
+import json
+import re
+
+import pytest
+
+from e2e import stub, terminal
+from e2e.bed import poll
+from e2e.node import workloads
+from e2e.terminal import SCALE_TO_ZERO, Terminal
+
+pytestmark = pytest.mark.full
+
+SIZING = terminal.ROOT / "docs" / "operations" / "sizing.md"
+TEAMS = {"east": "team-a", "west": "team-c"}
+# The node has too few CPUs for the requests of two replicas each.
+ONE_REPLICA = "--set replicas=1,gateway.replicas=1,knativeServing.activator.replicas=1"
+
+
+def build_service(namespace):
+    predictor = {**workloads.build_predictor(), "minReplicas": 0}
+    metadata = {"namespace": namespace, "annotations": {"autoscaling.knative.dev/window": "6s"}}
+    return workloads.build_service("model", {"predictor": predictor}, **metadata)
+
+
+def find_gateway(node, release):
+    name = f"{release}-ingressctl-gateway"
+    return json.loads(node.kubectl("get", "service", name, "-n", release, "-o=json"))["spec"][
+        "clusterIP"
+    ]
+
+
+def test_each_release_wakes_and_serves_only_its_own_services(node):
+    shell = Terminal(node)
+    for team in "abcd":
+        node.kubectl("create", "namespace", f"team-{team}")
+    crds = terminal.read_commands("Install", SCALE_TO_ZERO)[0].splitlines()[:2]
+    script, _ = terminal.read_commands("Divide a cluster among releases", SIZING)
+    shell.run("\n".join(crds))
+    shell.run(re.sub(r"$", f" {ONE_REPLICA}", script, flags=re.MULTILINE))
+    for release in TEAMS:
+        shell.run(
+            f"kubectl -n {release} wait deployment --all --for=condition=Available --timeout=5m"
+        )
+    workloads.apply_and_wait(node, *map(build_service, TEAMS.values()))
+
+    for release, team in TEAMS.items():
+        poll.until(
+            f"{team} has no pods",
+            lambda team=team: not node.list_pods("-n", team),
+            seconds=workloads.SECONDS,
+            interval=1,
+        )
+        gateway = find_gateway(node, release)
+        statuses = {
+            one: stub.fetch_status(gateway, f"model-{one}.example.com") for one in TEAMS.values()
+        }
+        assert statuses == {**dict.fromkeys(TEAMS.values(), 404), team: 200}
+        assert "Traceback" not in node.read_pod_logs(release)

@@ -13,7 +13,7 @@ from ingressctl.api import limits
 from ingressctl.api import model_host as api
 from ingressctl.api.refs import Raw, annotations_of, ref_of
 from ingressctl.core import findings
-from ingressctl.core.model_host import model_names
+from ingressctl.core.model_host import membership, model_names
 from ingressctl.core.provider import ProviderOutput, get_traits
 from ingressctl.core.results.outcome import Event, Finding, Outcome
 from ingressctl.core.snapshot import Reader
@@ -35,20 +35,27 @@ def apply(
     if not (outcome.provider or emission.routes):
         return outcome, emission
     joined = source.join_model_host(obj, emission.routes, reads)
-    provider = reads.providers.get(outcome.provider)
-    if provider is not None and not get_traits(provider).has_model_host:
-        joined = replace(joined, findings=_report_unsupported(obj, outcome.provider))
+    if annotations_of(obj).get(api.MODELS):
+        joined = replace(joined, findings=_find_obstacles(obj, outcome, joined, reads))
     if joined.findings or joined.routes is not emission.routes:
         found = (*emission.findings, *joined.findings)
         emission = replace(emission, routes=joined.routes, findings=found)
     return _report(obj, outcome, joined), emission
 
 
-def _report_unsupported(obj: Raw, provider: str) -> tuple[Finding, ...]:
-    if not annotations_of(obj).get(api.MODELS):
-        return ()
-    what, remedy = "routing by model name", "use the envoy provider, or call the service's own URL"
-    return (Finding.of("IC4001", ref_of(obj), provider=provider, what=what, remedy=remedy),)
+def _find_obstacles(
+    obj: Raw, outcome: Outcome, joined: Joined, reads: Reader
+) -> tuple[Finding, ...]:
+    """Return why models are not published. A service that is starting just has no route yet."""
+    name = outcome.provider
+    if name in reads.providers and not get_traits(reads.providers[name]).has_model_host:
+        what, remedy = "routing by model name", "use the envoy provider, or the service's own URL"
+        return (Finding.of("IC4001", ref_of(obj), provider=name, what=what, remedy=remedy),)
+    is_ready = conditions.get_status(outcome.status or {}, "Ready") == "True"
+    if joined.names or joined.findings or not is_ready:
+        return joined.findings
+    remedy = "give the service a public domain, or remove the annotation"
+    return (membership.report_unpublished(obj, "the service has no public host", remedy),)
 
 
 def _report(obj: Raw, outcome: Outcome, joined: Joined) -> Outcome:

@@ -31,13 +31,6 @@ from ingressctl.core.source.model_host import Joined, Routes
 from ingressctl.core.status import route_record
 from ingressctl.core.values import replace
 
-NOT_PUBLISHED = "IC8103"
-
-
-def load(reads: Reader) -> ModelHost | None:
-    """Return the model host's settings, or None if it is off. Raises ConfigError."""
-    return reads.derived(("model-host", reads.settings.config_namespace), _load)
-
 
 def join(
     obj: Raw,
@@ -48,31 +41,22 @@ def join(
     default_prefix: str = "",
 ) -> Joined:
     """Return the routes with the object's current models. `is_main` accepts its own host."""
-    try:
-        settings = load(reads)
-    except configmaps.ConfigError:
-        return Joined(routes)
-    membership, found = _read_membership(obj)
     routes = tuple(map(remove_models, routes))
-    if membership is None:
-        return Joined(routes, findings=found)
-    if settings is None or is_marked_private(obj):
-        return Joined(routes, findings=(_report_unpublished(obj, is_off=settings is None),))
-    names, lost = model_names.select(membership.names, ref_of(obj), reads)
+    try:
+        dispatch, found = _resolve(obj, default_prefix, reads)
+    except configmaps.ConfigError:  # a mistake in the configuration changes nothing
+        dispatch, found = None if is_marked_private(obj) else model_names.read_dispatch(obj), ()
     target = next(_iter_main_hosts(routes, is_main), None)
-    if not names or target is None:
-        return Joined(routes, findings=(*found, *lost))
+    if dispatch is None or target is None:
+        return Joined(routes, findings=found)
     route, group, host = target
-    dispatch = DispatchModels(
-        names,
-        host.name.lower(),
-        settings,
-        default_prefix if membership.path_prefix is None else membership.path_prefix,
-        membership.has_affinity,
-        membership.has_stream_usage,
-    )
-    member = _add_dispatch(route, group, dispatch)
-    return Joined(tuple(member if one is route else one for one in routes), names, (*found, *lost))
+    member = _add_dispatch(route, group, replace(dispatch, host=host.name.lower()))
+    return Joined(tuple(member if one is route else one for one in routes), dispatch.names, found)
+
+
+def report_unpublished(obj: Raw, text: str, remedy: str, path: str = "") -> Finding:
+    """Return the finding for an object that cannot join the model host."""
+    return Finding.of("IC8103", ref_of(obj), path=path, text=text, remedy=remedy)
 
 
 def mark_rules(group: HostGroup, *, has_affinity: bool) -> HostGroup:
@@ -94,7 +78,29 @@ def has_models(routes: Iterable[Route]) -> bool:
     return any(_is_marked(group) for route in routes for group in route.groups)
 
 
-def _load(reads: Reader) -> ModelHost | None:
+def _resolve(
+    obj: Raw, default_prefix: str, reads: Reader
+) -> tuple[DispatchModels | None, tuple[Finding, ...]]:
+    """Return the models that the object may publish, without their host. Raises ConfigError."""
+    desired, invalid = _read_membership(obj)
+    if desired is None:
+        return None, invalid
+    settings = reads.derived(("model-host", reads.settings.config_namespace), _load_settings)
+    if settings is None:
+        remedy = f"set ingress.modelHost in {configmaps.NAME}, or pass --model-host to up"
+        return None, (report_unpublished(obj, "no model host is configured", remedy),)
+    if is_marked_private(obj):
+        remedy = "remove the annotation or the visibility label"
+        return None, (report_unpublished(obj, "the service is cluster-local", remedy),)
+    names, lost = model_names.select(desired.names, ref_of(obj), reads)
+    prefix = default_prefix if desired.path_prefix is None else desired.path_prefix
+    dispatch = DispatchModels(
+        names, "", settings, prefix, desired.has_affinity, desired.has_stream_usage
+    )
+    return dispatch if names else None, (*invalid, *lost)
+
+
+def _load_settings(reads: Reader) -> ModelHost | None:
     text = reads.config(reads.settings.config_namespace, configmaps.NAME, "ingress")
     config = configmaps.parse_ingress(text, gateway_optional=True)
     if not config.modelHost:
@@ -109,30 +115,17 @@ def _read_membership(obj: Raw) -> tuple[api.Membership | None, tuple[Finding, ..
         desired = api.parse(annotations_of(obj))
     except api.MembershipError as invalid:
         error = invalid.error
-        finding = Finding.of(
-            NOT_PUBLISHED, ref_of(obj), path=error.path, text=error.message, remedy=error.remedy
-        )
+        finding = report_unpublished(obj, error.message, error.remedy, error.path)
         return model_names.read_served(obj), (finding,)
     is_frozen = is_paused(obj) and route_record.get_text(obj) is not None
     return model_names.read_served(obj) if is_frozen else desired, ()
-
-
-def _report_unpublished(obj: Raw, *, is_off: bool) -> Finding:
-    text, remedy = (
-        ("no model host is configured", f"set ingress.modelHost in {configmaps.NAME}")
-        if is_off
-        else ("the service is cluster-local", "remove the annotation or the visibility label")
-    )
-    return Finding.of(NOT_PUBLISHED, ref_of(obj), text=text, remedy=remedy)
 
 
 def _iter_main_hosts(
     routes: Routes, is_main: Callable[[Route, Host], bool]
 ) -> Iterator[tuple[Route, HostGroup, Host]]:
     for route in routes:
-        for group in route.groups:
-            if group.dead or not any(entry.reach == "public" for entry in group.entries):
-                continue
+        for group in filter(_is_public, route.groups):
             for host in group.hosts:
                 is_own = host.kind == "exact" and host.origin not in ("shared", "tag")
                 if host.reach == "public" and is_own and is_main(route, host):
@@ -140,15 +133,24 @@ def _iter_main_hosts(
 
 
 def _add_dispatch(route: Route, main: HostGroup, dispatch: DispatchModels) -> Route:
-    marked = mark_rules(main, has_affinity=dispatch.has_affinity)
+    """Mark every public group, because they may share a second hop that reports its backend."""
     shared = HostGroup(
         (Host(dispatch.settings.name, origin="shared"),),
         tuple(entry for entry in main.entries if entry.reach == "public"),
         (Rule("models", (), filters=(dispatch,)),),
         "models",
     )
-    groups = (marked if group is main else group for group in route.groups)
+    groups = (
+        mark_rules(group, has_affinity=dispatch.has_affinity and group is main)
+        if _is_public(group)
+        else group
+        for group in route.groups
+    )
     return route.with_groups((*groups, shared))
+
+
+def _is_public(group: HostGroup) -> bool:
+    return not group.dead and any(entry.reach == "public" for entry in group.entries)
 
 
 def _is_marked(group: HostGroup) -> bool:

@@ -12,6 +12,7 @@ from ingressctl.api import model_host as api
 from ingressctl.api.kserve import configmaps
 from ingressctl.api.refs import Raw, Ref, annotations_of, owner_of
 from ingressctl.core.kinds import KNATIVE_INGRESS, KNATIVE_SERVICE
+from ingressctl.core.model import DispatchModels
 from ingressctl.core.passes import ownership, tenancy
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Claim, Reader
@@ -56,14 +57,19 @@ def select(
     return kept, tuple(filter(None, checked.values()))
 
 
+def read_dispatch(obj: Raw) -> DispatchModels | None:
+    """Return the models in the object's record of served routes."""
+    groups = (group for route in route_record.read(obj) or () for group in route.groups)
+    return next(filter(None, (group.dispatch for group in groups)), None)
+
+
 def read_served(obj: Raw) -> api.Membership | None:
-    """Return the membership in the object's record of served routes."""
-    for route in route_record.read(obj) or ():
-        for served in filter(None, (group.dispatch for group in route.groups)):
-            return api.Membership(
-                served.names, served.path_prefix, served.has_affinity, served.has_stream_usage
-            )
-    return None
+    """Return the membership that the object is served with."""
+    if (served := read_dispatch(obj)) is None:
+        return None
+    return api.Membership(
+        served.names, served.path_prefix, served.has_affinity, served.has_stream_usage
+    )
 
 
 def _list_names(membership: api.Membership | None) -> tuple[str, ...]:

@@ -50,16 +50,13 @@ class ModelHost:
             pod.received.clear()
         return received
 
-    async def call_admin(self, method, path):
+    async def read_stats(self):
         connector = aiohttp.UnixConnector(str(bootstrap.get_admin_socket(self.envoy.directory)))
         async with (
             aiohttp.ClientSession(connector=connector) as admin,
-            admin.request(method, f"http://admin{path}") as response,
+            admin.get("http://admin/stats/prometheus") as response,
         ):
             return await response.text()
-
-    async def read_stats(self):
-        return await self.call_admin("GET", "/stats/prometheus")
 
     async def get_metric(self, name, **labels):
         """Return the sum of the matching series."""

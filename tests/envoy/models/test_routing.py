@@ -109,6 +109,9 @@ async def test_bad_bodies_get_a_clear_error_and_reach_no_backend(tmp_path):
             )
         assert not host.take_received()
 
+        labels = {"model": "down", "backend": "b-predictor", "code": 503}
+        assert await host.get_metric("envoy_model_requests", **labels) == 1
+
         large = build_body(5 << 19)
         assert (await host.send(send_chunked(large)))[0] == 200
         assert [item.body for item in host.take_received()] == [large]

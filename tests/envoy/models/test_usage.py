@@ -31,7 +31,7 @@ async def test_usage_is_logged_and_counted_for_responses_and_streams(tmp_path, m
     async with serve(tmp_path, objects, {"a-predictor": 1, "b-predictor": 1}) as host:
 
         def read_log():
-            lines = host.envoy.log.read_text().splitlines()
+            lines = host.envoy.log.read_text().split("\n")[:-1]
             return [json.loads(line) for line in lines if line.startswith("{")]
 
         host.pods["a-predictor/0"].delay = 0.1
@@ -49,10 +49,10 @@ async def test_usage_is_logged_and_counted_for_responses_and_streams(tmp_path, m
             for model in ("plain", "asks"):
                 assert await host.get_metric(f"envoy_model_{name}_tokens", model=model) == count
 
-        await host.call_admin("POST", "/reopen_logs")  # flushes the log
-        await host.run.until(lambda: len(read_log()) == 5)
+        while len(read_log()) < 5:  # Envoy writes the log when its buffer is full
+            await asyncio.gather(*(host.list_models() for _ in range(50)))
         fields = ("status", "model", "backend", "input_tokens", "output_tokens", "cached_tokens")
-        assert [tuple(map(line.get, fields)) for line in read_log()] == [
+        assert [tuple(map(line.get, fields)) for line in read_log()[:5]] == [
             (200, "plain", "a-predictor", 11, 3, 8),
             (200, "plain", "a-predictor", 0, 0, 0),
             (200, "asks", "b-predictor", 11, 3, 8),

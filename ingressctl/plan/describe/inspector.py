@@ -28,6 +28,7 @@ from ingressctl.plan.checks import activator, runner
 from ingressctl.plan.describe import (
     load_failures,
     owner_chain,
+    pending_edits,
     ready_state,
     revision_scales,
     rollout_state,
@@ -127,6 +128,8 @@ class Description:
     tags: tuple[TagRoute, ...] = ()
     rollout: Progress | None = None
     scales: tuple[RevisionScale, ...] = ()
+    pending_workloads: tuple[Ref, ...] = ()
+    """The workloads that lack an edit of the spec."""
 
     @property
     def ref(self) -> Ref:
@@ -198,6 +201,7 @@ def describe(
     untagged = (row for row in rows if all(tag.header or tag.host != row.host for tag in tags))
     splits = traffic_splits.find(node, untagged, snapshot, progress)
     node = traffic_splits.mark_starting_canaries(node, splits)
+    pending = pending_edits.list_outdated(node, snapshot, settings, now=now, providers=providers)
     is_partial = bool(forbidden - kind_names.DETAIL_KINDS)
     return Description(
         obj,
@@ -217,6 +221,7 @@ def describe(
         tags,
         progress,
         revision_scales.find(node, snapshot),
+        tuple(pending),
     )
 
 

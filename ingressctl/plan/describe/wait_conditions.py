@@ -138,6 +138,9 @@ def _evaluate_rollout(description: Description, settings: Settings) -> WaitStatu
     for error in description.step.errors if description.step else ():
         if error.where == "admission":  # the last valid spec is still being served
             return WaitStatus(False, RootCause.from_error(error, ref), is_terminal=True)
+    for workload in description.pending_workloads:
+        text = f"the controller has not applied the latest change to {workload} yet"
+        return WaitStatus(False, RootCause(ref, "", text))
     if failed := _evaluate_update(description):
         return failed
     shares = [share for split in description.splits for share in split.shares]

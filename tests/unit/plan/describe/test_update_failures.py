@@ -92,6 +92,26 @@ def test_failed_revision_ends_the_wait(isvc_status, condition):
     assert (status.is_terminal, status.cause.reason) == (True, "ExitCode3")
 
 
+@pytest.mark.parametrize("write", [("routes",), SETTINGS.write])
+@pytest.mark.parametrize("mode", ["Standard", "Knative"])
+def test_edit_that_is_not_reconciled_yet_is_waited_for(mode, write):
+    objects, by_kind = deploy(mode)
+    isvc, settings = by_kind["InferenceService"], Settings(write=frozenset(write))
+    by_kind["Deployment"]["status"] = ready("True", kind="Available")
+
+    def evaluate():
+        world, providers = Snapshot.of(objects), registry.load_providers()
+        found = inspector.describe(isvc, world, settings, now=NOW, providers=providers)
+        return wait_conditions.evaluate(found, wait_conditions.parse("rollout"), settings)
+
+    assert evaluate().met
+    isvc["spec"]["predictor"]["containers"][0]["image"] = "registry.example/iris:next"
+    assert "has not applied the latest change" in evaluate().cause.text
+    workload = by_kind["Deployment" if mode == "Standard" else "Service"]
+    workload["spec"]["template"]["spec"]["containers"][0]["image"] = "mirror.example/iris:next"
+    assert evaluate().met
+
+
 @pytest.mark.parametrize("mode", ["Standard", "Knative"])
 def test_fix_that_is_not_reconciled_yet_is_waited_for(mode):
     cluster = start_update("CrashLoopBackOff") if mode == "Standard" else crash_revision("False")

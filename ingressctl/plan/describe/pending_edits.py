@@ -1,0 +1,61 @@
+"""Detect an edit of an InferenceService that its controller has yet to apply to the workloads.
+
+The status cannot show this, because its observedGeneration is that of a workload. Nor can whole
+workloads be compared, because the controller may be KServe or have other settings. So an edit
+is pending while a text that the spec sets for the pods, such as a storageUri, is missing there.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+from dataclasses import replace
+from datetime import datetime
+
+from ingressctl.api.kserve import inferenceservices
+from ingressctl.api.refs import Ref
+from ingressctl.core.kinds import KNATIVE_SERVICE
+from ingressctl.core.provider import Provider
+from ingressctl.core.settings import Settings
+from ingressctl.core.snapshot import Snapshot
+from ingressctl.core.source.checks import get_spec
+from ingressctl.plan.describe.owner_chain import OwnerNode
+from ingressctl.plan.describe.traffic_splits import DEPLOYMENT
+from ingressctl.plan.simulate import engine
+
+_REFORMATTED = frozenset({"resources", "sizeLimit", "divisor"})
+"""Fields with quantities, which the API server stores in another notation."""
+
+
+def list_outdated(
+    node: OwnerNode,
+    world: Snapshot,
+    settings: Settings,
+    *,
+    now: datetime,
+    providers: Mapping[str, Provider],
+) -> Iterator[Ref]:
+    """Yield the workloads whose pod template lacks something that the owner's spec sets."""
+    if node.ref[:2] != inferenceservices.KIND:
+        return
+    settings = replace(settings, write=settings.write | {"workloads"}, beside_kserve=False)
+    only = frozenset({node.ref})
+    simulation = engine.run(world, settings, now=now, providers=providers, only=only, passes=1)
+    desired = {one.ref: one.body for step in simulation.steps for one in step.outcome.children}
+    written = set(_iter_texts(get_spec(node.obj or {})))
+    for child in node.children:
+        if child.obj and child.ref in desired and child.ref[:2] in (DEPLOYMENT, KNATIVE_SERVICE):
+            new, old = (get_spec(obj).get("template") for obj in (desired[child.ref], child.obj))
+            if old and written.intersection(_iter_texts(new)).difference(_iter_texts(old)):
+                yield child.ref
+
+
+def _iter_texts(value: object, field: str = "") -> Iterator[str]:
+    if isinstance(value, str) and value:
+        # Admission policies often move images to a mirror registry.
+        yield value.rpartition("/")[2].partition("@")[0] if field == "image" else value
+    elif isinstance(value, Mapping) and field not in _REFORMATTED:
+        for key, item in value.items():
+            yield from _iter_texts(item, key)
+    elif isinstance(value, list | tuple):
+        for item in value:
+            yield from _iter_texts(item)

@@ -18,8 +18,18 @@ class InvalidNameError(ValueError):
     """A name, host or template is invalid. The message is shown to users."""
 
 
+class HostTooLongError(InvalidNameError):
+    """A host, or one of its labels, is longer than DNS allows."""
+
+
 class PathFault(InvalidNameError):
     """A pathTemplate does not render a valid path."""
+
+
+def build_host_error(host: str, message: str) -> InvalidNameError:
+    """Return the error for an invalid host."""
+    is_long = len(host) > dns.SUBDOMAIN_LIMIT or max(map(len, host.split("."))) > dns.LABEL_LIMIT
+    return HostTooLongError(message) if is_long else InvalidNameError(message)
 
 
 def render_host(
@@ -55,7 +65,7 @@ def render_host(
             f"domainTemplate {template!r} needs {', '.join(missing)}, which {name} lacks: "
             "set it or change the template"
         )
-    raise InvalidNameError(_format_invalid_host(host, template, problem))
+    raise build_host_error(host, _format_invalid_host(host, template, problem))
 
 
 @lru_cache(maxsize=256)
@@ -75,7 +85,7 @@ def _render_host_cached(template: str, name: str, namespace: str, domain: str) -
     }
     host, problem = _render_and_validate(template, values)
     if problem:
-        raise InvalidNameError(_format_invalid_host(host, template, problem))
+        raise build_host_error(host, _format_invalid_host(host, template, problem))
     return host
 
 

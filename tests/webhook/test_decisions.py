@@ -146,3 +146,17 @@ def test_a_broken_config_map_can_be_repaired_one_key_at_a_time():
     assert not decision.errors
     assert list_paths(decision.existing) == ["data.deploy"]
     assert review_config(config_map(ingress="{", deploy="["), old).errors
+
+
+@pytest.mark.parametrize("kind", ["InferenceService", "InferenceGraph"])
+def test_a_public_host_that_is_too_long_is_denied(kind):
+    obj = service(annotations={"serving.kserve.io/deploymentMode": "Standard"})
+    if kind == "InferenceGraph":
+        nodes = {"root": {"routerType": "Sequence", "steps": [{"serviceName": "iris"}]}}
+        obj |= {"apiVersion": "serving.kserve.io/v1alpha1", "kind": kind, "spec": {"nodes": nodes}}
+    obj["metadata"] |= {"name": "a" * 40, "namespace": "b" * 30}
+    assert list_paths(review(obj).errors) == ["metadata.name"]
+    assert not review(obj, compat="kserve").errors
+    assert not review(obj, old=copy.deepcopy(obj)).errors
+    obj["metadata"]["labels"] = {"networking.kserve.io/visibility": "cluster-local"}
+    assert not review(obj).errors

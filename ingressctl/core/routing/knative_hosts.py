@@ -90,8 +90,8 @@ def render_host(
     )
     problem = dns.fqdn_fault(host)
     if problem:
-        raise naming.InvalidNameError(
-            f'invalid domain name "{host}" from domain-template: {problem}'
+        raise naming.build_host_error(
+            host, f'invalid domain name "{host}" from domain-template: {problem}'
         )
     return host
 

@@ -10,10 +10,17 @@ from ingressctl.api.admission.graphs import cross_graph
 from ingressctl.api.kserve import configmaps, inferencegraphs, inferenceservices
 from ingressctl.api.kserve.inferenceservices import FieldTypeError, InferenceService
 from ingressctl.api.refs import Raw, Ref, annotations_of, ref_of, uid_of
+from ingressctl.api.switches import Switch
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Kind, Reader, Snapshot
-from ingressctl.sources.kserve.common import configuration, deployment_modes, public_access
-from ingressctl.sources.kserve.inferenceservice import validation
+from ingressctl.sources.kserve.common import (
+    configuration,
+    deployment_modes,
+    host_lengths,
+    public_access,
+)
+from ingressctl.sources.kserve.inferencegraph import claims as graph_claims
+from ingressctl.sources.kserve.inferenceservice import claims, validation
 from ingressctl.sources.kserve.inferenceservice.podspec import placeholders
 
 RUNTIMES: tuple[Kind, ...] = (
@@ -47,14 +54,19 @@ def find_service_errors(obj: Raw, reads: Reader) -> tuple[admission.FieldError, 
     try:
         service = InferenceService(obj)
         mode = deployment_modes.resolve(service, configuration.load(reads), reads)
-        return () if mode == "ModelMesh" else validation.find_errors(service, mode, reads)
+        errors = () if mode == "ModelMesh" else validation.find_errors(service, mode, reads)
     except (FieldTypeError, configmaps.ConfigError):
         return ()  # both are reported separately
+    switch = Switch.VALIDATE_PREDICTOR_NAMES
+    return errors or host_lengths.find_errors(obj, reads, claims.list_hosts, switch)
 
 
 def find_graph_errors(obj: Raw, reads: Reader) -> tuple[admission.FieldError, ...]:
     """Return the errors, beyond those of `admit`, for which the reconciler would reject a graph."""
-    return tuple(public_access.find_errors(annotations_of(obj)))
+    return (
+        *public_access.find_errors(annotations_of(obj)),
+        *host_lengths.find_errors(obj, reads, graph_claims.list_hosts, Switch.GRAPH_VALIDATE_NAME),
+    )
 
 
 def _assume_deployed(old: Raw, world: Snapshot, settings: Settings) -> Raw:

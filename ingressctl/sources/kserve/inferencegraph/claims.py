@@ -27,15 +27,18 @@ from ingressctl.sources.kserve.inferencegraph.scope import GraphScope
 def list_claims(obj: Raw, reads: Reader) -> tuple[Claim, ...]:
     """Return a claim for each public host of the graph."""
     try:
-        graph = view.get_view(obj, reads.world)
-        config, router = configuration.load(reads), configmaps.RouterConfig()
-        mode = reconcile.resolve_mode(graph, config, reads)
-        names = tuple(
-            _iter_public_hosts(GraphScope(graph, config, router, mode, reads, graph.spec))
-        )
+        names = tuple(list_hosts(obj, reads))
     except (configmaps.ConfigError, FieldTypeError, naming.InvalidNameError):
         return claim_priority.build_claims(obj, (), reads, kept=True)
     return claim_priority.build_claims(obj, names, reads)
+
+
+def list_hosts(obj: Raw, reads: Reader) -> Iterator[str]:
+    """Return the public hosts. Raises ConfigError, FieldTypeError or InvalidNameError."""
+    graph = view.get_view(obj, reads.world)
+    config, router = configuration.load(reads), configmaps.RouterConfig()
+    mode = reconcile.resolve_mode(graph, config, reads)
+    return _iter_public_hosts(GraphScope(graph, config, router, mode, reads, graph.spec))
 
 
 def _iter_public_hosts(scope: GraphScope) -> Iterator[str]:

@@ -66,6 +66,15 @@ def _list_host_claims(obj: Raw, reads: Reader) -> tuple[Claim, ...]:
     )
 
 
+def list_hosts(obj: Raw, reads: Reader) -> Iterable[str]:
+    """Return the public hosts. Raises ConfigError, FieldTypeError or InvalidNameError."""
+    service = InferenceService(obj)
+    mode = deployment_modes.resolve(service, configuration.load(reads), reads)
+    if mode == "ModelMesh":
+        return ()
+    return _list_public_hosts(service, mode, configuration.load_ingress(reads), reads)
+
+
 def _list_public_hosts(
     service: InferenceService, resolved: str, ingress: IngressConfig, reads: Reader
 ) -> Iterable[str]:

@@ -81,22 +81,31 @@ def _check(
     step = context.steps.get(ref)
     mode = (step.outcome.status or {}).get("deploymentMode") if step else None
     if mode == "Standard":
+        yield from _check_knative_annotations(ref, scaled)
         errors = _check_standard(scaled)
     elif mode == "Knative" and not scaled.path.startswith("spec.canary"):
         errors = _check_knative(scaled, dropped, ref[:2] == inferencegraphs.KIND, context)
     else:
         return
-    for error in errors:
-        yield Finding.of("IC1402", ref, path=error.path, text=error.message, remedy=error.remedy)
+    yield from (_to_finding(ref, error) for error in errors)
 
 
-def _check_standard(scaled: _Scaled) -> Iterator[FieldError]:
+def _to_finding(ref: Ref, error: FieldError) -> Finding:
+    return Finding.of("IC1402", ref, path=error.path, text=error.message, remedy=error.remedy)
+
+
+def _check_knative_annotations(ref: Ref, scaled: _Scaled) -> Iterator[Finding]:
+    """Many manifests keep Knative's tuning in Standard mode, so only lost bounds are warnings."""
     for key in scaled.annotations:
         if key.startswith(autoscaling.PREFIX):
             field = _FIELDS.get(autoscaling_hints.find_name(key))
             remedy = f"set {field} instead" if field else f"remove it, or {_USE_KNATIVE}"
             message = f"annotation {key} has no effect in Standard mode"
-            yield FieldError(message, scaled.locate(key), remedy)
+            finding = _to_finding(ref, FieldError(message, scaled.locate(key), remedy))
+            yield finding.lower_if(field not in ("minReplicas", "maxReplicas"))
+
+
+def _check_standard(scaled: _Scaled) -> Iterator[FieldError]:
     yield from scaled.report_fields(
         "containerConcurrency", "in Standard mode", f"remove it, or {_USE_KNATIVE}"
     )

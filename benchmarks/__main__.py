@@ -118,6 +118,22 @@ ROUTER_FIGURES = (
     ("cpu_us", "CPU per request", "us"),
 )
 
+_OBSERVED = (
+    ("cores", "CPU", "cores", ""),
+    ("scrape_late_s", "latest scrape", "s", ""),
+    ("surge_max_s", "surge to scale-up, slowest", "s", ""),
+    ("wake_p50_ms", "held request to scale-up, p50", "ms", ""),
+)
+AUTOSCALER_FIGURES = {
+    "knative": _OBSERVED,
+    "ingressctl": (
+        *_OBSERVED,
+        ("wake_ratio", "the same / without busy revisions", "", "<= 2"),
+        ("late_s", "latest decision, at most", "s", "<= 1"),
+        ("resync_late_s", "the same during a resync", "s", "<= 1"),
+    ),
+}
+
 BENCHMARKS = (
     define_render_benchmark("Knative", "istio"),
     define_render_benchmark("Standard", "gateway_api"),
@@ -251,6 +267,18 @@ BENCHMARKS = (
         seconds=7200,
     ),
     Benchmark(
+        "autoscaling",
+        ("-m", "benchmarks.autoscaling", "100", "1000"),
+        tuple(
+            (f"{name}_{size}_{key}", f"{size:,} busy revisions, {name}: {label}", unit, target)
+            for size in (100, 1000)
+            for name in ("ingressctl", "knative")
+            for key, label, unit, target in AUTOSCALER_FIGURES[name]
+        ),
+        runs=1,
+        seconds=3600,
+    ),
+    Benchmark(
         "admission",
         ("-m", "benchmarks.admission", "10000"),
         (
@@ -287,6 +315,16 @@ BENCHMARKS = (
         "file",
         ("-m", "benchmarks.file_change"),
         (("p50", "up: file change to first response: p50", "ms", "< 100"),),
+        runs=1,
+    ),
+    Benchmark(
+        "router-release",
+        ("-m", "benchmarks.router.release"),
+        (
+            ("one", "Sequence, one connection: throughput / 1b727284", "", ">= 1.35"),
+            ("relay", "the same for a relay that parses nothing", "", ""),
+            ("many", "Sequence, 64 connections: throughput / 1b727284", "", ">= 1"),
+        ),
         runs=1,
     ),
     *(define_router_benchmark(shape) for shape in graphs.SHAPES),

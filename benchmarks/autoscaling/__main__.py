@@ -12,6 +12,7 @@ import json
 import subprocess
 import sys
 import tempfile
+import time
 from pathlib import Path
 
 from benchmarks import isolation
@@ -28,8 +29,7 @@ from e2e.pods.network import commands
 from e2e.scale import cluster
 from ingressctl.cluster.client import codec
 from ingressctl.cluster.client.rest import RestClient
-from ingressctl.core.serving.resources import POD_AUTOSCALER
-from ingressctl.core.status import conditions
+from ingressctl.core.serving import resources
 
 PROGRAMS = (
     *(programs.ETCD, programs.APISERVER, programs.KUBECTL, programs.HELM),
@@ -37,7 +37,7 @@ PROGRAMS = (
 )
 AUTOSCALERS = {"ingressctl": autoscalers.run_ingressctl, "knative": autoscalers.run_knative}
 WAKEUPS, SURGES = 15, 10
-SETTLE_SECONDS = 10
+SETTLE_SECONDS, MAX_SETTLE_SECONDS = 12, 420
 
 
 class Run:
@@ -67,20 +67,21 @@ class Run:
         return figures
 
     async def _wait_until_settled(self) -> None:
-        """Wait until every revision is Ready or idle, and every pod is being scraped."""
-        path = cluster.get_list_path(POD_AUTOSCALER, revisions.NAMESPACE)
-        async with asyncio.timeout(measurements.TIMEOUT_SECONDS):
-            while True:
-                await asyncio.sleep(2 + self._size / 100)
-                pages = self._api.list_pages(path, codec.decode_object)
-                statuses = [obj.get("status") or {} async for items, _ in pages for obj in items]
-                pending = sum(not _is_initialized(status) for status in statuses)
-                if not pending:
-                    break
-                log_progress(f"{pending} PodAutoscalers are not initialized")
-            while self._size and len(await self._fleet.take_intervals()) < self._size:
-                await asyncio.sleep(SETTLE_SECONDS / 2)
-        await asyncio.sleep(SETTLE_SECONDS)
+        """Wait until the autoscaler stops writing. One that never does is measured anyway."""
+        deadline, before = time.monotonic() + MAX_SETTLE_SECONDS, None
+        while (versions := await self._list_versions()) != before and time.monotonic() < deadline:
+            before = versions
+            await asyncio.sleep(SETTLE_SECONDS + self._size / 100)
+
+    async def _list_versions(self) -> set[str]:
+        return {
+            obj["metadata"]["resourceVersion"]
+            for kind in (resources.POD_AUTOSCALER, resources.SERVERLESS_SERVICE, resources.METRIC)
+            async for items, _ in self._api.list_pages(
+                cluster.get_list_path(kind, revisions.NAMESPACE), codec.decode_object
+            )
+            for obj in items
+        }
 
     async def _measure_one(self, autoscaler: Autoscaler, cold: list[str]) -> Figures:
         controller = autoscaler.controller
@@ -96,10 +97,6 @@ class Run:
             figures["late_s"] = measurements.find_worst_lateness(controller, before)
             figures |= await measurements.measure_resync(controller)
         return figures
-
-
-def _is_initialized(status: dict[str, object]) -> bool:
-    return conditions.get_status(status, "ScaleTargetInitialized") == "True"
 
 
 async def measure_all(bed: Bed, options: argparse.Namespace) -> Figures:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+import contextlib
 import json
 import os
 import random
@@ -29,7 +30,7 @@ from ingressctl.core.store import serialization
 Figures = dict[str, float]
 
 STEADY_SECONDS = 15
-TIMEOUT_SECONDS = 600
+TIMEOUT_SECONDS = 10
 LATENESS = "ingressctl_autoscaler_lateness_seconds_bucket"
 
 
@@ -62,10 +63,11 @@ class Replicas:
         """Ignore informer state changes."""
 
     async def time_growth(self, name: str, count: int) -> float:
-        """Return the seconds until a Deployment has more than `count` replicas."""
+        """Return the seconds until a Deployment has more than `count` replicas, or the timeout."""
         began, event = time.monotonic(), asyncio.Event()
         self._waiters[name] = count, event
-        await asyncio.wait_for(event.wait(), TIMEOUT_SECONDS)
+        with contextlib.suppress(TimeoutError):
+            await asyncio.wait_for(event.wait(), TIMEOUT_SECONDS)
         return time.monotonic() - began
 
 

@@ -52,6 +52,8 @@ class Settings:
     """The namespaces that a controller watches; empty means all. None outside of a controller."""
     predicted: frozenset[Ref] = frozenset()
     """The objects that a simulation of Serving leaves out. Their routes are predicted instead."""
+    pruned: frozenset[Ref] = frozenset()
+    """The objects that a previewed change deletes."""
 
     @property
     def replaces_serving(self) -> bool:

@@ -52,6 +52,8 @@ def command(
     public are introduced warnings. Suppress findings with --ignore or the ingressctl.dev/ignore
     annotation. Unused suppressions are reported.
 
+    With -R, each environment of the repository is checked, unless the baseline is a cluster.
+
     On a cluster, the installation is checked too: CRDs, gateways, webhooks, and the controller's
     availability and permissions. --provider, --write and --beside default to the controller's.
 
@@ -65,7 +67,7 @@ def command(
       ingressctl check -f model.yaml --ignore IC2101=InferenceService/default/model
     """
     with diagnostics.handle_errors(output_flags) as printer:
-        context = command_context.build(
+        contexts = command_context.build_each(
             input_flags,
             reconcile_flags,
             provider_flags,
@@ -75,32 +77,55 @@ def command(
             whole=True,
             reconciles_base=True,
         )
-        if kinds.INFERENCE_SERVICE in context.forbidden:
-            raise CommandError.of(
-                "cannot check the cluster: no permission to list InferenceServices",
-                "request the permission, select a namespace with -n, "
-                "or check only files with -f and --against none",
-            )
-        if input_flags.filename or input_flags.kustomize:
-            context = pruning.handle_missing(context, input_flags.namespace, printer, prune=prune)
-        installed = _read_installation(context, base, printer)
-        if installed:
-            settings = controllers.adopt_settings(
-                context.settings, installed.controllers, context.providers
-            )
-            context = replace(context, settings=settings)
-        comparison = finding_report.compare(
-            _check_base(context, installed),
-            (*_check_overlay(context, installed), *_check_traffic(context)),
-        )
-        comparison = _apply_suppressions(comparison, context, exit_flags)
-        if output_format == "json":
-            printer.print_json(_to_json(comparison, context))
-        else:
-            printer.print_lines(_format_lines(comparison, context, printer.paint))
+        introduced: list[Finding] = []
+        documents = []
+        for loaded in contexts:
+            context = loaded
+            _require_permission(context)
+            if input_flags.filename or input_flags.kustomize:
+                context = pruning.handle_missing(
+                    context, input_flags.namespace, printer, prune=prune
+                )
+            comparison = _check(context, base, exit_flags, printer)
+            introduced += comparison.introduced
+            if output_format == "json":
+                documents.append(_to_json(comparison, context))
+            else:
+                heading = [f"Environment {context.environment}"] if context.environment else []
+                printer.print_lines((*heading, *_format_lines(comparison, context, printer.paint)))
+        if documents:
+            printer.print_json(_merge_json(documents))
         diagnostics.exit_command(
-            failed=False, has_changes=False, findings=comparison.introduced, exit_flags=exit_flags
+            failed=False, has_changes=False, findings=introduced, exit_flags=exit_flags
         )
+
+
+def _require_permission(context: CommandContext) -> None:
+    if kinds.INFERENCE_SERVICE in context.forbidden:
+        raise CommandError.of(
+            "cannot check the cluster: no permission to list InferenceServices",
+            "request the permission, select a namespace with -n, "
+            "or check only files with -f and --against none",
+        )
+
+
+def _check(
+    context: CommandContext,
+    base: options.BaselineFlags,
+    exit_flags: options.ExitFlags,
+    printer: console.Printer,
+) -> Comparison:
+    installed = _read_installation(context, base, printer)
+    if installed:
+        settings = controllers.adopt_settings(
+            context.settings, installed.controllers, context.providers
+        )
+        context = replace(context, settings=settings)
+    comparison = finding_report.compare(
+        _check_base(context, installed),
+        (*_check_overlay(context, installed), *_check_traffic(context)),
+    )
+    return _apply_suppressions(comparison, context, exit_flags)
 
 
 def _read_installation(
@@ -190,13 +215,26 @@ def _list_groups(comparison: Comparison) -> Iterator[tuple[str, str, tuple[Findi
         yield name, title, getattr(comparison, name)
 
 
-def _to_json(comparison: Comparison, context: CommandContext) -> dict[str, Any]:
-    if not _should_compare(context):
-        return {"findings": [console.finding_to_json(item) for item in comparison.introduced]}
+def _to_json(comparison: Comparison, context: CommandContext) -> dict[str, list[Any]]:
+    groups = {name: found for name, _, found in _list_groups(comparison)}
+    environment = {"environment": context.environment} if context.environment else {}
     return {
-        name: [console.finding_to_json(item) for item in found]
-        for name, _, found in _list_groups(comparison)
+        name: [console.finding_to_json(item) | environment for item in found]
+        for name, found in (
+            groups if _should_compare(context) else {"findings": comparison.introduced}
+        ).items()
     }
+
+
+def _merge_json(documents: list[dict[str, list[Any]]]) -> dict[str, list[Any]]:
+    """Join the results of the environments. A new one has no baseline to compare with."""
+    merged: dict[str, list[Any]] = {}
+    has_baseline = any("introduced" in document for document in documents)
+    for name, found in (item for document in documents for item in document.items()):
+        merged.setdefault("introduced" if has_baseline and name == "findings" else name, []).extend(
+            found
+        )
+    return merged
 
 
 def _format_lines(

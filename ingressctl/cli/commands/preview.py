@@ -2,13 +2,14 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from typing import Annotated, Literal
 
 import typer
 
 from ingressctl.cli import diagnostics, options
 from ingressctl.cli.inputs import command_context, pruning
-from ingressctl.cli.output import console, preview_format, traffic_format
+from ingressctl.cli.output import console, markdown, preview_format, traffic_format
 from ingressctl.cli.output.progress import Progress
 from ingressctl.cli.output.route_map import content, page
 from ingressctl.core.results.outcome import Finding
@@ -20,6 +21,8 @@ from ingressctl.plan.traffic import report
 OutputFormat = Literal[
     "diff", "human", "summary", "yaml", "json", "github", "traffic", "traffic-json", "html"
 ]
+_REPEATABLE = ("diff", "human", "summary", "github", "traffic")
+"""The formats that can show several environments one after another."""
 
 
 @options.command
@@ -69,63 +72,86 @@ def command(
       ingressctl preview -f model.yaml --set config-domain.data.example.org=
     """
     with diagnostics.handle_errors(output_flags) as printer:
-        with Progress("Reading manifests", quiet=printer.quiet) as progress:
-            context = _load(
-                input_flags, reconcile_flags, provider_flags, base, printer, prune=prune
+        with Progress("Reading manifests", quiet=printer.quiet):
+            flags = (input_flags, reconcile_flags, provider_flags, base)
+            contexts = list(
+                _load(*flags, printer, prune=prune, use_all=output_format in _REPEATABLE)
             )
-            progress.step = f"Reconciling {len(context.overlay.inputs):,} objects"
-            result = builder.build_preview(
-                context.overlay,
-                context.settings,
-                now=context.now,
-                providers=context.providers,
-                everything=show_all,
-            )
-            progress.step = "Comparing routes"
-            traffic = report.build_report(
-                result, context.settings, now=context.now, providers=context.providers
-            )
-        findings = diagnostics.prepare_findings(
-            (
-                *context.overlay.duplicates,
-                *result.rejections,
-                *result.findings,
-                *traffic.failures,
-                *report.iter_findings(traffic.changes),
-            ),
-            context,
-            exit_flags,
+        codes = [
+            _preview(item, output_format, exit_flags, printer, show_all=show_all)
+            for item in contexts
+        ]
+        raise typer.Exit(max(codes))
+
+
+def _preview(
+    context: command_context.CommandContext,
+    output_format: OutputFormat,
+    exit_flags: options.ExitFlags,
+    printer: console.Printer,
+    *,
+    show_all: bool,
+) -> int:
+    """Print the preview of one environment, and return its exit code."""
+    with Progress(
+        f"Reconciling {len(context.overlay.inputs):,} objects", quiet=printer.quiet
+    ) as progress:
+        result = builder.build_preview(
+            context.overlay,
+            context.settings,
+            now=context.now,
+            providers=context.providers,
+            everything=show_all,
         )
-        findings = tuple(
-            finding
-            for finding in findings
-            if show_all
-            or not _is_about_defaults(finding, context)
-            or finding_report.has_level((finding,), exit_flags.fail_on)
+        progress.step = "Comparing routes"
+        traffic = report.build_report(
+            result, context.settings, now=context.now, providers=context.providers
         )
-        printer.print_findings(findings, threshold=exit_flags.fail_on)
-        has_errors = diagnostics.report_errors(result.errors, findings, context, printer)
-        failed = (
-            has_errors
-            or bool(result.rejections)
-            or finding_report.has_provider_failure(result.findings)
+    if context.environment and output_format == "github":
+        printer.print_lines(("", f"## Environment {markdown.format_code(context.environment)}", ""))
+    elif context.environment:
+        printer.print_lines([f"Environment {context.environment}"])
+    findings = diagnostics.prepare_findings(
+        (
+            *diagnostics.check_inputs(context),
+            *result.rejections,
+            *result.findings,
+            *traffic.failures,
+            *report.iter_findings(traffic.changes),
+        ),
+        context,
+        exit_flags,
+    )
+    findings = tuple(
+        finding
+        for finding in findings
+        if show_all
+        or not _is_about_defaults(finding, context)
+        or finding_report.has_level((finding,), exit_flags.fail_on)
+    )
+    printer.print_findings(findings, threshold=exit_flags.fail_on)
+    has_errors = diagnostics.report_errors(result.errors, findings, context, printer)
+    failed = (
+        has_errors
+        or bool(result.rejections)
+        or finding_report.has_provider_failure(result.findings)
+    )
+    if not (failed and output_format in ("yaml", "json")):  # partial output is unsafe to apply
+        _print(
+            result,
+            traffic,
+            findings,
+            output_format,
+            printer,
+            everything=show_all,
+            notice=context.prune_notice,
         )
-        if not (failed and output_format in ("yaml", "json")):  # partial output is unsafe to apply
-            _print(
-                result,
-                traffic,
-                findings,
-                output_format,
-                printer,
-                everything=show_all,
-                notice=context.prune_notice,
-            )
-        diagnostics.exit_command(
-            failed=failed,
-            has_changes=any(True for _ in result.iter_changes()),
-            findings=findings,
-            exit_flags=exit_flags,
-        )
+    return diagnostics.compute_exit_code(
+        failed=failed,
+        has_changes=any(True for _ in result.iter_changes()),
+        findings=findings,
+        exit_flags=exit_flags,
+    )
 
 
 def _load(
@@ -136,10 +162,11 @@ def _load(
     printer: console.Printer,
     *,
     prune: bool,
-) -> command_context.CommandContext:
+    use_all: bool,
+) -> Iterator[command_context.CommandContext]:
     """Load the change. --set alone is a change, but --prune needs files to compare with."""
     need_files = prune or not reconcile_flags.set
-    context = command_context.build(
+    contexts = command_context.build_each(
         input_flags,
         reconcile_flags,
         provider_flags,
@@ -147,10 +174,14 @@ def _load(
         printer,
         need_files=need_files,
         whole=prune,
+        use_all=use_all,
     )
     if not (input_flags.filename or input_flags.kustomize):
-        return context
-    return pruning.handle_missing(context, input_flags.namespace, printer, prune=prune)
+        return contexts
+    return (
+        pruning.handle_missing(item, input_flags.namespace, printer, prune=prune)
+        for item in contexts
+    )
 
 
 def _is_about_defaults(finding: Finding, context: command_context.CommandContext) -> bool:

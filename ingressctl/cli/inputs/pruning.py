@@ -27,7 +27,9 @@ def handle_missing(
     """Delete the missing objects from the snapshot, or report how many were left out."""
     missing = tuple(_list_missing(context, namespace))
     if prune:
-        return replace(context, overlay=overlay.delete(context.overlay, missing))
+        overlaid = overlay.delete(context.overlay, missing)
+        settings = replace(context.settings, pruned=overlaid.deleted)
+        return replace(context, overlay=overlaid, settings=settings)
     if missing:
         noun = "service" if all(ref[:2] in SERVICE_KINDS for ref in missing) else "object"
         notice = (

@@ -106,6 +106,13 @@ DEFINITIONS = (
         "check this object's hosts separately; the output does not include them",
     ),
     FindingDefinition(
+        "IC1130",
+        "warning",
+        "unsubstituted variable",
+        "the variable {variable} is not substituted, so its name is checked in place of its value",
+        "substitute it first, for example with envsubst, or pass -R to apply Flux's postBuild",
+    ),
+    FindingDefinition(
         "IC1150",
         "warning",
         "unknown annotation",

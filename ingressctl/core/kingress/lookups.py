@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from ingressctl.api.refs import Kind, Ref
+from ingressctl.core import presence
 from ingressctl.core.kingress.adapter import read_config
 from ingressctl.core.snapshot import Reader
 
@@ -13,12 +14,8 @@ def is_listed(kind: Kind, reads: Reader) -> bool:
 
 
 def is_missing(ref: Ref, reads: Reader) -> bool:
-    """Return whether an object is known not to exist.
-
-    Files that have no object of its kind in its namespace do not show that.
-    """
-    kind = ref[:2]
-    return not reads.exists(ref) and (is_listed(kind, reads) or reads.has_any(kind, ref.namespace))
+    """Return whether an object is known not to exist."""
+    return presence.is_missing(ref, reads)
 
 
 def has_internal_tls(reads: Reader) -> bool:

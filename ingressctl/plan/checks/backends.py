@@ -74,12 +74,10 @@ def _list_istio_destinations(ref: Ref, obj: Raw, context: CheckContext) -> Itera
 
 
 def _check_services(context: CheckContext) -> Iterator[Finding]:
-    """Report missing Services in namespaces whose Services are in the snapshot."""
-    for source, target in dict.fromkeys(
-        (source, target) for source, target, _ in list_backends(context)
-    ):
+    """Report the Services that are known to be missing."""
+    for source, target, port in dict.fromkeys(list_backends(context)):
         if text := missing_services.describe_if_missing(
-            target.namespace, target.name, context.world
+            target.namespace, target.name, context.world, port=port, settings=context.settings
         ):
             status = NO_BACKEND if source[:2] == HTTP_ROUTE else missing_services.UNAVAILABLE_STATUS
             yield Finding.of(

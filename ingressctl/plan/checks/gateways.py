@@ -1,7 +1,8 @@
 """Check that the gateways and classes that routes refer to exist and are usable.
 
 A missing gateway is an error only on a cluster, or if the input has other gateways of that kind
-in its namespace. Otherwise it may be installed separately, as Knative's gateways are.
+in its namespace and no chart that may add it. Otherwise it may be installed separately, as
+Knative's gateways are. Controllers install their own classes, so files never prove one missing.
 """
 
 from __future__ import annotations
@@ -9,6 +10,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 
 from ingressctl.api.refs import Ref, ref_of
+from ingressctl.core import presence
 from ingressctl.core.kinds import (
     GATEWAY,
     HTTP_ROUTE,
@@ -83,7 +85,7 @@ def _check_parents_exist(
             absent.setdefault(ref, {})[route] = None
     for ref, routes in absent.items():
         gateway = f"{ref.namespace}/{ref.name}"
-        if not known and not context.world.list(kind, ref.namespace):
+        if not (known or presence.is_missing(ref, context.reads)):
             yield Finding.of("IC5002", ref, gateway=gateway)
             continue
         for route in routes:
@@ -97,8 +99,20 @@ def _check_ingress_classes(context: CheckContext) -> Iterator[Finding]:
         return
     for ref, obj in context.list_objects(INGRESS):
         name = str(get_spec(obj).get("ingressClassName") or "")
-        if name and context.world.get(Ref(*INGRESS_CLASS, "", name)) is None:
-            yield Finding.of("IC5003", ref, context.get_owner(ref), name=name)
+        wanted, owner = Ref(*INGRESS_CLASS, "", name), context.get_owner(ref)
+        if name and context.world.get(wanted) is None:
+            setting = "spec.ingressClassName" if owner == ref else "ingress.ingressClassName"
+            yield _report_class("IC5003", wanted, context, ref, owner, setting=setting)
+
+
+def _report_class(
+    code: str, wanted: Ref, context: CheckContext, *refs: Ref, **args: str
+) -> Finding:
+    is_known = wanted in context.settings.pruned or presence.is_complete(
+        wanted[:2], "", context.reads
+    )
+    state = "does not exist, so" if is_known else "is not in the input; unless it is installed,"
+    return Finding.of(code, *refs, name=wanted.name, state=state, **args).lower_if(not is_known)
 
 
 def _check_gateway_health(context: CheckContext) -> Iterator[Finding]:
@@ -117,9 +131,9 @@ def _check_gateway_health(context: CheckContext) -> Iterator[Finding]:
         if obj is None:
             continue
         class_name = str(get_spec(obj).get("gatewayClassName") or "")
-        missing = context.world.get(Ref(*GATEWAY_CLASS, "", class_name)) is None
-        if knows_classes and missing:
-            yield Finding.of("IC5004", ref, gateway=gateway, name=class_name)
+        wanted = Ref(*GATEWAY_CLASS, "", class_name)
+        if knows_classes and context.world.get(wanted) is None:
+            yield _report_class("IC5004", wanted, context, ref, gateway=gateway)
         for condition in (obj.get("status") or {}).get("conditions") or ():
             if condition.get("type") in ("Accepted", "Programmed") and (
                 condition.get("status") == "False"

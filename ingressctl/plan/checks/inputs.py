@@ -1,4 +1,4 @@
-"""Check manifests for misspelled fields and kinds, and for routes with invalid actions.
+"""Check manifests for misspelled fields and kinds, invalid route actions and leftover variables.
 
 The API server drops unknown fields and rejects unknown kinds, but offline they would go unnoticed.
 Unserved API versions are reported by `admission_review`.
@@ -10,10 +10,11 @@ from collections.abc import Iterable, Iterator
 from itertools import islice
 
 from ingressctl.api import limits
-from ingressctl.api.refs import Raw, Ref, ref_of
+from ingressctl.api.refs import Raw, Ref, ref_of, uid_of
 from ingressctl.api.schemas import knative_fields, route_actions, route_fields, unknown_fields
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.source.checks import CheckContext, get_spec
+from ingressctl.plan.manifests import folder_filter, loader, variables
 from ingressctl.reconcile.resources import kinds
 from ingressctl.sources import registry
 
@@ -38,6 +39,7 @@ def check_objects(objects: Iterable[Raw]) -> Iterator[Finding]:
         if not obj["metadata"].get("ownerReferences"):  # or else a controller generated it
             yield from _check_fields(obj, ref)
             yield from _check_actions(obj, ref)
+            yield from _check_variables(obj, ref)
 
 
 def _check_fields(obj: Raw, ref: Ref) -> Iterator[Finding]:
@@ -54,6 +56,12 @@ def _check_actions(obj: Raw, ref: Ref) -> Iterator[Finding]:
             yield Finding.of(
                 "IC3328", ref, path=one.path, judge=judge, text=one.message, remedy=one.remedy
             )
+
+
+def _check_variables(obj: Raw, ref: Ref) -> Iterator[Finding]:
+    if folder_filter.defines_routing(obj) and not uid_of(obj):
+        for path, variable in islice(variables.iter_unsubstituted(obj), limits.MAX_FINDINGS):
+            yield Finding.of("IC1130", ref, path=loader.format_path(path), variable=variable)
 
 
 def _check_kind(ref: Ref) -> Iterator[Finding]:

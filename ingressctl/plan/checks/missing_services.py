@@ -3,7 +3,9 @@
 from __future__ import annotations
 
 from ingressctl.api.refs import Ref
-from ingressctl.core.snapshot import Snapshot
+from ingressctl.core import presence
+from ingressctl.core.settings import Settings
+from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.plan.checks.knative_services import find_revision_owner, is_placeholder
 
 SERVICE = ("", "Service")
@@ -12,9 +14,13 @@ UNAVAILABLE_STATUS = 503
 """HTTP status for a missing backend. Gateway API implementations return 500 instead."""
 
 
-def describe_if_missing(namespace: str, name: str, world: Snapshot) -> str:
-    """Return a message if the Service is missing from a known namespace, else ""."""
-    if not world.has_any(SERVICE, namespace) or world.get(Ref(*SERVICE, namespace, name)):
+def describe_if_missing(
+    namespace: str, name: str, world: Snapshot, *, port: int = 0, settings: Settings | None = None
+) -> str:
+    """Return a message if the Service is known to be missing, else ""."""
+    ref, reads = Ref(*SERVICE, namespace, name), Reader(world, settings or Settings(), providers={})
+    is_known = world.has_any(SERVICE, namespace) or ref in reads.settings.pruned
+    if not (is_known and presence.is_missing(ref, reads, port=port)):
         return ""
     if is_placeholder(namespace, name, world) or find_revision_owner(namespace, name, world):
         return ""

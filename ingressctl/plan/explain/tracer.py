@@ -208,7 +208,9 @@ def _describe_missing_backend(split: WeightedBackend, reads: Reader) -> str:
     target = split.target
     if not isinstance(target, Service) or _with_role(split).role == "revision":
         return ""
-    if text := missing_services.describe_if_missing(target.namespace, target.name, reads.world):
+    if text := missing_services.describe_if_missing(
+        target.namespace, target.name, reads.world, port=split.port, settings=reads.settings
+    ):
         return text
     stored = reads.get(Ref(*missing_services.SERVICE, target.namespace, target.name)) or {}
     ports = (stored.get("spec") or {}).get("ports") or ()

@@ -17,7 +17,7 @@ from ingressctl.api.schemas import statuses
 from ingressctl.core.kinds import CONFIG_MAP, SECRET
 from ingressctl.core.results.outcome import Finding, Origin
 from ingressctl.core.snapshot import Snapshot
-from ingressctl.plan.manifests import last_applied
+from ingressctl.plan.manifests import knative_operator, last_applied
 from ingressctl.plan.manifests.loader import Diagnostic, Document
 from ingressctl.reconcile.resources import kinds
 from ingressctl.sources import registry
@@ -196,7 +196,8 @@ def _report_unknown_kinds(documents: tuple[Document, ...]) -> Iterable[Diagnosti
     unknown: dict[tuple[str, str], list[Document]] = {}
     for document in documents:
         ref = ref_of(document.obj)
-        if not kinds.is_known(ref[:2]) and ref[:2] not in registry.ADMISSION:
+        is_used = ref[:2] in registry.ADMISSION or ref[:2] == knative_operator.KNATIVE_SERVING
+        if not (kinds.is_known(ref[:2]) or is_used):
             unknown.setdefault((ref.group, ref.kind), []).append(document)
     ignored = {
         identity: found

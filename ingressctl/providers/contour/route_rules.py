@@ -6,7 +6,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
 from ingressctl.api.refs import Raw, Ref
-from ingressctl.core import naming, values
+from ingressctl.core import naming, presence, values
 from ingressctl.core.kinds import KNATIVE_SERVICE, SERVICE
 from ingressctl.core.model import (
     Filter,
@@ -62,12 +62,12 @@ def read(route: Raw, name: str, source: Ref, inherited: Sequence[Raw], reads: Re
 
 
 def _is_missing(backend: Raw, route: Raw, namespace: str, reads: Reader) -> bool:
-    """Offline input often has no Services, so one is missing only if its namespace has others."""
-    service = reads.get(Ref(*SERVICE, namespace, str(backend.get("name"))))
+    ref = Ref(*SERVICE, namespace, str(backend.get("name")))
+    service = reads.get(ref)
     if service is None:
-        return reads.has_any(SERVICE, namespace) and not _is_placeholder(
-            backend, route, namespace, reads
-        )
+        return presence.is_missing(
+            ref, reads, port=backend.get("port") or 0
+        ) and not _is_placeholder(backend, route, namespace, reads)
     ports = [port.get("port") for port in service_protocols.list_ports(service)]
     return bool(ports) and backend.get("port") not in ports
 

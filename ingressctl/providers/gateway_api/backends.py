@@ -11,6 +11,7 @@ from collections.abc import Iterator, Mapping
 from typing import Any
 
 from ingressctl.api.refs import Raw, Ref, is_alias
+from ingressctl.core import presence
 from ingressctl.core.kinds import REFERENCE_GRANT
 from ingressctl.core.model import External, Service, Target, WeightedBackend
 from ingressctl.core.snapshot import Kind, Reader
@@ -150,9 +151,11 @@ def _check_service(
 ) -> str:
     if kind != SERVICE or not reads.has_any(SERVICE, namespace):
         return ""
-    obj = reads.get(Ref(*SERVICE, namespace, name))
+    ref = Ref(*SERVICE, namespace, name)
+    obj = reads.get(ref)
     if obj is None:
-        return f"there is no Service {namespace}/{name}"
+        is_missing = presence.is_missing(ref, reads, port=split.port)
+        return f"there is no Service {namespace}/{name}" if is_missing else ""
     ports = _list_ports(obj)
     if ports and split.port not in ports:
         return f"Service {namespace}/{name} has no port {split.port}"

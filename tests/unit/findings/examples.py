@@ -232,6 +232,7 @@ EXAMPLES = (
         (obj("serving.kubeflow.org/v1beta1", "InferenceService", "iris"),),
         (obj("example.org/v1", "Gateway", "iris"), obj("example.org/v1", "Thing", "iris")),
     ),
+    Example("IC1130", (_ingress("${APP}", 80),), (_ingress("web", 80),)),
     Example(
         "IC1122",
         (knative() | {"apiVersion": "serving.kserve.io/v1beta2"},),

@@ -7,6 +7,7 @@ from collections.abc import Sequence
 from ingressctl.api.knative.ingresses import CLUSTER_LOCAL, EXTERNAL, KIngress
 from ingressctl.api.refs import Raw, Ref, labels_of, ref_of
 from ingressctl.api.switches import Switch
+from ingressctl.core import presence
 from ingressctl.core.kinds import REFERENCE_GRANT, SECRET
 from ingressctl.core.kingress import children
 from ingressctl.core.kingress.adapter import Translation, TranslationError
@@ -76,9 +77,7 @@ def _build_grants(
 
 def _is_assumed(gateway: Ref, ingress: KIngress, reads: Reader) -> bool:
     """Files that have no Gateway of that namespace do not show that this one is missing."""
-    kind = gateway[:2]
-    is_known = kind in reads.settings.listed or reads.has_any(kind, gateway.namespace)
-    return not is_known and reads.assumes_ready(ingress.owner.ref)
+    return not presence.is_missing(gateway, reads) and reads.assumes_ready(ingress.owner.ref)
 
 
 def _report_missing(gateway: Ref) -> TranslationError:

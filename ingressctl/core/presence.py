@@ -1,0 +1,84 @@
+"""Decide whether an object that a snapshot lacks is missing, or only unknown.
+
+Files are an excerpt of a cluster: charts, operators and other repositories add to them. Only a
+related object is evidence that the files were meant to define the one that they lack.
+"""
+
+from __future__ import annotations
+
+from ingressctl.api.formats import spelling
+from ingressctl.api.refs import Kind, Raw, Ref, controller_of, ref_of, uid_of
+from ingressctl.core.kinds import SECRET, SERVICE
+from ingressctl.core.snapshot import Reader, Snapshot
+
+_INSTALLERS: dict[Kind, tuple[str, ...]] = {
+    ("helm.toolkit.fluxcd.io", "HelmRelease"): ("spec", "targetNamespace"),
+    ("helm.cattle.io", "HelmChart"): ("spec", "targetNamespace"),
+    ("argoproj.io", "Application"): ("spec", "destination", "namespace"),
+    ("argoproj.io", "ApplicationSet"): ("spec", "template", "spec", "destination", "namespace"),
+    ("operator.knative.dev", "KnativeServing"): ("metadata", "namespace"),
+}
+"""The kinds that install objects which no file shows, with the field that names the namespace."""
+_ANY_NAMESPACE = "*"
+_HTTP_PORT = 80
+
+
+def is_complete(kind: Kind, namespace: str, reads: Reader) -> bool:
+    """Return whether the snapshot has a cluster's objects of a kind, listed or exported."""
+    if reads.world.probes is not None or kind in reads.settings.listed:
+        return True
+    return reads.derived(
+        ("has exported", kind, namespace),
+        lambda inner: any(uid_of(obj) for obj in inner.world.list(kind, namespace or None)),
+    )
+
+
+def is_missing(ref: Ref, reads: Reader, *, port: int = 0) -> bool:
+    """Return whether an object is known not to exist. `port` is the one wanted from a Service."""
+    if reads.exists(ref):
+        return False
+    kind, has_peers = ref[:2], reads.has_any(ref[:2], ref.namespace)
+    if ref in reads.settings.pruned or is_complete(kind, ref.namespace, reads):
+        return True
+    if not has_peers or may_be_installed(ref.namespace, reads.world):
+        return False
+    if kind not in (SERVICE, SECRET):
+        return True
+    # Most Services and Secrets have nothing to do with routing, such as those of a database.
+    return any(_may_be_meant(obj, ref, port) for obj in reads.world.list(kind, ref.namespace))
+
+
+def may_be_installed(namespace: str, world: Snapshot) -> bool:
+    """Return whether a chart or an operator may add objects to a namespace."""
+    if (namespaces := world.memo.get(may_be_installed)) is None:
+        namespaces = world.memo[may_be_installed] = frozenset(
+            _get_target_namespace(obj, path)
+            for kind, path in _INSTALLERS.items()
+            for obj in world.list(kind)
+        )
+    return namespace in namespaces or _ANY_NAMESPACE in namespaces
+
+
+def _get_target_namespace(obj: Raw, path: tuple[str, ...]) -> str:
+    value: object = obj
+    for key in path:
+        value = value.get(key) if isinstance(value, dict) else None
+    ref = ref_of(obj)
+    own = _ANY_NAMESPACE if ref.group == "argoproj.io" else ref.namespace or "default"
+    return own if not value or "{{" in str(value) else str(value)
+
+
+def _may_be_meant(obj: Raw, wanted: Ref, port: int) -> bool:
+    """Return whether a reference to `wanted` may be a mistake for this Service or Secret."""
+    name = ref_of(obj).name
+    extends = name.startswith(f"{wanted.name}-") or wanted.name.startswith(f"{name}-")
+    if controller_of(obj):  # it is generated, so only its name counts
+        is_alike = extends
+    elif wanted[:2] == SECRET:
+        is_alike = obj.get("type") == "kubernetes.io/tls"
+    else:
+        spec = obj.get("spec") or {}
+        ports = [item.get("port") for item in spec.get("ports") or ()]
+        is_alike = (port or _HTTP_PORT) in ports if ports else not spec.get("externalName")
+    # "wiki-db" is no misspelling of "wiki".
+    return is_alike or (not extends and bool(spelling.suggest(wanted.name, (name,))))

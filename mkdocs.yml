@@ -37,6 +37,7 @@ nav:
       - guides/preview.md
       - guides/explain.md
       - guides/tls.md
+      - guides/authentication.md
       - guides/inferencegraph.md
       - guides/model-pods.md
   - Gateways:

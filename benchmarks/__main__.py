@@ -208,6 +208,17 @@ BENCHMARKS = (
         runs=1,
     ),
     Benchmark(
+        "access",
+        ("-m", "benchmarks.access", "1000"),
+        (
+            ("open_ms", "gateway CPU per request without a policy", "ms", ""),
+            ("key_added_ms", "gateway CPU added by an API key and both limits", "ms", "<= 0.05"),
+            ("jwt_added_ms", "gateway CPU added by an RS256 JWT and both limits", "ms", ""),
+            ("memory", "gateway memory: 1,000 services with 10 keys each", "% of limit", "< 100"),
+        ),
+        runs=1,
+    ),
+    Benchmark(
         "activator",
         ("-m", "benchmarks.activator", "5000"),
         (

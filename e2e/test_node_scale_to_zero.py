@@ -4,6 +4,7 @@ import pytest
 
 from e2e import charts, terminal
 from e2e.addons import chart, manifests
+from e2e.bed import poll
 from e2e.node import workloads
 from e2e.node.images import catalog
 from e2e.terminal import SCALE_TO_ZERO, Terminal
@@ -51,6 +52,34 @@ def test_an_image_that_only_the_node_can_pull_is_used_by_tag(node, shell):
     workloads.apply_and_wait(node, workloads.build_service("private", {"predictor": predictor}))
     assert read_image(node, "private-predictor-00001") == catalog.PRIVATE_MODEL
     assert workloads.post("private-default.example.com")["version"] == "v1"
+
+
+def test_only_a_request_with_a_key_wakes_a_protected_service(node, shell):
+    node.kubectl("create", "secret", "generic", "keys", "--from-literal=alice=key-of-alice")
+    scaling = {"autoscaling.knative.dev/window": "6s"}
+    container = {"image": catalog.MODEL}
+    template = {"metadata": {"annotations": scaling}, "spec": {"containers": [container]}}
+    metadata = {"namespace": "default", "annotations": {"ingressctl.dev/api-keys": "keys"}}
+    service = {
+        "apiVersion": "serving.knative.dev/v1",
+        "kind": "Service",
+        "metadata": {"name": "locked", **metadata},
+        "spec": {"template": template},
+    }
+    manifests.apply(node, [service])
+    workloads.wait_until_ready(node, "ksvc", "locked")  # so the probes have passed
+
+    def read_replicas():
+        return node.kubectl("get", "deploy/locked-00001-deployment", "-o=jsonpath={.spec.replicas}")
+
+    def is_idle_despite_requests():
+        assert workloads.post("locked-default.example.com") == {}
+        return read_replicas() == "0"
+
+    poll.until("scaled to zero", is_idle_despite_requests, seconds=workloads.SECONDS, interval=0.5)
+    assert all(is_idle_despite_requests() for _ in range(10))
+    assert workloads.post("locked-default.example.com", headers={"x-api-key": "key-of-alice"})
+    node.kubectl("delete", "ksvc", "locked")
 
 
 def test_no_container_restarted(node, shell):

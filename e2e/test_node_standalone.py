@@ -1,7 +1,12 @@
 """The Standalone guide works as written on a real node, and so does what a user tries next."""
 
+import http.client
 import json
 import re
+import threading
+from collections import Counter
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import closing
 from pathlib import Path
 
 import pytest
@@ -14,6 +19,7 @@ from e2e.node.node import OPEN_FILES
 from e2e.terminal import Terminal
 
 INSTANCES = '{"instances": [[6.8, 2.8, 4.8, 1.4]]}'
+AUTHENTICATION = terminal.ROOT / "docs" / "guides" / "authentication.md"
 UPGRADE = "helm upgrade ingressctl templates/chart -n ingressctl --reuse-values"
 
 
@@ -106,6 +112,75 @@ def test_a_canary_without_traffic_is_reached_by_tag(node, shell):
     tagged = workloads.post("wine-demo.example.com", headers={"Knative-Serving-Tag": "blue"})
     assert tagged["version"] == "v2"
     assert workloads.post("wine-demo.example.com")["version"] == "v1"
+
+
+def connect():
+    return closing(http.client.HTTPConnection(manifests.LOAD_BALANCER, timeout=60))
+
+
+def predict(connection, key):
+    headers = {
+        "Host": "iris-default.example.com",
+        "Content-Type": "application/json",
+        "x-api-key": key,
+    }
+    connection.request("POST", "/v1/models/iris:predict", INSTANCES, headers)
+    with connection.getresponse() as response:
+        response.read()
+        assert not response.will_close, "the gateway is draining the connection"
+        return response.status
+
+
+def wait_for_status(key, status):
+    def is_everywhere():  # new connections reach every gateway pod
+        for _ in range(20):
+            with connect() as connection:
+                if predict(connection, key) != status:
+                    return False
+        return True
+
+    poll.until(f"the key gets {status}", is_everywhere, seconds=60, interval=0.2)
+
+
+def test_a_key_is_rotated_under_load(node, shell):
+    def set_keys(**entries):
+        patch = json.dumps({"stringData": entries})
+        node.kubectl("patch", "secret", "iris-keys", "--type=merge", "-p", patch)
+
+    def send_load(client):
+        statuses = Counter()
+        with connect() as connection:
+            while not is_done.is_set():
+                statuses[predict(connection, keys[client])] += 1
+        return statuses
+
+    script, _ = terminal.read_commands("API keys", AUTHENTICATION)
+    old = shell.run(f"{script}\necho $KEY").splitlines()[-1]
+    keys, is_done = {"alice": old, "bob": "key-of-bob"}, threading.Event()
+    set_keys(bob=keys["bob"])
+    wait_for_status("", 401)
+    wait_for_status(keys["bob"], 200)
+    with ThreadPoolExecutor() as pool:
+        clients = [pool.submit(send_load, client) for client in ("alice", "bob") * 2]
+        try:
+            for new in ("key-of-alice-1", "key-of-alice-2", "key-of-alice-3"):
+                set_keys(alice=f"{old}\n{new}")
+                wait_for_status(new, 200)
+                keys["alice"] = new
+                wait_for_status(new, 200)  # lets the requests with the old key finish
+                set_keys(alice=new)
+                wait_for_status(old, 401)
+                old = new
+        finally:
+            is_done.set()
+    statuses = sum((client.result() for client in clients), Counter())
+    print(f"responses during the rotation: {dict(statuses)}")
+    assert set(statuses) == {200}
+    assert shell.check() == []
+    assert "key-of-" not in node.read_pod_logs(charts.NAMESPACE)
+    assert "key-of-" not in node.kubectl("get", "isvc,events", "-o=json")
+    node.kubectl("annotate", "isvc/iris", "ingressctl.dev/api-keys-")
+    wait_for_status("", 200)
 
 
 def test_no_container_restarted(node, shell):

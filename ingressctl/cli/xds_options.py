@@ -12,7 +12,9 @@ import typer
 from ingressctl.api import dns
 from ingressctl.cli.exit_status import CommandError
 from ingressctl.core.settings import Settings
-from ingressctl.providers.envoy.options import DEFAULTS, GatewayOptions
+from ingressctl.providers.envoy.knative import config as kourier_config
+from ingressctl.providers.envoy.options import DEFAULTS, Authorization, GatewayOptions
+from ingressctl.proxy import system_roots
 
 if TYPE_CHECKING:
     from ingressctl.cluster.controller.manager_config import ManagerConfig, RouteServer
@@ -103,7 +105,8 @@ class XdsFlags:
         typer.Option(
             "--gateway-tls-namespace",
             metavar="NAMESPACE",
-            help="Watch the Secrets of this namespace for Envoy's certificates (repeatable).",
+            help="Watch the Secrets of this namespace for Envoy's certificates, API keys and "
+            "JWT keys (repeatable). * means all.",
         ),
     ] = field(default_factory=list)
     gateway_service: Annotated[
@@ -241,6 +244,37 @@ class XdsFlags:
         bool,
         typer.Option("--gateway-access-log", help="Make Envoy log each request to stdout as JSON."),
     ] = DEFAULTS.access_log
+    gateway_authz_address: Annotated[
+        str,
+        typer.Option(
+            "--gateway-authz-address",
+            metavar="HOST:PORT",
+            help="External authorization service that must approve each request to the public "
+            "listeners.",
+        ),
+    ] = ""
+    gateway_authz_http: Annotated[
+        bool,
+        typer.Option("--gateway-authz-http", help="Call that service over HTTP instead of gRPC."),
+    ] = False
+    gateway_authz_path_prefix: Annotated[
+        str,
+        typer.Option(
+            "--gateway-authz-path-prefix",
+            metavar="PATH",
+            help="Put this in front of the path in calls over HTTP.",
+        ),
+    ] = ""
+    gateway_authz_timeout_seconds: Annotated[
+        float,
+        typer.Option(
+            "--gateway-authz-timeout-seconds",
+            metavar="SECONDS",
+            min=0.001,
+            callback=_validate_timeout,
+            help="Deny a request if that service has not responded after this long.",
+        ),
+    ] = 2
 
 
 def get_startup_errors(server: RouteServer | None) -> tuple[type[Exception], ...]:
@@ -255,7 +289,7 @@ def get_startup_errors(server: RouteServer | None) -> tuple[type[Exception], ...
 def apply_flags(plan: ManagerConfig, flags: XdsFlags) -> ManagerConfig:
     """Add the gateway's Services and Secrets to the configuration. Raises CommandError."""
     for namespace in flags.gateway_tls_namespace:
-        if dns.label_fault(namespace):
+        if namespace != "*" and dns.label_fault(namespace):
             raise CommandError.of(
                 f"invalid --gateway-tls-namespace value {namespace!r}", "use a namespace name"
             )
@@ -268,6 +302,8 @@ def apply_flags(plan: ManagerConfig, flags: XdsFlags) -> ManagerConfig:
         ignore_http_option=flags.gateway_ignore_http_option,
     )
     namespaces = tuple(flags.gateway_tls_namespace) if PROVIDER in plan.providers else ()
+    if "*" in namespaces:
+        namespaces = ("",)
     return replace(plan, settings=settings, secret_namespaces=namespaces)
 
 
@@ -319,6 +355,28 @@ def build_options(flags: XdsFlags) -> GatewayOptions:
         trusted_cidrs=cidrs,
         https_port=flags.gateway_https_port,
         internal_https_port=flags.gateway_internal_https_port,
+        authorization=_build_authorization(flags),
+        load_key_server_roots=system_roots.load,
+    )
+
+
+def _build_authorization(flags: XdsFlags) -> Authorization | None:
+    if not flags.gateway_authz_address:
+        return None
+    prefix, name = flags.gateway_authz_path_prefix, "address"
+    try:
+        address = kourier_config.parse_address(flags.gateway_authz_address)
+        name = "path-prefix"
+        prefix = prefix and kourier_config.parse_path(prefix)
+    except ValueError as error:
+        raise CommandError.of(f"invalid --gateway-authz-{name}", f"it {error}") from None
+    return Authorization(
+        address,
+        is_grpc=not flags.gateway_authz_http,
+        timeout_milliseconds=round(flags.gateway_authz_timeout_seconds * 1000),
+        max_body_bytes=0,  # waiting for the start of a body would stall bidirectional streams
+        path_prefix=prefix,
+        is_public_only=True,
     )
 
 

@@ -6,6 +6,7 @@ from string import Formatter
 
 from ingressctl.api.limits import shorten
 from ingressctl.core.finding_codes import (
+    access,
     cluster,
     graphs,
     hosts,
@@ -33,6 +34,7 @@ TABLE: dict[str, FindingDefinition] = _index_by_code(
     *cluster.DEFINITIONS,
     *graphs.DEFINITIONS,
     *rollouts.DEFINITIONS,
+    *access.DEFINITIONS,
     *models.DEFINITIONS,
 )
 

@@ -313,6 +313,8 @@ class Access(Value, frozen=True):
     in_cluster: bool = False
     """Whether the policy also applies on cluster-local gateways."""
     error: str = ""
+    cors: Cors | None = None
+    """The holder's CORS policy, for routes without one. Preflights cannot reach the backend."""
 
     @property
     def requires_credentials(self) -> bool:
@@ -360,6 +362,20 @@ class Route(Value, frozen=True):
                 if (hosts := tuple(filter(is_kept, group.hosts)))
             )
         )
+
+    def drop_public_groups(self) -> Route:
+        """Return a copy with only the groups that no public gateway serves."""
+        return self.with_groups(
+            tuple(
+                group
+                for group in self.groups
+                if all(entry.reach == "local" for entry in group.entries)
+            )
+        )
+
+    def with_access(self, access: Access | None) -> Route:
+        """Return a copy with the given policy, or this route if it is unchanged."""
+        return self if access == self.access else replace(self, access=access)
 
     def with_groups(self, groups: tuple[HostGroup, ...]) -> Route:
         """Return a copy with the given groups, or this route if they are unchanged."""

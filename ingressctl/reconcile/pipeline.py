@@ -35,7 +35,7 @@ from ingressctl.core.source.interface import Reconcile
 from ingressctl.core.source.write_policy import ROUTED, WritePolicy
 from ingressctl.core.status import conditions, route_record, route_status
 from ingressctl.core.values import Value, replace
-from ingressctl.reconcile import model_host, registry
+from ingressctl.reconcile import access, model_host, registry
 from ingressctl.reconcile.diff import exact_updates, external_weights, shared_sync
 from ingressctl.reconcile.diff.sync_and_prune import SyncResult, compute_changes
 from ingressctl.reconcile.retention import removed_domains, retained_routes, visibility_labels
@@ -81,6 +81,8 @@ class ReconcileResult(Value, frozen=True):
     records_routes: bool = False
     """Whether the emission's xDS routes belong in the owner's `route_record`."""
     policy: WritePolicy = ROUTED
+    is_withdrawn: bool = False
+    """Whether the owner gets no public route, because it would be unprotected."""
 
     def has_read_any(self, changes: Changes) -> bool:
         """Return whether the reconcile looked up any changed object, even a missing one."""
@@ -136,12 +138,14 @@ def reconcile_one(
         policy = replace(policy, translates_routes=False)
     if policy.stops_on_deletion and is_terminating(obj):
         outcome = replace(outcome, children=())
+    kinds = registry.list_routing_kinds(providers)
+    outcome, decision = access.enforce(obj, outcome, kinds, reads, policy)
     emission = external_weights.with_live_weights(obj, emit(outcome, reads, policy), reads)
     if emission.failure:
         outcome = _mark_provider_failed(outcome, emission)
-    kinds = registry.list_routing_kinds(providers)
     outcome, emission = removed_domains.prune(obj, outcome, emission, kinds, reads)
     emission = retained_routes.add(obj, outcome, emission, reads, policy)
+    emission = replace(emission, routes=decision.apply(emission.routes))
     outcome, emission = model_host.apply(obj, outcome, emission, reads)
     if outcome.status is not None and (record := route_record.get_text(obj)) is not None:
         outcome = replace(outcome, status=route_record.with_text(outcome.status, record))
@@ -158,6 +162,7 @@ def reconcile_one(
         patches=patches,
         records_routes=retained_routes.should_record(obj, outcome, reads, policy),
         policy=policy,
+        is_withdrawn=decision.is_withdrawn,
     )
 
 

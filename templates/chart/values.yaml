@@ -355,6 +355,18 @@ gateway:
   workers: 2
   # -- Log each request to stdout as JSON.
   accessLog: true
+  # -- Namespaces whose services may name a Secret with API keys or JWT keys, or ["*"] for all. The
+  # controller can read every Secret in them.
+  secretNamespaces: []
+  externalAuthorization:
+    # -- HOST:PORT of a service that must approve each request to the public listeners.
+    address: ""
+    # -- How Envoy calls it: grpc or http, both without TLS.
+    protocol: grpc
+    # -- Put in front of the request's path in calls over http.
+    pathPrefix: ""
+    # -- Seconds after which an unanswered request is denied.
+    timeoutSeconds: 2
   # -- Seconds before Envoy closes an idle HTTP/1.1 connection to a model server. Keep it below the
   # server's keep-alive timeout. 0 disables the timeout.
   upstreamIdleTimeoutSeconds: 1

@@ -13,12 +13,14 @@ from ingressctl.plan.checks import runner
 from ingressctl.plan.simulate import engine
 from ingressctl.reconcile import registry
 from ingressctl.reconcile.admission import decisions
+from tests.access.builders import KEYS
 from tests.unit.findings import objects
 from tests.unit.findings.examples import EXAMPLES
 from tests.unit.findings.test_findings import NOW
 from tests.unit.providers import kingress_cluster
 
 DENIED = {"IC1102", "IC1110", "IC1111", "IC1122", "IC1301", "IC1302", "IC2003", "IC2501", "IC3202"}
+DENIED |= {"IC8011"}
 NOT_DENIED = {
     "it depends on the routing settings, which can change later; the status reports it": (
         "IC2001 IC2002 IC2502 IC2701 IC3201 IC4101 IC4160 IC4602 IC8102 IC8104"
@@ -31,6 +33,10 @@ NOT_DENIED = {
         "IC2201 IC2202 IC2203 IC2301 IC3302 IC3305 IC3328 IC3401 IC4604 IC5004 IC5005 IC5009"
     ),
     "it is about the installation, not about an object": ("IC1980 IC57*"),
+    "it depends on the gateway, on tenant policies or on a Secret; the status reports it": (
+        "IC8001 IC8002 IC8004 IC8005 IC8007"
+    ),
+    "it is denied only where ingressctl manages the workloads": "IC8006",
     "only the controller reports it, after a write": "IC7104",
 }
 KINGRESS = objects.obj(
@@ -44,6 +50,7 @@ KINGRESS = objects.obj(
 INPUTS = (
     *((one.code, one.finds) for one in EXAMPLES if one.code in DENIED and one.compat == "better"),
     ("IC1301", (objects.config(), objects.standard(predictor={"minReplicas": "one"}))),
+    ("IC8011", (objects.config(), objects.standard(predictor={"annotations": KEYS}))),
     ("IC2501", (objects.config(), KINGRESS)),
 )
 

@@ -16,6 +16,8 @@ import orjson
 from ingressctl.api.refs import Raw
 
 JWKS_ENTRY = "jwks.json"
+CACHED_DATA = "opaqueData"
+"""The field in which the controller caches the data of a Secret that holds no certificate."""
 
 MAX_API_KEYS = 1000
 MAX_SIGNING_KEYS = 32
@@ -77,7 +79,8 @@ def parse_jwks(secret: Raw) -> str:
 def _read_entries(secret: Raw) -> dict[str, bytes]:
     """Manifests may have `stringData`, which the API server merges into `data`."""
     try:
-        encoded, plain = secret.get("data") or {}, secret.get("stringData") or {}
+        encoded = secret.get("data") or secret.get(CACHED_DATA) or {}
+        plain = secret.get("stringData") or {}
         entries = {
             name: base64.b64decode("".join(text.split()), validate=True)
             for name, text in encoded.items()

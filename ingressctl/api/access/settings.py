@@ -10,8 +10,7 @@ from typing import Annotated, NamedTuple, Self
 from pydantic import AfterValidator, Field, StrictStr, ValidationError, model_validator
 
 from ingressctl.api import dns
-from ingressctl.api.access import key_servers
-from ingressctl.api.formats import pydantic_errors
+from ingressctl.api.formats import key_servers, pydantic_errors
 from ingressctl.api.kserve.closed_model import ClosedModel
 
 _PREFIX = "ingressctl.dev/"

@@ -11,16 +11,26 @@ import json
 import re
 from collections.abc import Mapping
 from functools import lru_cache
-from typing import Any, ClassVar, Literal, TypeVar
+from typing import Annotated, Any, ClassVar, Literal, TypeVar
 
-from pydantic import BaseModel, ConfigDict, Field, StrictBool, StrictStr, ValidationError
+from pydantic import (
+    AfterValidator,
+    BaseModel,
+    ConfigDict,
+    Field,
+    StrictBool,
+    StrictStr,
+    ValidationError,
+)
 
 from ingressctl.api import dns, gateway_features
-from ingressctl.api.formats import gotemplate, pydantic_errors, quantities
+from ingressctl.api.formats import gotemplate, key_servers, pydantic_errors, quantities
 from ingressctl.api.kserve.cors import CorsConfig
 from ingressctl.api.kserve.tenants import TenantPolicy
 
 NAME = "inferenceservice-config"
+
+_KeyServers = tuple[Annotated[StrictStr, AfterValidator(key_servers.check_server)], ...]
 
 Mode = Literal["Knative", "Standard", "ModelMesh"]
 
@@ -88,6 +98,7 @@ class IngressConfig(ConfigModel):
     `httpsRedirect`: whether public hosts redirect plain HTTP to HTTPS.
     `cors`: the CORS policy of public hosts.
     `tenants`: the hosts, model names and annotations that namespaces may use.
+    `jwtKeyServers`: the URL prefixes from which services may fetch JWT signing keys.
     `modelHost`: the host at which the Envoy gateway serves all language models.
     `modelMaxRequestMiB`: the largest request body that the model host accepts.
     """
@@ -122,6 +133,7 @@ class IngressConfig(ConfigModel):
     httpsRedirect: StrictBool = False
     cors: CorsConfig | None = None
     tenants: tuple[TenantPolicy, ...] = ()
+    jwtKeyServers: _KeyServers = ()
     modelHost: StrictStr = ""
     modelMaxRequestMiB: int = Field(default=16, strict=True, ge=1, le=256)
 
@@ -152,6 +164,10 @@ class _GatewayConfig(ConfigModel):
 
 class _TenantsConfig(ConfigModel):
     tenants: tuple[TenantPolicy, ...] = ()
+
+
+class _KeyServersConfig(ConfigModel):
+    jwtKeyServers: _KeyServers = ()
 
 
 class _ModelHostConfig(ConfigModel):
@@ -374,6 +390,12 @@ def parse_ingress_alongside_kserve(text: str | None, *, gateway_optional: bool) 
 def parse_tenants(text: str | None) -> tuple[TenantPolicy, ...]:
     """Parse the tenant policies in the `ingress` key, whatever else is wrong with it."""
     return () if text is None else _load(_TenantsConfig, text, key="ingress").tenants
+
+
+@lru_cache(maxsize=64)
+def parse_key_servers(text: str | None) -> tuple[str, ...]:
+    """Parse the JWT key servers in the `ingress` key, whatever else is wrong with it."""
+    return () if text is None else _load(_KeyServersConfig, text, key="ingress").jwtKeyServers
 
 
 @lru_cache(maxsize=64)

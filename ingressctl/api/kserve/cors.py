@@ -23,6 +23,8 @@ from ingressctl.api import dns
 from ingressctl.api.formats import pydantic_errors
 from ingressctl.api.kserve.closed_model import ClosedModel
 
+ANNOTATION = "ingressctl.dev/cors"
+
 MAX_ITEMS = 64
 MAX_LENGTH = 16_384
 

@@ -6,7 +6,7 @@ from collections.abc import Iterable
 from fnmatch import fnmatchcase
 from typing import Annotated
 
-from pydantic import AfterValidator, Field, StrictStr
+from pydantic import AfterValidator, Field, StrictBool, StrictStr
 
 from ingressctl.api import dns
 from ingressctl.api.kserve.closed_model import ClosedModel
@@ -39,6 +39,7 @@ class TenantPolicy(ClosedModel):
     hostSuffixes: tuple[Annotated[StrictStr, AfterValidator(_normalize_suffix)], ...] | None = None
     allowedAnnotations: tuple[StrictStr, ...] | None = None
     deniedAnnotations: tuple[StrictStr, ...] = ()
+    requireAuthentication: StrictBool = False
     allowedModels: tuple[StrictStr, ...] | None = None
 
     def is_for_namespace(self, namespace: str) -> bool:

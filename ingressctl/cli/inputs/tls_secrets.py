@@ -1,8 +1,8 @@
-"""Read the TLS Secrets that gateways and routes refer to, and no other Secrets."""
+"""Read the Secrets that gateways, routes and access policies refer to, and no other Secrets."""
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Iterator
 from dataclasses import replace
 
 from ingressctl.api import dns
@@ -12,11 +12,14 @@ from ingressctl.cli import options
 from ingressctl.cli.inputs import cluster_reader
 from ingressctl.cli.inputs.cluster_reader import BaseSnapshot
 from ingressctl.cli.output.console import Printer
+from ingressctl.core.access import policy
 from ingressctl.core.kinds import KNATIVE_INGRESS, SECRET
 from ingressctl.core.settings import Settings
+from ingressctl.core.snapshot import Snapshot
 from ingressctl.core.source.checks import get_spec
 from ingressctl.plan.checks import tls_listeners
 from ingressctl.reconcile.resources import kinds
+from ingressctl.sources import registry
 
 MAX_NAMED_READS = 50
 """Above this number of references, one list of all TLS Secrets replaces the single reads."""
@@ -36,7 +39,11 @@ def add_to_baseline(
     from ingressctl.cluster.client.lister import ListRequest
 
     world = baseline.world.overlay(inputs)
-    missing = set(filter(_is_valid, tls_listeners.list_referenced_secrets(world, settings)))
+    referenced = (
+        *tls_listeners.list_referenced_secrets(world, settings),
+        *_list_key_secrets(world),
+    )
+    missing = set(filter(_is_valid, referenced))
     if not missing:
         return baseline
     resource = kinds.BY_IDENTITY[SECRET]
@@ -61,6 +68,13 @@ def add_to_baseline(
         world=baseline.world.overlay((*secrets, *result.objects)),
         listed=baseline.listed if result.refused else baseline.listed | {SECRET},
     )
+
+
+def _list_key_secrets(world: Snapshot) -> Iterator[Ref]:
+    for source in registry.SOURCES:
+        for obj in world.list(source.resource.identity) if source.find_access else ():
+            if access := policy.read_declared(obj):
+                yield from policy.list_secrets(access)
 
 
 def _is_valid(ref: Ref) -> bool:

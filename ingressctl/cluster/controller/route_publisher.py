@@ -115,7 +115,7 @@ class RoutePublisher:
             keep = retained_routes.select_keep(obj, result.outcome)
             if keep.retains_any and route_record.read(obj) is not None:
                 # The result has the recorded routes, which may be newer than this replica's.
-                keep = PrunePolicy(remove_public=keep.remove_public)
+                keep = PrunePolicy(remove_public=keep.remove_public, access=keep.access)
             hosts = self._hosts(obj) if keep.retains_any or keep.remove_public else ()
             self._sink.set_routes(result.ref, result.emission.routes, keep, hosts=hosts)
             self.mark_reconciled(result.ref)

@@ -1,4 +1,4 @@
-"""Keep the data of a TLS Secret in the cache only while something uses it.
+"""Keep the data of a Secret in the cache only while something uses it.
 
 A watch cannot select Secrets by who refers to them, so the cache drops their data as they arrive.
 When a Secret comes into use it is read once, and from then on the watch keeps it current.

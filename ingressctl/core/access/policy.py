@@ -2,17 +2,25 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator, Mapping
+
 from ingressctl.api.access import settings
 from ingressctl.api.formats.mappings import get_mapping
+from ingressctl.api.kserve import cors
 from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.core.kinds import SECRET
-from ingressctl.core.model import Access, Jwt, RateLimit
+from ingressctl.core.model import Access, Cors, Jwt, RateLimit
+from ingressctl.core.results.outcome import Finding
+from ingressctl.core.routing.cors import build_policy
 
 CLIENT_HEADER = "x-ingressctl-client"
 """The request header in which the backend receives the authenticated client's name."""
 
 KEY_HEADERS = ("x-api-key", "authorization")
 """The request headers that may carry an API key. The first one present counts."""
+
+BEARER_JWT = r"Bearer e[wy][^.]*\.[^.]+\.[^.]*"
+"""Tells a JWT from an API key in the Authorization header, where a policy accepts both."""
 
 
 def read_declared(obj: Raw) -> Access | None:
@@ -32,11 +40,42 @@ def read_declared(obj: Raw) -> Access | None:
         limit=RateLimit(*parsed.limit) if parsed.limit else None,
         client_limit=RateLimit(*parsed.client_limit) if parsed.client_limit else None,
         in_cluster=bool(parsed.in_cluster),
+        cors=_read_cors(annotations),
     )
+
+
+def _read_cors(annotations: Mapping[str, object]) -> Cors | None:
+    try:
+        return build_policy(cors.parse_annotation(str(annotations.get(cors.ANNOTATION, ""))))
+    except cors.CorsError:
+        return None
 
 
 def _convert_jwt(jwt: settings.JwtConfig) -> Jwt:
     return Jwt(jwt.issuer, jwt.audiences, jwt.clientClaim, jwt.jwksSecret, jwt.jwksUri)
+
+
+def find_misplaced(owner: Ref, annotations: Mapping[str, str], path: str) -> Iterator[Finding]:
+    """Report access annotations in a pod template or component, where they have no effect."""
+    for key in settings.ANNOTATIONS:
+        if key in annotations:
+            yield Finding.of("IC8011", owner, path=f'{path}["{key}"]', annotation=key)
+
+
+def describe(access: Access) -> str:
+    """Summarize a policy, such as ``API key or JWT; 10/second per client``."""
+    if access.error:
+        return "all requests denied"
+    periods = {seconds: name for name, seconds in settings.PERIODS.items()}
+    methods = (
+        name for name, is_set in (("API key", access.api_keys), ("JWT", access.jwt)) if is_set
+    )
+    limits = (
+        f"{limit.requests}/{periods[limit.seconds]}{scope}"
+        for limit, scope in ((access.limit, ""), (access.client_limit, " per client"))
+        if limit
+    )
+    return "; ".join((" or ".join(methods) or "anonymous", *limits))
 
 
 def get_secret_ref(access: Access, name: str) -> Ref:

@@ -11,7 +11,7 @@ from ingressctl.api.kserve.inferenceservices import FieldTypeError
 from ingressctl.api.kserve.rollouts import RolloutState
 from ingressctl.api.refs import Kind, Raw, Ref
 from ingressctl.core.autoscaling.runtime import ScalingRequest
-from ingressctl.core.model import Route
+from ingressctl.core.model import Access, Route
 from ingressctl.core.results.probes import ProbeRequest
 from ingressctl.core.results.shared_objects import Finalizers, SharedChanges
 from ingressctl.core.serving.digests import DigestRequest
@@ -117,7 +117,7 @@ class PrunePolicy(Value, frozen=True, rename={"remove_public": "hidden"}):
     none.
 
     `excluded` objects are pruned in any case. If `additional_hosts` is set, kept routes lose all
-    other hosts that came from additional domains.
+    other hosts that came from additional domains. If `access` is set, kept routes get that policy.
     """
 
     everything: bool = False
@@ -126,6 +126,7 @@ class PrunePolicy(Value, frozen=True, rename={"remove_public": "hidden"}):
     frozen: bool = False
     excluded: frozenset[Ref] = frozenset()
     additional_hosts: frozenset[str] | None = None
+    access: Access | None = None
 
     @property
     def retains_any(self) -> bool:
@@ -142,25 +143,17 @@ class PrunePolicy(Value, frozen=True, rename={"remove_public": "hidden"}):
         taken = {route.ref for route in new if route.groups}  # an alias replaces nothing
         kept = [route for route in served if route.ref not in taken and self.retains(route.ref)]
         if self.remove_public:
-            kept = [inside for inside in map(_drop_public_groups, kept) if inside.groups]
+            kept = [inside for inside in map(Route.drop_public_groups, kept) if inside.groups]
         if self.additional_hosts is not None:
             kept = [_limit_additional_hosts(route, self.additional_hosts) for route in kept]
+        if self.access is not None:
+            kept = [route.with_access(self.access) for route in kept]
         held = {route.ref for route in kept}
         return (*(route for route in new if route.ref not in held), *kept)
 
 
 def _limit_additional_hosts(route: Route, allowed: frozenset[str]) -> Route:
     return route.filter_hosts(lambda host: host.origin != "additional" or host.name in allowed)
-
-
-def _drop_public_groups(route: Route) -> Route:
-    return route.with_groups(
-        tuple(
-            group
-            for group in route.groups
-            if all(entry.reach == "local" for entry in group.entries)
-        )
-    )
 
 
 ReportRejection = Callable[[Ref, str], Mapping[str, Any]]

@@ -10,7 +10,7 @@ from typing import Protocol
 from ingressctl.api.admission import Admitted, FieldError
 from ingressctl.api.refs import Kind, Raw
 from ingressctl.core.kinds import Resource
-from ingressctl.core.model import Route
+from ingressctl.core.model import Access, Route
 from ingressctl.core.results.outcome import Finding, Outcome
 from ingressctl.core.settings import Part, Settings
 from ingressctl.core.snapshot import Claimant, Reader, Snapshot
@@ -82,6 +82,8 @@ class Source:
     """Returns the names of the Services that may leave a route temporarily."""
     join_model_host: Join | None = None
     """Adds the object's models to the xDS routes that it serves."""
+    find_access: Callable[[Raw, Reader], Access | None] | None = None
+    """Returns the authentication and rate limits for the object's routes."""
 
     admission: Mapping[Kind, Admit] = field(default_factory=dict)
     """Admission for `resource` and the related kinds."""

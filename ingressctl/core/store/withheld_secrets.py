@@ -1,7 +1,8 @@
-"""The form in which the controller caches a TLS Secret that nothing uses."""
+"""The form in which the controller caches a Secret that nothing uses."""
 
 from __future__ import annotations
 
+from ingressctl.api.access.credentials import CACHED_DATA
 from ingressctl.api.refs import Raw
 
 _MARKER = "withheld"
@@ -17,10 +18,16 @@ def reduce_to_metadata(secret: Raw) -> Raw:
     return {"apiVersion": secret["apiVersion"], "kind": secret["kind"], "metadata": metadata}
 
 
+def set_data_aside(secret: Raw) -> Raw:
+    """Move the data to where only access policies look, so that no TLS setting can copy it."""
+    data = secret.get("data")
+    return {**reduce_to_metadata(secret), **({CACHED_DATA: data} if data else {})}
+
+
 def withhold(secret: Raw) -> Raw:
     """Keep only the CA certificate of a Secret's data, and mark it if that drops anything."""
     data = secret.get("data") or {}
-    if data.keys() <= {_PUBLIC_KEY}:
+    if data.keys() <= {_PUBLIC_KEY} and CACHED_DATA not in secret:
         return secret
     public = {"data": {_PUBLIC_KEY: data[_PUBLIC_KEY]}} if _PUBLIC_KEY in data else {}
     return {**reduce_to_metadata(secret), **public, _MARKER: True}

@@ -44,5 +44,5 @@ def _list_namespaces(
         "knative": (Settings().knative_namespace,),
         "own": (controller.ref.namespace,),
         "activator": (controller.ref.namespace,),
-        "tls": controller.tls_namespaces,
+        "tls": ("",) if "*" in controller.tls_namespaces else controller.tls_namespaces,
     }[scope]

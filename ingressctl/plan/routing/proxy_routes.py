@@ -25,7 +25,7 @@ from ingressctl.plan.manifests.overlay import Overlay
 from ingressctl.plan.routing import knative_ingresses
 from ingressctl.plan.simulate import dry_run, engine
 from ingressctl.providers.envoy.knative import gateways
-from ingressctl.reconcile import pipeline
+from ingressctl.reconcile import access, pipeline
 from ingressctl.sources.knative import model_host, traffic
 
 UNSUPPORTED_FEATURE_CODE = "IC4001"
@@ -188,6 +188,6 @@ def _emit_knative_routes(
             errors.append((ref_of(obj), ReconcileFailure(str(error), "routes")))
             continue
         if route is not None:
-            joined = model_host.join(obj, (route,), claiming)
+            joined = model_host.join(obj, access.protect_routes(obj, (route,), reads), claiming)
             emission = provider.emit(joined.routes, reads=reads)
             yield ref_of(obj), values.replace(emission, findings=joined.findings)

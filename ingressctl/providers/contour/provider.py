@@ -40,6 +40,8 @@ class Contour:
     name = lowering.PROVIDER
     kinds: tuple[Kind, ...] = (HTTP_PROXY, SERVICE)
     traits = Traits(
+        access_resources="Contour's HTTPProxy fields jwtProviders, authorization and "
+        "rateLimitPolicy",
         unset_timeout="not set; Contour's default of 15s applies",
         check_routes=True,
         check_requires=HTTP_PROXY,

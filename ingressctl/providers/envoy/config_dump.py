@@ -16,6 +16,7 @@ from google.protobuf import json_format, message
 from ingressctl.api.refs import Raw
 from ingressctl.providers.envoy import names
 from ingressctl.providers.envoy import snapshot as _inside_any
+from ingressctl.providers.envoy.access import enforcement
 
 assert _inside_any
 
@@ -37,6 +38,8 @@ def dump_resources(resources: Mapping[tuple[str, str], bytes]) -> Iterator[dict[
         body = MESSAGES[kind].FromString(resources[kind, name])
         if kind == names.SECRET and body.HasField("tls_certificate"):
             body.tls_certificate.private_key.inline_string = REDACTED
+        for host in body.virtual_hosts if kind == names.ROUTES else ():
+            enforcement.redact(host, REDACTED)
         fields = json_format.MessageToDict(body, preserving_proto_field_name=True)
         yield {"@type": kind, **fields}
 

@@ -29,6 +29,9 @@ ANY_SERVER_NAME = "*"
 
 CORS_FILTER = "envoy.filters.http.cors"
 AUTHZ_FILTER = "envoy.filters.http.ext_authz"
+AUTHN_FILTER = "ingressctl.authentication"
+CLIENT_LIMIT_FILTER = "ingressctl.client-limit"
+SERVICE_LIMIT_FILTER = "ingressctl.service-limit"
 MODELS_FILTER = "ingressctl.models"
 
 TRUST_BUNDLE = "trust-bundle"
@@ -60,6 +63,7 @@ ORDER = (CLUSTER, ENDPOINTS, LISTENER, SCOPE, ROUTES, SECRET)
 
 _EXTERNAL = "external"
 _DNS = "_dns"
+_KEY_SERVER = "_keys"
 _UPSTREAM = re.compile(
     r"(?P<namespace>[^/]*)/(?P<host>[^/@]*):(?P<port>\d+)"
     r"(?P<h2>/h2)?(?P<tls>/tls)?(?P<hash>/hash)?(?:@(?P<entry>.*))?"
@@ -75,16 +79,20 @@ class Upstream(NamedTuple):
     tls: bool = False
     dns: bool = False
     has_affinity: bool = False
+    is_key_server: bool = False
 
     @property
     def name(self) -> str:
         """``NAMESPACE/NAME:PORT[/h2][/tls][/hash]``, or ``external/HOST:PORT[@GATEWAY]``.
 
-        A target that Envoy resolves has ``_dns`` in place of the namespace.
+        A target that Envoy resolves has ``_dns`` in place of the namespace, and a server of JWT
+        keys has ``_keys``.
         """
         port = f"{self.port}{'/h2' if self.h2 else ''}{'/tls' if self.tls else ''}"
         port += "/hash" if self.has_affinity else ""
         if isinstance(self.target, External):
+            if self.is_key_server:
+                return f"{_KEY_SERVER}/{self.target.host}:{port}"
             entry = f"@{self.target.entry}" if self.target.entry else ""
             return f"{_DNS if self.dns else _EXTERNAL}/{self.target.host}:{port}{entry}"
         return f"{self.target.namespace}/{self.target.name}:{port}"
@@ -96,6 +104,8 @@ def parse_upstream(name: str) -> Upstream:
     if match is None:
         raise ValueError(f"cluster {name!r} is not named NAMESPACE/NAME:PORT")
     namespace, host, port, h2, tls, hashed, entry = match.groups("")
+    if namespace == _KEY_SERVER:
+        return Upstream(External(host), int(port), False, bool(tls), dns=True, is_key_server=True)
     target = External(host, entry) if namespace in (_EXTERNAL, _DNS) else Service(namespace, host)
     return Upstream(target, int(port), bool(h2), bool(tls), namespace == _DNS, bool(hashed))
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from dataclasses import dataclass
 
 from ingressctl.api.refs import Ref
@@ -18,6 +19,7 @@ class Authorization:
     max_body_bytes: int = 8192
     body_as_bytes: bool = False
     path_prefix: str = ""
+    is_public_only: bool = False
 
 
 @dataclass(frozen=True, slots=True)
@@ -78,6 +80,14 @@ class GatewayOptions:
 
     has_model_host: bool = False
     """Whether the public listener has the model host's scripts and metrics."""
+
+    load_key_server_roots: Callable[[], bytes] = bytes
+    """Returns the PEM certificates of the authorities that JWT key servers are verified against."""
+
+    def get_authorization(self, *, is_public: bool) -> Authorization | None:
+        """Return the external authorization of the public listener, or of the others."""
+        config = self.authorization
+        return config if config and (is_public or not config.is_public_only) else None
 
 
 DEFAULTS = GatewayOptions()

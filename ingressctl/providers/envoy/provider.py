@@ -48,6 +48,7 @@ class Envoy:
         route_certificates=True,
         has_start_timeout=True,
         has_model_host=True,
+        enforces_access=True,
     )
     capabilities: frozenset[Capability] = (EVERYTHING | EXTENDED) - {"mesh"}
 

@@ -15,6 +15,8 @@ from ingressctl.api.refs import Ref
 from ingressctl.core.model import Route, Target
 from ingressctl.core.snapshot import Snapshot
 from ingressctl.providers.envoy import host_bindings, names
+from ingressctl.providers.envoy.access import enforcement
+from ingressctl.providers.envoy.access.keyring import Keyring
 from ingressctl.providers.envoy.host_bindings import HostBinding, HostKey
 from ingressctl.providers.envoy.listener import listeners
 from ingressctl.providers.envoy.listener.listener_set import ListenerSet
@@ -70,6 +72,8 @@ class SnapshotBuilder:
     resources: Resources = field(default_factory=dict)
     bindings: dict[HostKey, list[HostBinding]] = field(default_factory=dict)
     options: GatewayOptions = field(default=DEFAULTS, kw_only=True)
+    keyring: Keyring = field(default_factory=Keyring, init=False)
+    """The keys of access policies. After a Secret changes, pass its hosts to `update` as stale."""
     _routes_by_owner: dict[Ref, tuple[Route, ...]] = field(default_factory=dict)
     _upstreams_by_host: dict[HostKey, tuple[names.Upstream, ...]] = field(default_factory=dict)
     _ref_counts: dict[names.Upstream, int] = field(default_factory=dict)
@@ -90,13 +94,15 @@ class SnapshotBuilder:
         """Switch to new options, read Secrets from `world`, and return the changed resources."""
         before, self.options = self.options, options
         self._listeners.configure(options, world)
+        stale = () if world is self.keyring.world else self.keyring.list_hosts()
+        self.keyring.world = world
         if before == options:
-            return self.update({})
+            return self.update({}, stale=stale)
         has_local = (names.LISTENER, names.LOCAL) in self.resources
         local = self._commit(self._build_local_listener() if has_local else {})
         upstreams = dict(self._update_ref_counts(_AUTHORIZATION, _list_authorizers(options)))
         is_stale = _get_route_options(before) != _get_route_options(options)
-        stale = tuple(self.bindings) if is_stale else ()
+        stale = tuple(self.bindings) if is_stale else stale
         return {**local, **self.update({}, stale=stale, recheck=upstreams)}
 
     def update(
@@ -122,7 +128,8 @@ class SnapshotBuilder:
             affected.update(
                 self._update_ref_counts(host_key, tuple(_iter_upstreams(hosts, self.facts)))
             )
-            changes.update(_build_host_resources(host_key, hosts, self.facts, self.options))
+            changes.update(self._build_host_resources(host_key, hosts))
+            self.keyring.track(host_key, (one.route.access for _, found in hosts for one in found))
             self.certificates.set_route_secret(host_key, self._find_route_secret(host_key, hosts))
             self.certificates.set_served(host_key, is_served=bool(hosts))
         for upstream in affected:
@@ -246,6 +253,21 @@ class SnapshotBuilder:
             for candidate in present
         )
 
+    def _build_host_resources(
+        self, host_key: HostKey, hosts: Hosts
+    ) -> Iterator[tuple[Key, bytes | None]]:
+        """Yield a host's scope and route configuration, or their removal if it is unused."""
+        name = _format_name(host_key)
+        if not hosts:
+            yield (names.SCOPE, name), None
+            yield (names.ROUTES, name), None
+            return
+        table = routes.build_route_configuration(
+            host_key, hosts, self.facts, self.options, self.keyring
+        )
+        yield (names.SCOPE, name), _serialize(routes.build_scope(host_key))
+        yield (names.ROUTES, name), _serialize(table)
+
     def _find_route_secret(self, host_key: HostKey, hosts: Hosts) -> Ref | None:
         if not hosts:
             return None
@@ -331,9 +353,9 @@ class SnapshotBuilder:
         return effective
 
 
-def _get_route_options(options: GatewayOptions) -> tuple[int, bool]:
+def _get_route_options(options: GatewayOptions) -> tuple[object, ...]:
     """Return what route configurations take from the options."""
-    return options.redirect_port, options.authorization is not None
+    return options.redirect_port, options.authorization and options.authorization.is_public_only
 
 
 def _list_authorizers(options: GatewayOptions) -> tuple[names.Upstream, ...]:
@@ -347,20 +369,6 @@ def _collapse_wildcards(touched: Iterable[HostKey]) -> Iterable[HostKey]:
         HostKey(host_key.listener, names.WILDCARDS) if host_key.wildcard else host_key
         for host_key in touched
     )
-
-
-def _build_host_resources(
-    host_key: HostKey, hosts: Hosts, facts: BackendResolver, options: GatewayOptions
-) -> Iterator[tuple[Key, bytes | None]]:
-    """Yield a host's scope and route configuration, or their removal if it is unused."""
-    name = _format_name(host_key)
-    if not hosts:
-        yield (names.SCOPE, name), None
-        yield (names.ROUTES, name), None
-        return
-    table = routes.build_route_configuration(host_key, hosts, facts, options)
-    yield (names.SCOPE, name), _serialize(routes.build_scope(host_key))
-    yield (names.ROUTES, name), _serialize(table)
 
 
 def _serialize(resource: Message) -> bytes:
@@ -397,4 +405,5 @@ def _iter_upstreams(hosts: Hosts, facts: BackendResolver) -> Iterator[names.Upst
         for rule in binding.group.rules
         for split in (*rule.splits, *rule.mirrors)
     )
-    yield from dict.fromkeys(found)
+    key_servers = (one for _, bindings in hosts for one in enforcement.list_key_servers(bindings))
+    yield from dict.fromkeys((*found, *key_servers))

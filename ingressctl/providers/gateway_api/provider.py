@@ -48,6 +48,8 @@ class GatewayAPI:
     name = "gateway_api"
     kinds: tuple[Kind, ...] = (HTTP_ROUTE,)
     traits = Traits(
+        access_resources="the policy resources of your Gateway's controller, such as Envoy "
+        "Gateway's SecurityPolicy, kgateway's TrafficPolicy or Istio's AuthorizationPolicy",
         extra_reads=(REFERENCE_GRANT,),
         unset_timeout="not set; the gateway's default applies",
         check_routes=True,

@@ -31,6 +31,8 @@ class Ingress:
     name = "ingress"
     kinds: tuple[Kind, ...] = (INGRESS,)
     traits = Traits(
+        access_resources="the annotations of your Ingress controller, such as "
+        "nginx.ingress.kubernetes.io/auth-url, or a Traefik Middleware",
         extra_reads=(read.INGRESS_CLASS,),
         unset_timeout="not set; the ingress controller's default applies (ingress-nginx: 60s idle)",
         check_routes=True,

@@ -32,6 +32,7 @@ class Istio:
     name = "istio"
     kinds: tuple[Kind, ...] = (VIRTUAL_SERVICE, ("", "Service"))
     traits = Traits(
+        access_resources="Istio's RequestAuthentication and AuthorizationPolicy",
         unset_timeout="not set; Istio has no default timeout",
         check_routes=True,
         gateway_kinds=(ISTIO_GATEWAY,),

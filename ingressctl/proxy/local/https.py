@@ -14,6 +14,7 @@ from ingressctl.providers.envoy import names
 from ingressctl.providers.envoy.gateway_config import GatewayConfig
 from ingressctl.providers.envoy.options import DEFAULTS, GatewayOptions
 from ingressctl.providers.envoy.security.certificate_selection import LoadResult
+from ingressctl.proxy import system_roots
 from ingressctl.proxy.local import envoy
 
 DEFAULT_PORT = 8443
@@ -30,7 +31,9 @@ class LocalHttps:
     def __init__(self, address: str, settings: Settings) -> None:
         self.port = 0
         self._address = address
-        self._config = GatewayConfig(DEFAULTS, settings)
+        self._config = GatewayConfig(
+            replace(DEFAULTS, load_key_server_roots=system_roots.load), settings
+        )
 
     def claim_port(self, port: int) -> None:
         """Use this port, or a free one if it is 0. Raises EnvoyError."""

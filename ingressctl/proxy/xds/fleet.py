@@ -121,6 +121,7 @@ class EnvoyFleet:
         self._inherited = InheritedRoutes()
         self._pending: dict[Ref, tuple[Route, ...]] = {}
         self._changed_services: dict[Service, None] = {}
+        self._rekeyed: dict[HostKey, None] = {}
         self._flush_scheduled = False
         self._check_scheduled = False
         self._owner_revisions: dict[Ref, int] = {}
@@ -218,6 +219,7 @@ class EnvoyFleet:
         self._is_config_stale |= self._config.depends_on(ref)
         if ref.kind == "Secret":
             self._resources.certificates.handle_change(ref)
+            self._rekeyed.update(dict.fromkeys(self._resources.keyring.list_hosts(ref)))
         elif ref.kind != "ConfigMap":
             self._changed_services.update(dict.fromkeys(self._facts.handle_change(ref)))
         self._schedule_flush()
@@ -263,7 +265,8 @@ class EnvoyFleet:
         owned, self._pending = self._pending, {}
         moved, self._changed_services = tuple(self._changed_services), {}
         changes = dict(self._reconfigure())
-        changes.update(self._resources.update(owned))
+        rekeyed, self._rekeyed = self._rekeyed, {}
+        changes.update(self._resources.update(owned, stale=rekeyed))
         changes.update(self._resources.refresh_targets(moved))
         if released := self._inherited.pop_released():
             self._resources.certificates.recheck_inherited()

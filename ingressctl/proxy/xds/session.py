@@ -35,6 +35,7 @@ BACKEND_TYPES = (names.CLUSTER, names.ENDPOINTS)
 
 _HTTPS_LISTENERS = frozenset(map(names.format_https_listener, (names.PUBLIC, names.INTERNAL)))
 _SECRET_NACK = "the certificate was rejected; Envoy's message is withheld, as it may quote the key"
+_KEYS_NACK = "the routes were rejected; Envoy's message is withheld, as it may quote an API key"
 
 
 class DeltaSession:
@@ -327,11 +328,20 @@ class DeltaSession:
         if response.kind == names.SECRET:  # no route depends on a certificate
             message = _SECRET_NACK
         else:
+            message = _KEYS_NACK if self._has_keys(response) else message
             self._blocked_by_nack = True
             self._warming_clusters.clear()
         for name in response.updated:
             self._nacked[response.kind, name] = response.revision
         self._on_nack(Nack(response.kind, (*response.updated, *response.removed), message))
+
+    def _has_keys(self, response: PendingResponse) -> bool:
+        bodies = (
+            self._store.resources.get((response.kind, name), b"") for name in response.updated
+        )
+        return response.kind == names.ROUTES and any(
+            names.AUTHN_FILTER.encode() in one for one in bodies
+        )
 
     def _get_warming(self, kind: str) -> dict[str, int]:
         """Return the clusters or scopes that are waiting for a resource of this type."""

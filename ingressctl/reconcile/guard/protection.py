@@ -72,6 +72,8 @@ class Protector:
         if not self._may_remove_hosts(step) or _is_shutting_down(obj):
             return None
         old = self._replay(obj, reconcile, now)
+        if step.is_withdrawn and (old is None or old.is_withdrawn):
+            return None  # the hosts would be unprotected, and not because of the held change
         served = self._find_served(obj, step, old)
         final = self._after.reconcile(obj, reconcile, self._providers, now) if self._after else step
         removed = self._reader.find_removed(served, final)
@@ -231,7 +233,11 @@ def _freeze(obj: Raw, step: ReconcileResult, served: Served, names: set[str]) ->
     kept_names = step.outcome.keep.names | {ref.name for ref in frozen}
     hidden = step.outcome.keep.remove_public and cluster_local.is_marked_private(obj)
     keep = PrunePolicy(
-        everything=True, names=kept_names, remove_public=hidden, frozen=step.outcome.keep.frozen
+        everything=True,
+        names=kept_names,
+        remove_public=hidden,
+        frozen=step.outcome.keep.frozen,
+        access=step.outcome.keep.access,
     )
     status = step.outcome.status
     if status is not None and hosts.read_reported_host(obj) & names:

@@ -41,7 +41,9 @@ def select_keep(obj: Raw, outcome: Outcome) -> PrunePolicy:
     A private owner never keeps public routes, even if it is paused or `--compat` prunes nothing.
     Unlike route objects, recorded routes cannot be deleted by hand.
     """
-    keep = PrunePolicy(everything=True, frozen=True) if is_paused(obj) else outcome.keep
+    keep = outcome.keep
+    if is_paused(obj):
+        keep = PrunePolicy(everything=True, frozen=True, access=keep.access)
     return (
         replace(keep, remove_public=True) if keep.retains_any and is_marked_private(obj) else keep
     )

@@ -6,6 +6,7 @@ Services cannot be rendered again, the existing ones get the cluster-local label
 
 from __future__ import annotations
 
+from ingressctl.api.formats.merge_patch import apply_merge_patch
 from ingressctl.api.kserve.inferenceservices import CLUSTER_LOCAL, KNATIVE_VISIBILITY
 from ingressctl.api.refs import Owner, Raw, annotations_of, labels_of, owner_of, ref_of
 from ingressctl.core.kinds import KNATIVE_SERVICE
@@ -15,6 +16,8 @@ from ingressctl.core.source import cluster_local
 from ingressctl.core.values import replace
 from ingressctl.reconcile.diff import workload_updates
 
+_PRIVATE = {"metadata": {"labels": {KNATIVE_VISIBILITY: CLUSTER_LOCAL}}}
+
 
 def enforce_private(obj: Raw, outcome: Outcome, reads: Reader) -> Outcome:
     """Add a relabeled child for each Knative Service that still exposes the owner."""
@@ -23,6 +26,21 @@ def enforce_private(obj: Raw, outcome: Outcome, reads: Reader) -> Outcome:
         outcome.keep.remove_public and manages_workloads and cluster_local.is_marked_private(obj)
     ):
         return outcome
+    return _relabel_stored(obj, outcome, reads)
+
+
+def make_private(obj: Raw, outcome: Outcome, reads: Reader) -> Outcome:
+    """Label all the owner's Knative Services cluster-local, whether desired or only stored."""
+    children = tuple(
+        replace(child, body=apply_merge_patch(child.body, _PRIVATE))
+        if child.ref[:2] == KNATIVE_SERVICE
+        else child
+        for child in outcome.children
+    )
+    return _relabel_stored(obj, replace(outcome, children=children), reads)
+
+
+def _relabel_stored(obj: Raw, outcome: Outcome, reads: Reader) -> Outcome:
     owner = owner_of(obj)
     decided = {*outcome.deletes, *(child.ref for child in outcome.children)}
     relabeled = [

@@ -2,17 +2,23 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 from urllib.parse import urlsplit
 
 from ingressctl.api.knative import ingresses, keys, names
 from ingressctl.api.refs import Raw, annotations_of, ref_of
+from ingressctl.core import findings
+from ingressctl.core.access.checks import REASONS
+from ingressctl.core.kingress import classes
+from ingressctl.core.results.outcome import Finding
 from ingressctl.core.routing import knative_hosts
 from ingressctl.core.serving.resources import KINGRESS
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.status import conditions
+from ingressctl.core.values import replace
+from ingressctl.sources.knative import access
 from ingressctl.sources.knative.reconciliation import (
     Reconciliation,
     get_annotation,
@@ -22,11 +28,13 @@ from ingressctl.sources.knative.reconciliation import (
 
 INGRESS_READY = "IngressReady"
 
-_DEFAULT_CLASS = ingresses.expand_class("istio")
-_CLASS = (ingresses.CLASS_ANNOTATION, "networking.knative.dev/ingress-class")
 _HTTP_PROTOCOL = ("networking.knative.dev/httpOption", "networking.knative.dev/http-protocol")
 _HTTP_OPTIONS = {"enabled": "Enabled", "redirected": "Redirected"}
-_NOT_INHERITED = (keys.LAST_APPLIED, _CLASS[1], "networking.knative.dev/certificate-class")
+_NOT_INHERITED = (
+    keys.LAST_APPLIED,
+    classes.ANNOTATIONS[1],
+    "networking.knative.dev/certificate-class",
+)
 
 
 class HttpOptionError(ValueError):
@@ -56,18 +64,9 @@ def inherit_annotations(owner: Raw) -> dict[str, str]:
 
 def select_class(owner: Raw, stored: Raw | None, reads: Reader) -> str:
     """Return the annotated class, the configured one, or else a default."""
-    return (
-        get_annotation(owner, _CLASS)
-        or knative_hosts.load_network_config(reads).ingress_class
-        or _select_default_class(ingresses.get_class(stored or {}), reads.settings.ingress_classes)
+    return classes.find_configured(owner, reads) or classes.select_default(
+        ingresses.get_class(stored or {}), reads.settings.ingress_classes
     )
-
-
-def _select_default_class(current: str, served: Collection[str] | None) -> str:
-    """Keep the current class, so that enabling another one moves no traffic."""
-    if current and (not served or current in served):
-        return current
-    return next(iter(served)) if served and len(served) == 1 else _DEFAULT_CLASS
 
 
 def build_spec(owner: Raw, rules: list[Raw], tls: Tls, reads: Reader) -> Raw:
@@ -126,7 +125,10 @@ def declare(
         **annotations,
         ingresses.CLASS_ANNOTATION: select_class(state.obj, stored, state.reads),
     }
-    state.add_child(KINGRESS, name, labels, annotations, is_pinned=is_pinned, spec=spec)
+    child = state.add_child(KINGRESS, name, labels, annotations, is_pinned=is_pinned, spec=spec)
+    if obstacle := access.find_foreign_obstacle(child, state.reads):
+        _withdraw_public_rules(state, obstacle)
+        return
     current = stored if stored and is_observed(stored) and _has_spec(stored, spec) else {}
     if state.assumes_ready and not (current and get_readiness(current) == "False"):
         state.conditions.set(INGRESS_READY, "True")
@@ -134,6 +136,19 @@ def declare(
         state.copy_ready(INGRESS_READY, current)
     else:
         mark_not_configured(state)
+
+
+def _withdraw_public_rules(state: Reconciliation, obstacle: Finding) -> None:
+    """Reduce the KIngress that was just declared to its cluster-local rules, or delete it."""
+    child = state.children.pop()
+    spec = child.body["spec"]
+    if rules := [rule for rule in spec["rules"] if rule["visibility"] == ingresses.CLUSTER_LOCAL]:
+        state.children.append(replace(child, body={**child.body, "spec": {"rules": rules}}))
+    else:
+        state.obsolete.append(child.ref)
+    state.findings.append(obstacle)
+    message = findings.format_message(obstacle)
+    state.conditions.set(INGRESS_READY, "False", REASONS[obstacle.code], message)
 
 
 def mark_not_configured(state: Reconciliation) -> None:

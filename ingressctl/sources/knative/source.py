@@ -12,6 +12,7 @@ from ingressctl.core.source import permissions, write_policy
 from ingressctl.core.source.columns import Column, build_status_cell
 from ingressctl.core.source.interface import Source
 from ingressctl.sources.knative import (
+    access,
     admission,
     checks,
     model_host,
@@ -43,6 +44,7 @@ SERVICE = Source(
     check_visibility=visibility.check_object,
     is_second_hop=True,
     claimant=reconcile.CLAIMANT,
+    find_access=access.find_policy,
     join_model_host=model_host.join,
     edit_canaries=actions.apply,
     columns=(

@@ -6,7 +6,9 @@ from typing import Any
 
 from ingressctl.api.kserve import inferencegraphs, inferenceservices
 from ingressctl.api.refs import Raw
+from ingressctl.core.access import policy
 from ingressctl.core.kinds import COLLECTOR, CONFIG_MAP, POD, Resource
+from ingressctl.core.model import Access
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source import permissions, write_policy
 from ingressctl.core.source.columns import Cell, Column, build_status_cell
@@ -61,6 +63,10 @@ def _build_traffic_cell(field: str, *, previous: bool) -> Cell:
     return cell
 
 
+def _find_access(obj: Raw, _: Reader) -> Access | None:
+    return policy.read_declared(obj)
+
+
 def _list_canary_services(obj: Raw, reads: Reader) -> set[str]:
     service = views.get_view(obj, reads.world)
     return set(map(service.canary_name, service.canaries))
@@ -96,6 +102,7 @@ INFERENCE_SERVICE = Source(
     claimant=claims.CLAIMANT,
     recover_routes=last_applied.recover_routes,
     join_model_host=model_host.join,
+    find_access=_find_access,
     list_canary_services=_list_canary_services,
     find_current_hosts=additional_hosts.find_current_hosts,
     checks=(runner.check, replacement.check),
@@ -131,6 +138,7 @@ INFERENCE_GRAPH = Source(
     refers_to_sources=True,
     claimant=graph_claims.CLAIMANT,
     recover_routes=graph_reconcile.recover_routes,
+    find_access=_find_access,
     find_current_hosts=additional_hosts.find_current_hosts,
     checks=(runner.check,),
     check_manifest=runner.check_fields,

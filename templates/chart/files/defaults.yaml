@@ -43,6 +43,8 @@ gateway:
   service: {httpsPort: 443}
   workers: 2
   accessLog: true
+  secretNamespaces: []
+  externalAuthorization: {address: "", protocol: grpc, pathPrefix: "", timeoutSeconds: 2}
   upstreamIdleTimeoutSeconds: 1
   internal: {enabled: true}
   trustedProxies: {hops: 0, cidrs: []}

@@ -62,14 +62,16 @@ def _parse_protocol(text: str) -> bool:
     return text == "grpc"
 
 
-def _parse_address(text: str) -> tuple[str, int]:
+def parse_address(text: str) -> tuple[str, int]:
+    """Return the host and port of an authorization service. Raises ValueError."""
     match = _ADDRESS.fullmatch(text)
     if match is None or not 0 < int(match[3]) < 65536:
         raise ValueError("must be HOST:PORT")
     return match[1] or match[2], int(match[3])
 
 
-def _parse_path(text: str) -> str:
+def parse_path(text: str) -> str:
+    """Return the path prefix of an authorization service. Raises ValueError."""
     if not re.fullmatch(r"/[!-~]*", text):
         raise ValueError("must start with / and have no spaces")
     return text
@@ -83,12 +85,12 @@ _GATEWAY_FIELDS: Fields = {
     "cipher-suites": ("cipher_suites", _parse_cipher_suites),
 }
 _AUTHZ_FIELDS: Fields = {
-    AUTHZ_HOST: ("address", _parse_address),
+    AUTHZ_HOST: ("address", parse_address),
     "extauthz-protocol": ("is_grpc", _parse_protocol),
     "extauthz-failure-mode-allow": ("allow_on_failure", _parse_bool),
     "extauthz-max-request-body-bytes": ("max_body_bytes", _parse_number),
     "extauthz-timeout": ("timeout_milliseconds", _parse_number),
-    "extauthz-path-prefix": ("path_prefix", _parse_path),
+    "extauthz-path-prefix": ("path_prefix", parse_path),
     "extauthz-pack-as-byte": ("body_as_bytes", _parse_bool),
     "extauthz-pack-as-bytes": ("body_as_bytes", _parse_bool),
 }

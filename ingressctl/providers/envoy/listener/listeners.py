@@ -28,6 +28,7 @@ from envoy.extensions.http.early_header_mutation.header_mutation.v3 import heade
 from google.protobuf import any_pb2, message
 
 from ingressctl.providers.envoy import names
+from ingressctl.providers.envoy.access import enforcement
 from ingressctl.providers.envoy.listener import downstream
 from ingressctl.providers.envoy.models import scripts as model_scripts
 from ingressctl.providers.envoy.models import telemetry
@@ -177,6 +178,8 @@ def _build_connection_manager(name: str, options: GatewayOptions) -> manager.Htt
     )
     if name != names.PUBLIC:
         result.early_header_mutation_extensions.append(_build_listener_header(names.LOCAL))
+    if untrusted := enforcement.list_untrusted_headers(name):
+        result.early_header_mutation_extensions.append(_build_header_removal(untrusted))
     return result
 
 
@@ -214,8 +217,9 @@ def _build_http_filters(listener: str, options: GatewayOptions) -> list[manager.
         filters[names.MODELS_FILTER] = model_scripts.build_filter()
     if listener == names.PUBLIC:
         filters[names.CORS_FILTER] = cors_pb2.Cors()
-    if options.authorization:
-        filters[names.AUTHZ_FILTER] = authorization.build_filter(options.authorization)
+    if authorizer := options.get_authorization(is_public=listener == names.PUBLIC):
+        filters[names.AUTHZ_FILTER] = authorization.build_filter(authorizer)
+    filters |= enforcement.build_filters(listener)
     filters["router"] = router_pb2.Router(suppress_envoy_headers=True)
     return [
         manager.HttpFilter(name=name, typed_config=_pack_any(config))
@@ -241,6 +245,11 @@ def _build_listener_header(name: str) -> extension_pb2.TypedExtensionConfig:
         mutations=[mutation_rules_pb2.HeaderMutation(append=option)]
     )
     return extension_pb2.TypedExtensionConfig(name="mark", typed_config=_pack_any(mutation))
+
+
+def _build_header_removal(headers: tuple[str, ...]) -> extension_pb2.TypedExtensionConfig:
+    mutation = header_mutation_pb2.HeaderMutation(mutations=[{"remove": name} for name in headers])
+    return extension_pb2.TypedExtensionConfig(name="untrusted", typed_config=_pack_any(mutation))
 
 
 def _pack_any(content: message.Message) -> any_pb2.Any:

@@ -29,6 +29,8 @@ from ingressctl.core.model import (
     WeightedBackend,
 )
 from ingressctl.providers.envoy import matches, names
+from ingressctl.providers.envoy.access import enforcement
+from ingressctl.providers.envoy.access.keyring import Keyring
 from ingressctl.providers.envoy.host_bindings import HostBinding, HostKey
 from ingressctl.providers.envoy.models import host_table, members
 from ingressctl.providers.envoy.options import DEFAULTS, GatewayOptions
@@ -54,9 +56,11 @@ def build_route_configuration(
     hosts: Iterable[tuple[str, tuple[HostBinding, ...]]],
     resolver: BackendResolver,
     options: GatewayOptions = DEFAULTS,
+    keyring: Keyring | None = None,
 ) -> route_pb2.RouteConfiguration:
     """Return the configuration for one host, or for a listener's wildcard hosts."""
-    is_wildcard = host_key.wildcard
+    is_wildcard, keyring = host_key.wildcard, keyring or Keyring()
+    authorizer = options.get_authorization(is_public=host_key.listener == names.PUBLIC)
     configuration = route_pb2.RouteConfiguration(
         name=names.format_route_configuration(host_key.listener, host_key.host),
         vhost_header=names.HOST_HEADER if is_wildcard else "",
@@ -72,10 +76,13 @@ def build_route_configuration(
             routes = _build_routes(binding, resolver, options)
             if host_key.listener == names.PUBLIC:
                 routes = _apply_public_access(routes, binding, options)
-            host.routes.extend(
-                authorization.add_exemptions(routes) if options.authorization else routes
-            )
-        if options.authorization:
+            access = enforcement.select_policy(host_key.listener, binding)
+            if access or authorizer:
+                routes = authorization.add_probe_responses(routes)
+            if access:
+                routes = enforcement.protect(routes, access, host, bindings, keyring)
+            host.routes.extend(authorization.add_exemptions(routes) if authorizer else routes)
+        if authorizer:
             authorization.describe_host(host, bindings[0])
         _complete_virtual_host(host, bindings)
     return configuration
@@ -100,9 +107,11 @@ def _apply_public_access(
 ) -> Iterator[components.Route]:
     if binding.route.https_redirect:
         yield from public_access.build_redirects(binding, options.redirect_port)
+    access = binding.route.access
+    cors = binding.route.cors or (access.cors if access else None)
     for route in routes:
-        if binding.route.cors is not None:
-            public_access.allow_cross_origin(route, binding.route.cors)
+        if cors is not None:
+            public_access.allow_cross_origin(route, cors)
         yield route
 
 

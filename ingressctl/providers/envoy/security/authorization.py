@@ -68,11 +68,23 @@ def describe_host(host: components.VirtualHost, binding: HostBinding) -> None:
 
 
 def add_exemptions(routes: Iterable[components.Route]) -> Iterator[components.Route]:
-    """Exempt ACME challenges and readiness probes, which have no credentials."""
+    """Exempt ACME challenges and the responses to probes, which have no credentials."""
+    for route in routes:
+        is_challenge = (route.match.prefix or route.match.path).startswith(f"{ACME_PATH}/")
+        yield _exempt(route) if is_challenge or is_probe_response(route) else route
+
+
+def add_probe_responses(routes: Iterable[components.Route]) -> Iterator[components.Route]:
+    """Put a route that answers readiness probes before each route that would forward them."""
     for route in routes:
         if probe := _build_probe_response(route):
-            yield _exempt(probe)
-        yield _exempt(route) if route.match.prefix.startswith(f"{ACME_PATH}/") else route
+            yield probe
+        yield route
+
+
+def is_probe_response(route: components.Route) -> bool:
+    """Return whether `add_probe_responses` added the route."""
+    return any(one.header.key == ingresses.HASH_HEADER for one in route.response_headers_to_add)
 
 
 def _build_probe_response(route: components.Route) -> components.Route | None:

@@ -17,6 +17,7 @@ from google.protobuf import any_pb2
 
 from ingressctl.core.model import External
 from ingressctl.providers.envoy import names
+from ingressctl.providers.envoy.access import key_servers
 from ingressctl.providers.envoy.options import DEFAULTS, GatewayOptions
 from ingressctl.providers.envoy.security import tls
 from ingressctl.providers.envoy.upstream import backpressure, load_balancing
@@ -53,7 +54,13 @@ def build_cluster(
         result, requests=options.max_backend_requests, uploads=options.max_backend_uploads
     )
     backpressure.limit_unsent_data(result)
-    if upstream.tls:
+    if upstream.tls and upstream.is_key_server:
+        assert isinstance(upstream.target, External)
+        roots = options.load_key_server_roots()
+        if not roots:  # Envoy would verify nothing, so it gets no address
+            return result
+        result.transport_socket.CopyFrom(key_servers.build_socket(upstream.target.host, roots))
+    elif upstream.tls:
         result.transport_socket.CopyFrom(tls.build_upstream_socket(upstream))
     if upstream.dns:
         _resolve_by_dns(result, upstream)

@@ -12,12 +12,15 @@ from ingressctl.api.knative.ingresses import FINALIZER, KIngress
 from ingressctl.api.kserve.configmaps import ConfigError
 from ingressctl.api.refs import Raw, is_terminating, ref_of
 from ingressctl.api.switches import Switch
+from ingressctl.core import findings
+from ingressctl.core.access.checks import REASONS
 from ingressctl.core.kingress import adapter as adapters
 from ingressctl.core.kingress.adapter import Translation, TranslationError
 from ingressctl.core.results.outcome import Outcome, PrunePolicy, ReconcileFailure
 from ingressctl.core.results.shared_objects import Finalizers
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.values import replace
+from ingressctl.sources.knative import access
 from ingressctl.sources.knative.ingress import class_change, hosts, problems, readiness, status
 from ingressctl.sources.knative.ingress.problems import Problem
 from ingressctl.sources.knative.ingress.readiness import Gateways, Readiness
@@ -90,6 +93,9 @@ class _Reconciler:
             return self._reject(invalid)
         ingress, moved = hosts.hide_local_hosts(ingress, self._reads)
         ingress, denied = hosts.remove_denied_hosts(ingress, self._reads)
+        if obstacle := self._find_obstacle(ingress):
+            ingress = hosts.remove_hosts(ingress, lambda _, rule: not rule.is_local)
+            denied = (obstacle, *denied)
         lost = self._find_conflicts(ingress)
         blockers = list(problems.find_unresolved_ports(ingress, self._reads))
         if blockers or (lost and hosts.can_keep_routes(self._obj, lost, self._reads)):
@@ -119,6 +125,14 @@ class _Reconciler:
             return self._reject([failure], outcome)
         outcome = self._add_status(outcome, ingress, translation, denied)
         return class_change.retire_previous_routes(self._obj, outcome, self._reads, self._now)
+
+    def _find_obstacle(self, ingress: KIngress) -> Problem | None:
+        """Return why the public rules are not served, if they would be unprotected."""
+        is_public = not all(rule.is_local for rule in ingress.rules)
+        finding = access.find_obstacle(self._obj, self._reads) if is_public else None
+        if finding is None:
+            return None
+        return Problem(REASONS[finding.code], findings.format_message(finding), finding)
 
     def _find_conflicts(self, ingress: KIngress) -> dict[str, Problem]:
         if self._adapter.rejects_conflicts or self._reads.is_enabled(
@@ -158,8 +172,8 @@ class _Reconciler:
             new = status.build_ready(self._obj, translation)
         else:
             new = status.build_waiting(self._obj, translation.pending, probed.detail)
-        findings = (*outcome.findings, *(item.finding for item in found))
-        return replace(outcome, status=new, probes=probed.requests, findings=findings)
+        reported = (*outcome.findings, *(item.finding for item in found))
+        return replace(outcome, status=new, probes=probed.requests, findings=reported)
 
     def _probe(self, ingress: KIngress, translation: Translation) -> Readiness:
         """A generation that was Ready is probed again only if it moves to another gateway."""

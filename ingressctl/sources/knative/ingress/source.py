@@ -13,7 +13,7 @@ from ingressctl.core.source.columns import Column
 from ingressctl.core.source.interface import Source
 from ingressctl.core.source.permissions import KINGRESS
 from ingressctl.core.store import withheld_secrets
-from ingressctl.sources.knative import model_host
+from ingressctl.sources.knative import access, model_host
 from ingressctl.sources.knative.ingress import checks, hosts, readiness, reconcile
 
 _RESOURCE = Resource(*ingresses.KIND, "ingresses", ("v1alpha1",))
@@ -34,9 +34,9 @@ def _format_hosts(obj: Raw) -> str:
 
 
 def _trim_secret(obj: Raw) -> Raw:
-    """Keep the data only of certificates. Other Secrets are sensitive, and some are large."""
+    """The cache keeps a Secret's data only while something uses it."""
     if _CERTIFICATE_KEYS.isdisjoint(obj.get("data") or ()):
-        return withheld_secrets.reduce_to_metadata(obj)
+        return withheld_secrets.set_data_aside(obj)
     return managed_fields.compact(obj)
 
 
@@ -54,6 +54,7 @@ INGRESS = Source(
     cache_transforms={SECRET: _trim_secret},
     short_names=("kingress", "king"),
     claimant=hosts.CLAIMANT,
+    find_access=access.find_policy,
     join_model_host=model_host.join,
     list_served_hosts=hosts.list_served_hosts,
     checks=(checks.check_classes,),

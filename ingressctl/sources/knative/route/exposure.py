@@ -14,15 +14,18 @@ from ingressctl.api.refs import Raw, labels_of, ref_of, version_of
 from ingressctl.core.results.outcome import Patch
 from ingressctl.core.routing import knative_hosts
 from ingressctl.core.serving.resources import KINGRESS
-from ingressctl.sources.knative import child_ingress
+from ingressctl.sources.knative import access, child_ingress
 from ingressctl.sources.knative.reconciliation import Reconciliation
 from ingressctl.sources.knative.route import hosts
 from ingressctl.sources.knative.route.kingress import TAG_HEADER
 
 
 def withdraw_private_hosts(state: Reconciliation) -> None:
-    """Patch the KIngress if it has a public rule for a tag that is now cluster-local."""
-    state.patches += _build_patches(state, is_route_private=_is_route_private(state))
+    """Patch the KIngress if it has a public rule for a tag that must now be cluster-local."""
+    stored = state.get(KINGRESS, child_ingress.get_name(state.obj))
+    is_unprotected = bool(stored and access.find_foreign_obstacle(stored, state.reads))
+    is_private = is_unprotected or _is_route_private(state)
+    state.patches += _build_patches(state, is_route_private=is_private)
 
 
 def withdraw_labeled_hosts(state: Reconciliation) -> tuple[Patch, ...]:

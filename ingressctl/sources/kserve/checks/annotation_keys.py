@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ingressctl.api import model_host
+from ingressctl.api.access import settings as access_settings
 from ingressctl.api.formats import spelling
 from ingressctl.api.kserve import rollouts
 from ingressctl.api.refs import Raw, annotations_of, format_annotation_path, ref_of
@@ -18,6 +19,7 @@ from ingressctl.sources.kserve.inferenceservice.routes import variant_options
 
 _SET_BY_USERS = (
     f"{INGRESSCTL_PREFIX}ignore",
+    *access_settings.ANNOTATIONS,
     control_annotations.PAUSED,
     control_annotations.WEIGHTS,
     in_cluster.ANNOTATION,

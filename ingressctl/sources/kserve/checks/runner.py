@@ -9,6 +9,7 @@ from ingressctl.api.schemas import unknown_fields
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.source.checks import CheckContext
 from ingressctl.sources.kserve.checks import (
+    access,
     annotation_keys,
     canaries,
     configuration,
@@ -42,6 +43,7 @@ _CHECKS = (
     renames.check,
     graphs.check,
     tenants.check,
+    access.check,
 )
 
 

@@ -18,7 +18,7 @@ from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source import visibility_mistakes
 from ingressctl.core.source.visibility_mistakes import LabeledObject
-from ingressctl.sources.kserve.checks import internal_domain
+from ingressctl.sources.kserve.checks import access, internal_domain
 from ingressctl.sources.kserve.checks.context import KServeContext
 from ingressctl.sources.kserve.common import configuration, deployment_modes
 from ingressctl.sources.kserve.inferencegraph import reconcile as graphs
@@ -28,6 +28,7 @@ from ingressctl.sources.kserve.inferencegraph import view
 def check(context: KServeContext) -> Iterator[Finding]:
     """Report ignored visibility labels and services made internal by their domain."""
     for service in context.services:
+        yield from access.check_ignored_annotations(service.raw, context.reads)
         mode = context.get_mode(service)
         if mode:
             yield from _check_labels(service, mode, context.reads)
@@ -46,6 +47,7 @@ def check_service(obj: Raw, reads: Reader) -> Iterator[Finding]:
         mode = deployment_modes.resolve(service, configuration.load(reads), reads)
     except (FieldTypeError, configmaps.ConfigError):
         return  # reported by the reconciler
+    yield from access.check_ignored_annotations(obj, reads)
     if mode:
         yield from _check_labels(service, mode, reads)
 
@@ -57,6 +59,7 @@ def check_graph(obj: Raw, reads: Reader) -> Iterator[Finding]:
         mode = graphs.resolve_mode(graph, configuration.load(reads), reads)
     except (FieldTypeError, configmaps.ConfigError):
         return  # reported by the reconciler
+    yield from access.check_ignored_annotations(obj, reads)
     is_managed = mode == "Standard" or "workloads" in reads.settings.write
     if mode != "Standard" or reads.is_enabled(Switch.GRAPH_CREATE_ROUTE):
         both = is_managed and reads.is_enabled(Switch.BOTH_VISIBILITY_LABELS)

@@ -8,6 +8,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 
 from ingressctl.api import dns
+from ingressctl.api.access import settings
 from ingressctl.api.admission import FieldError
 from ingressctl.api.kserve import cors
 from ingressctl.api.kserve.configmaps import IngressConfig
@@ -19,7 +20,7 @@ from ingressctl.core.routing.cors import build_policy
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.values import replace
 
-CORS = "ingressctl.dev/cors"
+CORS = cors.ANNOTATION
 HTTPS_REDIRECT = "ingressctl.dev/https-redirect"
 
 _BOOLEANS = {"true": True, "false": False}
@@ -27,6 +28,11 @@ _BOOLEANS = {"true": True, "false": False}
 
 def find_errors(annotations: Mapping[str, str]) -> Iterator[FieldError]:
     """Report invalid annotations."""
+    try:
+        settings.parse(annotations)
+    except settings.SettingError as error:
+        remedy = "correct the annotation; until then the gateway denies every request"
+        yield FieldError(str(error), format_annotation_path(error.annotation), remedy)
     redirect = annotations.get(HTTPS_REDIRECT)
     if redirect is not None and redirect.lower() not in _BOOLEANS:
         path = format_annotation_path(HTTPS_REDIRECT)

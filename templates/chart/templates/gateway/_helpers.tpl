@@ -17,15 +17,19 @@
 {{- if and (include "ingressctl.gateway.internalHost" .) (has "kourier" .Values.knative.ingressClasses) }}true{{ end -}}
 {{- end -}}
 
-{{/* Space-separated list of the namespaces whose TLS Secrets the Envoy gateway may serve. */}}
+{{/* Space-separated list of the namespaces whose Secrets the Envoy gateway may use, or "*". */}}
 {{- define "ingressctl.gateway.tlsNamespaces" -}}
 {{- include "ingressctl.applyDefaults" . -}}
-{{- if and .Values.gateway.enabled .Values.tls.enabled -}}
-{{- $namespaces := prepend .Values.tls.namespaces (include "ingressctl.gatewayNamespace" .) -}}
+{{- if .Values.gateway.enabled -}}
+{{- $namespaces := list -}}
+{{- if .Values.tls.enabled -}}
+{{- $namespaces = prepend .Values.tls.namespaces (include "ingressctl.gatewayNamespace" .) -}}
 {{- range .Values.configuration.ingress.gatewayCertificates -}}
 {{- $namespaces = append $namespaces (splitList "/" . | first) -}}
 {{- end -}}
-{{- uniq $namespaces | join " " -}}
+{{- end -}}
+{{- $namespaces = concat $namespaces .Values.gateway.secretNamespaces -}}
+{{- if has "*" $namespaces }}*{{ else }}{{ uniq $namespaces | join " " }}{{ end -}}
 {{- end -}}
 {{- end -}}
 
@@ -49,6 +53,14 @@
 {{- end }}
 {{- if and .Values.gateway.enabled .Values.gateway.accessLog }}
 - --gateway-access-log
+{{- end }}
+{{- with .Values.gateway.externalAuthorization.address }}
+- {{ printf "--gateway-authz-address=%s" . | quote }}
+- --gateway-authz-timeout-seconds={{ $.Values.gateway.externalAuthorization.timeoutSeconds }}
+{{- if eq $.Values.gateway.externalAuthorization.protocol "http" }}
+- --gateway-authz-http
+- {{ printf "--gateway-authz-path-prefix=%s" $.Values.gateway.externalAuthorization.pathPrefix | quote }}
+{{- end }}
 {{- end }}
 {{- if include "ingressctl.gateway.internalHost" . }}
 - --gateway-internal-port=8082

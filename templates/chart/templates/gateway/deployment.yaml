@@ -53,6 +53,11 @@ spec:
         - {{ max 600 .Values.gateway.drain.timeoutSeconds | quote }}
         - --file-flush-interval-msec
         - "1000"
+        {{- if not (join " " .Values.gateway.extraArgs | contains "--component-log-level") }}
+        # Envoy would warn once for every API key that its filter's API may still change.
+        - --component-log-level
+        - misc:error
+        {{- end }}
         {{- include "ingressctl.items" .Values.gateway.extraArgs | nindent 8 }}
         env:
         - name: POD_NAME

@@ -1,11 +1,12 @@
 {{- /* Render the roles in rights.yaml whose features are enabled. */}}
 {{- $root := . }}
 {{- $on := splitList " " (include "ingressctl.features" .) }}
+{{- $secrets := include "ingressctl.gateway.tlsNamespaces" . }}
 {{- $places := dict
   "everywhere" (.Values.namespaces | default (list ""))
   "config" (list (include "ingressctl.configNamespace" .))
   "knative" (list "knative-serving")
-  "tls" (include "ingressctl.gateway.tlsNamespaces" . | splitList " " | compact)
+  "tls" (eq $secrets "*" | ternary (list "") (splitList " " $secrets | compact))
   "activator" (list .Release.Namespace)
   "own" (list .Release.Namespace) }}
 {{- range $role := (.Files.Get "rights.yaml" | fromYaml).roles }}

@@ -1,0 +1,85 @@
+"""Measure what authentication and rate limits cost the chart's gateway. Needs Linux and helm.
+
+Prints JSON. CPU is that of the Envoy process, over alternating batches of requests to an open host
+and a protected one. Memory is its peak resident set, as a percentage of the chart's limit.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import json
+import statistics
+import sys
+from pathlib import Path
+
+from benchmarks.envoy_gateway import read_memory_percent
+from e2e.bed.prerequisites import UnavailableError
+from e2e.gateway_pod import build_rig
+from ingressctl.core.model import Access, Jwt, RateLimit
+from ingressctl.core.snapshot import Snapshot
+from ingressctl.core.values import replace
+from tests.access import builders
+from tests.envoy import route_builders as build
+
+KEYS_PER_SERVICE = 10
+BATCHES, BATCH_SIZE = 15, 200
+LIMIT = RateLimit(1_000_000, 1)
+
+
+def build_route(name, **fields):
+    """Return a service with two hosts, as in Standard mode."""
+    route = build.route(name, build.group((f"{name}.org", f"{name}-predictor.org"), build.to("m")))
+    return replace(route, access=Access(route.ref, **fields) if fields else None)
+
+
+def format_key(service, client):
+    return f"{service:024}{client:024}"
+
+
+def read_cpu_ms(rig):
+    tasks = Path(f"/proc/{rig.gateway.envoy.pid}/task").glob("*/schedstat")
+    return sum(int(task.read_text().split()[0]) for task in tasks) / 1e6
+
+
+async def measure_batch(rig, host, credential):
+    before = read_cpu_ms(rig)
+    for _ in range(BATCH_SIZE):
+        status, _ = await rig.get("/", host, Authorization=f"Bearer {credential}")
+        assert status == 200, status
+    return (read_cpu_ms(rig) - before) / BATCH_SIZE
+
+
+async def measure(count):
+    signer, limits = builders.Signer("RS256"), {"limit": LIMIT, "client_limit": LIMIT}
+    secrets = [builders.secret("jwks", {"jwks.json": signer.jwks}, "ns")]
+    jwt = Jwt(builders.ISSUER, (builders.AUDIENCE,), jwks_secret="jwks")
+    routes = [build_route("open"), build_route("jwt", jwt=jwt, **limits)]
+    for index in range(count):
+        keys = {f"client-{n}": format_key(index, n) for n in range(KEYS_PER_SERVICE)}
+        secrets.append(builders.secret(f"keys-{index}", keys, "ns"))
+        routes.append(build_route(f"m{index}", api_keys=f"keys-{index}", **limits))
+    credentials = {"open": format_key(0, 0), "m0": format_key(0, 0), "jwt": signer.issue()}
+    async with build_rig() as rig:
+        rig.book.configure(rig.book.options, Snapshot.of(secrets))
+        await rig.serve(*routes)
+        batches = [
+            {
+                name: await measure_batch(rig, f"{name}.org", one)
+                for name, one in credentials.items()
+            }
+            for _ in range(BATCHES)
+        ]
+        return {
+            "open_ms": statistics.median(one["open"] for one in batches),
+            "key_added_ms": statistics.median(one["m0"] - one["open"] for one in batches),
+            "jwt_added_ms": statistics.median(one["jwt"] - one["open"] for one in batches),
+            "memory": read_memory_percent(rig),
+        }
+
+
+if __name__ == "__main__":
+    try:
+        print(json.dumps(asyncio.run(measure(int(sys.argv[1])))))
+    except UnavailableError as error:
+        print(f"skipped: {error}", file=sys.stderr)
+        print("{}")

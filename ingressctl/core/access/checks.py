@@ -1,0 +1,110 @@
+"""Check an access policy against the administrator's settings, its Secrets and its gateway."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator
+
+from ingressctl.api.access import credentials, settings
+from ingressctl.api.formats import key_servers
+from ingressctl.api.kserve import configmaps
+from ingressctl.api.refs import Raw, Ref
+from ingressctl.core.access import policy
+from ingressctl.core.kingress import adapter, lookups
+from ingressctl.core.model import Access
+from ingressctl.core.passes import tenancy
+from ingressctl.core.provider import get_traits
+from ingressctl.core.results.outcome import Finding
+from ingressctl.core.snapshot import Reader
+from ingressctl.core.values import replace
+
+REASONS = {
+    "IC8001": "AccessPolicyInvalid",
+    "IC8002": "AccessSecretInvalid",
+    "IC8004": "AccessPolicyNotSupported",
+    "IC8005": "AuthenticationRequired",
+    "IC8007": "AccessPolicyNotEnforced",
+}
+"""The reason in the owner's condition, for each finding that makes the owner not Ready."""
+
+
+def restrict_key_server(access: Access, reads: Reader) -> Access:
+    """Return a policy that denies all requests if it names a key server that is not listed."""
+    uri = access.jwt.jwks_uri if access.jwt else ""
+    if not uri:
+        return access
+    text = reads.config(reads.settings.config_namespace, configmaps.NAME, "ingress")
+    try:
+        servers = configmaps.parse_key_servers(text)
+    except configmaps.ConfigError:
+        servers = ()
+    if key_servers.is_allowed(uri, servers):
+        return access
+    error = f"{settings.JWT}: an administrator must list {uri} in ingress.jwtKeyServers"
+    return replace(access, jwt=None, error=error)
+
+
+def find_problems(access: Access, reads: Reader) -> Iterator[Finding]:
+    """Report invalid settings and Secrets, for which the gateway denies requests."""
+    if access.error:
+        yield Finding.of("IC8001", access.holder, path="metadata.annotations", text=access.error)
+        return
+    for name, parse in (
+        (access.api_keys, credentials.parse_api_keys),
+        (access.jwt.jwks_secret if access.jwt else "", credentials.parse_jwks),
+    ):
+        if not name:
+            continue
+        ref = policy.get_secret_ref(access, name)
+        secret = reads.get(ref)
+        if secret is None and not lookups.is_listed(ref[:2], reads):
+            yield Finding.of("IC8003", access.holder, secret=str(ref))
+        elif text := _check_secret(secret, parse):
+            yield Finding.of("IC8002", access.holder, ref, secret=str(ref), text=text)
+
+
+def _check_secret(secret: Raw | None, parse: Callable[[Raw], object]) -> str:
+    if secret is None:
+        return "it does not exist, or its namespace is not in gateway.secretNamespaces"
+    try:
+        parse(secret)
+    except credentials.CredentialsError as error:
+        return str(error)
+    return ""
+
+
+def find_obstacle(
+    access: Access | None, owner: Ref, provider: str, reads: Reader
+) -> Finding | None:
+    """Return why the owner may have no public route. `provider` is "" if it is not known."""
+    if access is None or not access.requires_credentials:
+        try:
+            tenant = tenancy.find_policy(owner.namespace, reads)
+        except configmaps.ConfigError:  # no route is written then
+            tenant = None
+        if tenant and tenant.requireAuthentication:
+            return Finding.of("IC8005", owner, namespace=owner.namespace)
+    if access is None or not provider:
+        return None
+    traits = get_traits(reads.providers.get(provider))
+    if traits.enforces_access:
+        return None
+    gateway = f"provider {provider}"
+    return Finding.of("IC8004", owner, gateway=gateway, resources=traits.access_resources)
+
+
+def find_class_obstacle(
+    access: Access | None, owner: Ref, ingress_class: str, reads: Reader
+) -> Finding | None:
+    """Return why the owner may have no public host in a Knative ingress class."""
+    provider = adapter.find_provider(ingress_class, reads)
+    obstacle = find_obstacle(access, owner, provider, reads)
+    if obstacle or provider or access is None:
+        return obstacle
+    installed = adapter.list_adapters(reads.providers).items()
+    similar = next((name for name, one in installed if one.ingress_class == ingress_class), "")
+    return Finding.of(
+        "IC8004",
+        owner,
+        gateway=f"the controller of ingress class {ingress_class}",
+        resources=get_traits(reads.providers.get(similar)).access_resources,
+    )

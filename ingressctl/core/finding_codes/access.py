@@ -1,0 +1,89 @@
+"""Findings IC80xx: authentication and rate limits."""
+
+from __future__ import annotations
+
+from ingressctl.core.finding_codes.definition import FindingDefinition
+
+DEFINITIONS = (
+    FindingDefinition(
+        "IC8001",
+        "error",
+        "invalid access setting",
+        "all requests are denied: {text}",
+        "correct the setting",
+    ),
+    FindingDefinition(
+        "IC8002",
+        "error",
+        "unusable Secret with keys",
+        "requests are denied because {secret} cannot be used: {text}",
+        "create or correct the Secret; the controller must watch its namespace "
+        "(--gateway-tls-namespace)",
+    ),
+    FindingDefinition(
+        "IC8003",
+        "info",
+        "Secret with keys not in the input",
+        "{secret} is not in the input, so its keys are unknown and `up` accepts none",
+        "add the Secret to the files to test with it",
+    ),
+    FindingDefinition(
+        "IC8004",
+        "error",
+        "access policy cannot be enforced",
+        "no public route is published, because {gateway} cannot enforce ingressctl's "
+        "authentication and rate limits; use {resources} instead",
+        "serve it from the Envoy gateway, or set up that policy and then remove the annotations",
+    ),
+    FindingDefinition(
+        "IC8005",
+        "error",
+        "authentication required in the namespace",
+        "no public route is published, because namespace {namespace} requires authentication",
+        "add the annotation ingressctl.dev/api-keys or ingressctl.dev/jwt, or make it private",
+    ),
+    FindingDefinition(
+        "IC8006",
+        "error",
+        "enable-auth has no effect",
+        "security.opendatahub.io/enable-auth has no effect when ingressctl manages the workloads, "
+        "so the model is served to anonymous callers",
+        "add the annotation ingressctl.dev/api-keys or ingressctl.dev/jwt, or remove this one",
+    ),
+    FindingDefinition(
+        "IC8007",
+        "error",
+        "Knative publishes an unprotected host",
+        "{service} is public, and Knative's networking layer serves it to anonymous callers",
+        "label it networking.knative.dev/visibility=cluster-local, or use ingressctl's ingress "
+        "class kourier",
+    ),
+    FindingDefinition(
+        "IC8008",
+        "warning",
+        "public graph calls a protected service",
+        "the graph is public and has no authentication, so anyone can call {target} through it",
+        "add ingressctl.dev/api-keys or ingressctl.dev/jwt to the graph, or make it cluster-local",
+    ),
+    FindingDefinition(
+        "IC8009",
+        "warning",
+        "in-cluster protection is incomplete",
+        "{text}",
+        "see the guide to authentication, under In-cluster calls",
+    ),
+    FindingDefinition(
+        "IC8010",
+        "warning",
+        "URL loses its authentication",
+        "after this change, anonymous callers can reach {urls}",
+        "keep the annotation ingressctl.dev/api-keys or ingressctl.dev/jwt, unless you mean this",
+    ),
+    FindingDefinition(
+        "IC8011",
+        "error",
+        "access annotation in the wrong place",
+        "{annotation} has no effect here, so it protects nothing",
+        "move it to metadata.annotations of the object itself",
+    ),
+)

@@ -1,0 +1,29 @@
+"""Select the ingress class of a Knative Service, Route or DomainMapping."""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+
+from ingressctl.api.knative import ingresses
+from ingressctl.api.refs import Raw, annotations_of
+from ingressctl.core.routing import knative_hosts
+from ingressctl.core.snapshot import Reader
+
+ANNOTATIONS = (ingresses.CLASS_ANNOTATION, "networking.knative.dev/ingress-class")
+"""Both spellings, in order of precedence."""
+
+_DEFAULT = ingresses.expand_class("istio")
+
+
+def find_configured(owner: Raw, reads: Reader) -> str:
+    """Return the annotated class, else the one in config-network, else ""."""
+    annotations = annotations_of(owner)
+    annotated = next((annotations[key] for key in ANNOTATIONS if key in annotations), "")
+    return annotated or knative_hosts.load_network_config(reads).ingress_class
+
+
+def select_default(current: str, served: Collection[str] | None) -> str:
+    """Keep the current class, so that enabling another one moves no traffic."""
+    if current and (not served or current in served):
+        return current
+    return next(iter(served)) if served and len(served) == 1 else _DEFAULT

@@ -1,0 +1,106 @@
+"""Decide whether the Envoy gateway accepts a request's credentials. No result contains a key."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable, Mapping
+from dataclasses import dataclass
+from datetime import datetime
+from functools import reduce
+from http import HTTPStatus
+from typing import TypeVar
+
+from ingressctl.api.access import credentials
+from ingressctl.api.access.credentials import CredentialsError
+from ingressctl.api.formats.mappings import get_mapping
+from ingressctl.api.refs import Raw
+from ingressctl.core.access import policy
+from ingressctl.core.kingress import lookups
+from ingressctl.core.model import Access, Jwt
+from ingressctl.core.snapshot import Reader
+
+T = TypeVar("T")
+
+_BEARER = "Bearer "
+_DENIED = int(HTTPStatus.UNAUTHORIZED)
+
+
+@dataclass(frozen=True, slots=True)
+class Authentication:
+    """The result of a policy for one request. `status` is 0 unless the request is denied."""
+
+    access: Access
+    status: int = 0
+    client: str = ""
+    detail: str = ""
+    """The reason for the denial, or what could not be verified."""
+
+
+def authenticate(
+    access: Access, headers: Mapping[str, str], reads: Reader, now: datetime
+) -> Authentication:
+    """Evaluate a policy for the request headers."""
+    if access.error:
+        return Authentication(access, _DENIED, detail=access.error)
+    if not access.requires_credentials:
+        return Authentication(access)
+    bearer = headers.get("authorization", "")
+    try:
+        if access.jwt and (not access.api_keys or re.fullmatch(policy.BEARER_JWT, bearer)):
+            return _check_token(access, access.jwt, bearer, reads, now)
+        return _check_api_key(access, headers, reads)
+    except CredentialsError as error:
+        return Authentication(access, _DENIED, detail=str(error))
+
+
+def _check_api_key(access: Access, headers: Mapping[str, str], reads: Reader) -> Authentication:
+    sent = (headers.get(name, "").removeprefix(_BEARER) for name in policy.KEY_HEADERS)
+    key = next(filter(None, sent), "")
+    if not key:
+        detail = "no credentials; send them with -H 'Authorization: Bearer KEY'"
+        return Authentication(access, _DENIED, detail=detail)
+    clients = _read_secret(access, access.api_keys, credentials.parse_api_keys, reads)
+    if clients is None:
+        return Authentication(access, detail=f"not verified: {_describe_unknown(access.api_keys)}")
+    if key not in clients:
+        return Authentication(access, _DENIED, detail=f"the key is not in Secret {access.api_keys}")
+    return Authentication(access, client=clients[key])
+
+
+def _check_token(
+    access: Access, jwt: Jwt, bearer: str, reads: Reader, now: datetime
+) -> Authentication:
+    from ingressctl.api.access import tokens  # noqa: PLC0415 - cryptography is slow to import
+
+    if not bearer.startswith(_BEARER):
+        detail = "no credentials; send them with -H 'Authorization: Bearer TOKEN'"
+        return Authentication(access, _DENIED, detail=detail)
+    jwks, unknown = None, f"its keys are at {jwt.jwks_uri}"
+    if jwt.jwks_secret:
+        jwks = _read_secret(access, jwt.jwks_secret, credentials.parse_jwks, reads)
+        unknown = _describe_unknown(jwt.jwks_secret)
+    try:
+        claims = tokens.verify(bearer.removeprefix(_BEARER), jwt.issuer, jwt.audiences, jwks, now)
+    except tokens.TokenError as error:
+        return Authentication(access, error.status, detail=str(error))
+    *parents, claim = jwt.client_claim.split(".")
+    client = str(reduce(get_mapping, parents, claims).get(claim, ""))
+    return Authentication(access, 0, client, "" if jwks else f"signature not verified: {unknown}")
+
+
+def _read_secret(access: Access, name: str, parse: Callable[[Raw], T], reads: Reader) -> T | None:
+    """Return None if the Secret may exist but is not in the input. Raises CredentialsError."""
+    ref = policy.get_secret_ref(access, name)
+    secret = reads.get(ref)
+    if secret is None:
+        if lookups.is_listed(ref[:2], reads):
+            raise CredentialsError(f"{ref} does not exist")
+        return None
+    try:
+        return parse(secret)
+    except CredentialsError as error:
+        raise CredentialsError(f"{ref} cannot be used: {error}") from None
+
+
+def _describe_unknown(secret: str) -> str:
+    return f"Secret {secret} is not in the input"

@@ -1,0 +1,7 @@
+"""Enforce access policies: API keys, JWTs and rate limits.
+
+The filters are always in the listener, enabled and static, and do nothing for a route without
+settings. Envoy fixes the set of filters at the first route match, which finds no route for a Host
+in upper case, so a filter that each route had to enable could be bypassed. All settings travel in
+route tables, so a change drains no connection.
+"""

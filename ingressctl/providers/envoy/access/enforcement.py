@@ -1,0 +1,122 @@
+"""Add the access filters to listeners, and each policy to the routes that it covers."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Sequence
+
+import msgspec
+from envoy.config.route.v3 import route_components_pb2 as components
+from google.protobuf import any_pb2
+from google.protobuf.message import Message
+
+from ingressctl.core.access import policy
+from ingressctl.core.model import ACME_PATH, Access
+from ingressctl.providers.envoy import names
+from ingressctl.providers.envoy.access import authentication, key_servers, rate_limits
+from ingressctl.providers.envoy.access.keyring import Keyring
+from ingressctl.providers.envoy.host_bindings import HostBinding
+from ingressctl.providers.envoy.security import authorization
+
+_METADATA = "ingressctl.access"
+_ANONYMOUS = authentication.build_per_route(None)
+
+
+def build_filters(listener: str) -> dict[str, Message]:
+    """Return a listener's filters by name. A gateway hop was checked where it entered.
+
+    The client's limit comes first, so that its refused requests cost the other clients nothing.
+    """
+    if listener == names.LOCAL:
+        return {}
+    limits = (names.CLIENT_LIMIT_FILTER, names.SERVICE_LIMIT_FILTER)
+    return {
+        names.AUTHN_FILTER: authentication.build_listener_filter(),
+        **{name: rate_limits.build_listener_filter(name) for name in limits},
+    }
+
+
+def list_untrusted_headers(listener: str) -> tuple[str, ...]:
+    """Return the request headers that a listener removes on arrival, for every route.
+
+    Knative's activator picks the revision by header, so a public route that does not set those
+    headers could be pointed at any revision.
+    """
+    if listener == names.PUBLIC:
+        return policy.CLIENT_HEADER, "knative-serving-namespace", "knative-serving-revision"
+    return (policy.CLIENT_HEADER,) if listener == names.INTERNAL else ()
+
+
+def select_policy(listener: str, binding: HostBinding) -> Access | None:
+    """Return the policy that applies to a binding on a listener."""
+    access = binding.route.access
+    return access if access and (listener == names.PUBLIC or access.in_cluster) else None
+
+
+def list_key_servers(bindings: Iterable[HostBinding]) -> Iterator[names.Upstream]:
+    """Yield the clusters from which the bindings' policies fetch signing keys."""
+    for binding in bindings:
+        access = binding.route.access
+        if access and access.jwt and access.jwt.jwks_uri and not access.error:
+            yield key_servers.get_upstream(access.jwt.jwks_uri)
+
+
+def protect(
+    routes: Iterable[components.Route],
+    access: Access,
+    host: components.VirtualHost,
+    bindings: Sequence[HostBinding],
+    keyring: Keyring,
+) -> Iterator[components.Route]:
+    """Apply a policy to some routes of a host.
+
+    If all the host's bindings have the policy, the host holds the one copy of the keys.
+    """
+    settings = None
+    if access.requires_credentials:
+        settings = authentication.build_settings(access, keyring)
+        if all(one.route.access == access and one.host.origin != "shared" for one in bindings):
+            host.typed_per_filter_config[names.AUTHN_FILTER].CopyFrom(settings)
+            settings = None
+    description = msgspec.json.encode(access).decode()
+    for route in routes:
+        if route.HasField("redirect") or authorization.is_probe_response(route):
+            yield _authenticate(route, _ANONYMOUS)  # neither reaches a backend
+            continue
+        if route.match.prefix.startswith(f"{ACME_PATH}/"):
+            yield _authenticate(_build_challenge_route(route), _ANONYMOUS)
+        route.metadata.filter_metadata[_METADATA]["policy"] = description
+        rate_limits.set_limits(route, access)
+        if access.requires_credentials:  # each filter removes only the header that it accepted
+            route.request_headers_to_remove.extend(policy.KEY_HEADERS)
+        yield _authenticate(route, settings)
+
+
+def read_policy(route: components.Route) -> Access | None:
+    """Return the policy that `protect` applied to a route."""
+    if _METADATA not in route.metadata.filter_metadata:
+        return None
+    return msgspec.json.decode(route.metadata.filter_metadata[_METADATA]["policy"], type=Access)
+
+
+def redact(host: components.VirtualHost, text: str) -> None:
+    """Replace the keys in a host and its routes with `text`."""
+    for holder in (host, *host.routes):
+        if names.AUTHN_FILTER in holder.typed_per_filter_config:
+            authentication.redact(holder.typed_per_filter_config[names.AUTHN_FILTER], text)
+
+
+def _authenticate(route: components.Route, settings: any_pb2.Any | None) -> components.Route:
+    if settings is not None:
+        route.typed_per_filter_config[names.AUTHN_FILTER].CopyFrom(settings)
+    return route
+
+
+def _build_challenge_route(route: components.Route) -> components.Route:
+    """Return a copy that matches only the GET request of one pending ACME challenge."""
+    challenge = components.Route()
+    challenge.CopyFrom(route)
+    challenge.match.path = route.match.prefix
+    challenge.match.headers.insert(
+        0, components.HeaderMatcher(name=":method", string_match={"exact": "GET"})
+    )
+    return challenge

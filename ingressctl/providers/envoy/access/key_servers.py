@@ -1,0 +1,46 @@
+"""Fetch JWT signing keys from a key server."""
+
+from __future__ import annotations
+
+from envoy.config.core.v3 import base_pb2
+from envoy.extensions.filters.http.jwt_authn.v3 import config_pb2 as jwt_pb2
+from envoy.extensions.transport_sockets.tls.v3 import tls_pb2
+
+from ingressctl.api.formats import key_servers
+from ingressctl.core.model import External
+from ingressctl.providers.envoy import names
+
+CACHE_SECONDS = 300
+_TIMEOUT_SECONDS = 5
+
+
+def get_upstream(uri: str) -> names.Upstream:
+    """Return the cluster that serves a key set."""
+    url = key_servers.parse_url(uri)
+    return names.Upstream(
+        External(url.host), url.port, h2=False, tls=url.is_https, dns=True, is_key_server=True
+    )
+
+
+def build_remote_jwks(uri: str) -> jwt_pb2.RemoteJwks:
+    """Fetch the keys with the first request, so that a slow server delays no route update."""
+    cluster = get_upstream(uri).name
+    return jwt_pb2.RemoteJwks(
+        http_uri={"uri": uri, "cluster": cluster, "timeout": {"seconds": _TIMEOUT_SECONDS}},
+        cache_duration={"seconds": CACHE_SECONDS},
+    )
+
+
+def build_socket(host: str, roots: bytes) -> base_pb2.TransportSocket:
+    """Connect over TLS, and verify the server's name against these certificate authorities."""
+    is_address = host.replace(".", "").isdecimal()
+    context = tls_pb2.UpstreamTlsContext(sni="" if is_address else host)
+    validation = context.common_tls_context.validation_context
+    validation.trusted_ca.inline_bytes = roots
+    validation.match_typed_subject_alt_names.add(
+        san_type="IP_ADDRESS" if is_address else "DNS", matcher={"exact": host}
+    )
+    context.common_tls_context.tls_params.tls_maximum_protocol_version = "TLSv1_3"
+    socket = base_pb2.TransportSocket(name="envoy.transport_sockets.tls")
+    socket.typed_config.Pack(context, deterministic=True)
+    return socket

@@ -1,0 +1,82 @@
+"""Check for ways around a service's authentication."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from ingressctl.api.access import settings
+from ingressctl.api.admission.graphs import locations
+from ingressctl.api.formats import urls
+from ingressctl.api.formats.mappings import get_mapping
+from ingressctl.api.kserve import inferencegraphs, inferenceservices
+from ingressctl.api.refs import Raw, Ref, annotations_of, format_annotation_path, ref_of
+from ingressctl.core.access import policy
+from ingressctl.core.kinds import KNATIVE_SERVICE
+from ingressctl.core.results.outcome import Finding
+from ingressctl.core.snapshot import Reader
+from ingressctl.core.source.cluster_local import is_marked_private
+from ingressctl.sources.kserve.checks.context import KServeContext
+
+_ENABLE_AUTH = "security.opendatahub.io/enable-auth"
+_COMPONENTS = ("predictor", "transformer", "explainer")
+
+
+def check(context: KServeContext) -> Iterator[Finding]:
+    """Report open graphs and incomplete in-cluster protection."""
+    for service in context.services:
+        yield from _check_in_cluster(service.raw, context)
+    for _, graph in context.list_objects(inferencegraphs.KIND):
+        yield from _check_graph(graph, context.reads)
+
+
+def check_ignored_annotations(obj: Raw, reads: Reader) -> Iterator[Finding]:
+    """Report annotations that look as if they required authentication."""
+    is_managed = "workloads" in reads.settings.write and not reads.settings.beside_kserve
+    is_enabled = str(annotations_of(obj).get(_ENABLE_AUTH, "")).lower() == "true"
+    if is_managed and is_enabled and not _requires_credentials(obj):
+        yield Finding.of("IC8006", ref_of(obj), path=format_annotation_path(_ENABLE_AUTH))
+    for component in _COMPONENTS:
+        annotations = get_mapping(get_mapping(obj.get("spec"), component), "annotations")
+        yield from policy.find_misplaced(ref_of(obj), annotations, f"spec.{component}.annotations")
+
+
+def _requires_credentials(obj: Raw | None) -> bool:
+    access = policy.read_declared(obj) if obj else None
+    return access is not None and access.requires_credentials
+
+
+def _check_graph(graph: Raw, reads: Reader) -> Iterator[Finding]:
+    """A router calls its steps inside the cluster, where they need no credentials."""
+    spec, ref = inferencegraphs.parse_lenient(graph), ref_of(graph)
+    if spec is None or is_marked_private(graph) or _requires_credentials(graph):
+        return
+    for path, target in locations.iter_targets(spec):
+        name, _, domain = urls.get_host(target.serviceUrl).partition(".")
+        namespace = domain.partition(".")[0] or ref.namespace
+        owner, _, suffix = name.rpartition("-")
+        candidates = (
+            Ref(*inferenceservices.KIND, ref.namespace, target.serviceName),
+            Ref(*inferencegraphs.KIND, ref.namespace, target.graphName),
+            Ref(*inferenceservices.KIND, namespace, owner if suffix in _COMPONENTS else name),
+            Ref(*inferencegraphs.KIND, namespace, name),
+            Ref(*KNATIVE_SERVICE, namespace, name),
+        )
+        if found := next(
+            (one for one in candidates if _requires_credentials(reads.get(one))), None
+        ):
+            yield Finding.of("IC8008", ref, found, path=path, target=str(found))
+
+
+def _check_in_cluster(obj: Raw, context: KServeContext) -> Iterator[Finding]:
+    access, ref = policy.read_declared(obj), ref_of(obj)
+    result = context.steps.get(ref)
+    if not (access and access.in_cluster and result and result.outcome.routes):
+        return
+    path = format_annotation_path(settings.IN_CLUSTER)
+    hosts = (host for route in result.outcome.routes for host in route.hosts())
+    if not any(host.reach == "local" for host in hosts):
+        text = "in-cluster calls go straight to the Service, so the gateway cannot check them"
+        yield Finding.of("IC8009", ref, path=path, text=text)
+    elif access.requires_credentials and any(map(obj["spec"].get, _COMPONENTS[1:])):
+        text = "the gateway denies calls from the transformer or explainer, which send no key"
+        yield Finding.of("IC8009", ref, path=path, text=text)

@@ -1,0 +1,201 @@
+"""A policy covers every route of its owner, or the owner has no public route."""
+
+from dataclasses import replace
+
+import pytest
+
+from ingressctl.api.access import settings
+from ingressctl.api.knative import ingresses
+from ingressctl.api.refs import Ref, labels_of, ref_of
+from ingressctl.core import findings
+from ingressctl.core.kinds import KNATIVE_SERVICE, SECRET
+from ingressctl.core.snapshot import Snapshot
+from ingressctl.core.status import conditions, route_record
+from ingressctl.plan.simulate import engine
+from ingressctl.reconcile import pipeline, registry
+from ingressctl.reconcile.diff import sync_and_prune
+from tests.access import builders
+from tests.access.builders import EVERYTHING, KEYS, NAMESPACE, NOW
+
+ENVOY = replace(EVERYTHING, provider="envoy", listed=frozenset({SECRET}))
+KOURIER = frozenset({ingresses.expand_class("kourier")})
+REQUIRED = [{"namespaces": ["*"], "requireAuthentication": True}]
+KSERVICE = ("serving.knative.dev/v1", "Service")
+
+
+class Result:
+    """The state after a simulation."""
+
+    def __init__(self, manifests, options=ENVOY, world=None):
+        world = (world or Snapshot.of(())).overlay(manifests)
+        simulation = engine.run(world, options, now=NOW)
+        self.world, self.steps = simulation.world, simulation.steps
+        self.routes = [route for step in self.steps for route in step.emission.routes]
+        self.messages = {
+            one.code: findings.format_message(one) for step in self.steps for one in step.findings
+        }
+
+    @property
+    def public(self):
+        """The policy of each public host, in xDS routes and in route objects."""
+        kinds = registry.list_routing_kinds(registry.load_providers())
+        stored = (obj for obj in self.world if sync_and_prune.is_routing(obj, kinds))
+        names = (sync_and_prune.list_public_hosts(obj, "cluster.local") for obj in stored)
+        return dict.fromkeys(set().union(*names)) | {
+            host.name: route.access
+            for route in self.routes
+            for group in route.groups
+            if group.entries[0].reach == "public"
+            for host in group.hosts
+        }
+
+    def get_reason(self, obj):
+        return conditions.get_reason(self.world.get(ref_of(obj))["status"], "Ready")
+
+
+@pytest.mark.parametrize("mode", ["Standard", "Knative"])
+@pytest.mark.parametrize(
+    ("provider", "resource"),
+    [
+        ("istio", "AuthorizationPolicy"),
+        ("gateway_api", "SecurityPolicy"),
+        ("contour", "jwtProviders"),
+        ("ingress", "auth-url"),
+    ],
+)
+def test_other_providers_withdraw_their_public_routes(provider, resource, mode):
+    options = replace(ENVOY, provider=provider)
+    config = builders.configure("istio", kserveIngressGateway="kserve/gateway")
+    before = Result([*config, builders.service(annotations={}, mode=mode)], options)
+    assert before.public
+    service = builders.service(mode=mode)
+    after = Result([service, builders.secret()], options, before.world)
+    assert not after.public
+    assert resource in after.messages["IC8004"]
+    assert after.get_reason(service) == "AccessPolicyNotSupported"
+
+
+def test_route_objects_are_withdrawn_although_the_reconcile_fails():
+    options = replace(ENVOY, provider="istio")
+    before = Result([*builders.configure(), builders.service(annotations={})], options)
+    broken = builders.service(predictor={"minReplicas": "one"})
+    assert before.public
+    assert not Result([broken], options, before.world).public
+
+
+@pytest.mark.parametrize("ingress_class", ["istio", "gateway-api", "contour"])
+def test_other_ingress_classes_get_no_public_rule(ingress_class):
+    app = builders.knative_service()
+    domain = builders.mapping("app.example.org", *KSERVICE, "app")
+    manifests = [*builders.configure(ingress_class), app, domain, builders.secret()]
+    served = Result(manifests, EVERYTHING)
+    assert not served.public
+    assert "IC8004" in served.messages
+    foreign = Result(manifests, replace(ENVOY, ingress_classes=KOURIER))
+    rules = [rule for obj in foreign.world.list(ingresses.KIND) for rule in obj["spec"]["rules"]]
+    assert {rule["visibility"] for rule in rules} == {"ClusterLocal"}
+    assert foreign.get_reason(app) == "AccessPolicyNotSupported"
+
+
+@pytest.mark.parametrize("build", [builders.service, builders.graph])
+def test_another_knative_gets_cluster_local_services(build):
+    options = replace(ENVOY, write=frozenset({"routes", "workloads"}), ingress_classes=KOURIER)
+    owner = build("iris", mode="Knative")
+    result = Result([*builders.configure("istio"), owner, builders.secret()], options)
+    (service,) = result.world.list(KNATIVE_SERVICE)
+    assert labels_of(service)["networking.knative.dev/visibility"] == "cluster-local"
+    assert not result.public
+    assert result.get_reason(owner) == "AccessPolicyNotSupported"
+
+
+def test_hosts_that_cannot_be_withdrawn_are_reported():
+    options = replace(ENVOY, write=frozenset({"routes"}), ingress_classes=frozenset())
+    service = builders.service(mode="Knative")
+    result = Result([*builders.configure("istio"), service, builders.secret()], options)
+    assert "iris-predictor is public" in result.messages["IC8007"]
+    assert result.get_reason(service) == "AccessPolicyNotEnforced"
+
+
+@pytest.mark.parametrize("annotations", [{}, {settings.RATE_LIMIT: "1/s"}, KEYS])
+def test_a_tenant_policy_requires_authentication(annotations):
+    owners = [
+        builders.service("a", annotations),
+        builders.service("b", annotations, "Knative"),
+        builders.graph("c", annotations),
+        builders.graph("d", annotations, "Knative"),
+        builders.knative_service("e", annotations),
+    ]
+    private = builders.service("f", {}, labels={"networking.kserve.io/visibility": "cluster-local"})
+    result = Result([*builders.configure(tenants=REQUIRED), *owners, private, builders.secret()])
+    assert {host[0] for host in result.public} >= set("abcde") or annotations != KEYS
+    assert all(access and access.api_keys for access in result.public.values())
+    expected = "" if annotations == KEYS else "AuthenticationRequired"
+    assert [result.get_reason(obj) or "" for obj in (*owners, private)] == [expected] * 5 + [""]
+
+
+@pytest.mark.parametrize(
+    ("annotations", "entries", "reason"),
+    [
+        ({settings.API_KEYS: "missing"}, None, "AccessSecretInvalid"),
+        (KEYS, {"alice": "two words"}, "AccessSecretInvalid"),
+        (builders.jwt(jwksSecret="keys"), None, "AccessSecretInvalid"),
+        (builders.jwt(jwksUri="https://unlisted.example.org/keys"), None, "AccessPolicyInvalid"),
+    ],
+)
+def test_a_denial_sets_a_condition(annotations, entries, reason):
+    owners = [builders.service("a", annotations), builders.knative_service("b", annotations)]
+    result = Result([*builders.configure(), *owners, builders.secret(entries=entries)])
+    assert [result.get_reason(obj) for obj in owners] == [reason] * 2
+    assert all(access.requires_credentials for access in result.public.values())
+
+
+def reconcile_with_record(obj, served):
+    """Reconcile an object whose status records the routes that it had."""
+    routes = tuple(route for route in served.routes if route.owner.ref == ref_of(obj))
+    status = served.world.get(ref_of(obj))["status"]
+    stored = {
+        **obj,
+        "status": route_record.with_text(status, route_record.build_update(obj, routes)),
+    }
+    source = pipeline.SOURCES[ref_of(obj)[:2]]
+    return pipeline.reconcile_one(stored, source, served.world, ENVOY, now=NOW).emission.routes
+
+
+@pytest.mark.parametrize(
+    "update",
+    [
+        builders.service(predictor={"minReplicas": "one"}),
+        builders.service(annotations=KEYS | {"ingressctl.dev/paused": "true"}),
+        builders.service(annotations={settings.API_KEYS: "not a name"}),
+    ],
+)
+def test_retained_routes_get_the_new_policy(update):
+    served = Result([*builders.configure(), builders.service(annotations={})])
+    routes = reconcile_with_record(update, served)
+    assert routes
+    assert all(route.access.requires_credentials for route in routes)
+
+
+def test_component_hosts_stay_protected_until_they_are_garbage_collected():
+    service = builders.service(mode="Knative")
+    served = Result([*builders.configure(), service, builders.secret()])
+    served.world = served.world.overlay((), without=[ref_of(service)])
+    ingress = served.world.get(Ref(*ingresses.KIND, NAMESPACE, "iris-predictor"))
+    (route,) = reconcile_with_record(ingress, served)
+    assert route.access.holder == ref_of(service)
+
+
+def test_a_protected_knative_service_can_have_the_gateway_answer_preflights():
+    app = builders.knative_service(annotations=KEYS | {"ingressctl.dev/cors": "https://a.org"})
+    result = Result([*builders.configure(), app, builders.secret()])
+    assert {access.cors.origins for access in result.public.values()} == {("https://a.org",)}
+
+
+def test_a_domain_mapping_cannot_replace_the_policy_of_its_target():
+    own = {"limited": {settings.RATE_LIMIT: "1/s"}, "other": {settings.API_KEYS: "other"}}
+    domains = [builders.mapping(f"{n}.example.org", *KSERVICE, "app", own[n]) for n in own]
+    result = Result(
+        [*builders.configure(), builders.knative_service(), builders.secret(), *domains]
+    )
+    assert result.public["limited.example.org"].api_keys == "keys"
+    assert "accept different clients" in result.public["other.example.org"].error

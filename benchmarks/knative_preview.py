@@ -1,0 +1,96 @@
+"""``python -m benchmarks.knative_preview [N]``: compare the CPU time of `preview` in Knative mode.
+
+N new InferenceServices in Knative mode are compared with the first release, and N new Knative
+Services with as many InferenceServices in Standard mode. Times include the program's startup.
+"""
+
+from __future__ import annotations
+
+import json
+import os
+import resource
+import subprocess
+import sys
+import tempfile
+from pathlib import Path
+from typing import Any
+
+import yaml
+
+from benchmarks import commands
+from e2e.bed import prerequisites, releases
+from tests import builders
+
+
+def build_knative_service(number: int) -> dict[str, Any]:
+    """Build a Knative Service with the metadata of the InferenceService of that number."""
+    container = {"image": f"registry.example.com/model:{number}", "ports": [{"containerPort": 80}]}
+    return {
+        "apiVersion": "serving.knative.dev/v1",
+        "kind": "Service",
+        "metadata": commands.build_manifest(number)["metadata"],
+        "spec": {"template": {"spec": {"containers": [container]}}},
+    }
+
+
+def write_inputs(folder: Path, count: int) -> dict[str, list[str]]:
+    """Write the manifests, and return the arguments of `preview` for each case."""
+
+    def write(name: str, objects: list[dict[str, Any]]) -> str:
+        path = folder / name
+        path.parent.mkdir(exist_ok=True)
+        path.write_text(yaml.dump_all(objects, Dumper=yaml.CSafeDumper))
+        return str(path)
+
+    models = write("models.yaml", [commands.build_manifest(number) for number in range(count)])
+    services = write("services.yaml", [build_knative_service(number) for number in range(count)])
+    cases = {"services": ["-f", services, "--against", "none", "--knative-serving"]}
+    for mode in ("Standard", "Knative"):
+        write(f"{mode}/base.yaml", [builders.config(mode), builders.autoscaler(), builders.runtime()])
+        cases[mode.lower()] = ["-f", models, "--against", str(folder / mode)]
+    return cases
+
+
+def measure(checkout: Path, arguments: list[str]) -> float:
+    """Return the CPU seconds of one preview. Exit with its stderr if it fails."""
+    before = resource.getrusage(resource.RUSAGE_CHILDREN)
+    process = subprocess.run(
+        [sys.executable, "-m", "ingressctl", "preview", *arguments],
+        cwd=checkout,
+        capture_output=True,
+        env={**os.environ, "KUBECONFIG": "/nonexistent"},
+        check=False,
+    )
+    after = resource.getrusage(resource.RUSAGE_CHILDREN)
+    if process.returncode not in (0, 1) or not process.stdout:
+        raise SystemExit(process.stderr.decode())
+    return after.ru_utime + after.ru_stime - before.ru_utime - before.ru_stime
+
+
+def run(count: int) -> dict[str, float]:
+    """Take all measurements. Raises UnavailableError."""
+    released = releases.ensure_checkout(releases.FIRST)
+    for checkout in (released, releases.ROOT):
+        releases.compile_package(checkout)
+    with tempfile.TemporaryDirectory() as name:
+        cases = write_inputs(Path(name), count)
+        figures = {case: measure(releases.ROOT, arguments) for case, arguments in cases.items()}
+        figures["released"] = measure(released, cases["knative"])
+    return figures | {
+        "knative_to_released": figures["knative"] / figures["released"],
+        "services_to_standard": figures["services"] / figures["standard"],
+    }
+
+
+def main() -> None:
+    """Run the benchmark and print its figures."""
+    try:
+        figures = run(int(sys.argv[1]) if len(sys.argv) > 1 else 1000)
+    except prerequisites.UnavailableError as error:
+        print(f"skipped: {error}", file=sys.stderr)
+        figures = {}
+    print(json.dumps(figures))
+
+
+if __name__ == "__main__":
+    main()

@@ -8,6 +8,7 @@ from datetime import UTC, datetime
 import pytest
 
 from ingressctl.api.refs import ref_of
+from ingressctl.core.results.outcome import Outcome
 from ingressctl.core.serving import resources
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Snapshot
@@ -52,6 +53,27 @@ def test_a_new_template_makes_the_next_revision_ready_below_an_observed_service(
     world = simulate(edited, world=world, settings=replace(SETTINGS, assume="observed"))
     assert list_names(world, resources.REVISION) == ["hello-00001", "hello-00002"]
     assert world.get(HELLO)["status"]["traffic"][0]["revisionName"] == "hello-00002"
+
+
+def test_an_owner_waits_until_its_descendants_have_settled():
+    result = engine.run(Snapshot.of((*BASE, first_version())), SETTINGS, now=NOW)
+    assert result.passes <= 5
+
+
+def test_a_single_pass_does_not_reconcile_what_it_creates():
+    world = simulate(first_version(), passes=1)
+    assert list_names(world, resources.CONFIGURATION) == ["hello"]
+    assert list_names(world, resources.REVISION) == []
+
+
+def test_an_object_that_never_settles_does_not_starve_its_owners():
+    def count_up(obj, *, reads, now):
+        return Outcome(status={"count": (obj.get("status") or {}).get("count", 0) + 1}, objects=())
+
+    sources = {**engine.select_sources(SETTINGS), resources.METRIC.identity: count_up}
+    result = engine.run(Snapshot.of((*BASE, first_version())), SETTINGS, now=NOW, sources=sources)
+    assert result.passes == engine.MAX_PASSES
+    assert is_ready(result.world.get(HELLO))
 
 
 def test_only_includes_descendants():

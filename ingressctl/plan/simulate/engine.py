@@ -8,7 +8,7 @@ controller calls `reconcile_one` for one object at a time.
 from __future__ import annotations
 
 import dataclasses
-from collections.abc import Iterable, Mapping
+from collections.abc import Hashable, Iterable, Mapping
 from dataclasses import dataclass
 from datetime import datetime
 from typing import Any
@@ -30,11 +30,11 @@ from ingressctl.core.snapshot import Kind, Lookup, Snapshot
 from ingressctl.core.source.interface import Reconcile
 from ingressctl.core.status import conditions, route_status
 from ingressctl.core.values import replace
-from ingressctl.plan.simulate import serving_storage
+from ingressctl.plan.simulate import serving_storage, worklist
 from ingressctl.reconcile.pipeline import SERVING, SOURCES, ReconcileResult, reconcile_one
 
 MAX_PASSES = 40
-"""A Knative Service needs about ten passes to become ready through all of its descendants."""
+"""The most reconciles of one object. A Knative Service and its descendants need up to five."""
 
 
 def select_sources(settings: Settings) -> Mapping[Kind, Reconcile]:
@@ -50,7 +50,7 @@ class ChangeSet:
     another reconciler may have changed.
     """
 
-    __slots__ = ("owners", "places", "refs", "settled", "sources", "writers")
+    __slots__ = ("inputs", "owners", "places", "refs", "settled", "sources", "writers")
 
     def __init__(
         self,
@@ -63,9 +63,11 @@ class ChangeSet:
         self.refs = frozenset(refs)
         self.writers = writers or {}
         self.settled = settled
-        self.places: set[tuple[str, str, str | None]] = set()
-        for ref in self.refs:
-            self.places |= {(ref.group, ref.kind, ref.namespace), (ref.group, ref.kind, None)}
+        self.places: set[tuple[str, str, str | None]] = {ref[:3] for ref in self.refs}
+        self.places |= {(group, kind, None) for group, kind, _ in self.places}
+        self.inputs: frozenset[Hashable] = self.refs.union(
+            self.places, (("owned", owner) for owner in owners)
+        )
         self.sources = any(
             (ref.group, ref.kind) in SOURCES for ref in self.refs if ref not in settled
         )
@@ -91,16 +93,8 @@ class ChangeSet:
 
     def can_affect(self, lookup: Lookup) -> bool:
         """Return whether the changes may alter the result of a lookup."""
-        what, key = lookup.what, lookup.key
-        if what in ("get", "exists"):
-            return key in self.refs
-        if what == "owned":
-            return key in self.owners
-        if what == "config":
-            return Ref("", "ConfigMap", key[0], key[1]) in self.refs
-        if what in ("list", "holds"):
-            return key[:3] in self.places
-        return what == "claims" and self.sources
+        needed = worklist.get_input(lookup)
+        return self.sources if needed is worklist.HOST_CLAIMS else needed in self.inputs
 
 
 @dataclass(frozen=True, slots=True)
@@ -136,23 +130,48 @@ def run(
     their descendants.
     """
     sources = select_sources(settings) if sources is None else sources
+    if settings.replaces_serving:
+        pending_work = worklist.Worklist(sources, world, only, passes)
+        return _run_with_serving(
+            pending_work, world, settings, now=now, sources=sources, providers=providers
+        )
     steps: dict[Ref, ReconcileResult] = {}
     start = world
     changes: ChangeSet | None = None
     for number in range(1, passes + 1):
-        if only is not None and settings.replaces_serving:
-            only = only.union(serving_storage.list_descendants(only, world))
         pending = _list_pending(world, sources, only, steps, changes)
-        if settings.predicted:
-            pending = [obj for obj in pending if not _is_left_out(obj, settings)]
         before = world
         world, changes = _run_pass(
             pending, world, settings, now=now, sources=sources, steps=steps, providers=providers
         )
         if world is before:
             return Simulation(world, tuple(steps.values()), number, start, now, providers)
-        if settings.replaces_serving:
-            settings = _assume_new_specs_ready(settings, changes, before, world)
+    return Simulation(world, tuple(steps.values()), passes, start, now, providers)
+
+
+def _run_with_serving(
+    work: worklist.Worklist,
+    world: Snapshot,
+    settings: Settings,
+    *,
+    now: datetime,
+    sources: Mapping[Kind, Reconcile],
+    providers: Mapping[str, Provider] | None,
+) -> Simulation:
+    steps: dict[Ref, ReconcileResult] = {}
+    start = world
+    while pending := work.take(world):
+        if settings.predicted:
+            pending = [obj for obj in pending if not _is_left_out(obj, settings)]
+        before = world
+        world, changes = _run_pass(
+            pending, world, settings, now=now, sources=sources, steps=steps, providers=providers
+        )
+        results = {ref: steps[ref] for ref in map(ref_of, pending) if ref in steps}
+        changed = changes.inputs | {worklist.HOST_CLAIMS} if changes.sources else changes.inputs
+        work.record_pass(results, changed, world)
+        settings = _assume_new_specs_ready(settings, changes, before, world)
+    passes = max(work.runs.values(), default=1)
     return Simulation(world, tuple(steps.values()), passes, start, now, providers)
 
 
@@ -165,8 +184,8 @@ def _assume_new_specs_ready(
 ) -> Settings:
     """No cluster has reported on the objects that a pass created or changed."""
     written = filter(None, map(after.get, changes.refs))
-    fresh = (ref_of(obj) for obj in written if serving_storage.has_new_spec(obj, before))
-    return dataclasses.replace(settings, fresh=settings.fresh.union(fresh))
+    fresh = [ref_of(obj) for obj in written if serving_storage.has_new_spec(obj, before)]
+    return dataclasses.replace(settings, fresh=settings.fresh.union(fresh)) if fresh else settings
 
 
 def run_one_pass(
@@ -274,9 +293,11 @@ def _store_with_serving(
 
 def _record_shared_writes(step: ReconcileResult, last: ReconcileResult | None) -> ReconcileResult:
     shared = step.shared
+    if shared.is_empty and not (last and last.written_shared):
+        return step
     refs = {*map(ref_of, (*shared.created, *shared.changed)), *shared.deleted}
     refs.update(last.written_shared if last else ())
-    return replace(step, written_shared=frozenset(refs)) if refs else step
+    return replace(step, written_shared=frozenset(refs))
 
 
 def _is_older(owner: Ref, other: Ref, world: Snapshot) -> bool:

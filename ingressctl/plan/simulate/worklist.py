@@ -1,0 +1,99 @@
+"""Choose the objects for each pass of a simulation with Knative Serving.
+
+An owner reports on its descendants, so reconciling it before they have settled is wasted work.
+Each pass after the first therefore takes one kind, the one furthest down the owner chains. An
+object that only has to see its own writes waits until nothing else is pending.
+"""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Hashable, Iterable, Mapping, Set
+
+from ingressctl.api.refs import Kind, Raw, Ref, controller_ref
+from ingressctl.core.snapshot import Lookup, Snapshot
+from ingressctl.plan.simulate import serving_storage
+from ingressctl.reconcile.pipeline import ReconcileResult
+
+HOST_CLAIMS = "claims"
+"""The input that changes with any object that can claim a host."""
+
+
+def get_input(lookup: Lookup) -> Hashable:
+    """Return what a lookup depends on: an object, an owner's children, a list or host claims."""
+    what, key = lookup.what, lookup.key
+    if what in ("get", "exists"):
+        return key
+    if what == "owned":
+        return what, key
+    if what == "config":
+        return Ref("", "ConfigMap", key[0], key[1])
+    return key[:3] if what in ("list", "holds") else HOST_CLAIMS
+
+
+class Worklist:
+    """The pending objects. `only` and its descendants are reconciled, each up to `limit` times."""
+
+    def __init__(
+        self, kinds: Iterable[Kind], world: Snapshot, only: Set[Ref] | None, limit: int
+    ) -> None:
+        self.runs: Counter[Ref] = Counter()
+        self._limit = limit
+        self._depths = dict.fromkeys(kinds, 0)
+        self._only = None if only is None else {*only}
+        self._inputs: dict[Ref, frozenset[Hashable]] = {}
+        self._pending: dict[Kind, set[Ref]] = {kind: set() for kind in self._depths}
+        self._unconfirmed: dict[Kind, set[Ref]] = {kind: set() for kind in self._depths}
+        refs = (ref for kind in self._depths for ref in world.index.list_refs(kind, None))
+        self._add(refs if only is None else only, world)
+
+    def take(self, world: Snapshot) -> list[Raw]:
+        """Return the objects of the next pass, or none if the simulation has settled."""
+        if not self.runs:
+            return [obj for refs in self._pending.values() for obj in self._start(refs, world)]
+        deepest_first = sorted(self._depths, key=self._depths.__getitem__, reverse=True)
+        groups = (by[kind] for by in (self._pending, self._unconfirmed) for kind in deepest_first)
+        return next(filter(None, (self._start(refs, world) for refs in groups)), [])
+
+    def record_pass(
+        self, results: Mapping[Ref, ReconcileResult], changed: Set[Hashable], world: Snapshot
+    ) -> None:
+        """Queue the readers of the inputs that a pass `changed`, and the objects it created."""
+        for ref, result in results.items():
+            self._inputs[ref] = frozenset((ref, *map(get_input, result.lookups)))
+        for ref, inputs in self._inputs.items() if changed else ():
+            if not inputs.isdisjoint(changed):
+                (self._unconfirmed if ref in results else self._pending)[ref[:2]].add(ref)
+        self._add((ref for ref in changed if type(ref) is Ref and ref not in self._inputs), world)
+
+    def _add(self, refs: Iterable[Ref], world: Snapshot) -> None:
+        found = [ref for ref in refs if ref[:2] in self._depths and world.get(ref) is not None]
+        if (only := self._only) is not None:
+            found = [ref for ref in found if ref in only or _get_owner(ref, world) in only]
+            found += serving_storage.list_descendants(found, world)
+            only.update(found)
+        for ref in found:
+            if (kind := ref[:2]) in self._depths:
+                self._pending[kind].add(ref)
+                if self.runs:  # it has missed the first pass
+                    self.runs.setdefault(ref, 1)
+                self._depths[kind] = max(self._depths[kind], _count_owners(ref, world))
+
+    def _start(self, refs: set[Ref], world: Snapshot) -> list[Raw]:
+        started = sorted(ref for ref in refs if self.runs[ref] < self._limit)
+        refs.clear()
+        self.runs.update(started)
+        if started:
+            self._unconfirmed[started[0][:2]].difference_update(started)
+        return list(filter(None, map(world.get, started)))
+
+
+def _get_owner(ref: Ref, world: Snapshot) -> Ref | None:
+    return controller_ref(world.get(ref) or {})
+
+
+def _count_owners(ref: Ref, world: Snapshot) -> int:
+    chain = [ref]
+    while (owner := _get_owner(chain[-1], world)) and owner not in chain:
+        chain.append(owner)
+    return len(chain) - 1

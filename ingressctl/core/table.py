@@ -11,7 +11,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Container, Iterable, Iterator, Mapping
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass
 from functools import cached_property
 from typing import Literal
 
@@ -30,6 +30,7 @@ from ingressctl.core.model import (
 )
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.routing.cors import ANY_ORIGIN
+from ingressctl.core.values import Value, keep_dataclass_functions, replace
 
 NO_BACKEND = 503
 """HTTP status for a rule that has no backend with a positive weight."""
@@ -41,8 +42,8 @@ _DEFAULT_PORTS = {"http": 80, "https": 443}
 _DOTS = re.compile(r"/(?:\.|%2[eE]){1,2}(?:/|$)")
 
 
-@dataclass(frozen=True, slots=True)
-class Request:
+@keep_dataclass_functions
+class Request(Value, frozen=True):
     """A request as received by the gateway. Header names are lower case.
 
     Port 0 matches any listener. With any other port, the scheme must match the listener too.
@@ -51,7 +52,7 @@ class Request:
     method: str
     host: str
     path: str
-    headers: Mapping[str, str] = field(default_factory=dict)
+    headers: Mapping[str, str] = {}
     entry: str = ""
     scheme: Literal["http", "https"] = "http"
     port: int = 0
@@ -59,24 +60,25 @@ class Request:
     @property
     def bare_host(self) -> str:
         """The lower-case host without its port."""
-        return _PORT.sub("", self.host).lower()
+        return (_PORT.sub("", self.host) if ":" in self.host else self.host).lower()
 
     @property
     def bare_path(self) -> str:
         """The normalized path without query and fragment, as used for matching."""
-        return normalize_path(re.split(r"[?#]", self.path, maxsplit=1)[0])
+        return normalize_path(self.path.partition("?")[0].partition("#")[0])
 
     def header(self, name: str) -> str | None:
         """Return the value of a header, or of one that Envoy derives, or None."""
+        name = name.lower()
+        if name in (":authority", "host"):
+            return self.host
         pseudo = {
-            ":authority": self.host,
-            "host": self.host,
             ":method": self.method,
             ":scheme": self.scheme,
             ":path": self.path,
             "x-forwarded-proto": self.headers.get("x-forwarded-proto", self.scheme),
         }
-        return pseudo.get(name.lower(), self.headers.get(name.lower()))
+        return pseudo.get(name, self.headers.get(name))
 
     def parameter(self, name: str) -> str | None:
         """Return the first value of a query parameter, or None."""
@@ -85,8 +87,8 @@ class Request:
         return next((value for key, _, value in pairs if key == name), None)
 
 
-@dataclass(frozen=True, slots=True)
-class TableMatch:
+@keep_dataclass_functions
+class TableMatch(Value, frozen=True):
     """A match with gateway-specific semantics.
 
     `prefix` selects matching by path element (Gateway API, Ingress) or by character
@@ -118,8 +120,8 @@ class InvalidBackend:
     """Whether the cause is something other than a missing Service or port."""
 
 
-@dataclass(frozen=True, slots=True)
-class TableRule:
+@keep_dataclass_functions
+class TableRule(Value, frozen=True):
     """A rule and the object that defines it.
 
     A rule without backends returns `direct_status` (500 in Gateway API). `retries` is None if the
@@ -151,9 +153,9 @@ class TableRule:
     @property
     def status(self) -> int:
         """The status that the proxy returns directly, or 0 if it forwards the request."""
-        redirect = next((item for item in self.filters if isinstance(item, Redirect)), None)
-        if redirect is not None:
-            return redirect.status
+        for item in self.filters:
+            if isinstance(item, Redirect):
+                return item.status
         return self.direct_status or (0 if self.shares() else NO_BACKEND)
 
     def shares(self) -> tuple[tuple[WeightedBackend, float], ...]:
@@ -165,8 +167,8 @@ class TableRule:
         return tuple((split, (split.weight or 0) / total) for split in splits) if total else ()
 
 
-@dataclass(frozen=True, slots=True)
-class VirtualHost:
+@keep_dataclass_functions
+class VirtualHost(Value, frozen=True):
     """Hosts (exact, ``*.x`` or ``*``) and their rules on a set of gateways.
 
     Empty `entries` or `ports` match all gateways or ports. With `one_label`, a wildcard matches a
@@ -219,8 +221,8 @@ class UnknownRoute:
         return Finding.of("IC3327", self.source, text=self.reason)
 
 
-@dataclass(frozen=True, slots=True)
-class SkippedRule:
+@keep_dataclass_functions
+class SkippedRule(Value, frozen=True):
     """A rule that was not selected, with the reason."""
 
     source: Ref
@@ -230,8 +232,8 @@ class SkippedRule:
     """Whether the rule was skipped because of an invalid regular expression."""
 
 
-@dataclass(frozen=True, slots=True)
-class Hop:
+@keep_dataclass_functions
+class Hop(Value, frozen=True):
     """The rule selected at one gateway, and the request that it forwards.
 
     `virtual_host` is the matching host pattern. `host` and `path` are the values after rewrites.
@@ -328,26 +330,39 @@ class Table:
             request.entry, 404, (*losers, *hidden, *self._list_rejections(request)), pattern
         )
 
+    def find_hop(self, request: Request) -> Hop | None:
+        """Return the hop that `match` selects, without the cost of explaining the other rules."""
+        for pattern, virtual_host in self.candidates(request):
+            for rule in virtual_host.rules:
+                if len(rule.matches) == 1 and rule.matches[0].never:
+                    continue
+                if isinstance(found := _evaluate_rule(rule, request, pattern), Hop):
+                    return found
+            break
+        return None
+
     def pattern_faults(self, *, trusted: Container[Ref] = ()) -> Iterator[tuple[TableRule, str]]:
         """Yield (rule, error) for each invalid regex outside the `trusted` objects."""
-        for rule in dict.fromkeys(rule for host in self.hosts for rule in host.rules):
-            if rule.source in trusted:
-                continue
+        rules = (rule for host in self.hosts for rule in host.rules)
+        for rule in dict.fromkeys(rule for rule in rules if rule.source not in trusted):
             error = next(filter(None, map(pattern_fault, rule.matches)), "")
             if error:
                 yield rule, error
 
     def candidates(self, request: Request) -> Iterator[tuple[str, VirtualHost]]:
         """Yield the matching host patterns and virtual hosts, most specific first."""
+        by_host, entries = self._by_host, (request.entry, "") if request.entry else ("",)
         for pattern in self._iter_host_patterns(request.bare_host):
             hosts = [
                 virtual_host
-                for entry in dict.fromkeys((request.entry, ""))
-                for virtual_host in self._by_host.get((entry, pattern), ())
+                for entry in entries
+                for virtual_host in by_host.get((entry, pattern), ())
                 if virtual_host.admits(pattern, request)
             ]
-            hosts.sort(key=lambda found: found.scheme not in ("", request.scheme))
-            yield from ((pattern, virtual_host) for virtual_host in hosts)
+            if len(hosts) > 1:
+                hosts.sort(key=lambda found: found.scheme not in ("", request.scheme))
+            for virtual_host in hosts:
+                yield pattern, virtual_host
 
     def _iter_host_patterns(self, host: str) -> Iterator[str]:
         """Yield the host as sent, then its canonical form, then wildcards."""
@@ -451,7 +466,7 @@ def mismatch(table_match: TableMatch, request: Request) -> str:
     match = table_match.match
     if match.method and match.method != request.method:
         return f"method is not {match.method}"
-    path = _find_path_mismatch(table_match, request.bare_path)
+    path = match.path and _find_path_mismatch(table_match, request.bare_path)
     return path or next(_iter_value_mismatches(table_match, request), "")
 
 

@@ -6,6 +6,7 @@ msgspec Structs are constructed, compared and hashed in C. Reconciling 10,000 se
 
 from __future__ import annotations
 
+import dataclasses
 from typing import Any, TypeVar
 
 import msgspec
@@ -17,6 +18,11 @@ S = TypeVar("S", bound=msgspec.Struct)
 
 class Value(msgspec.Struct, frozen=True, gc=False):
     """An immutable value. It is not tracked by the GC, so it must not form cycles."""
+
+
+def keep_dataclass_functions(cls: type[S]) -> type[S]:
+    """Let `dataclasses.replace` and `fields` accept a value that was released as a dataclass."""
+    return dataclasses.dataclass(init=False, repr=False, eq=False, match_args=False)(cls)
 
 
 def replace(value: S, /, **changes: Any) -> S:

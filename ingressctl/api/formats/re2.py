@@ -52,6 +52,9 @@ _FLAGS = re.compile(r"\(\?(?P<on>[ims]*)(?:-(?P<off>[ims]+))?(?P<end>[:)])")
 _NAMED = re.compile(r"\(\?P?<(?P<name>\w+)>")
 _PERL_CLASSES = {"d": _POSIX["digit"], "s": _POSIX["space"], "w": _POSIX["word"]}
 _UNICODE_CLASS = re.compile(r"\\[pP](?:(?P<letter>[A-Z])|\{(?P<caret>\^?)(?P<name>[A-Z]\w*)\})")
+_LITERAL_START = re.compile(r"(\(\?i\))?\^?((?:[A-Za-z0-9/_-]|\\[./-])+)(?![*+?{])")
+_LOOKS_BACK = re.compile(r"[|^]|\\[AbB]")
+"""Syntax whose meaning may depend on what precedes it."""
 _HEXADECIMAL = re.compile(r"\\x\{(?P<digits>[0-9A-Fa-f]{1,6})\}")
 
 
@@ -105,7 +108,31 @@ def find_error(pattern: str) -> str:
 
 def full_match(pattern: str, text: str) -> bool:
     """Return whether the pattern matches the whole text. Raises PatternError."""
-    return _get_matcher(pattern, text).fullmatch(text) is not None
+    split = _split_literal(pattern) if len(text) < _LENGTH_STEP and text.isascii() else None
+    if split is None:
+        return _get_matcher(pattern, text).fullmatch(text) is not None
+    literal, ignores_case, rest = split
+    has_literal = (text.lower() if ignores_case else text).startswith(literal)
+    return has_literal and rest.fullmatch(text, len(literal)) is not None
+
+
+@lru_cache(maxsize=8192)
+def _split_literal(pattern: str) -> tuple[str, bool, re.Pattern[str]] | None:
+    """Return a pattern's leading text, whether its case is ignored, and the compiled rest.
+
+    Generated patterns differ only in a leading host or path, so they share one compiled rest.
+    """
+    start = _LITERAL_START.match(pattern) if len(pattern) <= MAX_LENGTH else None
+    if start is None or _LOOKS_BACK.search(pattern, start.end()):
+        return None
+    flag, literal = start[1] or "", start[2].replace("\\", "")
+    try:
+        rest = _get_matcher(flag + pattern[start.end() :], "")
+    except PatternError:
+        return None
+    if isinstance(rest, _TimedPattern):
+        return None
+    return literal.lower() if flag else literal, bool(flag), rest
 
 
 def search(pattern: str, text: str) -> bool:

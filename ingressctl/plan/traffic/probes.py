@@ -12,6 +12,7 @@ from itertools import combinations, islice
 from ingressctl.api.formats import re2
 from ingressctl.core.model import HeaderMatch, Match
 from ingressctl.core.table import Request, TableMatch, mismatch
+from ingressctl.core.values import replace
 from ingressctl.plan.describe.route_rows import HOST_HEADERS, MATCH_ALL_REGEXES, is_knative_probe
 from ingressctl.plan.traffic import regex_samples
 from ingressctl.plan.traffic.path_index import PathIndex
@@ -26,10 +27,20 @@ Condition = tuple[tuple[str, str], ...]
 """Values by name: a header, ``:method`` or ``?parameter``."""
 
 
-@lru_cache(maxsize=256)
 def list_probes(matches: tuple[TableMatch, ...]) -> tuple[Request, ...]:
     """Return requests without a host that exercise the matches and their overlaps."""
-    matches = tuple(match for match in matches if not is_knative_probe(match))
+    return _list_probes(tuple(_omit_host(item) for item in matches if not is_knative_probe(item)))
+
+
+def _omit_host(item: TableMatch) -> TableMatch:
+    """Keep only what decides the probes, so that hosts with similar rules share them."""
+    headers = tuple(header for header in item.match.headers if header.name not in HOST_HEADERS)
+    match = replace(item.match, headers=headers)
+    return TableMatch(match, item.prefix, item.ignore_case, item.without, item.query)
+
+
+@lru_cache(maxsize=256)
+def _list_probes(matches: tuple[TableMatch, ...]) -> tuple[Request, ...]:
     index = PathIndex((match,) for match in matches)
     paths = dict.fromkeys(("/", *(path for match in matches for path in _list_paths(match))))
     if any(map(_list_paths, matches)):
@@ -105,11 +116,7 @@ def _has_path(match: TableMatch, path: str) -> bool:
 
 
 def _iter_conditions(match: TableMatch) -> Iterator[Condition]:
-    choices = {
-        item.name.lower(): list_values(item)
-        for item in match.match.headers
-        if item.name not in HOST_HEADERS
-    }
+    choices = {item.name.lower(): list_values(item) for item in match.match.headers}
     choices |= {f"?{item.name}": list_values(item) for item in match.query}
     if match.match.method:
         choices[":method"] = (match.match.method,)

@@ -54,12 +54,12 @@ class RoutingState:
         self.tables = tuple(tables)
         self.topology = gateway_topology.discover(reads)
         self.hosts: dict[str, list[VirtualHost]] = {}
-        # Rejections only explain a result, and the evaluator scans them for every request.
-        self._active = [replace(table, refusals=()) for table in self.tables if table.hosts]
+        self._active = [table for table in self.tables if table.hosts]
         self._undecided = list(filter(_has_undecided_rules, self._active))
         self._indexes: dict[int, PathIndex] = {}
         self._owners: dict[Ref, Ref] = {}
         self._gateways: dict[Target, str] = {}
+        self._next_hosts: dict[object, list[str]] = {}
         self._has_long_hosts = False
         for table in self._active:
             for virtual_host in table.hosts:
@@ -97,6 +97,12 @@ class RoutingState:
 
     def list_next_hosts(self, rule: TableRule, host: str) -> list[str]:
         """Return the hosts under which a rule forwards requests to another gateway."""
+        key = (rule.splits, rule.filters, host)  # many rules differ only in their matches
+        if (found := self._next_hosts.get(key)) is None:
+            found = self._next_hosts[key] = self._find_next_hosts(rule, host)
+        return found
+
+    def _find_next_hosts(self, rule: TableRule, host: str) -> list[str]:
         splits = [split for split in rule.splits if self._find_gateway(split.target)]
         if not splits:
             return []
@@ -147,11 +153,9 @@ class RoutingState:
 
     def _answer(self, request: Request) -> Hop | None:
         for table in self._active:
-            answer = (self._narrow(table, request) if self._has_long_hosts else table).match(
-                request
-            )
-            if isinstance(answer, Hop):
-                return answer
+            narrowed = self._narrow(table, request) if self._has_long_hosts else table
+            if hop := narrowed.find_hop(request):
+                return hop
         return None
 
     def _narrow(self, table: Table, request: Request) -> Table:

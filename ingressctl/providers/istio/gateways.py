@@ -17,6 +17,7 @@ from ingressctl.core.table import host_matches
 GATEWAY: Kind = ("networking.istio.io", "Gateway")
 MESH = "mesh"
 
+_ANY_HOST = ("*", "*")
 _PLAIN = frozenset({"HTTP", "HTTP2", "GRPC", "GRPC-WEB"})
 
 
@@ -34,10 +35,12 @@ class GatewayServer:
 
     def can_bind(self, host: str, namespace: str) -> bool:
         """Return whether a VirtualService in `namespace` may bind the host to this server."""
-        return bool(self.intersect(host, namespace))
+        return _ANY_HOST in self.hosts or bool(self.intersect(host, namespace))
 
     def intersect(self, host: str, namespace: str) -> list[str]:
         """Return the narrower of `host` and each server host that overlaps it."""
+        if self.hosts == (_ANY_HOST,):
+            return [host]
         return [
             host if host_matches(pattern, host) else pattern
             for host_namespace, pattern in self.hosts
@@ -45,7 +48,7 @@ class GatewayServer:
         ]
 
 
-ASSUMED_SERVERS = (GatewayServer(0, "", (("*", "*"),)),)
+ASSUMED_SERVERS = (GatewayServer(0, "", (_ANY_HOST,)),)
 """The servers assumed for a Gateway that is not in the snapshot."""
 
 

@@ -12,7 +12,7 @@ route table. A VirtualService's hosts are first narrowed to those of each server
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, field
 from typing import Literal, NamedTuple
 
 from ingressctl.api.refs import Raw, Ref, ref_of
@@ -21,6 +21,7 @@ from ingressctl.core.model import HeaderMatch, Match, Redirect
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.table import RejectedRoute, Table, TableMatch, TableRule, VirtualHost, patterns
+from ingressctl.core.values import replace
 from ingressctl.providers.istio import gateways, routes, workloads
 from ingressctl.providers.istio.gateways import MESH, GatewayServer
 from ingressctl.providers.istio.knative import aliases
@@ -49,6 +50,8 @@ class _TableBuilder:
     findings: dict[Finding, None] = field(default_factory=dict)
     holders: dict[str, Ref] = field(default_factory=dict)
     """The VirtualService that owns each host in the mesh."""
+    hosts: dict[Ref, list[str]] = field(default_factory=dict)
+    """The qualified hosts of each VirtualService."""
     parsed: dict[Ref, tuple[TableRule, ...]] = field(default_factory=dict)
     """The HTTP rules of each VirtualService for an unknown proxy."""
 
@@ -68,6 +71,10 @@ def build_table(objects: Iterable[Raw], *, reads: Reader) -> Table:
     for obj in sorted(virtual_services, key=_rank_by_age):
         ref, spec = ref_of(obj), obj.get("spec") or {}
         builder.parsed[ref] = routes.read_rules(obj, reads=reads, findings=builder.findings)
+        builder.hosts[ref] = [
+            gateways.qualify_host(str(host), ref.namespace, reads)
+            for host in spec.get("hosts") or ()
+        ]
         named = (
             gateways.qualify_name(str(name), ref.namespace)
             for name in spec.get("gateways") or [MESH]
@@ -100,16 +107,11 @@ def _rank_by_age(obj: Raw) -> tuple[bool, str, str, str]:
     return (not created, created, str(meta.get("name")), str(meta.get("namespace")))
 
 
-def _list_hosts(obj: Raw, reads: Reader) -> list[str]:
-    namespace = ref_of(obj).namespace
-    return [gateways.qualify_host(str(host), namespace, reads) for host in obj["spec"]["hosts"]]
-
-
 def _add_mesh(members: list[Raw], builder: _TableBuilder) -> None:
     for obj in members:
         ref = ref_of(obj)
         rules = _resolve_rules(builder.parsed[ref], MESH, 0)
-        for host in _list_hosts(obj, builder.reads) if rules else ():
+        for host in builder.hosts[ref] if rules else ():
             _bind_mesh(ref, host, rules, builder)
 
 
@@ -152,7 +154,8 @@ def _admit(
     builder: _TableBuilder,
 ) -> bool:
     """Record what the gateway rejects, and return whether its pods may see the object."""
-    ref, hosts = ref_of(obj), _list_hosts(obj, builder.reads)
+    ref = ref_of(obj)
+    hosts = builder.hosts[ref]
     if proxy.namespaces and not gateways.list_exports(obj) & {"*", *proxy.namespaces}:
         namespaces = " or ".join(sorted(proxy.namespaces))
         reason = f"exportTo does not include {namespaces}, where the pods of {entry} run"
@@ -189,7 +192,7 @@ def _bind(
 ) -> Iterator[tuple[str, list[TableRule]]]:
     """Yield the hosts that a VirtualService gets on a server, with their rules."""
     ref, reads, section = ref_of(obj), builder.reads, _select_section(obj, server)
-    hosts = [host for host in _list_hosts(obj, reads) if server.can_bind(host, ref.namespace)]
+    hosts = [host for host in builder.hosts[ref] if server.can_bind(host, ref.namespace)]
     if not hosts or not section:
         return
     if section != "http":
@@ -266,7 +269,8 @@ def _resolve_rules(http: Iterable[TableRule], entry: str, port: int) -> list[Tab
             match = replace(
                 match, never="follows a catch-all rule in the same object", undecided=False
             )
-        kept.append(_resolve_port_match(replace(rule, matches=(match,)), port))
+        resolved = rule if match is rule.matches[0] else replace(rule, matches=(match,))
+        kept.append(_resolve_port_match(resolved, port))
         after_catch_all = after_catch_all or is_catch_all(kept[-1])
     return kept
 
@@ -316,7 +320,7 @@ def _build_virtual_host(
     if gateway_port == MESH_PORT:
         matched = tuple(dict.fromkeys(rule.matches[0].port for rule in rules))
         return VirtualHost(entries, (host,), tuple(rules), matched if all(matched) else ())
-    ordered = sorted(dict.fromkeys(rules), key=is_catch_all)
+    ordered = rules if len(rules) == 1 else sorted(dict.fromkeys(rules), key=is_catch_all)
     redirecting = builder.redirects.get((gateway_port, host))
     first = [_build_https_redirect(redirecting)] if redirecting else []
     ports = (gateway_port.port,) if gateway_port.port else ()

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
-from dataclasses import replace
 from typing import Any
 
 from ingressctl.api.refs import Raw, Ref, ref_of
@@ -24,6 +23,7 @@ from ingressctl.core.model import (
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.table import TableMatch, TableRule
+from ingressctl.core.values import replace
 from ingressctl.providers.istio import delegates, gateways, subsets
 from ingressctl.providers.istio.workloads import Workload
 
@@ -31,6 +31,7 @@ DEFAULT_RETRIES = 2
 """Istio's default number of retries."""
 
 _CLAIM_PREFIX = "@request.auth.claims"
+_PSEUDO_HEADERS = ("authority", "method", "scheme")
 _KINDS = ("exact", "prefix", "regex")
 _NOT_EVALUATED = ("fault", "mirror")
 
@@ -78,24 +79,26 @@ def _read_route(
     cors_origins = _read_cors_origins(route.get("corsPolicy") or {})
     retries = route.get("retries")
     matches = route.get("match") or [{}]
+    shared = TableRule(
+        source=ref,
+        name=name,
+        matches=(),
+        splits=splits,
+        filters=filters,
+        timeout=str(route.get("timeout") or ""),
+        retries=DEFAULT_RETRIES if retries is None else int(retries.get("attempts") or 0),
+        direct_status=int((route.get("directResponse") or {}).get("status") or 0),
+        note=", ".join(filter(route.get, _NOT_EVALUATED)),
+        mirrors=mirrors,
+        cors_origins=cors_origins,
+    )
     for index, raw in enumerate(matches):
         match = _read_match(raw, bool(route.get("rewrite")), ref.namespace)
         match = _restrict_source(_drop_claims(match), raw, proxy)
         if route.get("delegate"):
             match = mark_undecided(match, "uses a delegate that is not in the input")
-        yield TableRule(
-            source=ref,
-            name=f"{name}.match[{index}]" if len(matches) > 1 else name,
-            matches=(match,),
-            splits=splits,
-            filters=filters,
-            timeout=str(route.get("timeout") or ""),
-            retries=DEFAULT_RETRIES if retries is None else int(retries.get("attempts") or 0),
-            direct_status=int((route.get("directResponse") or {}).get("status") or 0),
-            note=", ".join(key for key in _NOT_EVALUATED if route.get(key)),
-            mirrors=mirrors,
-            cors_origins=cors_origins,
-        )
+        own_name = f"{name}.match[{index}]" if len(matches) > 1 else name
+        yield replace(shared, name=own_name, matches=(match,))
 
 
 def mark_undecided(match: TableMatch, reason: str) -> TableMatch:
@@ -132,11 +135,9 @@ def _restrict_source(match: TableMatch, raw: Raw, proxy: Workload) -> TableMatch
 
 def _read_match(raw: Mapping[str, Any], rewrites: bool, namespace: str) -> TableMatch:
     headers = [
-        *_read_pseudo_header(raw, "authority"),
-        *_read_pseudo_header(raw, "method"),
-        *_read_pseudo_header(raw, "scheme"),
-        *_read_headers(raw.get("headers")),
+        _read_string_match(f":{part}", raw[part]) for part in _PSEUDO_HEADERS if raw.get(part)
     ]
+    headers += _read_headers(raw.get("headers"))
     path = _read_path(raw.get("uri"))
     if path is None and rewrites:
         path = PathMatch("prefix", "/")
@@ -154,16 +155,16 @@ def _read_match(raw: Mapping[str, Any], rewrites: bool, namespace: str) -> Table
 
 
 def _read_path(uri: Mapping[str, Any] | None) -> PathMatch | None:
-    kind = next((kind for kind in _KINDS if (uri or {}).get(kind) is not None), None)
-    return None if uri is None or kind is None else PathMatch(kind, str(uri[kind]))  # type: ignore[arg-type]
-
-
-def _read_pseudo_header(raw: Mapping[str, Any], part: str) -> tuple[HeaderMatch, ...]:
-    return _read_headers({f":{part}": raw[part]}) if raw.get(part) else ()
+    for kind in _KINDS:
+        if uri and uri.get(kind) is not None:
+            return PathMatch(kind, str(uri[kind]))  # type: ignore[arg-type]
+    return None
 
 
 def _read_headers(raw: Mapping[str, Any] | None) -> tuple[HeaderMatch, ...]:
-    return tuple(_read_string_match(name, value or {}) for name, value in (raw or {}).items())
+    if not raw:
+        return ()
+    return tuple(_read_string_match(name, value or {}) for name, value in raw.items())
 
 
 def _read_string_match(name: str, value: Mapping[str, Any]) -> HeaderMatch:

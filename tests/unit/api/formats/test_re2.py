@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import random
+
 import pytest
 
 from ingressctl.api.formats import re2
@@ -95,3 +97,21 @@ def test_search_and_rewrite_with_unicode_classes():
 def test_rewrites_replace_every_match_with_groups() -> None:
     assert re2.replace_all("^/x(/.*)$", r"\1", "/x/y") == "/y"
     assert re2.replace_all("a", r"<\0>", "aba") == "<a>b<a>"
+
+
+def test_a_leading_literal_does_not_change_the_result() -> None:
+    """`full_match` compiles only the rest of such a pattern, and `search` the whole."""
+    tokens = r"a B k / - \. \- . * + ? {2} { | ^ $ \b \A \d (a|B) (?::1)? [a-b] (?i)".split()
+    rng, matched = random.Random(1), 0
+    for _ in range(1500):
+        start = rng.choice(("", "^", "(?i)", "(?i)^")) + rng.choice(("a", "aB", r"k\."))
+        pattern = start + "".join(rng.choices(tokens, k=rng.randint(0, 3)))
+        if re2.find_error(pattern):
+            with pytest.raises(re2.PatternError):
+                re2.full_match(pattern, "a")
+            continue
+        for text in ("", "a", "A", "aa", "aB", "ab", "aBB", "a:1", "a1", "k.", "K.", "\u212a."):
+            expected = re2.search(rf"\A(?:{pattern})\z", text)
+            assert re2.full_match(pattern, text) == expected, (pattern, text)
+            matched += expected
+    assert matched > 500

@@ -126,7 +126,7 @@ def find_violation(obj: Raw) -> Violation | None:
     metadata, spec = obj.get("metadata"), obj.get("spec")
     known = metadata if isinstance(metadata, dict) else {}
     written = {key: known[key] for key in _METADATA_FIELDS if key in known}
-    violation = _check_size("metadata", written, MAX_VALUES) if written else None
+    violation = None if _is_small(written) else _check_size("metadata", written, MAX_VALUES)
     if violation or _is_small(spec):
         return violation
     kind = (group_of(str(obj.get("apiVersion"))), str(obj.get("kind")))
@@ -185,10 +185,10 @@ class _Counter:
         return _describe_excess(self.part, self.max_values, "values")
 
 
-def _is_small(spec: Any) -> bool:
-    """Return whether the JSON is too short to exceed any limit, as most specs are."""
+def _is_small(value: Any) -> bool:
+    """Return whether the JSON is too short to exceed any limit, as in most objects."""
     try:
-        text = orjson.dumps(spec)
+        text = orjson.dumps(value)
     except TypeError:  # too deep, or not valid JSON
         return False
     return len(text) <= MAX_KEY_LENGTH and text.count(b"{") + text.count(b"[") <= MAX_DEPTH

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from functools import cache
+from functools import cache, lru_cache
 from importlib import metadata
 from types import MappingProxyType
 
@@ -23,5 +23,10 @@ def load_providers() -> Mapping[str, Provider]:
 
 def list_routing_kinds(by_name: Mapping[str, Provider]) -> tuple[Kind, ...]:
     """Return the kinds that these providers write, which are the kinds to prune."""
-    written = (alias_service.list_written_kinds(provider.kinds) for provider in by_name.values())
+    return _merge_kinds(*[tuple(provider.kinds) for provider in by_name.values()])
+
+
+@lru_cache(maxsize=64)
+def _merge_kinds(*declared: tuple[Kind, ...]) -> tuple[Kind, ...]:
+    written = map(alias_service.list_written_kinds, declared)
     return tuple({kind: None for kinds in written for kind in kinds})

@@ -7,6 +7,7 @@ Azure Pipelines also run ``##[`` or ``##vso[`` anywhere in a line.
 from __future__ import annotations
 
 import re
+from collections.abc import Sequence
 
 _INVISIBLE = r"\x7f-\x9f\u2028-\u202e\u2066-\u2069\ud800-\udfff"
 """C1 controls, line separators, bidirectional overrides and unpaired surrogates."""
@@ -26,7 +27,15 @@ def escape_line(text: str) -> str:
 
 def escape_lines(text: str) -> str:
     """Escape text whose line breaks are intended."""
-    return "\n".join(map(escape_line, text.split("\n")))
+    return join_lines(text.split("\n"))
+
+
+def join_lines(lines: Sequence[str]) -> str:
+    """Escape each line and join them. Only suspicious lines are examined one by one."""
+    text = "".join(lines)
+    if not text.isprintable() or "##" in text:
+        return "\n".join(map(escape_line, lines))
+    return "\n".join([escape_line(line) if "::" in line else line for line in lines])
 
 
 def escape_serialized(document: str) -> str:

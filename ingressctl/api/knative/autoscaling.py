@@ -5,6 +5,7 @@ from __future__ import annotations
 import math
 from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass
+from functools import lru_cache
 from typing import NamedTuple, TypeVar
 
 from ingressctl.api.formats import go_values
@@ -45,6 +46,13 @@ class AnnotationViolation(NamedTuple):
         return f"{self.message}: {', '.join(self.keys)}"
 
 
+@lru_cache(maxsize=64)
+def list_spellings(name: str) -> tuple[str, str]:
+    """Return an annotation's key and its legacy camelCase key."""
+    first, *rest = name.split("-")
+    return PREFIX + name, PREFIX + first + "".join(map(str.capitalize, rest))
+
+
 @dataclass(frozen=True, slots=True)
 class Annotations:
     """A revision's annotations, looked up by kebab-case name without the prefix."""
@@ -53,10 +61,8 @@ class Annotations:
 
     def get_key(self, name: str) -> str:
         """Return the key in use. The legacy camelCase key counts only if it is the only one."""
-        first, *rest = name.split("-")
-        legacy = PREFIX + first + "".join(map(str.capitalize, rest))
-        is_legacy = legacy in self.values and PREFIX + name not in self.values
-        return legacy if is_legacy else PREFIX + name
+        key, legacy = list_spellings(name)
+        return legacy if legacy in self.values and key not in self.values else key
 
     def get(self, name: str) -> str | None:
         """Return an annotation's text."""
@@ -76,8 +82,10 @@ class Annotations:
         return self._get_number(name, go_values.parse_duration, default)
 
     def _get_number(self, name: str, parse: Callable[[str], Number], default: Number) -> Number:
+        if not (text := self.get(name)):
+            return default
         try:
-            value = parse(self.get(name) or "")
+            value = parse(text)
         except ValueError:
             return default
         return value if math.isfinite(value) else default

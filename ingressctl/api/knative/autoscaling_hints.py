@@ -6,7 +6,7 @@ from collections.abc import Iterator, Mapping
 
 from ingressctl.api.formats import spelling
 from ingressctl.api.knative.autoscaler_config import HPA, KPA
-from ingressctl.api.knative.autoscaling import PREFIX, Annotations
+from ingressctl.api.knative.autoscaling import PREFIX, Annotations, list_spellings
 
 _REMEDIES: Mapping[str, str] = {
     "activation-scale": "use a whole number of at least 2, between min-scale and max-scale",
@@ -30,6 +30,7 @@ _REMEDIES: Mapping[str, str] = {
     "target-utilization-percentage": "use a number from 1 to 100, without a unit",
     "window": "use a duration in whole seconds such as 60s, from 6s to 1h",
 }
+_NAMES = {key: name for name in _REMEDIES for key in list_spellings(name)}
 _KPA_ONLY = (
     "activation-scale",
     "metric-aggregation-algorithm",
@@ -61,8 +62,7 @@ def find_kpa_only(annotations: Annotations) -> Iterator[tuple[str, str, str]]:
 
 def find_name(key: str) -> str:
     """Return the kebab-case name of an annotation in either spelling, or "" if it is unknown."""
-    annotations = Annotations({key: ""})
-    return next((name for name in _REMEDIES if annotations.get_key(name) == key), "")
+    return _NAMES.get(key, "")
 
 
 def suggest_value(key: str) -> str:

@@ -73,7 +73,7 @@ class Printer:
 
     def print_lines(self, lines: Iterable[str]) -> None:
         """Print lines to stdout. A line break inside one of them is escaped."""
-        text = "\n".join(map(sanitize, lines))
+        text = terminal_text.join_lines(list(lines)).replace(_COLOR_MARKER, "\x1b[")
         if text:
             sys.stdout.write(f"{text}\n")
 

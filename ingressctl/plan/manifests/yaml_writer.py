@@ -78,9 +78,18 @@ class _Writer:
         child_path, texts, fast = "", self.texts, not self.paths
         for key in sorted(value) if self.ordered else value:
             item = value[key]
-            if fast and type(item) is str and "\n" not in item:  # fast path for the common case
-                texts.append(f"{indent}{_format_string(key)}: {_format_string(item)}")
-                continue
+            if fast and type(key) is str:  # the common types, without further calls
+                kind = type(item)
+                if kind is str and "\n" not in item:
+                    texts.append(f"{indent}{_format_string(key)}: {_format_string(item)}")
+                    continue
+                if item and (kind is dict or kind is list):
+                    texts.append(f"{indent}{_format_string(key)}:")
+                    if kind is dict:
+                        self._write_mapping(item, f"{indent}  ", "")
+                    else:
+                        self._write_list(item, indent, "")
+                    continue
             if self.paths:
                 child_path = f"{path}.{key}" if path else str(key)
             self._write_value(
@@ -109,7 +118,7 @@ class _Writer:
                 self._write_block(start, item, indent, path)
             else:
                 self._add(f"{start} {_format_string(item)}", path)
-        elif item and isinstance(item, list | tuple):
+        elif item and isinstance(item, (list, tuple)):
             self._add(start, path)
             self._write_list(item, list_indent, path)
         elif item and isinstance(item, MAPPINGS):
@@ -145,6 +154,8 @@ def _format_scalar(value: Any) -> str:
         return "null"
     if isinstance(value, bool):
         return "true" if value else "false"
+    if type(value) is int:
+        return str(value)
     if isinstance(value, int | float):
         return json.dumps(value)
     return "{}" if isinstance(value, Mapping) else "[]"

@@ -135,7 +135,7 @@ class _PreviewRun:
     ) -> None:
         self.raw = {item.ref: item for item in overlaid.inputs}
         self.as_written = overlaid.world
-        self.overlay, self.rejections = dry_run.apply(overlaid, settings)
+        self.overlay, self.rejections, self.warnings = dry_run.admit(overlaid, settings)
         self.settings = settings
         self.now = now
         self.providers = providers
@@ -282,16 +282,8 @@ class _PreviewRun:
             concerned, self.after, base=self.as_written, settings=self.settings
         )
         orphaned = runner.check_deletions(self.overlay.deleted, self.after, self.settings)
-        mistakes = self._find_template_mistakes()
+        mistakes = (item for item in self.warnings if item.refs[0].group == KSERVICE.group)
         return tuple(dict.fromkeys((*reported, *checked, *orphaned, *mistakes)))
-
-    def _find_template_mistakes(self) -> Iterator[Finding]:
-        """Yield the warnings that applying Knative manifests would print."""
-        for item in self.overlay.inputs:
-            if item.ref.group == KSERVICE.group and (obj := self.as_written.get(item.ref)):
-                yield from admission_review.review(
-                    obj, old=item.before, world=self.as_written, settings=self.settings
-                ).warnings
 
     def format_sample_requests(self, changed: frozenset[Ref]) -> tuple[str, ...]:
         """Return a working request for each changed service, unless there are too many inputs."""

@@ -131,8 +131,8 @@ def _strip_empty(value: Any) -> Any:
     if isinstance(value, dict):
         cleaned = {}
         for key, item in value.items():
-            kept = _strip_empty(item) if isinstance(item, dict | list) else item
-            if kept or not (kept is None or isinstance(kept, str | dict | list)):
+            kept = _strip_empty(item) if isinstance(item, (dict, list)) else item
+            if kept or not (kept is None or isinstance(kept, (str, dict, list))):
                 cleaned[key] = kept
         return cleaned
     if isinstance(value, list):

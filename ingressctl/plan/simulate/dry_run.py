@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 from dataclasses import replace
+from typing import NamedTuple
 
 from ingressctl.api.refs import Raw, annotations_of, labels_of, uid_of
 from ingressctl.core.results.outcome import Finding
@@ -19,13 +20,27 @@ from ingressctl.reconcile.admission import admission_review
 from ingressctl.sources import registry
 
 
+class Admission(NamedTuple):
+    """The overlay as it would be stored, and the findings for rejected and admitted objects."""
+
+    overlay: Overlay
+    rejections: tuple[Finding, ...]
+    warnings: tuple[Finding, ...]
+
+
 def apply(overlaid: Overlay, settings: Settings) -> tuple[Overlay, tuple[Finding, ...]]:
     """Return the overlay as it would be stored, and the findings for rejected objects."""
+    return admit(overlaid, settings)[:2]
+
+
+def admit(overlaid: Overlay, settings: Settings) -> Admission:
+    """Default and validate the inputs."""
     rejections: list[Finding] = []
-    stored = tuple(_admit_all(overlaid.inputs, overlaid.world, settings, rejections))
+    warnings: list[Finding] = []
+    stored = tuple(_admit_all(overlaid.inputs, overlaid.world, settings, rejections, warnings))
     if settings.replaces_serving:  # a Configuration names its Revision after its generation
         stored = tuple(_count_generation(item, overlaid.base, settings) for item in stored)
-    return overlaid.with_inputs(stored), tuple(rejections)
+    return Admission(overlaid.with_inputs(stored), tuple(rejections), tuple(warnings))
 
 
 def review_updates(overlaid: Overlay, settings: Settings) -> Iterator[Finding]:
@@ -40,25 +55,30 @@ def review_updates(overlaid: Overlay, settings: Settings) -> Iterator[Finding]:
 
 def readmit(items: Iterable[InputObject], world: Snapshot, settings: Settings) -> Snapshot:
     """Return a snapshot in which `items` are admitted again under different settings."""
-    admitted = _admit_all(items, world, settings, [])
+    admitted = _admit_all(items, world, settings, [], [])
     return world.overlay(_copy_generation(item, world, settings) for item in admitted)
 
 
 def _admit_all(
-    items: Iterable[InputObject], world: Snapshot, settings: Settings, rejections: list[Finding]
+    items: Iterable[InputObject],
+    world: Snapshot,
+    settings: Settings,
+    rejections: list[Finding],
+    warnings: list[Finding],
 ) -> Iterator[InputObject]:
     for item in items:
         result = admission_review.review(item.obj, old=item.before, world=world, settings=settings)
         if result.rejections:
             rejections.extend(replace(finding, origin=item.origin) for finding in result.rejections)
         else:
+            warnings.extend(result.warnings)
             yield item if _is_applied(item) else replace(item, obj=result.stored)
 
 
 def _count_generation(item: InputObject, base: Snapshot, settings: Settings) -> InputObject:
     if not registry.is_serving(item.ref[:2], settings):
         return item
-    stored = serving_storage.store(_copy_generation(item, base, settings), base, settings)
+    stored = serving_storage.count_generation(_copy_generation(item, base, settings), base)
     return replace(item, obj=stored)
 
 

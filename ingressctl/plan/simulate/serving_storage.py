@@ -42,9 +42,14 @@ def store(obj: Raw, world: Snapshot, settings: Settings) -> Raw:
     old = world.get(ref)
     admit = registry.ADMISSION.get(ref[:2])
     admitted = admit(obj, old=old, world=world, settings=settings) if admit else None
-    obj = admitted.stored if admitted and not admitted.refusals else obj
+    return count_generation(admitted.stored if admitted and not admitted.refusals else obj, world)
+
+
+def count_generation(obj: Raw, world: Snapshot) -> Raw:
+    """Return an admitted object with its next generation, if its spec is new."""
     if not has_new_spec(obj, world):
         return obj
+    old = world.get(ref_of(obj))
     generation = 1 if old is None else (old["metadata"].get("generation") or 1) + 1
     return {**obj, "metadata": {**obj["metadata"], "generation": generation}}
 

@@ -52,7 +52,7 @@ def _diff_content(stored: Raw, desired: Raw) -> Fields:
     return {
         key: value
         for key, value in desired.items()
-        if key not in _NOT_CONTENT and _drop_empty(value) != _drop_empty(stored.get(key))
+        if key not in _NOT_CONTENT and not _is_same(value, stored.get(key), _drop_empty)
     }
 
 
@@ -61,7 +61,7 @@ def _diff_deployment(stored: Raw, desired: Raw) -> Fields:
     current = stored.get("spec") or {}
     kept = {key: current[key] for key in ("replicas", "selector") if key in current}
     spec = workloads.keep_restart(stored, {**desired["spec"], **kept})
-    is_same = spec_comparison.is_same_spec(spec, current)
+    is_same = spec == current or spec_comparison.is_same_spec(spec, current)
     if is_same and not spec_comparison.has_different_metadata(stored, desired):
         return {}
     return {"spec": spec}
@@ -84,13 +84,18 @@ def _diff_service(stored: Raw, desired: Raw) -> Fields:
     if _is_headless(desired) != _is_headless(stored):
         return {"spec": {"type": "ExternalName", "externalName": "pending.invalid"}}
     spec = {**{k: v for k, v in current.items() if k not in _SERVICE_FIELDS}, **desired["spec"]}
-    return {} if _default_service(spec) == _default_service(current) else {"spec": spec}
+    return {} if _is_same(spec, current, _default_service) else {"spec": spec}
 
 
 def _diff_endpoints(stored: Raw, desired: Raw) -> Fields:
     subsets = desired.get("subsets") or None
-    is_same = _default_subsets(subsets) == _default_subsets(stored.get("subsets"))
+    is_same = _is_same(subsets, stored.get("subsets"), _default_subsets)
     return {} if is_same else {"subsets": subsets}
+
+
+def _is_same(first: Any, second: Any, normalize: Callable[[Any], Any]) -> bool:
+    """Most values are equal as they are, which takes a fraction of the time to find out."""
+    return bool(first == second or normalize(first) == normalize(second))
 
 
 def _default_service(spec: Fields) -> Any:

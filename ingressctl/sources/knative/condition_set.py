@@ -42,7 +42,7 @@ class ConditionSet:
 
     def is_true(self, kind: str) -> bool:
         """Return whether the condition is True."""
-        return self.status(kind) == "True"
+        return self.get(kind).get("status") == "True"
 
     def set(self, kind: str, status: Status, reason: str = "", message: str = "") -> None:
         """Set a condition and update Ready.
@@ -77,11 +77,11 @@ class ConditionSet:
     def _derive_ready(self) -> None:
         blocking = [
             kind
-            for kind in sorted(self.by_type)
-            if kind != READY and not self.get(kind).get("severity") and not self.is_true(kind)
+            for kind, item in self.by_type.items()
+            if kind != READY and item.get("status") != "True" and not item.get("severity")
         ]
         if blocking:
-            self._store(READY, *_unpack(self.get(max(blocking, key=self._get_precedence))))
+            self._store(READY, *_unpack(self.get(max(sorted(blocking), key=self._get_precedence))))
         elif not self.is_true(READY):
             self._store(READY, "True")
 
@@ -91,13 +91,15 @@ class ConditionSet:
 
     def _store(self, kind: str, status: Status, reason: str = "", message: str = "") -> None:
         old = self.get(kind)
-        optional = {
-            "reason": reason,
-            "message": limits.shorten(message),
-            "severity": "" if kind == READY or kind in self.dependents else "Info",
-            "lastTransitionTime": old.get("status") == status and old.get("lastTransitionTime"),
-        }
-        new = {"type": kind, "status": status, **{k: v for k, v in optional.items() if v}}
+        new = {"type": kind, "status": status}
+        if reason:
+            new["reason"] = reason
+        if message:
+            new["message"] = limits.shorten(message)
+        if kind != READY and kind not in self.dependents:
+            new["severity"] = "Info"
+        if old.get("status") == status and (changed_at := old.get("lastTransitionTime")):
+            new["lastTransitionTime"] = changed_at
         if new != old:
             self._changes += 1
             self.by_type[kind], self._change_order[kind] = new, self._changes

@@ -18,6 +18,7 @@ from typing import Literal
 from ingressctl.api.formats import re2
 from ingressctl.api.refs import Ref
 from ingressctl.core.model import (
+    Access,
     Filter,
     HeaderMatch,
     Match,
@@ -149,6 +150,7 @@ class TableRule(Value, frozen=True):
     """The timeout for the start of the response."""
     cors_origins: tuple[HeaderMatch, ...] = ()
     """The origins whose CORS preflight requests the gateway answers itself."""
+    access: Access | None = None
 
     @property
     def status(self) -> int:

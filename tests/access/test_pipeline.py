@@ -185,6 +185,22 @@ def test_component_hosts_stay_protected_until_they_are_garbage_collected():
     assert route.access.holder == ref_of(service)
 
 
+def test_a_new_policy_restarts_no_pod():
+    def list_templates(annotations):
+        owners = [
+            build(f"{build.__name__}-{mode.lower()}", annotations, mode)
+            for build in (builders.service, builders.graph)
+            for mode in ("Standard", "Knative")
+        ]
+        app = builders.knative_service(annotations=annotations)
+        world = Result([*builders.configure(), *owners, app, builders.secret()]).world
+        return [obj["spec"]["template"] for obj in world.list(("apps", "Deployment"))]
+
+    templates = list_templates({})
+    assert len(templates) == 5
+    assert list_templates(KEYS) == templates
+
+
 def test_a_protected_knative_service_can_have_the_gateway_answer_preflights():
     app = builders.knative_service(annotations=KEYS | {"ingressctl.dev/cors": "https://a.org"})
     result = Result([*builders.configure(), app, builders.secret()])

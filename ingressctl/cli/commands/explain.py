@@ -121,7 +121,7 @@ def command(
         if state.is_incomplete and explanation.missed:
             printer.warn("warning: the request was not traced because some inputs have errors")
         else:
-            if graph_input and not graph_runs and not explanation.missed:
+            if graph_input and not (graph_runs or explanation.missed or explanation.is_denied):
                 printer.warn("warning: -d is ignored because this host has no InferenceGraph")
             _print(explanation, graph_runs, printer, output_format, trace=trace)
         diagnostics.exit_command(
@@ -191,7 +191,11 @@ def _run_graphs(
         explain_graph.check_names(graph_input.responses, reached, find_by_target)
     return {
         graph.name: explain_graph.run(
-            graph, explanation.request, graph_input, compat=compat, resolve_target=find_by_target
+            graph,
+            explanation.admitted_request,
+            graph_input,
+            compat=compat,
+            resolve_target=find_by_target,
         )
         for graph in reached
     }
@@ -213,6 +217,7 @@ def _trace(
             via=via,
             providers=context.providers,
             carried=extra_tables,
+            now=context.now,
         )
     except tracer.UnknownEntry as error:
         raise CommandError.of(f"--via: {error}", "choose one of them, or omit --via") from None

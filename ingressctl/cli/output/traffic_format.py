@@ -17,6 +17,8 @@ from ingressctl.reconcile import pipeline
 TITLES: Mapping[ChangeKind, str] = {
     "lost": "Stops answering",
     "public": "Becomes public",
+    "unprotected": "Loses authentication",
+    "access": "Access policy changes",
     "shadowed": "Shadowed",
     "gateway": "Gateway changes",
     "backend": "Backend changes",
@@ -27,7 +29,7 @@ TITLES: Mapping[ChangeKind, str] = {
     "new": "New",
     "restart": "Pods restart",
 }
-_COLORS = {"lost": "red", "public": "red", "new": "green"}
+_COLORS = {"lost": "red", "public": "red", "unprotected": "red", "new": "green"}
 MAX_SUBJECTS = 6
 MAX_OWNERS = 3
 MAX_SUMMARY_GROUPS = 3

@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from typing import Any
 
 from ingressctl.api.formats import terminal_text
 from ingressctl.core import findings
+from ingressctl.core.access import policy
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.table import Hop, NoRoute, Request, SkippedRule
 from ingressctl.plan.explain import hop_timeouts
@@ -72,6 +73,14 @@ def _format_no_route(answer: NoRoute) -> str:
 def _format_hop(attempt: Attempt, hop: Hop) -> Iterator[str]:
     rule, request = hop.rule, attempt.request
     yield f"rule     {rule.source} {rule.name}, host {hop.virtual_host}"
+    if result := attempt.authentication:
+        yield f"access   {policy.describe(result.access)}, set by {result.access.holder}"
+        if result.status:
+            yield f"returns  {result.status}: {result.detail}"
+            return
+        if result.access.requires_credentials:
+            note = f" ({result.detail})" if result.detail else ""
+            yield f"client   {result.client or 'unnamed'}{note}"
     yield from _format_changes(request, hop)
     for backend, share in attempt.mirrors:
         yield f"mirror   {_format_percent(share)} to {backend}; its responses are dropped"
@@ -142,13 +151,17 @@ def as_json(explanation: Explanation) -> dict[str, Any]:
             "scheme": request.scheme,
             "host": request.host,
             "path": request.path,
-            "headers": dict(request.headers),
+            "headers": _mask_keys(request.headers),
         },
         "private": explanation.private,
         "attempts": [_attempt_to_json(attempt) for attempt in explanation.attempts],
         "hints": list(explanation.hints),
         "findings": [_finding_to_json(finding) for finding in explanation.findings],
     }
+
+
+def _mask_keys(headers: Mapping[str, str]) -> dict[str, str]:
+    return {name: "***" if name in policy.KEY_HEADERS else text for name, text in headers.items()}
 
 
 def _attempt_to_json(attempt: Attempt) -> dict[str, Any]:
@@ -170,7 +183,7 @@ def _attempt_to_json(attempt: Attempt) -> dict[str, Any]:
             "rule": answer.rule.name,
             "host": answer.host,
             "path": answer.path,
-            "headers": dict(answer.headers),
+            "headers": _mask_keys(answer.headers),
             "limit": attempt.limit.text if attempt.limit else None,
             "limitSeconds": attempt.limit.seconds if attempt.limit else None,
             "backends": [_branch_to_json(branch) for branch in attempt.branches],
@@ -180,6 +193,13 @@ def _attempt_to_json(attempt: Attempt) -> dict[str, Any]:
         for backend, hop in zip(body["backends"], answer.backend_hops, strict=False):
             if hop.path != answer.path:
                 backend["path"] = hop.path
+    if result := attempt.authentication:
+        body["access"] = {
+            "policy": policy.describe(result.access),
+            "object": str(result.access.holder),
+            "client": result.client or None,
+            "detail": result.detail or None,
+        }
     if attempt.unknown:
         body["unknown"] = attempt.unknown
     if attempt.mirrors:
@@ -194,7 +214,7 @@ def _branch_to_json(branch: Branch) -> dict[str, Any]:
         "share": branch.share,
         "role": branch.split.role,
         "host": branch.host,
-        "headers": dict(branch.headers),
+        "headers": _mask_keys(branch.headers),
         "status": branch.status or None,
         "reason": branch.reason or None,
         "limitSeconds": branch.limit.seconds if branch.limit else None,

@@ -3,11 +3,12 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from ingressctl.core.model import WeightedBackend
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.table import Hop, NoRoute, Request
+from ingressctl.plan.explain.authentication import Authentication
 
 
 @dataclass(frozen=True, slots=True)
@@ -58,13 +59,14 @@ class Attempt:
     """Each backend that gets copies of requests, with the fraction that is copied."""
     unknown: str = ""
     """Why the gateway may not give `answer`, or ""."""
+    authentication: Authentication | None = None
 
     @property
     def status(self) -> int:
         """The HTTP status that the gateway returns itself, or 0 if it forwards or is unknown."""
         if isinstance(self.answer, NoRoute):
             return 0 if self.unknown else self.answer.status
-        return self.answer.rule.status
+        return (self.authentication and self.authentication.status) or self.answer.rule.status
 
 
 @dataclass(frozen=True, slots=True)
@@ -102,6 +104,17 @@ class Explanation:
         """Whether no gateway serves the host."""
         answers = [attempt.answer for attempt in self.attempts]
         return all(isinstance(item, NoRoute) and not item.virtual_host for item in answers)
+
+    @property
+    def admitted_request(self) -> Request:
+        """The request after authentication, which replaces a key with the client's name."""
+        hop = next((one.answer for one in self.attempts if one.authentication), None)
+        return replace(self.request, headers=hop.headers) if isinstance(hop, Hop) else self.request
+
+    @property
+    def is_denied(self) -> bool:
+        """Whether a gateway refuses the request's credentials."""
+        return any(one.authentication and one.authentication.status for one in self.attempts)
 
 
 def iter_leaves(attempt: Attempt, share: float = 1.0) -> Iterator[Leaf]:

@@ -10,9 +10,12 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, field, replace
+from datetime import UTC, datetime
+from http import HTTPStatus
 
 from ingressctl.api.refs import Ref
 from ingressctl.core import values
+from ingressctl.core.access.policy import CLIENT_HEADER
 from ingressctl.core.kinds import KNATIVE_SERVICE
 from ingressctl.core.model import Service, SetHeaders, WeightedBackend
 from ingressctl.core.provider import Provider
@@ -22,6 +25,7 @@ from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.core.table import Hop, NoRoute, Request, Table, set_headers
 from ingressctl.plan.checks import missing_services
 from ingressctl.plan.explain import (
+    authentication,
     gateway_selection,
     hop_timeouts,
     no_route_hints,
@@ -51,6 +55,7 @@ class _Trace:
     tables: HostTables
     topology: GatewayTopology
     reads: Reader
+    now: datetime
     findings: dict[Finding, None] = field(default_factory=dict)
 
     def record(self, found: Iterable[Finding]) -> None:
@@ -66,6 +71,7 @@ def explain(
     via: str = "",
     providers: Mapping[str, Provider] | None = None,
     carried: tuple[Table, ...] = (),
+    now: datetime | None = None,
 ) -> Explanation:
     """Trace a request. `via` is ``gateway ns/name``, ``ingress CLASS`` or a name.
 
@@ -74,7 +80,8 @@ def explain(
     """
     installed = registry.load_providers() if providers is None else providers
     reads = Reader(world, settings, providers=installed)
-    trace = _Trace(HostTables(reads, carried), gateway_topology.discover(reads), reads)
+    now = now or datetime.now(UTC)
+    trace = _Trace(HostTables(reads, carried), gateway_topology.discover(reads), reads, now)
     tables = trace.tables.get_for_host(request.bare_host)
     if via and not gateway_selection.is_known(via, tables, trace.topology):
         all_tables = trace.tables.build_all()
@@ -133,13 +140,28 @@ def _trace_answer(
     if isinstance(answer, NoRoute):
         return Attempt(table.provider, request.entry, request, answer)
     limit = hop_timeouts.get_rule_timeout(table.provider, request.entry, answer.rule)
-    if answer.rule.status:
-        return Attempt(table.provider, request.entry, request, answer, limit)
+    result = _authenticate(request, answer, trace, is_hop=bool(seen))
+    attempt = Attempt(table.provider, request.entry, request, answer, limit, authentication=result)
+    if attempt.status:
+        return attempt
+    if result and result.client:
+        answer = replace(answer, headers={**answer.headers, CLIENT_HEADER: result.client})
     branches = tuple(_trace_branches(table, request, answer, trace, seen))
     mirrors = tuple(
         (backend_name(split, trace.reads), share) for split, share in answer.rule.mirrors
     )
-    return Attempt(table.provider, request.entry, request, answer, limit, branches, mirrors=mirrors)
+    return replace(attempt, answer=answer, branches=branches, mirrors=mirrors)
+
+
+def _authenticate(
+    request: Request, hop: Hop, trace: _Trace, *, is_hop: bool
+) -> authentication.Authentication | None:
+    """Evaluate the rule's policy, except for a preflight or a hop inside the gateway."""
+    rule = hop.rule
+    is_inner_hop = is_hop and request.entry in trace.topology.private
+    if rule.access is None or is_inner_hop or 0 < rule.status < HTTPStatus.MULTIPLE_CHOICES:
+        return None
+    return authentication.authenticate(rule.access, request.headers, trace.reads, trace.now)
 
 
 def _trace_branches(

@@ -13,7 +13,8 @@ from typing import Literal
 
 from ingressctl.api.refs import is_alias
 from ingressctl.core import values
-from ingressctl.core.table import Request, TableMatch, VirtualHost, host_matches
+from ingressctl.core.access import policy
+from ingressctl.core.table import Request, TableMatch, TableRule, VirtualHost, host_matches
 from ingressctl.plan.describe.route_rows import HOST_HEADERS
 from ingressctl.plan.routing import cluster_dns
 from ingressctl.plan.routing.gateway_topology import MESH
@@ -254,6 +255,7 @@ def _pair(
 def _compare_destinations(old: Destination, new: Destination) -> Iterator[Effect]:
     if new.error_percent > old.error_percent:
         yield "lost", ""
+    yield from _compare_access(old.rule, new.rule)
     if old.backends != new.backends:
         is_shift = not dict(old.backends).keys().isdisjoint(dict(new.backends))
         is_replaced = all(
@@ -270,6 +272,17 @@ def _compare_destinations(old: Destination, new: Destination) -> Iterator[Effect
         yield "rewrite", f"{', '.join(old.paths)} -> {', '.join(new.paths)}"
     if old.mirrors != new.mirrors:
         yield "mirror", f"{format_shares(old.mirrors)} -> {format_shares(new.mirrors)}"
+
+
+def _compare_access(old: TableRule, new: TableRule) -> Iterator[Effect]:
+    if old.access == new.access or old.status or new.status:  # a redirect needs no credentials
+        return
+    before, after = (policy.describe(one.access) if one.access else "none" for one in (old, new))
+    was_closed = old.access and old.access.requires_credentials
+    if was_closed and not (new.access and new.access.requires_credentials):
+        yield "unprotected", ""
+    else:
+        yield "access", f"{before} -> {after}" if before != after else f"{after}, other settings"
 
 
 def _compare_gateways(before: Answers, after: Answers) -> list[Effect]:

@@ -11,6 +11,8 @@ from ingressctl.core.values import Value
 ChangeKind = Literal[
     "lost",
     "public",
+    "unprotected",
+    "access",
     "shadowed",
     "gateway",
     "backend",

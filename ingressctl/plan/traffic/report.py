@@ -21,7 +21,11 @@ from ingressctl.plan.traffic import comparison, restarts, snapshots
 from ingressctl.plan.traffic.model import ChangeKind, TrafficChange
 from ingressctl.plan.traffic.routing_state import RoutingState
 
-FINDING_CODES: Mapping[ChangeKind, str] = {"lost": "IC3501", "public": "IC3502"}
+FINDING_CODES: Mapping[ChangeKind, str] = {
+    "lost": "IC3501",
+    "public": "IC3502",
+    "unprotected": "IC8010",
+}
 MAX_SEPARATE_FINDINGS = 5
 """Above this many owners, their findings share one message and are printed once."""
 

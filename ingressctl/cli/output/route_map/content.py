@@ -12,6 +12,7 @@ from ingressctl.api.refs import Ref
 from ingressctl.cli.output import traffic_format
 from ingressctl.cli.output.console import Colorizer, format_findings
 from ingressctl.core import findings as definitions
+from ingressctl.core.access import policy
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.table import TableMatch, TableRule, header_matches
 from ingressctl.plan.describe import route_rows
@@ -28,6 +29,7 @@ class _Row:
     host: str
     owner: str
     visibility: str
+    access: str = ""
     rules: list[dict[str, Any]] = field(default_factory=list)
     tags: list[str] = field(default_factory=list)
     notes: dict[str, str] = field(default_factory=dict)
@@ -58,9 +60,12 @@ def build(
     rows = _Rows(state)
     for gateway, host, rule in _iter_rules(state):
         if include(rule.source) and (described := _describe_rule(rule, gateway, host, state)):
-            rules = rows[gateway, host, state.find_owner(rule.source)].rules
-            if described not in rules:
-                rules.append(described)
+            row = rows[gateway, host, state.find_owner(rule.source)]
+            if described not in row.rules:
+                row.rules.append(described)
+            if rule.access:
+                label = "protected" if rule.access.requires_credentials else "limited"
+                row.access = f"{label}: {policy.describe(rule.access)}"
     for refusal in (
         item for table in state.tables for item in table.refusals if include(item.source)
     ):

@@ -3,7 +3,7 @@ const PAGE_SIZE = 200;
 const byId = (id) => document.getElementById(id);
 const data = JSON.parse(byId("data").textContent);
 const searchTexts = data.rows.map((row) =>
-  [row.gateway, row.host, row.owner, row.visibility, row.tags, Object.keys(row.notes), row.rules.map(Object.values)]
+  [row.gateway, row.host, row.owner, row.visibility, row.access, row.tags, Object.keys(row.notes), row.rules.map(Object.values)]
     .flat(Infinity).join(" ").toLowerCase());
 
 // append() turns strings into text nodes, so input is never parsed as HTML.
@@ -27,6 +27,7 @@ function renderRule(rule) {
 
 function renderRow(row) {
   const tags = row.tags.map((tag) => element("span", "badge", `tag ${tag}`));
+  if (row.access) tags.unshift(element("span", "badge", row.access));
   return element("article", "",
     element("div", "", element("strong", "", row.host), element("div", "muted", row.owner), ...tags),
     element("div", "", ...row.rules.map(renderRule)),

@@ -33,6 +33,7 @@ from ingressctl.core.model import (
 )
 from ingressctl.core.table import Table, TableMatch, TableRule, VirtualHost
 from ingressctl.providers.envoy import names
+from ingressctl.providers.envoy.access import enforcement
 from ingressctl.providers.envoy.models import host_reader
 from ingressctl.providers.envoy.routing.routes import METADATA, SAFE_RETRIES
 from ingressctl.providers.envoy.upstream import backpressure
@@ -104,6 +105,7 @@ def _read_rule(route: components.Route) -> TableRule:
         direct_status=route.direct_response.status,
         mirrors=tuple(_read_mirrors(route.route)),
         cors_origins=_read_cors_origins(route),
+        access=enforcement.read_policy(route),
     )
 
 

@@ -38,6 +38,7 @@ nav:
       - guides/explain.md
       - guides/tls.md
       - guides/authentication.md
+      - guides/language-models.md
       - guides/inferencegraph.md
       - guides/model-pods.md
   - Gateways:

@@ -16,6 +16,7 @@ from pathlib import Path
 
 from aiohttp import web
 
+from tests.access.builders import secret
 from tests.envoy.models.host import CHAT, serve
 from tests.envoy.models.mock_server import MockServer
 from tests.model_manifests import service
@@ -38,17 +39,20 @@ def read_cpu_ms(pid):
 
 
 async def measure_cpu(folder, size, requests):
-    """Compare with the same requests to a service that is not a member, in alternating rounds."""
+    """Compare a model that has a key, a limit and affinity with a plain service's own host."""
     rng = random.Random(1)
     turns = [
         {"role": role, "content": write_text(rng, size // 9)} for role in ("user", "assistant") * 4
     ]
     body = json.dumps({"messages": turns, "model": "llm"}).encode()
-    objects = (service("a", "llm", model_affinity="true"), service("plain", None))
+    protected = {"api_keys": "keys", "client_rate_limit": "100000/second"}
+    member = service("a", "llm", model_affinity="true", **protected)
+    objects = (member, secret("keys", {"alice": "key"}, "ns"), service("plain", None))
+    hosts = {"plain": {"Host": "plain-ns.example.com"}, "chain": {"Authorization": "Bearer key"}}
     spent = {"plain": 0.0, "chain": 0.0}
     async with serve(folder, objects, {"a-predictor": 1, "plain-predictor": 1}) as host:
         for number in range(6):
-            for name, headers in (("plain", {"Host": "plain-ns.example.com"}), ("chain", {})):
+            for name, headers in hosts.items():
                 before = read_cpu_ms(host.envoy.pid)
                 for _ in range(requests // 5):
                     status, _ = await host.send(body, **headers)

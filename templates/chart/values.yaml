@@ -41,6 +41,7 @@ configuration:
   # -- Default deployment mode for InferenceServices and InferenceGraphs: Standard or Knative.
   deploymentMode: Standard
   # -- The ConfigMap's `ingress` key in KServe's format: domain, gateways and templates.
+  # `modelHost` serves all language models at one host; see docs/guides/language-models.md.
   ingress: {ingressDomain: example.com, ingressGateway: istio-system/gateway}
   router:
     # -- InferenceGraph router image. Defaults to the controller image.

@@ -10,6 +10,7 @@ from functools import lru_cache
 from itertools import combinations, islice
 
 from ingressctl.api.formats import re2
+from ingressctl.api.model_host import MODEL_HEADER
 from ingressctl.core.model import HeaderMatch, Match
 from ingressctl.core.table import Request, TableMatch, mismatch
 from ingressctl.core.values import replace
@@ -134,6 +135,10 @@ def _combine(path: str, matches: list[TableMatch]) -> Iterator[Request]:
     every: Iterable[Condition] = ((), *conditions, *islice(combined, MAX_COMBINATIONS))
     for condition in dict.fromkeys(tuple(sorted(dict(item).items())) for item in every):
         query = "&".join(f"{name[1:]}={value}" for name, value in condition if name.startswith("?"))
-        headers = {name: value for name, value in condition if not name.startswith((":", "?"))}
+        headers = {
+            name: value
+            for name, value in condition
+            if name == MODEL_HEADER or not name.startswith((":", "?"))
+        }
         target = f"{path}?{query}" if query else path
         yield Request(dict(condition).get(":method", method), "", target, headers)

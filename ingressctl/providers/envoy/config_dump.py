@@ -17,6 +17,7 @@ from ingressctl.api.refs import Raw
 from ingressctl.providers.envoy import names
 from ingressctl.providers.envoy import snapshot as _inside_any
 from ingressctl.providers.envoy.access import enforcement
+from ingressctl.providers.envoy.models import model_list
 
 assert _inside_any
 
@@ -40,6 +41,7 @@ def dump_resources(resources: Mapping[tuple[str, str], bytes]) -> Iterator[dict[
             body.tls_certificate.private_key.inline_string = REDACTED
         for host in body.virtual_hosts if kind == names.ROUTES else ():
             enforcement.redact(host, REDACTED)
+            model_list.redact(host, REDACTED)
         fields = json_format.MessageToDict(body, preserving_proto_field_name=True)
         yield {"@type": kind, **fields}
 

@@ -33,6 +33,7 @@ AUTHN_FILTER = "ingressctl.authentication"
 CLIENT_LIMIT_FILTER = "ingressctl.client-limit"
 SERVICE_LIMIT_FILTER = "ingressctl.service-limit"
 MODELS_FILTER = "ingressctl.models"
+MEMBER_FILTER = "ingressctl.model-member"
 
 TRUST_BUNDLE = "trust-bundle"
 """The SDS resource with the authorities of TLS backends."""

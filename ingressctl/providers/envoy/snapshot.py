@@ -132,6 +132,7 @@ class SnapshotBuilder:
             self.keyring.track(host_key, (one.route.access for _, found in hosts for one in found))
             self.certificates.set_route_secret(host_key, self._find_route_secret(host_key, hosts))
             self.certificates.set_served(host_key, is_served=bool(hosts))
+            self._listeners.set_models(host_key, has_models=_has_models(hosts))
         for upstream in affected:
             changes.update(self._sync_upstream(upstream))
         changes.update(self._sync_local_listener(touched, affected))
@@ -375,6 +376,10 @@ def _serialize(resource: Message) -> bytes:
     """Serialize deterministically, because resource versions derive from the bytes."""
     data: bytes = resource.SerializeToString(deterministic=True)
     return data
+
+
+def _has_models(hosts: Hosts) -> bool:
+    return any(bindings[0].group.dispatch for _, bindings in hosts)
 
 
 def _is_local(host_key: HostKey) -> bool:

@@ -10,6 +10,7 @@ from collections.abc import Mapping
 from datetime import datetime
 
 from ingressctl.api.kserve.inferenceservices import STOP_ANNOTATION
+from ingressctl.api.model_host import MODELS
 from ingressctl.api.refs import Raw, annotations_of, is_terminating, ref_of
 from ingressctl.api.switches import Switch
 from ingressctl.core.control_annotations import PROVISIONAL_HOSTS
@@ -83,6 +84,7 @@ class Protector:
             removed |= recovery.find_removed_hosts(obj, served, self._before, self._current)
         removed -= _find_hosts_of_dropped_components(obj, removed)
         removed -= _find_dropped_tag_hosts(step, served, removed)
+        removed -= _find_abandoned_model_host(obj, served)
         unexplained = removed & self._reader.find_removed(served, old) if old else removed
         held = step
         if old and (unexplained != removed or self._keeps_unknown_routes(old)):
@@ -211,6 +213,14 @@ def _find_hosts_of_dropped_components(obj: Raw, names: set[str]) -> set[str]:
     spec, service = obj.get("spec") or {}, ref_of(obj).name
     dropped = [f"{service}-{part}" for part in ("transformer", "explainer") if not spec.get(part)]
     return {name for name in names if any(component in name for component in dropped)}
+
+
+def _find_abandoned_model_host(obj: Raw, served: Served) -> set[str]:
+    """Removing a service's last model name is the user's own edit of one service."""
+    if annotations_of(obj).get(MODELS):
+        return set()
+    groups = (group for route in served.xds for group in route.groups)
+    return {group.hosts[0].name for group in groups if group.dispatch}
 
 
 def _find_dropped_tag_hosts(step: ReconcileResult, served: Served, names: set[str]) -> set[str]:

@@ -118,6 +118,14 @@ async def test_bad_bodies_get_a_clear_error_and_reach_no_backend(tmp_path):
         assert "script log" not in host.envoy.log.read_text()
 
 
+async def test_a_long_list_of_models_is_complete(tmp_path):
+    names = [[f"org/model-{group}-{number:02}" for number in range(100)] for group in range(8)]
+    objects = [service(f"s{group}", ",".join(own)) for group, own in enumerate(names)]
+    async with serve(tmp_path, objects, {"s7-predictor": 1}) as host:
+        assert await host.list_models() == [name for own in names for name in own]
+        assert await host.chat("org/model-7-99") == "s7-predictor/0"
+
+
 async def test_a_script_error_reaches_no_backend(tmp_path, monkeypatch):
     load = scripts.load
     fault = "local fields, problem = find_fields(body)"

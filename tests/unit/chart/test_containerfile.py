@@ -118,5 +118,5 @@ def test_the_wheel_has_programs_templates_and_crds(wheel: Path) -> None:
         tracked = [path for path in (files.ROOT / folder).rglob("*") if path.is_file()]
         assert tracked
         assert {f"ingressctl/{path.relative_to(files.ROOT)}" for path in tracked} <= names
-    modules = (files.ROOT / "ingressctl").rglob("*.py")
+    modules = [*(files.ROOT / "ingressctl").rglob("*.py"), *files.ROOT.glob("ingressctl/**/*.lua")]
     assert {str(path.relative_to(files.ROOT)) for path in modules} <= names

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from dataclasses import replace
 
 from envoy.config.listener.v3 import listener_pb2
 from google.protobuf.message import Message
@@ -31,6 +32,7 @@ class ListenerSet:
         self._port = port
         self._options = options
         self._is_stale = True
+        self._model_hosts: set[HostKey] = set()
         self._plain: dict[str, listener_pb2.Listener] = {}
         self._selection: Selection = {}
         self._server_names: dict[str, list[HostKey]] = {}
@@ -42,6 +44,15 @@ class ListenerSet:
         secrets = {names.PUBLIC: options.certificates, names.LOCAL: options.local_certificates}
         enabled = {name: refs for name, refs in secrets.items() if self._get_https_port(name)}
         self.certificates.configure(world, enabled)
+
+    def set_models(self, host_key: HostKey, *, has_models: bool) -> None:
+        """Record whether a host needs the model host's filters.
+
+        The options alone are not enough, because the mass-change guard can keep a removed host.
+        """
+        if has_models != (host_key in self._model_hosts):
+            self._model_hosts ^= {host_key}
+            self._is_stale = True
 
     def build_updates(self) -> Iterator[Update]:
         """Yield the resources that may have changed since the last call."""
@@ -68,6 +79,8 @@ class ListenerSet:
     def _build_plain_listeners(self) -> Iterator[tuple[str, listener_pb2.Listener]]:
         """Yield each listener with the name under which its route tables are filed."""
         address, options = self._address, self._options
+        if self._model_hosts:
+            options = replace(options, has_model_host=True)
         yield names.PUBLIC, listeners.build_public_listener(self._port, address, options)
         if options.internal_port:
             yield names.LOCAL, listeners.internal(address, options)

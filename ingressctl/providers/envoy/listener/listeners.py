@@ -213,13 +213,17 @@ def _build_scoped_routes(name: str) -> manager.ScopedRoutes:
 def _build_http_filters(listener: str, options: GatewayOptions) -> list[manager.HttpFilter]:
     scripts = map(_build_lua_filter, (CANONICAL_HOST_SCRIPT, WILDCARD_SCRIPT))
     filters: dict[str, message.Message] = dict(zip(names.FALLBACKS, scripts, strict=True))
-    if listener == names.PUBLIC and options.has_model_host:
-        filters[names.MODELS_FILTER] = model_scripts.build_filter()
+    has_models = listener == names.PUBLIC and options.has_model_host
+    if has_models:
+        filters[names.MODELS_FILTER] = model_scripts.build_filter(names.MODELS_FILTER)
     if listener == names.PUBLIC:
         filters[names.CORS_FILTER] = cors_pb2.Cors()
     if authorizer := options.get_authorization(is_public=listener == names.PUBLIC):
         filters[names.AUTHZ_FILTER] = authorization.build_filter(authorizer)
-    filters |= enforcement.build_filters(listener)
+    for name, config in enforcement.build_filters(listener).items():
+        filters[name] = config
+        if has_models and name == names.AUTHN_FILTER:  # so that a 429 is counted for its client
+            filters[names.MEMBER_FILTER] = model_scripts.build_filter(names.MEMBER_FILTER)
     filters["router"] = router_pb2.Router(suppress_envoy_headers=True)
     return [
         manager.HttpFilter(name=name, typed_config=_pack_any(config))

@@ -8,27 +8,25 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
 from http import HTTPStatus
-from typing import Any
+from typing import NamedTuple
 
 from envoy.config.route.v3 import route_components_pb2 as components
 
 from ingressctl.api import model_host as api
 from ingressctl.core.model import DispatchModels, Match, ModelHost, PathMatch
 from ingressctl.providers.envoy import matches, names
+from ingressctl.providers.envoy.access.keyring import Keyring
 from ingressctl.providers.envoy.host_bindings import HostBinding
 from ingressctl.providers.envoy.models import model_list, scripts
 from ingressctl.providers.envoy.options import GatewayOptions
 from ingressctl.providers.envoy.security import public_access
 
-DISPATCH_ROUTE, LIST_ROUTE = "dispatch", "model-list"
-MODEL_KEY = "model "
-"""Precedes a model's name in the dispatch script's context."""
+DISPATCH_ROUTE = "dispatch"
 
 _ENDPOINTS = "|".join(path.removeprefix("/v1/") for path in api.INFERENCE_PATHS)
 INFERENCE = Match(PathMatch("regex", f"/v1/({_ENDPOINTS})"), method="POST")
 
 _LIST = Match(PathMatch("prefix", api.LIST_PATH), method="GET")
-_NO_CLUSTER = "none"
 _UNKNOWN_PATH = {
     "status": HTTPStatus.NOT_FOUND.value,
     "code": "unknown_url",
@@ -36,8 +34,23 @@ _UNKNOWN_PATH = {
 }
 
 
+class Member(NamedTuple):
+    """A row of the dispatch script's table. `routes` starts the names of the service's routes."""
+
+    model: str
+    host: str
+    routes: str
+    namespace: str
+    path_prefix: str
+    has_affinity: str
+    has_stream_usage: str
+
+
 def add_routes(
-    host: components.VirtualHost, bindings: Sequence[HostBinding], options: GatewayOptions
+    host: components.VirtualHost,
+    bindings: Sequence[HostBinding],
+    options: GatewayOptions,
+    keyring: Keyring,
 ) -> None:
     """Add the routes for the members, which are in order of precedence."""
     settings = _get_dispatch(bindings[0]).settings
@@ -47,10 +60,16 @@ def add_routes(
             members.setdefault(name, binding)
     if settings.https_redirect:
         host.routes.append(public_access.build_redirect(options.redirect_port))
-    for route in _build_routes(dict(sorted(members.items())), settings):
+    for route in _build_routes(members, settings, keyring):
         if settings.cors is not None:
             public_access.allow_cross_origin(route, settings.cors)
         host.routes.append(route)
+
+
+def read_members(route: components.Route) -> list[Member]:
+    """Return the models of a dispatch route."""
+    lines = scripts.read_context(route)["members"].split("\n")
+    return [Member(*line.split("\t")) for line in lines]
 
 
 def _get_dispatch(binding: HostBinding) -> DispatchModels:
@@ -60,51 +79,37 @@ def _get_dispatch(binding: HostBinding) -> DispatchModels:
 
 
 def _build_routes(
-    members: Mapping[str, HostBinding], settings: ModelHost
+    members: Mapping[str, HostBinding], settings: ModelHost, keyring: Keyring
 ) -> Iterator[components.Route]:
-    # Envoy's CORS filter ignores direct responses.
-    is_direct = settings.cors is None
-    rejected = _build_route("rejected", Match(), is_direct=is_direct)
-    rejected.match.dynamic_metadata.add(
-        filter=scripts.METADATA,
-        path=[{"key": "error"}, {"key": "status"}],
-        value={"present_match": True},
-    )
-    scripts.select(rejected, scripts.REPLY)
-    listing = _build_route(LIST_ROUTE, _LIST, is_direct=is_direct)
-    model_list.configure_route(listing, members)
-    unknown = _build_route(names.NO_RULE, Match(), is_direct=is_direct)
+    dispatch = _build_route(DISPATCH_ROUTE, INFERENCE)
+    dispatch.request_body_buffer_limit.value = settings.max_request_mib << 20
+    table = scripts.format_table(_describe_member(*item) for item in sorted(members.items()))
+    context = {"members": table, "max_request_mib": settings.max_request_mib}
+    scripts.select(dispatch, scripts.DISPATCH, context)
+    listing = _build_route(model_list.ROUTE, _LIST)
+    model_list.configure_route(listing, members, keyring)
+    unknown = _build_route(names.NO_RULE, Match())
     scripts.select(unknown, scripts.REPLY, {"error": _UNKNOWN_PATH})
-    yield from (rejected, _build_dispatch(members, settings), listing, unknown)
+    yield from (dispatch, listing, unknown)
 
 
-def _build_route(name: str, match: Match, *, is_direct: bool) -> components.Route:
-    """Return a route that ends in an empty 500, which its script replaces unless it fails."""
-    route = components.Route(name=name, match=matches.build_route_match(match))
-    if is_direct:
-        route.direct_response.status = HTTPStatus.INTERNAL_SERVER_ERROR.value
-    else:
-        route.route.cluster = _NO_CLUSTER
-        route.route.cluster_not_found_response_code = route.route.INTERNAL_SERVER_ERROR
-    return route
+def _build_route(name: str, match: Match) -> components.Route:
+    """Return a route that ends in an empty 500, which its script replaces unless it fails.
+
+    It names a missing cluster, because Envoy ignores CORS and buffer limits for direct responses.
+    """
+    action = {"cluster": "none", "cluster_not_found_response_code": "INTERNAL_SERVER_ERROR"}
+    return components.Route(name=name, match=matches.build_route_match(match), route=action)
 
 
-def _build_dispatch(members: Mapping[str, HostBinding], settings: ModelHost) -> components.Route:
-    route = _build_route(DISPATCH_ROUTE, INFERENCE, is_direct=False)
-    route.request_body_buffer_limit.value = settings.max_request_mib << 20  # ignored if direct
-    context = {MODEL_KEY + name: _describe_member(member) for name, member in members.items()}
-    limits = {"host": settings.name, "max_request_mib": settings.max_request_mib}
-    scripts.select(route, scripts.DISPATCH, {**context, **limits})
-    return route
-
-
-def _describe_member(binding: HostBinding) -> dict[str, Any]:
+def _describe_member(model: str, binding: HostBinding) -> Member:
     dispatch, owner = _get_dispatch(binding), binding.route.owner.ref
-    return {
-        "host": dispatch.host,
-        "routes": names.format_route(owner, ""),
-        "namespace": owner.namespace,
-        "path_prefix": dispatch.path_prefix,
-        "affinity": dispatch.has_affinity,
-        "stream_usage": dispatch.has_stream_usage,
-    }
+    return Member(
+        model,
+        dispatch.host,
+        names.format_route(owner, ""),
+        owner.namespace,
+        dispatch.path_prefix,
+        str(dispatch.has_affinity),
+        str(dispatch.has_stream_usage),
+    )

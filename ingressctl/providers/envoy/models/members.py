@@ -10,13 +10,13 @@ from ingressctl.core.serving.activator import affinity
 from ingressctl.providers.envoy.models import scripts
 
 BACKEND_HEADER = "x-ingressctl-backend"
-"""Tells the usage script which cluster responded, which in Knative mode only the second hop knows.
+"""Tells the member script which cluster responded, which in Knative mode only the second hop knows.
 The script removes it."""
 
 
 def configure_route(route: components.Route, mark: ServeModels, *, is_hop: bool) -> None:
     """Record the usage of the route's responses, and choose its pods by the affinity key."""
-    scripts.select(route, scripts.USAGE)
+    scripts.select(route, scripts.MEMBER)
     if is_hop:
         return
     route.response_headers_to_add.add(

@@ -1,54 +1,73 @@
-"""The model host's Lua filter, which does nothing unless a route selects one of its scripts.
+"""The model host's two Lua filters, which do nothing unless a route selects one of their scripts.
 
-The filter is never disabled. Envoy fixes the filter chain at a request's first route match, and
-the routes that need the filter are often found later.
+The first runs before a request has a service, and the second after its authentication. Neither is
+ever disabled: Envoy fixes the filter chain at the first route match, and the routes that need them
+are often found later.
 """
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from importlib import resources
-from typing import Any
+from typing import Any, NamedTuple
 
 from envoy.config.route.v3 import route_components_pb2 as components
 from envoy.extensions.filters.http.lua.v3 import lua_pb2
+from google.protobuf import json_format
 
 from ingressctl.providers.envoy import names
 
 METADATA = "ingressctl.models"
 """The namespace of the dynamic metadata that the scripts write."""
 
-DISPATCH, LIST, REPLY, USAGE = "dispatch", "list", "reply", "usage"
 
-_FILES = {
-    DISPATCH: ("errors", "host_response", "scanner", "request"),
-    LIST: ("errors", "list"),
-    REPLY: ("errors", "host_response"),
-    USAGE: ("errors", "usage"),
-}
-"""Envoy's Lua cannot load modules from xDS, so a script is a concatenation of files."""
+class Script(NamedTuple):
+    """A concatenation of files, because Envoy's Lua cannot load modules over xDS."""
+
+    name: str
+    http_filter: str
+    files: tuple[str, ...]
 
 
-def build_filter() -> lua_pb2.Lua:
-    """Return the filter with all scripts. They clear the route cache themselves."""
-    sources = {name: {"inline_string": load(name)} for name in _FILES}
+DISPATCH = Script("dispatch", names.MODELS_FILTER, ("common", "reply", "scanner", "dispatch"))
+LIST = Script("list", names.MODELS_FILTER, ("common", "list"))
+REPLY = Script("reply", names.MODELS_FILTER, ("common", "reply"))
+MEMBER = Script("member", names.MEMBER_FILTER, ("common", "member"))
+
+
+def build_filter(name: str) -> lua_pb2.Lua:
+    """Return one of the filters. Its scripts clear the route cache themselves."""
+    own = (script for script in (DISPATCH, LIST, REPLY, MEMBER) if script.http_filter == name)
+    sources = {script.name: {"inline_string": load(script)} for script in own}
     return lua_pb2.Lua(source_codes=sources, clear_route_cache={"value": False})
 
 
-def load(script: str) -> str:
+def load(script: Script) -> str:
     """Return the source of a script."""
     folder = resources.files(__package__)
-    return "\n".join(folder.joinpath(f"{name}.lua").read_text("utf-8") for name in _FILES[script])
+    return "\n".join(folder.joinpath(f"{name}.lua").read_text("utf-8") for name in script.files)
 
 
-def select(route: components.Route, script: str, context: Mapping[str, Any] | None = None) -> None:
+def select(
+    route: components.Route, script: Script, context: Mapping[str, Any] | None = None
+) -> None:
     """Run a script for the route's requests. It reads `context` with `filterContext`."""
-    config = lua_pb2.LuaPerRoute(name=script, filter_context=context)
-    route.typed_per_filter_config[names.MODELS_FILTER].Pack(config, deterministic=True)
+    config = lua_pb2.LuaPerRoute(name=script.name, filter_context=context)
+    route.typed_per_filter_config[script.http_filter].Pack(config, deterministic=True)
 
 
-def read_context(route: components.Route) -> Mapping[str, Any]:
-    """Return the context that `select` stored in a route."""
+def format_table(rows: Iterable[Iterable[object]]) -> str:
+    """Join fields that have no tab or newline.
+
+    Envoy copies a route's context for each request, which costs milliseconds for 1,000 nested
+    values but microseconds for one string.
+    """
+    return "\n".join("\t".join(map(str, row)) for row in rows)
+
+
+def read_context(route: components.Route) -> dict[str, Any]:
+    """Return the context that `select` stored in a route of the model host."""
     config = lua_pb2.LuaPerRoute()
     route.typed_per_filter_config[names.MODELS_FILTER].Unpack(config)
-    return dict(config.filter_context.items())
+    context: dict[str, Any] = json_format.MessageToDict(config.filter_context)
+    return context

@@ -8,6 +8,7 @@ from typing import Any
 from envoy.config.accesslog.v3 import accesslog_pb2
 from envoy.extensions.access_loggers.stats.v3 import stats_pb2
 
+from ingressctl.core.access.policy import CLIENT_HEADER
 from ingressctl.providers.envoy.models.scripts import METADATA
 
 _TOKENS = ("input_tokens", "output_tokens", "cached_tokens")
@@ -20,6 +21,7 @@ def _read(key: str) -> str:
 
 LOG_FIELDS = {
     **{key: _read(key) for key in ("model", "backend", *_TOKENS)},
+    "client_name": f"%REQ({CLIENT_HEADER})%",
     "first_byte_ms": _FIRST_BYTE_MS,
 }
 
@@ -27,6 +29,7 @@ _LABELS = {
     "model": _read("model"),
     "model_namespace": _read("namespace"),  # Prometheus uses `namespace` for the gateway's own
     "backend": _read("backend"),
+    "client": _read("client"),
 }
 
 

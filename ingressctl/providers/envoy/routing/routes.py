@@ -71,7 +71,7 @@ def build_route_configuration(
     for name, bindings in hosts:
         host = configuration.virtual_hosts.add(name=name, domains=[name if is_wildcard else "*"])
         if bindings[0].group.dispatch:
-            host_table.add_routes(host, bindings, options)
+            host_table.add_routes(host, bindings, options, keyring)
         for binding in () if host.routes else bindings:
             routes = _build_routes(binding, resolver, options)
             if host_key.listener == names.PUBLIC:

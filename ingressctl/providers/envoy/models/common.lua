@@ -1,4 +1,4 @@
--- Format errors as OpenAI's API does. All other scripts follow this one.
+-- Read tables from a route, and format errors as OpenAI's API does. Every script starts with this.
 
 local METADATA = "ingressctl.models"
 local JSON = "application/json"
@@ -6,6 +6,25 @@ local JSON = "application/json"
 local ERROR_TYPES = {
   [401] = "authentication_error", [403] = "permission_error", [429] = "rate_limit_error",
 }
+
+-- Return a function that reads a table of `scripts.format_table` from the route's context.
+-- `add_row` gets the result and the fields of each row, but only after the text has changed.
+local function create_reader(key, add_row)
+  local parsed, result
+  return function(handle)
+    local text = handle:filterContext():get(key)
+    if text ~= parsed then
+      local rows = {}
+      for line in string.gmatch(text, "[^\n]+") do
+        local fields = {}
+        for field in string.gmatch(line .. "\t", "([^\t]*)\t") do fields[#fields + 1] = field end
+        add_row(rows, unpack(fields))
+      end
+      parsed, result = text, rows
+    end
+    return result
+  end
+end
 
 local function quote(text)
   local printable = string.gsub(text, "[^ -~]", function(c) return c < " " and " " or "?" end)

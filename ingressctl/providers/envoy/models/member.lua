@@ -1,9 +1,10 @@
--- Copy the token counts of a model's response to the request's metadata, without buffering.
+-- Finish a dispatched request on its service's host, and record its usage without buffering.
 
 local find, match, sub = string.find, string.match, string.sub
 
 local BACKEND_HEADER = "x-ingressctl-backend"
 local OVERLAP_BYTES = 64 -- a key and its count may span chunks
+local MAX_CLIENTS = 200 -- per model and worker; Envoy never frees a time series
 
 local COUNTS = {
   prompt = "input", input = "input", completion = "output", output = "output",
@@ -40,11 +41,40 @@ local function record_usage(handle)
   end
 end
 
+local clients = {}
+
+local function limit_clients(model, client)
+  local known = clients[model] or { count = 0, names = {} }
+  clients[model] = known
+  if not known.names[client] then
+    if known.count == MAX_CLIENTS then return "(other)" end
+    known.names[client], known.count = true, known.count + 1
+  end
+  return client
+end
+
+-- Return the model of a request, or nil for one to the service's own URL.
+local function get_model(handle)
+  return (handle:streamInfo():dynamicMetadata():get(METADATA) or {}).model
+end
+
+function envoy_on_request(handle)
+  local model, headers = get_model(handle), handle:headers()
+  if not model then return end
+  -- A client sends the same key to every model, so an open one could collect other services' keys.
+  headers:remove("authorization")
+  headers:remove("x-api-key")
+  local client = headers:get("x-ingressctl-client")
+  if client then
+    handle:streamInfo():dynamicMetadata():set(METADATA, "client", limit_clients(model, client))
+  end
+end
+
 function envoy_on_response(handle)
   local headers, metadata = handle:headers(), handle:streamInfo():dynamicMetadata()
   local backend = match(headers:get(BACKEND_HEADER) or "", "/([^:]+):")
   headers:remove(BACKEND_HEADER)
-  if not (metadata:get(METADATA) or {}).model then return end -- a request to the service's own URL
+  if not get_model(handle) then return end
   if backend then metadata:set(METADATA, "backend", backend) end
   local status = tonumber(headers:get(":status"))
   if status >= 400 then

@@ -12,6 +12,14 @@ local IS_READ = {
   messages = true, prompt = true, input = true, system = true, instructions = true,
 }
 
+local read_members = create_reader("members", function(members, model, ...)
+  local host, routes, namespace, path_prefix, affinity, stream_usage = ...
+  members[model] = {
+    host = host, routes = routes, namespace = namespace, path_prefix = path_prefix,
+    affinity = affinity == "True", stream_usage = stream_usage == "True",
+  }
+end)
+
 -- Return the positions of the top-level fields in IS_READ, or nil and what is wrong with the body.
 local function find_fields(body)
   local fields, has_model, is_repeated = {}, false, false
@@ -88,28 +96,24 @@ local function add_stream_usage(buffer, headers, body, fields)
   if headers:get("content-length") then headers:replace("content-length", tostring(length)) end
 end
 
-local function select_host(handle, headers, host)
-  headers:replace(":authority", host)
-  handle:clearRouteCache()
-end
-
--- Select the route for rejected requests, on which host_response.lua sends the error.
+-- Leave the request on its route. reply.lua sends the error.
 local function reject(handle, failure)
   handle:streamInfo():dynamicMetadata():set(METADATA, "error", failure)
-  select_host(handle, handle:headers(), handle:filterContext():get("host"))
 end
 
 local function dispatch(handle, buffer, body, fields, model, member)
-  local headers = handle:headers() -- a handle from before the body arrived is no longer valid
+  local headers = handle:headers()
   local key = member.affinity and compute_affinity(body, fields, model)
-  if key then headers:replace(AFFINITY_HEADER, key) end
+  headers:remove(AFFINITY_HEADER)
+  if key then headers:add(AFFINITY_HEADER, key) end
   if member.stream_usage then add_stream_usage(buffer, headers, body, fields) end
   headers:remove("accept-encoding") -- usage cannot be read from a compressed response
   headers:replace(":path", member.path_prefix .. headers:get(":path"))
   local metadata = handle:streamInfo():dynamicMetadata()
   metadata:set(METADATA, "model", model)
   metadata:set(METADATA, "namespace", member.namespace)
-  select_host(handle, headers, member.host)
+  headers:replace(":authority", member.host)
+  handle:clearRouteCache()
   handle:metadata() -- looks up the route
   -- The member's host may not have reached this Envoy yet, or belong to another object.
   if sub(handle:streamInfo():routeName(), 1, #member.routes) ~= member.routes then
@@ -119,11 +123,6 @@ local function dispatch(handle, buffer, body, fields, model, member)
 end
 
 function envoy_on_request(handle)
-  local headers, limit = handle:headers(), handle:filterContext():get("max_request_mib")
-  headers:remove(AFFINITY_HEADER)
-  if (tonumber(headers:get("content-length") or "") or 0) > limit * 2 ^ 20 then
-    return reject(handle, describe_oversize(handle))
-  end
   local buffer = handle:body()
   local body = buffer and buffer:getBytes(0, buffer:length()) or ""
   local fields, problem = find_fields(body)
@@ -137,7 +136,7 @@ function envoy_on_request(handle)
     return reject(handle, { status = 400, code = "missing_model", message = message })
   end
   local model = read_string(body, field.first, field.last, MAX_NAME_LENGTH) or ""
-  local member = not string.find(model, "%z") and handle:filterContext():get("model " .. model)
+  local member = read_members(handle)[model]
   if not member then return reject(handle, describe_missing(model)) end
   dispatch(handle, buffer, body, fields, model, member)
 end

@@ -65,6 +65,11 @@ def ref_of(obj: Raw) -> Ref:
     return _new_ref(Ref, _get_ref_parts(obj) if None in parts else parts)
 
 
+def kind_of(obj: Raw) -> Kind:
+    """Return the object's group and kind, with empty strings for missing parts."""
+    return group_of(obj.get("apiVersion") or ""), obj.get("kind") or ""
+
+
 _new_ref = tuple.__new__
 """Bypasses the NamedTuple constructor, which would double the cost of `ref_of`."""
 
@@ -120,8 +125,8 @@ def controller_ref(obj: Raw) -> Ref | None:
     owner = controller_of(obj)
     if owner is None:
         return None
-    group, namespace = group_of(owner.get("apiVersion") or ""), ref_of(obj).namespace
-    return Ref(group, owner.get("kind") or "", namespace, owner.get("name") or "")
+    group, namespace = group_of(owner.get("apiVersion") or ""), obj["metadata"].get("namespace")
+    return _new_ref(Ref, (group, owner.get("kind") or "", namespace or "", owner.get("name") or ""))
 
 
 def is_alias(obj: Raw) -> bool:

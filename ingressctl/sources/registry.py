@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
-from ingressctl.api.refs import Kind, Raw, ref_of
+from ingressctl.api.refs import Kind, Raw, kind_of
 from ingressctl.core.settings import Settings
 from ingressctl.core.source import permissions
 from ingressctl.core.source.interface import Source
@@ -73,7 +73,7 @@ CHECKS = tuple(dict.fromkeys(check for source in SOURCES for check in source.che
 
 def find_source(obj: Raw) -> Source | None:
     """Return the source that reconciles an object, or None."""
-    return BY_KIND.get(ref_of(obj)[:2])
+    return BY_KIND.get(kind_of(obj))
 
 
 def get_write_policy(kind: Kind, settings: Settings) -> WritePolicy:

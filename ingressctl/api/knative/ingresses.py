@@ -247,11 +247,19 @@ def is_probe_path(path: Path) -> bool:
 
 def _parse_spec(obj: Raw) -> Spec:
     try:
-        spec = msgspec.convert(_normalize(obj.get("spec") or {}), Spec)
+        spec = _convert(obj.get("spec") or {})
     except msgspec.ValidationError as error:
         problem, _, path = str(error).partition(" - at `$")
         raise IngressTypeError(f"spec{path.rstrip('`')}", problem.replace("`", "")) from None
     return msgspec.structs.replace(spec, rules=tuple(map(_default_percents, spec.rules)))
+
+
+def _convert(spec: Any) -> Spec:
+    """Normalizing costs more than converting, and few specs need it."""
+    try:
+        return msgspec.convert(spec, Spec)
+    except msgspec.ValidationError:
+        return msgspec.convert(_normalize(spec), Spec)
 
 
 def _normalize(value: Any) -> Any:

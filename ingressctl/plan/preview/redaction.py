@@ -131,9 +131,11 @@ def _strip_empty(value: Any) -> Any:
     if isinstance(value, dict):
         cleaned = {}
         for key, item in value.items():
-            kept = _strip_empty(item) if isinstance(item, (dict, list)) else item
-            if kept or not (kept is None or isinstance(kept, (str, dict, list))):
-                cleaned[key] = kept
+            if isinstance(item, (dict, list)):
+                if kept := _strip_empty(item):
+                    cleaned[key] = kept
+            elif item is not None and item != "":
+                cleaned[key] = item
         return cleaned
     if isinstance(value, list):
         return [_strip_empty(item) for item in value]

@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping
 
 from ingressctl.api.formats.merge_patch import apply_merge_patch
-from ingressctl.api.refs import Raw, Ref, owner_of, ref_of
+from ingressctl.api.refs import Raw, Ref, kind_of, owner_of, ref_of
 from ingressctl.core.results.outcome import Patch
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Snapshot
@@ -36,9 +36,9 @@ def merge_writes(
 
 def store(obj: Raw, world: Snapshot, settings: Settings) -> Raw:
     """Return a written object as it would be stored."""
-    ref = ref_of(obj)
     if not has_new_spec(obj, world):
         return obj
+    ref = ref_of(obj)
     old = world.get(ref)
     admit = registry.ADMISSION.get(ref[:2])
     admitted = admit(obj, old=old, world=world, settings=settings) if admit else None
@@ -56,10 +56,9 @@ def count_generation(obj: Raw, world: Snapshot) -> Raw:
 
 def has_new_spec(obj: Raw, world: Snapshot) -> bool:
     """Return whether a write creates one of Knative's objects or changes its spec."""
-    ref = ref_of(obj)
-    if not ref.group.endswith(_GROUP_SUFFIX):
+    if not kind_of(obj)[0].endswith(_GROUP_SUFFIX):
         return False
-    old = world.get(ref)
+    old = world.get(ref_of(obj))
     return old is None or old.get("spec") != obj.get("spec")
 
 

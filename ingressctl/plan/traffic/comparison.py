@@ -70,6 +70,7 @@ class _Comparison:
         if old == new and self.before.topology.private == self.after.topology.private:
             return
         matches = _list_matches(old + new)
+        samples = probes.list_probes(matches)
         for is_public in (True, False):
             sides = (
                 _group_by_gateway(self.before, host, is_public),
@@ -88,7 +89,7 @@ class _Comparison:
                 name = host.replace("*", _WILDCARD_LABEL)
                 requests = [
                     Request(probe.method, name, probe.path, probe.headers, "", scheme, port)
-                    for probe in probes.list_probes(matches)
+                    for probe in samples
                 ]
                 yield from self._compare_requests(host, is_public, requests, *map(list, sides))
 

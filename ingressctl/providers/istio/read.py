@@ -320,7 +320,8 @@ def _build_virtual_host(
     if gateway_port == MESH_PORT:
         matched = tuple(dict.fromkeys(rule.matches[0].port for rule in rules))
         return VirtualHost(entries, (host,), tuple(rules), matched if all(matched) else ())
-    ordered = rules if len(rules) == 1 else sorted(dict.fromkeys(rules), key=is_catch_all)
+    has_repeats = len({(rule.source, rule.name) for rule in rules}) < len(rules)
+    ordered = sorted(dict.fromkeys(rules) if has_repeats else rules, key=is_catch_all)
     redirecting = builder.redirects.get((gateway_port, host))
     first = [_build_https_redirect(redirecting)] if redirecting else []
     ports = (gateway_port.port,) if gateway_port.port else ()

@@ -30,7 +30,7 @@ def should_record(obj: Raw, outcome: Outcome, reads: Reader, policy: WritePolicy
     Another installation may manage the same object's workloads, or its ingress class.
     """
     source = registry.find_source(obj)
-    if source not in registry.PRIMARY or "routes" not in reads.settings.write:
+    if not any(source is one for one in registry.PRIMARY) or "routes" not in reads.settings.write:
         return False
     return bool(outcome.provider) or _has_xds_provider(policy, reads)
 

@@ -51,7 +51,7 @@ class Node:
         """Return the path of a field, or of the node itself for ""."""
         if "." in key or "/" in key:
             return f'{self.path}["{key}"]'
-        return ".".join(filter(None, (self.path, key)))
+        return f"{self.path}.{key}" if self.path and key else self.path or key
 
     def has(self, key: str) -> bool:
         """Return whether a field is present and not null."""
@@ -116,9 +116,10 @@ class Node:
         return self.refuse(key, f"missing field(s): {key}", remedy or f"set {key}")
 
     def _get(self, key: str, expected: type[_T]) -> _T | None:
-        value = integers.normalize(self.data.get(key))
-        if value is None:
-            return None
+        value = self.data.get(key)
+        if value is None or type(value) is expected:
+            return value
+        value = integers.normalize(value)
         if not isinstance(value, expected) or (isinstance(value, bool) and expected is int):
             raise WrongTypeError(self.locate(str(key)), expected)
         return value

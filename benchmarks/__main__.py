@@ -63,6 +63,8 @@ def define_controller_benchmark(services: int) -> Benchmark:
         f"controller-{services}",
         ("-m", "benchmarks.controller", str(services)),
         (
+            ("new_wall", f"{label}: from creation until all are Ready", "s", ""),
+            ("new_cpu", f"{label}: from creation until all are Ready, CPU", "s", ""),
             ("start_cpu", f"{label} in sync: start and first pass, CPU", "s", ""),
             ("read_cpu", f"{label} in sync: list-only baseline, CPU", "s", ""),
             (
@@ -161,6 +163,17 @@ BENCHMARKS = (
         runs=1,
     ),
     Benchmark(
+        "knative-preview",
+        ("-m", "benchmarks.knative_preview", "1000"),
+        (
+            ("knative", "preview of 1,000 Knative-mode services: CPU", "s", ""),
+            ("knative_to_released", "the same / 5e5c837", "", "<= 1.5"),
+            ("services", "preview of 1,000 Knative Services: CPU", "s", ""),
+            ("services_to_standard", "the same / Standard-mode services", "", "<= 4"),
+        ),
+        runs=1,
+    ),
+    Benchmark(
         "envoy",
         ("-m", "benchmarks.envoy_change"),
         (
@@ -238,6 +251,18 @@ BENCHMARKS = (
         (
             ("cpu", "10,000 services in sync, decode and first pass: CPU", "s", ""),
             ("mb", "10,000 services in sync, first pass: memory including input", "MB", ""),
+        ),
+        runs=1,
+    ),
+    Benchmark(
+        "new-services",
+        ("-m", "benchmarks.new_services", "500"),
+        (
+            ("ready_seconds", "500 new services: time until Ready", "s", ""),
+            ("ready_seconds_ratio", "the same / 1b727284", "", "<= 0.67"),
+            ("apiserver_cpu", "500 new services: API server CPU", "s", ""),
+            ("apiserver_cpu_ratio", "the same / 1b727284", "", "<= 0.67"),
+            ("requests", "500 new services: API requests for each", "", ""),
         ),
         runs=1,
     ),

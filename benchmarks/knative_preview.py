@@ -21,6 +21,9 @@ from benchmarks import commands
 from e2e.bed import prerequisites, releases
 from tests import builders
 
+ROUNDS = 3
+"""The fastest round of each case counts, because other load only ever adds CPU time."""
+
 
 def build_knative_service(number: int) -> dict[str, Any]:
     """Build a Knative Service with the metadata of the InferenceService of that number."""
@@ -46,7 +49,9 @@ def write_inputs(folder: Path, count: int) -> dict[str, list[str]]:
     services = write("services.yaml", [build_knative_service(number) for number in range(count)])
     cases = {"services": ["-f", services, "--against", "none", "--knative-serving"]}
     for mode in ("Standard", "Knative"):
-        write(f"{mode}/base.yaml", [builders.config(mode), builders.autoscaler(), builders.runtime()])
+        write(
+            f"{mode}/base.yaml", [builders.config(mode), builders.autoscaler(), builders.runtime()]
+        )
         cases[mode.lower()] = ["-f", models, "--against", str(folder / mode)]
     return cases
 
@@ -74,8 +79,13 @@ def run(count: int) -> dict[str, float]:
         releases.compile_package(checkout)
     with tempfile.TemporaryDirectory() as name:
         cases = write_inputs(Path(name), count)
-        figures = {case: measure(releases.ROOT, arguments) for case, arguments in cases.items()}
-        figures["released"] = measure(released, cases["knative"])
+        commands_by_case = {case: (releases.ROOT, arguments) for case, arguments in cases.items()}
+        commands_by_case["released"] = (released, cases["knative"])
+        rounds = [
+            {case: measure(*command) for case, command in commands_by_case.items()}
+            for _ in range(ROUNDS)
+        ]
+    figures = {case: min(times[case] for times in rounds) for case in commands_by_case}
     return figures | {
         "knative_to_released": figures["knative"] / figures["released"],
         "services_to_standard": figures["services"] / figures["standard"],

@@ -32,7 +32,7 @@ def call(command, *objects, against="none"):
         (traefik("Host(`a.test`) || Host(`b.test`)"), "b.test/", "wiki.lab.svc.cluster.local:8080"),
         (traefik('Host("a.test") && (Path("/x") || PathPrefix("/y"))'), "a.test/yes", ":8080"),
         (traefik("Host(`a.test`) && PathPrefix(`/y`)"), "a.test/no", "404"),
-        (traefik("Host(`a.test`) && PathRegexp(`png|gif`)"), "a.test/b.png.old", ":8080"),
+        (traefik("Host(`a.test`) && PathRegexp(`^/b|gif$`)"), "a.test/b.png", ":8080"),
         (traefik("Host(`a.test`) && ClientIP(`10.0.0.0/8`)"), "a.test/", "matcher ClientIP"),
         (traefik("Host(`a.test`) && !Path(`/x`)"), "a.test/", "unknown: "),
         (traefik("Host(`a.test`)", middlewares=[{"name": "sso"}]), "a.test/", "middleware sso"),

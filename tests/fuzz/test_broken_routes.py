@@ -59,6 +59,7 @@ spec:
     headers: {request: {set: {a: b}, add: {c: d}, remove: [e]}}
     timeout: 5s
     retries: {attempts: 1}
+    corsPolicy: {allowOrigin: [a], allowOrigins: [{exact: a}]}
     fault: {abort: {httpStatus: 500}}
     route:
     - destination: {host: a.shop.svc.cluster.local, subset: v1, port: {number: 80}}
@@ -174,7 +175,7 @@ spec:
   provider: {name: login}
   targetRefs: []
   rules:
-  - from: [{source: {namespaces: [a], notNamespaces: [b]}}]
+  - from: [{source: {namespaces: [a], notNamespaces: [b], notIpBlocks: [10.0.0.0/8]}}]
     to: [{operation: {paths: ['/x*'], methods: [GET], hosts: ['*']}}]
     when: [{key: 'request.headers[x]', values: [y], notValues: [z]}]
 ---

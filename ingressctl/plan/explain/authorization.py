@@ -7,7 +7,7 @@ reported only if it is certain. The findings never suggest disabling a policy.
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterator, Mapping
 from dataclasses import replace
 from typing import Any
 
@@ -219,5 +219,5 @@ def _describe_requirements(spec: Mapping[str, Any]) -> str:
     return ", ".join(found) or "nothing (it has no rules)"
 
 
-def _join_alternatives(values: Iterable[Any] | None) -> str:
-    return " or ".join(map(str, values or ()))
+def _join_alternatives(values: object) -> str:
+    return " or ".join(map(str, values)) if isinstance(values, list) else ""

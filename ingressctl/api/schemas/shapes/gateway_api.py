@@ -208,6 +208,7 @@ class ListenerSet(ObjectShape):
 
 class GatewayStatus(Shape):
     addresses: list[JsonObject] | None = None
+    conditions: list[Condition] | None = None
 
 
 class Gateway(ObjectShape):

@@ -118,6 +118,11 @@ class HTTPMirror(Shape):
     percentage: Percentage | None = None
 
 
+class CorsPolicy(Shape):
+    allowOrigin: list[str] | None = None
+    allowOrigins: list[StringMatch] | None = None
+
+
 class HTTPRule(Shape):
     name: Text = None
     match: list[HTTPMatch] | None = None
@@ -130,6 +135,7 @@ class HTTPRule(Shape):
     headers: Headers | None = None
     timeout: Text = None
     retries: HTTPRetry | None = None
+    corsPolicy: CorsPolicy | None = None
 
 
 class StreamMatch(HTTPMatch):
@@ -162,6 +168,7 @@ class Operation(Shape):
     notPaths: list[str] | None = None
     notHosts: list[str] | None = None
     notMethods: list[str] | None = None
+    notPorts: list[str] | None = None
 
 
 class OperationHolder(Shape):
@@ -173,6 +180,16 @@ class Source(Shape):
     notNamespaces: list[str] | None = None
     principals: list[str] | None = None
     requestPrincipals: list[str] | None = None
+    notPrincipals: list[str] | None = None
+    notRequestPrincipals: list[str] | None = None
+    ipBlocks: list[str] | None = None
+    notIpBlocks: list[str] | None = None
+    remoteIpBlocks: list[str] | None = None
+    notRemoteIpBlocks: list[str] | None = None
+    serviceAccounts: list[str] | None = None
+    notServiceAccounts: list[str] | None = None
+    trustDomains: list[str] | None = None
+    notTrustDomains: list[str] | None = None
 
 
 class SourceHolder(Shape):

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Container, Iterator, Mapping
 from typing import NamedTuple
 
 from ingressctl.api.admission import FieldError
@@ -33,10 +33,12 @@ class _Scaled(NamedTuple):
     spec: Raw
     annotations: Mapping[str, str]
     """The object's annotations, overridden by the component's."""
+    own_keys: Container[str] = ()
+    """The annotations that the component sets."""
 
     def locate(self, key: str) -> str:
         """Return the path of an annotation."""
-        holder = self.path if key in (self.spec.get("annotations") or ()) else "metadata"
+        holder = self.path if key in self.own_keys else "metadata"
         return f'{holder}.annotations["{key}"]'
 
     def report_fields(self, names: str, where: str, remedy: str) -> Iterator[FieldError]:
@@ -72,7 +74,8 @@ def _list_components(service: InferenceService) -> Iterator[_Scaled]:
     for index, canary in enumerate(spec.get("canary") or ()):
         parts[f"spec.canary[{index}].predictor"] = canary.get("predictor") or {}
     for path, part in parts.items():
-        yield _Scaled(path, part, {**service.annotations, **(part.get("annotations") or {})})
+        own = part.get("annotations") or {}
+        yield _Scaled(path, part, {**service.annotations, **own}, own)
 
 
 def _check(

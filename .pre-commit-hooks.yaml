@@ -1,0 +1,9 @@
+- id: ingressctl-check
+  name: ingressctl check
+  description: Check Kubernetes manifests for routing problems.
+  language: python
+  # A conflict involves files that did not change, so the hook reads folders instead of file names.
+  entry: ingressctl check --recursive --against none
+  args: [--filename, .]
+  pass_filenames: false
+  files: (\.(ya?ml|json)|(^|/)Kustomization)$

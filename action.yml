@@ -1,0 +1,40 @@
+name: ingressctl check
+description: Check Kubernetes manifests for routing problems, and report how a change affects traffic.
+
+inputs:
+  paths:
+    description: Files or directories, one per line. Directories are read as they are deployed.
+    default: .
+  against:
+    description: >-
+      The baseline: git:REF, a directory, cluster or none. The default is the target branch of a pull
+      request or merge queue, and otherwise none.
+    default: ""
+  fail-on:
+    description: "The lowest level of finding that fails the step: info, warning or error."
+    default: warning
+  args:
+    description: More arguments for check and preview, one per line, such as --provider=istio.
+    default: ""
+
+runs:
+  using: composite
+  steps:
+    - id: python
+      uses: actions/setup-python@v5
+      with:
+        python-version: "3.11"
+        update-environment: false
+    - shell: bash
+      env:
+        PYTHON: ${{ steps.python.outputs.python-path }}
+      run: bash "$GITHUB_ACTION_PATH/tools/action/install.sh"
+    # Inputs reach the script as variables. An expression in `run` would be executed as code.
+    - shell: bash
+      env:
+        INPUT_PATHS: ${{ inputs.paths }}
+        INPUT_AGAINST: ${{ inputs.against }}
+        INPUT_FAIL_ON: ${{ inputs.fail-on }}
+        INPUT_ARGS: ${{ inputs.args }}
+        BASE_SHA: ${{ github.event.pull_request.base.sha || github.event.merge_group.base_sha }}
+      run: bash "$GITHUB_ACTION_PATH/tools/action/check.sh"

@@ -46,6 +46,10 @@ FILES = {
 
 def list_objects(namespace):
     ports = {"selector": {"app": "zz"}, "ports": [{"port": 5432}]}
+    runtime = {
+        "supportedModelFormats": [{"name": "zz"}],
+        "containers": [{"name": "a", "image": "a"}],
+    }
     pinned = [{"revisionName": "zz-old-00001", "percent": 100}]
     return [
         obj("v1", "Service", "zz-db", namespace, spec=ports),
@@ -54,6 +58,7 @@ def list_objects(namespace):
         obj("apps/v1", "Deployment", "zz-db", namespace, spec={"replicas": 1}),
         obj("batch/v1", "CronJob", "zz-backup", namespace, spec={}),
         obj("v1", "Namespace", "zz"),
+        obj("serving.kserve.io/v1alpha1", "ClusterServingRuntime", "zz", spec=runtime),
         obj("inference.llmkube.dev/v1alpha1", "InferenceService", "zz", namespace, spec={}),
         obj("example.org/v1", "Gateway", "zz", namespace, spec=[1]),
         obj("helm.toolkit.fluxcd.io/v2", "HelmRelease", "zz", "zz", spec={}),

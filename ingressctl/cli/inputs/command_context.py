@@ -207,7 +207,7 @@ class _Loader:
     def detect_serving(self, *, reconciles_base: bool) -> None:
         if not self.on_cluster:
             documents, _ = overlay.default_namespaces(
-                tuple(self.sources.documents), namespace=self.namespace, is_explicit=True
+                tuple(self._list_input_documents()), namespace=self.namespace, is_explicit=True
             )
             objects = (*self.baseline.world, *(item.obj for item in documents))
             self.settings = knative_serving.detect_in_files(objects, self.settings, self.printer)
@@ -255,10 +255,13 @@ class _Loader:
         objects = (item.obj for item in self.sources.documents)
         return config_location.select(settings, objects, flag=self.reconcile_flags.config_namespace)
 
-    def _overlay_inputs(self) -> Overlay:
-        files = knative_operator.add_config_maps(
+    def _list_input_documents(self) -> list[Document]:
+        return knative_operator.add_config_maps(
             self.sources.documents, self.settings.knative_namespace, self.baseline.world
         )
+
+    def _overlay_inputs(self) -> Overlay:
+        files = self._list_input_documents()
         documents, notices = overlay.default_namespaces(
             (*files, *build_overrides(self.reconcile_flags, self.baseline, files, self.settings)),
             namespace=self.namespace,

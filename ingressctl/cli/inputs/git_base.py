@@ -76,7 +76,7 @@ def _to_local_path(name: str) -> Path:
 def _read_deployed(
     commit: Commit, folders: list[Entry], ref: str, *, enable_helm: bool
 ) -> Iterable[LoadedManifests]:
-    tree = CommitTree(commit, ref)
+    tree = CommitTree(commit, ref, [str(commit.root / folder.path) for folder in folders])
     files = {
         path: str(commit.root / folder.path)
         for folder in folders

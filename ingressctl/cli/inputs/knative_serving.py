@@ -5,12 +5,14 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 from dataclasses import replace
 
+from ingressctl.api.knative import network_config
 from ingressctl.api.refs import Raw, Ref, controller_of, ref_of
 from ingressctl.api.schemas import shapes
 from ingressctl.cli import options
 from ingressctl.cli.inputs import cluster_reader
 from ingressctl.cli.inputs.cluster_reader import BaseSnapshot
 from ingressctl.cli.output.console import Printer
+from ingressctl.core.kinds import CONFIG_MAP, SERVICE
 from ingressctl.core.serving import resources
 from ingressctl.core.settings import Settings
 from ingressctl.core.source import permissions
@@ -36,8 +38,8 @@ def detect_in_files(objects: Iterable[Raw], settings: Settings, printer: Printer
 
     The decision is made per object, so that no object changes the result for an unrelated one.
     """
-    objects = [obj for obj in objects if ref_of(obj)[:2] in _RECONCILED]
-    obstacles = _find_obstacles(objects)
+    objects = list(objects)
+    obstacles = _find_obstacles(objects, creates_claims=_creates_claims(objects, settings))
     written = {ref_of(obj): None for obj in objects if _is_new_workload(obj)}
     if left_out := [ref for ref in written if ref in obstacles]:
         others = f" and {len(left_out) - 1} more" if left_out[1:] else ""
@@ -52,6 +54,15 @@ def detect_in_files(objects: Iterable[Raw], settings: Settings, printer: Printer
     return replace(enable(settings), predicted=frozenset(obstacles))
 
 
+def _creates_claims(objects: list[Raw], settings: Settings) -> bool:
+    """Return whether Knative claims domains by itself, both in the base and in the input."""
+    network = Ref(*CONFIG_MAP, settings.knative_namespace, "config-network")
+    configs = [tuple((obj.get("data") or {}).items()) for obj in objects if ref_of(obj) == network]
+    return bool(configs) and all(
+        network_config.parse_network(data).creates_claims for data in configs
+    )
+
+
 def _is_new_workload(obj: Raw) -> bool:
     """Return whether an object is a user's manifest from which Serving would create a revision."""
     if ref_of(obj)[:2] not in _TEMPLATES or _describe_foreign(obj):
@@ -59,9 +70,17 @@ def _is_new_workload(obj: Raw) -> bool:
     return bool(get_spec(obj).get("template"))
 
 
-def _find_obstacles(objects: list[Raw]) -> dict[Ref, str]:
+def _find_obstacles(objects: list[Raw], *, creates_claims: bool) -> dict[Ref, str]:
     """Return the objects that cannot be simulated, each with the reason."""
-    obstacles = {ref_of(obj): text for obj in objects if (text := _describe_foreign(obj))}
+    # Without its spec, it is unknown whether a Service of the same name is Knative's own.
+    stubs = {ref_of(obj)[2:] for obj in objects if ref_of(obj)[:2] == SERVICE and not get_spec(obj)}
+    objects = [obj for obj in objects if ref_of(obj)[:2] in _RECONCILED]
+    obstacles = {
+        ref: "shares its name with an incomplete Service"
+        for ref in map(ref_of, objects)
+        if ref[2:] in stubs
+    }
+    obstacles |= {ref_of(obj): text for obj in objects if (text := _describe_foreign(obj))}
     candidates = [obj for obj in objects if ref_of(obj) not in obstacles]
     providers: dict[tuple[str, str, str], Ref] = {}
     for obj in candidates:
@@ -74,9 +93,9 @@ def _find_obstacles(objects: list[Raw]) -> dict[Ref, str]:
     for obj in sorted(candidates, key=lambda item: _ORDER.get(item["kind"], 0)):
         ref = ref_of(obj)
         for kind, name in _iter_references(obj):
-            namespace = "" if kind == resources.DOMAIN_CLAIM.kind else ref.namespace
-            provider = providers.get((kind, namespace, name))
-            if provider is None or provider in obstacles:
+            is_claim = kind == resources.DOMAIN_CLAIM.kind
+            provider = providers.get((kind, "" if is_claim else ref.namespace, name))
+            if (provider is None or provider in obstacles) and not (is_claim and creates_claims):
                 obstacles.setdefault(ref, f"needs {kind} {name}, which is not in the input")
     return obstacles
 

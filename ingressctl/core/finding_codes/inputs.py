@@ -137,7 +137,7 @@ DEFINITIONS = (
         "IC1203",
         "info",
         "default runtime assumed",
-        "the input has no ClusterServingRuntime; assuming KServe's default runtime {runtime}",
+        "the input has no runtime for the model; assuming that {runtime} is installed",
         "add the cluster's runtimes to the input to see the actual images",
     ),
     FindingDefinition(

@@ -123,7 +123,7 @@ def follow(
     deployer: Deployer, path: str, tree: Tree, *, enable_helm: bool
 ) -> tuple[Build, tuple[str, ...]] | None:
     """Return the build and location of what the deployer in a file deploys, if the tree has it."""
-    for root in tree.list_roots(path):
+    for root in tree.list_roots():
         target = os.path.normpath(os.path.join(root, deployer.path.lstrip("/")))
         if PurePath(path).is_relative_to(target):
             return None  # it manages itself, or another repository from its root

@@ -17,8 +17,8 @@ class Tree(Protocol):
         """Return the files in and below a directory, sorted."""
         ...
 
-    def list_roots(self, path: str) -> Sequence[str]:
-        """Return the directories that may be the root of the repository that contains a file."""
+    def list_roots(self) -> Sequence[str]:
+        """Return the directories that a deployer's path may be relative to, the likeliest first."""
         ...
 
     def format_path(self, path: str) -> str:

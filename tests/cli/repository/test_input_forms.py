@@ -4,6 +4,7 @@ import pytest
 import yaml
 
 from tests.cli.cli_runner import run
+from tests.cli.manifests import service
 from tests.cli.repository.files import ALL, commit, domain, ksvc, list_hosts, obj, write
 
 TEXT = yaml.safe_dump(ksvc(namespace="lab"))
@@ -93,6 +94,41 @@ def test_what_a_chart_may_install_is_unknown(installer):
 def test_only_a_similar_service_shows_that_a_backend_is_missing(name, is_reported):
     write({"wiki.yaml": (ROUTE, web_service(name, 5432))})
     assert ("IC3307" in run("check", *ALL).out) == is_reported
+
+
+def test_a_runtime_may_come_from_kserve_or_from_a_chart():
+    spec = {
+        "supportedModelFormats": [{"name": "vllm"}],
+        "containers": [{"name": "a", "image": "a"}],
+    }
+    runtime = obj("serving.kserve.io/v1alpha1", "ClusterServingRuntime", "vllm", spec=spec)
+    write({"models.yaml": (service(), runtime)})
+    assert run("check", *ALL).code == 0
+    custom = service("fir")
+    custom["spec"]["predictor"]["model"]["runtime"] = "custom"
+    write({"fir.yaml": custom})
+    assert "IC3001" in run("check", *ALL).out
+    write({"chart.yaml": RELEASE})
+    assert run("check", *ALL, "--write", "routes,workloads").code == 0
+
+
+def test_a_mapping_is_simulated_if_the_operator_creates_its_claim():
+    network = {
+        "autocreate-cluster-domain-claims": "true",
+        "ingress-class": "kourier.ingress.networking.knative.dev",
+    }
+    serving = obj(
+        "operator.knative.dev/v1beta1",
+        "KnativeServing",
+        "serving",
+        spec={"config": {"network": network}},
+    )
+    target = {"apiVersion": "serving.knative.dev/v1", "kind": "Service", "name": "oak"}
+    mapping = obj(
+        "serving.knative.dev/v1beta1", "DomainMapping", "oak.test", "lab", spec={"ref": target}
+    )
+    write({"oak.yaml": (serving, ksvc(namespace="lab"), mapping)})
+    assert "oak-00001.lab" in run("explain", "http://oak.test/", *ALL).out
 
 
 def test_a_deleted_backend_is_missing_despite_a_chart():

@@ -185,6 +185,10 @@ def test_charts_are_rendered_on_request(source, tmp_path, monkeypatch):
 
 
 def test_canary_edits_the_file_as_it_is_written():
-    write(BASE | overlay("a"))
-    done = run("canary", "oak", "set", "latest=100", *ALL, "--dry-run")
-    assert "a/oak" not in done.out + done.err
+    traffic = [
+        {"revisionName": "oak-00001", "percent": 100},
+        {"latestRevision": True, "percent": 0},
+    ]
+    write(BASE | overlay("a") | {"base/oak.yaml": ksvc(traffic=traffic)})
+    assert run("canary", "oak", "set", "latest=30", *ALL).code == 0
+    assert "percent: 70" in Path("base/oak.yaml").read_text()

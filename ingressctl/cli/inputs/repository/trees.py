@@ -47,13 +47,11 @@ class WorkTree:
         walk = os.walk(directory)
         return sorted(os.path.join(parent, name) for parent, _, names in walk for name in names)
 
-    def list_roots(self, path: str) -> Sequence[str]:
-        """Return the Git root, or else the folder and its parents up to the current directory."""
-        roots: list[str] = []
-        for folder, root in self._roots.items():
-            parents = (item for item in PurePath(folder).parents if item.is_relative_to(Path.cwd()))
-            roots += [root] if root else [folder, *map(str, parents)]
-        return list(dict.fromkeys(roots))
+    def list_roots(self) -> Sequence[str]:
+        """Return the Git root, the folders and the current directory. Without Git, also parents."""
+        roots = (root for root in self._roots.values() if root)
+        parents = (os.path.dirname(folder) for folder, root in self._roots.items() if not root)
+        return list(dict.fromkeys((*roots, *self._roots, str(Path.cwd()), *parents)))
 
     def format_path(self, path: str) -> str:
         """Spell a path like the folder that the user passed."""
@@ -71,8 +69,8 @@ def _find_git_root(folder: str) -> str:
 class CommitTree:
     """The files of a commit, under the paths that they have in the work tree."""
 
-    def __init__(self, commit: Commit, ref: str) -> None:
-        self._commit, self._ref = commit, ref
+    def __init__(self, commit: Commit, ref: str, folders: Sequence[str]) -> None:
+        self._commit, self._ref, self._folders = commit, ref, folders
         self._files: dict[str, bytes] = {}
 
     @cached_property
@@ -116,9 +114,9 @@ class CommitTree:
         start, end = (bisect_left(self._paths, directory + edge) for edge in "/0")
         return self._paths[start:end]
 
-    def list_roots(self, path: str) -> Sequence[str]:
-        """Return the root of the repository."""
-        return [str(self._commit.root)]
+    def list_roots(self) -> Sequence[str]:
+        """Return the root of the repository, the folders and the current directory."""
+        return [str(self._commit.root), *self._folders, str(Path.cwd())]
 
     def format_path(self, path: str) -> str:
         """Return ``REF:PATH``."""

@@ -8,6 +8,7 @@ all services.
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Mapping
+from contextlib import suppress
 from dataclasses import dataclass, replace
 from functools import cache
 from typing import Any, NamedTuple
@@ -15,6 +16,7 @@ from typing import Any, NamedTuple
 from ingressctl.api import limits
 from ingressctl.api.refs import Raw, Ref, annotations_of, ref_of
 from ingressctl.api.switches import Switch
+from ingressctl.core import presence
 from ingressctl.core.snapshot import Kind, Reader
 from ingressctl.core.values import Value
 from ingressctl.sources.kserve.inferenceservice.errors import ModelError
@@ -48,7 +50,7 @@ class ModelFormat(NamedTuple):
 class ServingRuntime:
     """The runtime fields used for selection, plus the raw `spec`.
 
-    `assumed` marks one of KServe's default runtimes that was not in the input.
+    `assumed` marks a runtime from KServe's defaults or a chart, which is not in the input.
     """
 
     ref: Ref
@@ -104,6 +106,8 @@ def choose(
     `serving` is the runtime in the status. A compatibility switch keeps it while it is still a
     candidate.
     """
+    if runtime := _assume_from_chart(requirements, name, service, reads):
+        return RuntimeChoice(runtime, runtime)
     if name is not None:
         runtime = get_runtime(name, service, reads)
         check(runtime, requirements)
@@ -220,13 +224,13 @@ def _is_format_match(entry: ModelFormat, requirements: RuntimeRequirements) -> b
 
 def _list_by_scope(
     namespace: str, reads: Reader, *, assumed: bool
-) -> tuple[tuple[ServingRuntime, ...], tuple[ServingRuntime, ...]]:
-    """Return the namespaced runtimes and the cluster runtimes."""
+) -> tuple[tuple[ServingRuntime, ...], ...]:
+    """Return the namespaced runtimes, the cluster runtimes and the assumed ones."""
     namespaced, cluster_scoped = (
         _load_runtimes(NAMESPACED, namespace, reads),
         _load_runtimes(CLUSTER, "", reads),
     )
-    return namespaced, cluster_scoped or (_load_default_runtimes() if assumed else ())
+    return namespaced, cluster_scoped, _list_defaults(reads) if assumed else ()
 
 
 def _load_runtimes(kind: Kind, namespace: str, reads: Reader) -> tuple[ServingRuntime, ...]:
@@ -246,9 +250,39 @@ def has_any_runtime(namespace: str, reads: Reader) -> bool:
 
 
 def _list_assumed_runtimes(service: Ref, reads: Reader) -> tuple[ServingRuntime, ...]:
-    """Return KServe's default runtimes if offline input has no cluster runtimes."""
-    use_defaults = reads.assumes_ready(service) and not reads.list(CLUSTER, "")
-    return _load_default_runtimes() if use_defaults else ()
+    return _list_defaults(reads) if reads.assumes_ready(service) else ()
+
+
+def _list_defaults(reads: Reader) -> tuple[ServingRuntime, ...]:
+    """Return KServe's default runtimes, unless the input shows which of them are installed."""
+    names = {runtime.ref.name for runtime in _load_runtimes(CLUSTER, "", reads)}
+    defaults = _load_default_runtimes()
+    has_defaults = any(runtime.ref.name in names for runtime in defaults)
+    return () if has_defaults or (names and presence.is_complete(CLUSTER, "", reads)) else defaults
+
+
+def _assume_from_chart(
+    requirements: RuntimeRequirements, name: str | None, service: Ref, reads: Reader
+) -> ServingRuntime | None:
+    """Return a placeholder if no runtime fits, but a chart in the input may install one."""
+    namespaces = (service.namespace, reads.settings.config_namespace)
+    if (
+        not reads.assumes_ready(service)
+        or not any(presence.may_be_installed(item, reads.world) for item in namespaces)
+        or presence.is_complete(CLUSTER, "", reads)
+    ):
+        return None
+    with suppress(ModelError):
+        if (
+            get_runtime(name, service, reads)
+            if name
+            else list_candidates(requirements, service, reads)
+        ):
+            return None
+    metadata = {"name": name or requirements.format}
+    obj = {"apiVersion": f"{GROUP}/v1alpha1", "kind": CLUSTER[1], "metadata": metadata}
+    spec = {"containers": [{"name": "kserve-container"}]}
+    return replace(parse({**obj, "spec": spec}), assumed=True)
 
 
 @cache

@@ -97,10 +97,12 @@ check: $(STAMP)
 	$(BIN)/lint-imports
 	$(BIN)/python -m tools.interfaces
 
-# actionlint runs shellcheck on the scripts of a workflow if it is on the PATH.
+# actionlint runs shellcheck on the scripts of a workflow if it is on the PATH. It validates
+# action.yml because the workflow uses it, but does not follow it to the action's scripts.
 LINTERS := $(abspath $(VENV)/linters)
 check-workflows: $(LINTERS)/bin/actionlint
 	PATH="$(LINTERS)/bin:$$PATH" actionlint .github/workflows/*.yaml
+	$(LINTERS)/bin/shellcheck tools/action/*.sh
 
 $(LINTERS)/bin/actionlint: | $(STAMP)
 	micromamba create -qy -p $(LINTERS) -c conda-forge actionlint=1.7.12 shellcheck

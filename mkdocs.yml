@@ -35,6 +35,7 @@ nav:
       - guides/in-cluster-traffic.md
       - guides/rollouts.md
       - guides/preview.md
+      - guides/gitops.md
       - guides/explain.md
       - guides/tls.md
       - guides/authentication.md

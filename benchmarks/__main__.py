@@ -174,6 +174,15 @@ BENCHMARKS = (
         runs=1,
     ),
     Benchmark(
+        "repository",
+        ("-m", "benchmarks.repository", "500", "2000"),
+        (
+            ("large_cpu", "check -R, 2,000 files against a commit: CPU", "s", ""),
+            ("growth", "check -R, CPU per file: 2,000 / 500 files", "", "<= 1.2"),
+        ),
+        runs=1,
+    ),
+    Benchmark(
         "envoy",
         ("-m", "benchmarks.envoy_change"),
         (

@@ -705,6 +705,7 @@ MOVED: dict[str, tuple[str, dict[str, str]]] = {
             "build(rules)": "reconcile_flags",
             "on_completed": "add_base_routes",
             "on_completed(laid)": "overlaid",
+            "read_inputs": "cli.inputs.input_files:read_inputs",
             "read_inputs(given)": "input_flags",
             "decide": "resolve_settings",
             "decide(chosen)": "provider_flags",

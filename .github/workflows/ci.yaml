@@ -48,6 +48,19 @@ jobs:
           grep -v '^#' e2e/packages.txt | xargs apt-get install -y -q --no-install-recommends
       - run: make ${{ matrix.targets }}
 
+  action:
+    name: Run the action on the examples
+    runs-on: ubuntu-24.04
+    timeout-minutes: 15
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - uses: ./
+        with:
+          paths: examples/demo
+          against: none
+
   package:
     if: github.ref_type == 'tag'
     needs: verify

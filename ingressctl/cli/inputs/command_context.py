@@ -42,8 +42,6 @@ from ingressctl.plan.routing import knative_ingresses
 from ingressctl.plan.simulate import config_overrides, directory_base
 from ingressctl.reconcile.resources import kinds
 
-read_inputs = input_files.read_inputs
-
 CONFIG_MAPS: Kind = ("", "ConfigMap")
 CONFIG_MAP = config_location.CONFIG_MAP
 DEFAULT_CONFIG_NAMESPACE = "kserve"

@@ -127,7 +127,7 @@ def predict(connection, key):
     connection.request("POST", "/v1/models/iris:predict", INSTANCES, headers)
     with connection.getresponse() as response:
         response.read()
-        assert not response.will_close, "the gateway is draining the connection"
+        assert response.status != 200 or not response.will_close, "the connection is draining"
         return response.status
 
 

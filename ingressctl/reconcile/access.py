@@ -46,26 +46,17 @@ def enforce(
     obj: Raw, outcome: Outcome, kinds: tuple[Kind, ...], reads: Reader, policy: WritePolicy
 ) -> tuple[Outcome, Decision]:
     """Return the outcome with the policy applied and its problems reported."""
-    ref, source = ref_of(obj), registry.find_source(obj)
-    is_foreign = policy.translates_routes and not outcome.provider
-    is_routed = "routes" in reads.settings.write and not registry.is_serving(
-        ref[:2], reads.settings
-    )
-    if source is None or source.find_access is None or is_foreign or not is_routed:
+    if not _is_routed_here(obj, outcome, reads, policy):
         return outcome, Decision()
-    access = _find_policy(obj, reads)
+    ref, access = ref_of(obj), _find_policy(obj, reads)
     obstacle = checks.find_obstacle(access, ref, outcome.provider, reads)
     if access is None and obstacle is None:
         return outcome, Decision()
     found = [obstacle] if obstacle and _has_public_groups(outcome.routes) else []
     for service in _list_public_knative_services(obj, outcome, reads):
         if obstacle := obstacle or _check_ingress_class(service, access, ref, reads):
-            can_hide = "workloads" in reads.settings.write
-            outcome = visibility_labels.make_private(obj, outcome, reads) if can_hide else outcome
-            is_open = not (can_hide or adapter.find_provider(_find_class(service, reads), reads))
-            found = [
-                Finding.of("IC8007", ref, service=str(ref_of(service))) if is_open else obstacle
-            ]
+            outcome, finding = _hide_service(obj, service, outcome, obstacle, reads)
+            found = [finding]
             break
     is_rejected = any(error.where == "admission" for error in outcome.errors)
     if access and not (access.error and is_rejected):
@@ -81,8 +72,19 @@ def enforce(
 def protect_routes(obj: Raw, routes: tuple[Route, ...], reads: Reader) -> tuple[Route, ...]:
     """Apply the object's policy to xDS routes that a simulation builds outside of the pipeline."""
     access = _find_policy(obj, reads)
-    return Decision(access, bool(checks.find_obstacle(access, ref_of(obj), "", reads))).apply(
-        routes
+    obstacle = checks.find_obstacle(access, ref_of(obj), "", reads)
+    return Decision(access, obstacle is not None).apply(routes)
+
+
+def _is_routed_here(obj: Raw, outcome: Outcome, reads: Reader, policy: WritePolicy) -> bool:
+    """Serving's kinds leave their routes to a KIngress, which may have another class."""
+    source = registry.find_source(obj)
+    return (
+        source is not None
+        and source.find_access is not None
+        and "routes" in reads.settings.write
+        and not registry.is_serving(source.resource.identity, reads.settings)
+        and (bool(outcome.provider) or not policy.translates_routes)
     )
 
 
@@ -116,6 +118,17 @@ def _list_public_knative_services(obj: Raw, outcome: Outcome, reads: Reader) -> 
     for ref, service in services.items():
         if ref[:2] == KNATIVE_SERVICE and not _is_local(service, reads):
             yield service
+
+
+def _hide_service(
+    obj: Raw, service: Raw, outcome: Outcome, obstacle: Finding, reads: Reader
+) -> tuple[Outcome, Finding]:
+    """Take the public hosts from the owner's Knative Services, or report that they stay."""
+    if "workloads" in reads.settings.write:
+        return visibility_labels.make_private(obj, outcome, reads), obstacle
+    if adapter.find_provider(_find_class(service, reads), reads):  # the KIngress drops them
+        return outcome, obstacle
+    return outcome, Finding.of("IC8007", ref_of(obj), service=str(ref_of(service)))
 
 
 def _is_local(service: Raw, reads: Reader) -> bool:

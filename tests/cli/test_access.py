@@ -81,6 +81,10 @@ def test_preview_warns_when_a_url_loses_its_authentication(invoke, tmp_path, mod
     assert "IC8010" not in changed.err
 
 
+def test_preview_suggests_a_request_for_a_protected_service(invoke):
+    assert "POST http://iris-team-a.example.com/" in invoke(("preview",), builders.service()).out
+
+
 def test_the_route_map_marks_protected_hosts(invoke):
     page = invoke(("preview", "-o", "html"), builders.service(), builders.secret())
     assert "protected: API key" in page.out

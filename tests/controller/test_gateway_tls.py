@@ -27,12 +27,18 @@ def test_secrets_are_watched_only_in_the_named_namespaces(namespaces):
     assert [watch[1] for watch in list_watches(config) if watch[0].kind == "Secret"] == namespaces
 
 
+def test_secrets_can_be_watched_in_all_namespaces():
+    config, _ = configure(gateway_tls_namespace=["a", "*"])
+    assert [watch[1] for watch in list_watches(config) if watch[0].kind == "Secret"] == [""]
+
+
 @pytest.mark.parametrize(
     ("flags", "message"),
     [
         ({"gateway_https_port": 8080}, "--gateway-https-port and --gateway-port are both 8080"),
         ({"gateway_internal_https_port": 8444}, "requires --gateway-internal-port"),
         ({"gateway_tls_namespace": [""]}, "invalid --gateway-tls-namespace"),
+        ({"gateway_authz_address": "host"}, "invalid --gateway-authz-address"),
         ({"gateway_service": "gateway"}, "invalid --gateway-service"),
     ],
 )

@@ -6,15 +6,17 @@ import json
 import random
 import ssl
 import time
-from dataclasses import replace as replace_options
 from datetime import UTC, datetime
 
+import aiohttp
 import pytest
+import yaml
 from aiohttp import web
 
 from ingressctl.api.access import credentials
 from ingressctl.api.knative import ingresses
 from ingressctl.api.refs import Owner, Ref
+from ingressctl.cli import xds_options
 from ingressctl.core.access.policy import CLIENT_HEADER
 from ingressctl.core.model import (
     ACME_PATH,
@@ -35,10 +37,11 @@ from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.core.values import replace
 from ingressctl.plan.explain import authentication
 from ingressctl.providers.envoy import config_dump, names
-from ingressctl.providers.envoy.options import Authorization, GatewayOptions
+from ingressctl.providers.envoy.options import GatewayOptions
 from tests.access import builders
 from tests.access.builders import AUDIENCE, ISSUER, Signer
 from tests.envoy import route_builders as build
+from tests.envoy import test_up
 from tests.envoy.rig import Rig
 from tests.ports import allocate_port
 from tests.tls import Authority
@@ -256,6 +259,7 @@ async def test_preflights_probes_and_challenges_do_not_reach_the_model(rig):
         ("POST", "/", preflight),
         ("GET", "/", {ingresses.HASH_HEADER: "override"}),
         ("GET", "/", {"K-Network-Probe": "probe"}),
+        ("GET", "/", {"Connection": "Upgrade", "Upgrade": "websocket"}),
         ("GET", f"{ACME_PATH}/other", {}),
         ("GET", f"{ACME_PATH}/token/..%2F..", {}),
     ):
@@ -279,6 +283,31 @@ async def test_in_cluster_calls_need_keys_only_on_request(in_cluster):
         assert not in_cluster or await call(rig, BOB, "m.ns") == (200, "bob")
 
 
+async def test_up_follows_the_secret_in_its_files(tmp_path):
+    path, host = tmp_path / "input.yaml", "iris-team-a.example.com"
+
+    def write(**entries):
+        manifests = (*builders.configure(), builders.service(), builders.secret(entries=entries))
+        path.write_text(yaml.safe_dump_all(manifests))
+
+    async def wait_for_status(run, key, status):
+        url, headers = f"http://127.0.0.1:{run.port}/", {"Host": host, "x-api-key": key}
+        async with asyncio.timeout(test_up.PATIENCE):
+            while True:
+                async with aiohttp.request("GET", url, headers=headers) as response:
+                    if response.status == status:
+                        return
+                await asyncio.sleep(0.05)
+
+    write(alice="old")
+    async with test_up.running(path, settings=builders.EVERYTHING) as run:
+        assert (await run.get(host))[0] == 401
+        await wait_for_status(run, "old", 200)
+        write(alice="renewed")
+        await wait_for_status(run, "renewed", 200)
+        await wait_for_status(run, "old", 401)
+
+
 async def test_external_authorization_can_cover_only_the_public_listener():
     async def decide(request):
         return web.Response(status=200 if request.path == "/check/allowed" else 403)
@@ -286,14 +315,15 @@ async def test_external_authorization_can_cover_only_the_public_listener():
     runner, port = web.ServerRunner(web.Server(decide), shutdown_timeout=0.1), allocate_port()
     await runner.setup()
     await web.TCPSite(runner, "127.0.0.1", port).start()
-    config = Authorization(("127.0.0.1", port), False, path_prefix="/check", is_public_only=True)
+    flags = xds_options.XdsFlags(
+        gateway_internal_port=allocate_port(),
+        gateway_authz_address=f"127.0.0.1:{port}",
+        gateway_authz_http=True,
+        gateway_authz_path_prefix="/check",
+    )
     local = build.route("local", build.group("m.ns", build.to("m"), entry=build.LOCAL))
     try:
-        async with Rig(options=GatewayOptions(internal_port=allocate_port())) as rig:
-            rig.book.configure(
-                replace_options(rig.book.options, authorization=config), Snapshot({})
-            )
-            await rig.gateway.publish(rig.book.resources)
+        async with Rig(options=xds_options.build_options(flags)) as rig:
             await put_secrets(rig)
             await rig.serve(protect(KEYS), local)
             assert await call(rig, ALICE, path="/allowed") == (200, "alice")

@@ -72,17 +72,22 @@ def _check_secret(secret: Raw | None, parse: Callable[[Raw], object]) -> str:
     return ""
 
 
+def is_authentication_required(namespace: str, reads: Reader) -> bool:
+    """Return whether the namespace's tenant policy forbids anonymous public routes."""
+    try:
+        tenant = tenancy.find_policy(namespace, reads)
+    except configmaps.ConfigError:  # no route is written then
+        return False
+    return tenant is not None and tenant.requireAuthentication
+
+
 def find_obstacle(
     access: Access | None, owner: Ref, provider: str, reads: Reader
 ) -> Finding | None:
     """Return why the owner may have no public route. `provider` is "" if it is not known."""
-    if access is None or not access.requires_credentials:
-        try:
-            tenant = tenancy.find_policy(owner.namespace, reads)
-        except configmaps.ConfigError:  # no route is written then
-            tenant = None
-        if tenant and tenant.requireAuthentication:
-            return Finding.of("IC8005", owner, namespace=owner.namespace)
+    is_anonymous = access is None or not access.requires_credentials
+    if is_anonymous and is_authentication_required(owner.namespace, reads):
+        return Finding.of("IC8005", owner, namespace=owner.namespace)
     if access is None or not provider:
         return None
     traits = get_traits(reads.providers.get(provider))

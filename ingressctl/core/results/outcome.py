@@ -112,9 +112,9 @@ class PrunePolicy(Value, frozen=True, rename={"remove_public": "hidden"}):
     """The objects to exempt from pruning even though they are not desired.
 
     `everything` is set after an error. `names` protects the objects of components that are not
-    ready yet. `remove_public` removes public routes regardless, because the owner is cluster-local.
-    `frozen` makes proxies keep their current routes and use the desired ones only if they have
-    none.
+    ready yet. `remove_public` removes public routes regardless, because the owner is cluster-local
+    or would be unprotected. `frozen` makes proxies keep their current routes and use the desired
+    ones only if they have none.
 
     `excluded` objects are pruned in any case. If `additional_hosts` is set, kept routes lose all
     other hosts that came from additional domains. If `access` is set, kept routes get that policy.

@@ -62,7 +62,7 @@ def format_requests(
             carried=carried,
         )
         ends = (leaf for attempt in explanation.attempts for leaf in iter_leaves(attempt))
-        return any(leaf.status == 0 for leaf in ends)
+        return explanation.is_denied or any(leaf.status == 0 for leaf in ends)
 
     lines: list[str] = []
     for item in list_requests(simulation, settings=settings):

@@ -100,10 +100,9 @@ class SnapshotBuilder:
             return self.update({}, stale=stale)
         has_local = (names.LISTENER, names.LOCAL) in self.resources
         local = self._commit(self._build_local_listener() if has_local else {})
-        upstreams = dict(self._update_ref_counts(_AUTHORIZATION, _list_authorizers(options)))
         is_stale = _get_route_options(before) != _get_route_options(options)
         stale = tuple(self.bindings) if is_stale else stale
-        return {**local, **self.update({}, stale=stale, recheck=upstreams)}
+        return {**local, **self.update({}, stale=stale)}
 
     def update(
         self,
@@ -122,6 +121,7 @@ class SnapshotBuilder:
             touched.update(self._remove_owner(ref))
             touched.update(self._add_owner(ref, new))
         affected: dict[names.Upstream, None] = dict.fromkeys(recheck)
+        affected.update(self._update_ref_counts(_AUTHORIZATION, _list_authorizers(self.options)))
         changes: dict[Key, bytes | None] = {}
         for host_key in _collapse_wildcards(touched):
             hosts = self._collect_hosts(host_key)

@@ -16,6 +16,7 @@ from ingressctl.core.access import checks, policy
 from ingressctl.core.kinds import KNATIVE_SERVICE, SERVICE
 from ingressctl.core.kingress import adapter
 from ingressctl.core.model import Access
+from ingressctl.core.provider import get_traits
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.status import route_record
@@ -60,8 +61,11 @@ def find_foreign_obstacle(ingress: Raw, reads: Reader) -> Finding | None:
 
 def find_obstacle(ingress: Raw, reads: Reader) -> Finding | None:
     """Return why a KIngress may have no public rules in its ingress class."""
-    access = find_policy(ingress, reads)
-    return checks.find_class_obstacle(access, ref_of(ingress), ingresses.get_class(ingress), reads)
+    ref, ingress_class = ref_of(ingress), ingresses.get_class(ingress)
+    traits = get_traits(reads.providers.get(adapter.find_provider(ingress_class, reads)))
+    if traits.enforces_access and not checks.is_authentication_required(ref.namespace, reads):
+        return None  # whatever the policy is, so the search can be skipped
+    return checks.find_class_obstacle(find_policy(ingress, reads), ref, ingress_class, reads)
 
 
 def _search(

@@ -21,6 +21,7 @@ INSTALLATION = tuple(
     for page in ("getting-started/cluster.md", "install/helm.md", "install/upgrade.md")
 )
 SCALE_TO_ZERO = ROOT / "docs" / "knative" / "scale-to-zero.md"
+AUTHENTICATION = ROOT / "docs" / "guides" / "authentication.md"
 TIMEOUT_SECONDS = 420
 
 # Simulated pods share the host's files, so a volume at /tmp could hide this checkout.

@@ -19,7 +19,6 @@ from e2e.node.node import OPEN_FILES
 from e2e.terminal import Terminal
 
 INSTANCES = '{"instances": [[6.8, 2.8, 4.8, 1.4]]}'
-AUTHENTICATION = terminal.ROOT / "docs" / "guides" / "authentication.md"
 UPGRADE = "helm upgrade ingressctl templates/chart -n ingressctl --reuse-values"
 
 
@@ -154,7 +153,7 @@ def test_a_key_is_rotated_under_load(node, shell):
                 statuses[predict(connection, keys[client])] += 1
         return statuses
 
-    script, _ = terminal.read_commands("API keys", AUTHENTICATION)
+    script, _ = terminal.read_commands("API keys", terminal.AUTHENTICATION)
     old = shell.run(f"{script}\necho $KEY").splitlines()[-1]
     keys, is_done = {"alice": old, "bob": "key-of-bob"}, threading.Event()
     set_keys(bob=keys["bob"])

@@ -255,6 +255,7 @@ def build_template_values(definition: str) -> dict[str, Any]:
         ({"tls": {"enabled": True}}, "needs a gateway of this release"),
         (build_plain_gateway_values(httpsRedirect=True), "would redirect every request"),
         (build_plain_gateway_values(gatewayCertificates=["a/b"]), "needs tls.enabled"),
+        ({"configuration": {"ingress": {"modelHost": "m.org"}}}, "modelHost needs"),
         ({"gatewayResource": {"create": True}}, "needs provider istio or gateway_api"),
         ({"knative": {"ingressClasses": ["kourier"]}}, "kourier needs envoy among providers"),
         (build_template_values("name: other"), "must have `name: mine`"),

@@ -126,6 +126,7 @@ class ModelHost(Value, frozen=True):
     """The administrator's settings for the host that all language models share."""
 
     name: str
+    gateways: tuple[GatewayRef, ...]
     max_request_mib: int
     https_redirect: bool = False
     cors: Cors | None = None

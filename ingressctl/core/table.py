@@ -16,6 +16,7 @@ from functools import cached_property
 from typing import Literal
 
 from ingressctl.api.formats import re2
+from ingressctl.api.model_host import MODEL_HEADER
 from ingressctl.api.refs import Ref
 from ingressctl.core.model import (
     Access,
@@ -475,7 +476,8 @@ def mismatch(table_match: TableMatch, request: Request) -> str:
 def _iter_value_mismatches(table_match: TableMatch, request: Request) -> Iterator[str]:
     for header in table_match.match.headers:
         if not header_matches(header, request.header(header.name)):
-            yield f"header {header.name} is not {_describe_match(header)}"
+            subject = "the body's model" if header.name == MODEL_HEADER else f"header {header.name}"
+            yield f"{subject} is not {_describe_match(header)}"
     for header in table_match.without:
         value = request.header(header.name)
         if header_matches(header, value if header.kind == "present" else value or ""):

@@ -25,7 +25,13 @@ from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.core.table import Request, Table
 from ingressctl.dataplane.http.interfaces import Target
 from ingressctl.dataplane.router.simulator import SimulatedGraph, SimulationResult, Stub
-from ingressctl.plan.explain import certificate_checks, graph_resolver, no_route_hints, tracer
+from ingressctl.plan.explain import (
+    certificate_checks,
+    graph_resolver,
+    model_requests,
+    no_route_hints,
+    tracer,
+)
 from ingressctl.plan.explain.model import walk as walk_hops
 from ingressctl.plan.routing import cluster_dns, effective_state, knative_ingresses
 from ingressctl.plan.simulate import dry_run
@@ -82,7 +88,7 @@ def command(
 
     With -d, a request that reaches an InferenceGraph is run through the router with stub
     backends. The output shows each step's input and output, the skipped steps and the final
-    status. No real request is sent.
+    status. No real request is sent. At the model host, the body selects the model.
 
     Exits with 0 for any result, including a 404, with 1 if a finding reaches the --fail-on level,
     and with 2 if the URL is invalid or an input object is rejected or fails to reconcile.
@@ -102,7 +108,12 @@ def command(
             input_flags, reconcile_flags, provider_flags, base, printer, need_files=False
         )
         state = _reconcile_relevant(context, request)
+        models = model_requests.list_models(request, state.extra_tables)
+        data = graph_input.body if graph_input else b""
+        request = model_requests.add_model(request, data) if models else request
         explanation = _trace(request, via, state.world, context, state.extra_tables)
+        if models:
+            explanation = model_requests.describe_miss(explanation, data, models)
         explanation = replace(
             explanation,
             findings=diagnostics.drop_ignored(explanation.findings, context, exit_flags),
@@ -121,7 +132,8 @@ def command(
         if state.is_incomplete and explanation.missed:
             printer.warn("warning: the request was not traced because some inputs have errors")
         else:
-            if graph_input and not (graph_runs or explanation.missed or explanation.is_denied):
+            is_used = graph_runs or models
+            if graph_input and not (is_used or explanation.missed or explanation.is_denied):
                 printer.warn("warning: -d is ignored because this host has no InferenceGraph")
             _print(explanation, graph_runs, printer, output_format, trace=trace)
         diagnostics.exit_command(

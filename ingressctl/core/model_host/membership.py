@@ -15,6 +15,7 @@ from ingressctl.api.refs import Raw, annotations_of, ref_of
 from ingressctl.core.control_annotations import is_paused
 from ingressctl.core.model import (
     DispatchModels,
+    GatewayRef,
     Host,
     HostGroup,
     ModelHost,
@@ -106,7 +107,12 @@ def _load_settings(reads: Reader) -> ModelHost | None:
     if not config.modelHost:
         return None
     policy = cors.build_policy(config.cors)
-    return ModelHost(config.modelHost, config.modelMaxRequestMiB, config.httpsRedirect, policy)
+    # The Envoy gateway stands for all of these, whichever of them a member's own routes name.
+    names = dict.fromkeys(filter(None, (config.kserveIngressGateway, *config.gateways)))
+    gateways = tuple(GatewayRef("gateway", name) for name in names or ("",))
+    return ModelHost(
+        config.modelHost, gateways, config.modelMaxRequestMiB, config.httpsRedirect, policy
+    )
 
 
 def _read_membership(obj: Raw) -> tuple[api.Membership | None, tuple[Finding, ...]]:
@@ -136,7 +142,7 @@ def _add_dispatch(route: Route, main: HostGroup, dispatch: DispatchModels) -> Ro
     """Mark every public group, because they may share a second hop that reports its backend."""
     shared = HostGroup(
         (Host(dispatch.settings.name, origin="shared"),),
-        tuple(entry for entry in main.entries if entry.reach == "public"),
+        dispatch.settings.gateways,
         (Rule("models", (), filters=(dispatch,)),),
         "models",
     )

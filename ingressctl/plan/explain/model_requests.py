@@ -37,7 +37,7 @@ def read_model(body: bytes) -> str:
 
 def list_models(request: Request, tables: tuple[Table, ...]) -> list[str]:
     """Return the models among which the request's body chooses, if it is for the model host."""
-    if request.method != "POST" or request.bare_path not in api.INFERENCE_PATHS:
+    if request.bare_path not in api.INFERENCE_PATHS:
         return []
     hosts = (
         host
@@ -74,6 +74,6 @@ def describe_miss(explanation: Explanation, body: bytes, models: list[str]) -> E
 
 
 def _reject(attempt: Attempt) -> Attempt:
-    if not isinstance(attempt.answer, NoRoute):
+    if attempt.request.method != "POST" or not isinstance(attempt.answer, NoRoute):
         return attempt
     return replace(attempt, answer=replace(attempt.answer, status=400))

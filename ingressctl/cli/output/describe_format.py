@@ -163,6 +163,7 @@ def _format_rules(description: Description) -> Iterator[str]:
         reason = f" ({row.reason})" if row.reason else ""
         share = "" if row.percent == route_rows.NONE else f" {row.percent}%"
         path = "" if row.rule == route_rows.NONE else row.rule
+        path = f" {path}" if path[:1].isalpha() else path  # a method or a model
         yield f"{row.host}{path} -> {row.backend}{share}{reason}"
 
 

@@ -127,7 +127,7 @@ async def measure_affinity(folder, name, sessions):
 
 async def measure(folder, part):
     if part == "cpu":
-        return await measure_cpu(folder, 32_768, 2000) | await measure_cpu(folder, 1 << 20, 100)
+        return await measure_cpu(folder, 32_768, 1000) | await measure_cpu(folder, 1 << 20, 50)
     rng = random.Random(1)
     shared = await measure_affinity(folder, "shared", build_shared_prompts(rng))
     return shared | await measure_affinity(folder, "conversations", build_conversations(rng))

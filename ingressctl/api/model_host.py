@@ -7,7 +7,8 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 
 from ingressctl.api.admission import FieldError
-from ingressctl.api.refs import format_annotation_path
+from ingressctl.api.formats.mappings import get_mapping
+from ingressctl.api.refs import Raw, format_annotation_path
 
 MODELS = "ingressctl.dev/models"
 AFFINITY = "ingressctl.dev/model-affinity"
@@ -56,6 +57,16 @@ class Membership:
     path_prefix: str | None = None
     has_affinity: bool = False
     has_stream_usage: bool = False
+
+
+def get_annotations(obj: Raw) -> Mapping[str, object]:
+    """Return the annotations of an object that may be malformed."""
+    return get_mapping(obj.get("metadata"), "annotations")
+
+
+def lists_models(obj: Raw) -> bool:
+    """Return whether an object asks to join the model host."""
+    return bool(get_annotations(obj).get(MODELS))
 
 
 def parse(annotations: Mapping[str, object]) -> Membership | None:

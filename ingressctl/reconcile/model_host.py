@@ -11,7 +11,7 @@ from typing import Any
 
 from ingressctl.api import limits
 from ingressctl.api import model_host as api
-from ingressctl.api.refs import Raw, annotations_of, ref_of
+from ingressctl.api.refs import Raw, ref_of
 from ingressctl.core import findings
 from ingressctl.core.model_host import membership, model_names
 from ingressctl.core.provider import ProviderOutput, get_traits
@@ -35,7 +35,7 @@ def apply(
     if not (outcome.provider or emission.routes):
         return outcome, emission
     joined = source.join_model_host(obj, emission.routes, reads)
-    if annotations_of(obj).get(api.MODELS):
+    if api.lists_models(obj):
         joined = replace(joined, findings=_find_obstacles(obj, outcome, joined, reads))
     if joined.findings or joined.routes is not emission.routes:
         found = (*emission.findings, *joined.findings)

@@ -11,7 +11,7 @@ from collections.abc import Callable, Iterable, Iterator
 
 from ingressctl.api import model_host as api
 from ingressctl.api.kserve import configmaps
-from ingressctl.api.refs import Raw, annotations_of, ref_of
+from ingressctl.api.refs import Raw, ref_of
 from ingressctl.core.control_annotations import is_paused
 from ingressctl.core.model import (
     DispatchModels,
@@ -118,7 +118,7 @@ def _load_settings(reads: Reader) -> ModelHost | None:
 def _read_membership(obj: Raw) -> tuple[api.Membership | None, tuple[Finding, ...]]:
     """A paused object and one with an invalid annotation keep the models that they serve."""
     try:
-        desired = api.parse(annotations_of(obj))
+        desired = api.parse(api.get_annotations(obj))
     except api.MembershipError as invalid:
         error = invalid.error
         finding = report_unpublished(obj, error.message, error.remedy, error.path)

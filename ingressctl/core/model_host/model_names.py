@@ -10,7 +10,7 @@ from contextlib import suppress
 
 from ingressctl.api import model_host as api
 from ingressctl.api.kserve import configmaps
-from ingressctl.api.refs import Raw, Ref, annotations_of, owner_of
+from ingressctl.api.refs import Raw, Ref, owner_of
 from ingressctl.core.kinds import KNATIVE_INGRESS, KNATIVE_SERVICE
 from ingressctl.core.model import DispatchModels
 from ingressctl.core.passes import ownership, tenancy
@@ -31,12 +31,11 @@ def list_claims(obj: Raw, reads: Reader, *, is_eligible: bool) -> tuple[Claim, .
     `is_eligible` means that it asks the envoy provider for a public host. Any other object would
     block names that it cannot serve.
     """
-    annotations = annotations_of(obj)
-    if not (api.MODELS in annotations or tenancy.get_model_host(reads)) or is_marked_private(obj):
+    if not (api.lists_models(obj) or tenancy.get_model_host(reads)) or is_marked_private(obj):
         return ()
     desired = None
     with suppress(api.MembershipError):
-        desired = api.parse(annotations) if is_eligible else None
+        desired = api.parse(api.get_annotations(obj)) if is_eligible else None
     owner, served = owner_of(obj), _list_names(read_served(obj))
     return tuple(
         Claim(owner.ref, _PREFIX + name, name in served, owner.created)

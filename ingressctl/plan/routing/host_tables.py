@@ -11,8 +11,8 @@ from collections.abc import Iterable, Iterator
 from dataclasses import replace
 
 from ingressctl.api.kserve import configmaps, inferencegraphs, inferenceservices
-from ingressctl.api.model_host import MODELS
-from ingressctl.api.refs import Raw, Ref, annotations_of, controller_of, group_of, ref_of
+from ingressctl.api.model_host import lists_models
+from ingressctl.api.refs import Raw, Ref, controller_of, group_of, ref_of
 from ingressctl.core import naming
 from ingressctl.core.kinds import KNATIVE_INGRESS, KNATIVE_SERVICE, SERVICE
 from ingressctl.core.provider import list_route_kinds
@@ -162,7 +162,7 @@ def relevant(
         if ref[:2] not in _NAME_IN_HOST_KINDS
         or ref.name in text
         or ref.name in referenced
-        or (is_for_models and MODELS in annotations_of(world.get(ref) or {}))
+        or (is_for_models and lists_models(world.get(ref) or {}))
     )
     return kept | (candidates & _find_graph_targets(kept, world))
 

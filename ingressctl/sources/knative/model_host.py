@@ -9,8 +9,9 @@ from __future__ import annotations
 from contextlib import suppress
 
 from ingressctl.api import model_host as api
+from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.kserve import inferenceservices
-from ingressctl.api.refs import Raw, Ref, annotations_of, labels_of, ref_of
+from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.core.model_host import membership, model_names
 from ingressctl.core.passes import tenancy
 from ingressctl.core.snapshot import Claim, Reader
@@ -22,9 +23,9 @@ _SERVICE_LABEL = "serving.kserve.io/inferenceservice"
 
 def join(obj: Raw, routes: Routes, reads: Reader) -> Joined:
     """Send the object's models to its public host, or mark its routes as a second hop."""
-    if _SERVICE_LABEL in labels_of(obj):
+    if _get_service_name(obj):
         return Joined(_mark_second_hop(obj, routes, reads))
-    if api.MODELS not in annotations_of(obj) and not membership.has_models(routes):
+    if not api.lists_models(obj) and not membership.has_models(routes):
         return Joined(routes)
     tagged = {host for hosts in kingress.read_tag_hosts(obj).values() for host in hosts}
     return membership.join(obj, routes, reads, is_main=lambda _, host: host.name not in tagged)
@@ -32,9 +33,14 @@ def join(obj: Raw, routes: Routes, reads: Reader) -> Joined:
 
 def list_claims(obj: Raw, reads: Reader, *, is_eligible: bool) -> tuple[Claim, ...]:
     """Claim the object's model names."""
-    if _SERVICE_LABEL in labels_of(obj):
+    if _get_service_name(obj):
         return ()
     return model_names.list_claims(obj, reads, is_eligible=is_eligible)
+
+
+def _get_service_name(obj: Raw) -> str:
+    """Return the InferenceService that the object is a component of, or ""."""
+    return str(get_mapping(obj.get("metadata"), "labels").get(_SERVICE_LABEL) or "")
 
 
 def _mark_second_hop(obj: Raw, routes: Routes, reads: Reader) -> Routes:
@@ -57,8 +63,8 @@ def _mark_second_hop(obj: Raw, routes: Routes, reads: Reader) -> Routes:
 
 
 def _find_membership(obj: Raw, reads: Reader) -> api.Membership | None:
-    name = str(labels_of(obj)[_SERVICE_LABEL])
+    name = _get_service_name(obj)
     service = reads.get(Ref(*inferenceservices.KIND, ref_of(obj).namespace, name)) or {}
     with suppress(api.MembershipError):
-        return api.parse(annotations_of(service))
+        return api.parse(api.get_annotations(service))
     return model_names.read_served(service)

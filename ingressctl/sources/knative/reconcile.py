@@ -8,8 +8,8 @@ from __future__ import annotations
 from datetime import datetime
 
 from ingressctl.api.kserve import configmaps
-from ingressctl.api.model_host import MODELS
-from ingressctl.api.refs import Owner, Raw, Ref, annotations_of, owner_of, ref_of
+from ingressctl.api.model_host import lists_models
+from ingressctl.api.refs import Owner, Raw, Ref, owner_of, ref_of
 from ingressctl.api.switches import Switch
 from ingressctl.core import naming
 from ingressctl.core.kinds import KNATIVE_INGRESS, KNATIVE_SERVICE
@@ -39,7 +39,7 @@ def reconcile(obj: Raw, *, reads: Reader, now: datetime) -> Outcome:
 def list_claims(obj: Raw, reads: Reader) -> tuple[Claim, ...]:
     """Claim the hosts and model names of a Knative Service that has no KIngress to claim them."""
     hosts = _list_host_claims(obj, reads)
-    if MODELS not in annotations_of(obj) or reads.exists(Ref(*KNATIVE_INGRESS, *ref_of(obj)[2:])):
+    if not lists_models(obj) or reads.exists(Ref(*KNATIVE_INGRESS, *ref_of(obj)[2:])):
         return hosts
     return (
         *hosts,

@@ -166,8 +166,9 @@ async def test_affinity_keeps_conversations_together_and_bounds_the_load(tmp_pat
 
 async def test_plain_http_is_redirected_within_the_model_host(tmp_path):
     async with serve(tmp_path, [service("a", "llm")], {}, httpsRedirect=True) as host:
-        async with host.session.post(CHAT, json={"model": "llm"}, allow_redirects=False) as reply:
-            assert (reply.status, reply.headers["location"]) == (308, f"https://{HOST}{CHAT}")
+        reply = await host.session.post(CHAT, json={"model": "llm"}, allow_redirects=False)
+        reply.release()
+        assert (reply.status, reply.headers["location"]) == (308, f"https://{HOST}{CHAT}")
 
 
 async def test_browsers_get_the_cors_headers_on_every_response(tmp_path):

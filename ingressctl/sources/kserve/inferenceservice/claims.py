@@ -12,8 +12,8 @@ from ingressctl.api import limits
 from ingressctl.api.kserve import configmaps
 from ingressctl.api.kserve.configmaps import IngressConfig
 from ingressctl.api.kserve.inferenceservices import KIND, FieldTypeError, InferenceService
-from ingressctl.api.model_host import MODELS
-from ingressctl.api.refs import Raw, annotations_of
+from ingressctl.api.model_host import lists_models
+from ingressctl.api.refs import Raw
 from ingressctl.core import naming
 from ingressctl.core.model import Host
 from ingressctl.core.model_host import model_names
@@ -35,7 +35,7 @@ from ingressctl.sources.kserve.inferenceservice.routes import component_hosts, t
 def list_claims(obj: Raw, reads: Reader) -> tuple[Claim, ...]:
     """Return a claim for each public host of the service, and for each of its model names."""
     hosts = _list_host_claims(obj, reads)
-    is_eligible = MODELS in annotations_of(obj) and bool(hosts) and _uses_envoy(obj, reads)
+    is_eligible = lists_models(obj) and bool(hosts) and _uses_envoy(obj, reads)
     return (*hosts, *model_names.list_claims(obj, reads, is_eligible=is_eligible))
 
 

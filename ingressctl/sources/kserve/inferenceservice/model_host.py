@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from ingressctl.api import model_host as api
 from ingressctl.api.formats.mappings import get_mapping
-from ingressctl.api.refs import Raw, annotations_of
+from ingressctl.api.refs import Raw
 from ingressctl.core.model_host import membership
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.model_host import Joined, Routes
@@ -15,7 +15,7 @@ _HUGGING_FACE_PREFIX = "/openai"
 
 def join(obj: Raw, routes: Routes, reads: Reader) -> Joined:
     """Send the service's models to its top-level host, which leads to the entry component."""
-    if api.MODELS not in annotations_of(obj) and not membership.has_models(routes):
+    if not api.lists_models(obj) and not membership.has_models(routes):
         return Joined(routes)
     return membership.join(
         obj,

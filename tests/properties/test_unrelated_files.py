@@ -108,3 +108,24 @@ def test_unrelated_additions_change_nothing(path, tmp_path, monkeypatch):
     write({f"{chance.choice('az')}/{index}.yaml": item for index, item in enumerate(chosen)})
     write({f"other/{name}": text for name, text in FILES.items()})
     assert collect_answers(urls) == before
+
+
+@pytest.mark.parametrize(
+    "versions",
+    [
+        (service(mode="Knative"), service(mode="Knative", uri="s3://m/2", canaryTrafficPercent=20)),
+        (service(), service(mode="Standard", timeout=5)),
+        tuple(ksvc("oak", "lab", traffic=[{"revisionName": name, "percent": 100}]) for name in ("oak-00001", "oak-00002")),
+        (ksvc("oak", "lab"), ksvc("oak", "lab", traffic=[{"latestRevision": True, "percent": 100, "tag": "a"}])),
+    ],
+)
+def test_unrelated_additions_leave_the_traffic_report_alone(versions, tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+    reports = []
+    for additions in ((), list_objects("lab")):
+        for folder, version in zip(("old", "new"), versions, strict=True):
+            write({f"{folder}/all.yaml": (version, *additions)})
+        done = run("preview", "-f", "new", "--against", "old", "-o", "traffic-json")
+        reports.append(json.loads(done.out)["groups"])
+    assert reports[0]
+    assert reports[1] == reports[0]

@@ -114,9 +114,15 @@ def test_unrelated_additions_change_nothing(path, tmp_path, monkeypatch):
     "versions",
     [
         (service(mode="Knative"), service(mode="Knative", uri="s3://m/2", canaryTrafficPercent=20)),
-        (service(), service(mode="Standard", timeout=5)),
-        tuple(ksvc("oak", "lab", traffic=[{"revisionName": name, "percent": 100}]) for name in ("oak-00001", "oak-00002")),
-        (ksvc("oak", "lab"), ksvc("oak", "lab", traffic=[{"latestRevision": True, "percent": 100, "tag": "a"}])),
+        (service(), service(uri="s3://m/2")),
+        tuple(
+            ksvc("oak", "lab", traffic=[{"revisionName": name, "percent": 100}])
+            for name in ("oak-00001", "oak-00002")
+        ),
+        (
+            ksvc("oak", "lab"),
+            ksvc("oak", "lab", traffic=[{"latestRevision": True, "percent": 100, "tag": "a"}]),
+        ),
     ],
 )
 def test_unrelated_additions_leave_the_traffic_report_alone(versions, tmp_path, monkeypatch):

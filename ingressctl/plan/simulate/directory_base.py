@@ -12,6 +12,7 @@ from dataclasses import replace
 from datetime import datetime
 
 from ingressctl.api.refs import Kind, Raw, Ref, controller_ref, owner_of, ref_of
+from ingressctl.core.kinds import KNATIVE_SERVICE
 from ingressctl.core.provider import Provider
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Snapshot
@@ -83,7 +84,7 @@ def deploy_base(
         and _is_regenerated(controller_ref(obj), canaries, settings)
     )
     base = base.overlay(
-        (*_adopt_routes(simulation, base), *generated, *_list_deployed(simulation, settings))
+        (*_adopt_routes(simulation, base), *generated, *_list_deployed(simulation, base, settings))
     )
     simulated = canaries.union(map(ref_of, generated)) if settings.replaces_serving else canaries
     if simulation.steps:
@@ -97,9 +98,17 @@ def deploy_base(
     )
 
 
-def _list_deployed(simulation: engine.Simulation, settings: Settings) -> Iterator[Raw]:
-    """Yield the base's own Serving objects with the status that other objects depend on."""
-    for ref in (step.ref for step in simulation.steps):
+def _list_deployed(
+    simulation: engine.Simulation, base: Snapshot, settings: Settings
+) -> Iterator[Raw]:
+    """Yield the base's own Serving objects with their defaults and any simulated status."""
+    if not settings.replaces_serving:  # or else the input's defaults would look like a new revision
+        for stored in base.list(KNATIVE_SERVICE):
+            if not (overlay.is_live(stored) or controller_ref(stored)):
+                yield admission_review.review(
+                    stored, old=None, world=base, settings=settings
+                ).stored
+    for ref in (*(step.ref for step in simulation.steps), *sorted(settings.predicted)):
         obj = simulation.world.get(ref) if simulation.start.get(ref) else None
         if obj and source_registry.is_serving(ref[:2], settings):
             yield {**obj, "metadata": {"generation": 1, **obj["metadata"]}}
@@ -107,7 +116,7 @@ def _list_deployed(simulation: engine.Simulation, settings: Settings) -> Iterato
 
 def _is_regenerated(owner: Ref | None, canaries: frozenset[Ref], settings: Settings) -> bool:
     """Return whether an owner's workloads can be dropped without losing its revision history."""
-    if not settings.replaces_serving:
+    if not settings.replaces_serving or owner in settings.predicted:
         return owner not in canaries
     return owner is not None and not source_registry.is_serving(owner[:2], settings)
 

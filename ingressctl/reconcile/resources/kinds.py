@@ -129,6 +129,9 @@ def suggest_kind(group: str, kind: str) -> str:
     """Return the ``Kind (group)`` that an unknown kind resembles, or ""."""
     if is_known((group, kind)) or kind in _IGNORED_KINDS.get(group, "").split():
         return ""
+    if group == "operator.knative.dev":
+        closest = spelling.suggest(kind, ("KnativeEventing", "KnativeServing"))
+        return f"{closest} ({group})" if closest not in ("", kind) else ""
     if group in _IGNORED_KINDS:
         group_kinds = [item.kind for item in RESOURCES if item.group == group]
         closest = spelling.suggest(kind, group_kinds)

@@ -232,6 +232,11 @@ EXAMPLES = (
         (obj("serving.kubeflow.org/v1beta1", "InferenceService", "iris"),),
         (obj("example.org/v1", "Gateway", "iris"), obj("example.org/v1", "Thing", "iris")),
     ),
+    Example(
+        "IC1121",
+        (obj("operator.knative.dev/v1beta1", "knativeserving", "serving"),),
+        (obj("operator.knative.dev/v1beta1", "KnativeEventing", "eventing"),),
+    ),
     Example("IC1130", (_ingress("${APP}", 80),), (_ingress("web", 80),)),
     Example(
         "IC1122",

@@ -39,7 +39,7 @@ _TCP_NOTSENT_LOWAT = 0x201 if sys.platform == "darwin" else 25
 
 _UNSENT_BYTES = 64 << 10
 _SMALL_BODY_BYTES = 16 << 10
-_UPLOAD_PRIORITY = base_pb2.HIGH
+UPLOAD_PRIORITY = base_pb2.HIGH
 _UPLOAD_HEADERS = (
     components.HeaderMatcher(name=":method", string_match={"prefix": "P"}),  # POST, PUT, PATCH
     components.HeaderMatcher(
@@ -70,7 +70,7 @@ def limit_unsent_data(cluster: cluster_pb2.Cluster) -> None:
 def limit_requests(cluster: cluster_pb2.Cluster, *, requests: int, uploads: int) -> None:
     """Set one circuit breaker for uploads and one for other requests. 0 means no limit."""
     del cluster.circuit_breakers.thresholds[:]
-    for priority, limit in ((base_pb2.DEFAULT, requests), (_UPLOAD_PRIORITY, uploads)):
+    for priority, limit in ((base_pb2.DEFAULT, requests), (UPLOAD_PRIORITY, uploads)):
         cluster.circuit_breakers.thresholds.add(
             priority=priority,
             max_requests={"value": limit or UNLIMITED},
@@ -86,7 +86,7 @@ def build_upload_route(route: components.Route, options: GatewayOptions) -> comp
     upload = components.Route()
     upload.CopyFrom(route)
     upload.match.headers.extend(_UPLOAD_HEADERS)
-    upload.route.priority = _UPLOAD_PRIORITY
+    upload.route.priority = UPLOAD_PRIORITY
     upload.request_body_buffer_limit.value = options.buffer_mib << 20
     return upload
 

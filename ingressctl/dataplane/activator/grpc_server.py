@@ -1,38 +1,45 @@
 """A minimal server for one bidirectional gRPC method, on a Unix socket that only Envoy uses.
 
-See "Dependencies" in docs/development/architecture.md for why this is not grpcio.
+See "Dependencies" in docs/development/architecture.md for why it reads HTTP/2 frames itself.
 """
 
 from __future__ import annotations
 
 import asyncio
-import contextlib
 import logging
-from collections.abc import Callable, Coroutine
+import struct
+from collections.abc import Callable, Coroutine, Mapping
 from pathlib import Path
 from typing import Any, cast
 
-from h2 import events
-from h2.config import H2Configuration
-from h2.connection import H2Connection
-from h2.exceptions import FlowControlError, ProtocolError
-from h2.settings import SettingCodes, Settings
+import hpack
 
 _PREFIX_BYTES = 5
 """A message starts with a compression flag and a 32-bit length."""
 
-_RESPONSE_HEADERS = ((":status", "200"), ("content-type", "application/grpc"))
-_OK, _INTERNAL = "0", "13"
+_PREFACE_BYTES = 24
+_FRAME_HEADER = struct.Struct(">IBI")
+"""The payload's length with the type in the lowest byte, the flags, and the stream."""
+
+_SETTING = struct.Struct(">HI")
+_DATA, _HEADERS, _RST_STREAM, _SETTINGS, _PING, _GOAWAY = 0, 1, 3, 4, 6, 7
+_WINDOW_UPDATE, _CONTINUATION = 8, 9
+_END_STREAM, _ACK, _END_HEADERS, _PADDED, _PRIORITY = 1, 1, 4, 8, 32
+_INITIAL_WINDOW_SIZE = 4
+_MAX_FRAME_BYTES = 16_384
+_DEFAULT_WINDOW = 65_535
+_WINDOW = 1 << 30
 _BACKLOG = 4096
-_MAX_STREAMS = 1 << 20
-_CONFIG = H2Configuration(
-    client_side=False,
-    header_encoding="latin-1",
-    validate_inbound_headers=False,
-    normalize_inbound_headers=False,
-    validate_outbound_headers=False,
-    normalize_outbound_headers=False,
-)
+_MAX_CACHED_BLOCKS = 64
+
+
+def _encode_headers(headers: Mapping[str, str]) -> bytes:
+    """Return a header block that does not depend on the connection's compression table."""
+    return hpack.Encoder().encode([(name, value, True) for name, value in headers.items()], False)
+
+
+_RESPONSE_HEADERS = _encode_headers({":status": "200", "content-type": "application/grpc"})
+_OK, _INTERNAL = (_encode_headers({"grpc-status": code}) for code in ("0", "13"))
 
 _log = logging.getLogger(__name__)
 
@@ -40,13 +47,25 @@ _log = logging.getLogger(__name__)
 class Call:
     """One call. Its handler is cancelled when the client closes or resets it."""
 
-    __slots__ = ("_connection", "_received", "_stream_id", "_waiter", "metadata")
+    __slots__ = (
+        "_connection",
+        "_received",
+        "_waiter",
+        "id",
+        "metadata",
+        "task",
+        "unacked",
+        "window",
+    )
 
-    def __init__(self, connection: _Connection, stream_id: int, metadata: dict[str, str]) -> None:
-        self._connection, self._stream_id = connection, stream_id
+    task: asyncio.Task[None]
+
+    def __init__(self, connection: _Connection, stream: int, metadata: Mapping[str, str]) -> None:
+        self._connection, self.id, self.metadata = connection, stream, metadata
         self._received = bytearray()
         self._waiter: asyncio.Future[None] | None = None
-        self.metadata = metadata
+        self.window = connection.initial_window
+        self.unacked = 0
 
     async def read(self) -> bytes:
         """Wait for the next message."""
@@ -58,7 +77,7 @@ class Call:
 
     def write(self, message: bytes) -> None:
         """Send a message."""
-        self._connection.send(self._stream_id, len(message).to_bytes(_PREFIX_BYTES) + message)
+        self._connection.send(self, len(message).to_bytes(_PREFIX_BYTES) + message)
 
     def feed(self, data: bytes) -> None:
         """Add bytes that arrived."""
@@ -71,99 +90,174 @@ class Call:
 Handler = Callable[[Call], Coroutine[Any, Any, None]]
 
 
-class _Http2(H2Connection):
-    MAX_CLOSED_STREAMS = 1000  # the default costs megabytes per connection
+class _MetadataDecoder:
+    """Decodes header blocks. Envoy repeats the same few, so their results are cached."""
+
+    def __init__(self) -> None:
+        self._decoder = hpack.Decoder()
+        self._cache: dict[bytes, dict[str, str]] = {}
+
+    def decode(self, block: bytes) -> Mapping[str, str]:
+        """Return the ``x-`` headers. Raises HPACKError."""
+        if (metadata := self._cache.get(block)) is None:
+            table = self._decoder.header_table.dynamic_entries
+            before = table.copy()
+            headers = cast("list[tuple[str, str]]", self._decoder.decode(block))
+            metadata = {name: value for name, value in headers if name.startswith("x-")}
+            if table == before and len(self._cache) < _MAX_CACHED_BLOCKS:
+                self._cache[block] = metadata
+            else:  # a new entry in the table changes the meaning of every block
+                self._cache.clear()
+        return metadata
 
 
 class _Connection(asyncio.Protocol):
-    """Runs a handler for each stream of one HTTP/2 connection."""
+    """Runs a handler for each stream of one HTTP/2 connection. Output is written in batches."""
 
     def __init__(self, handle: Handler, connections: set[_Connection]) -> None:
         self._handle, self._connections = handle, connections
-        self._http2 = _Http2(_CONFIG)
-        limits = {SettingCodes.MAX_CONCURRENT_STREAMS: _MAX_STREAMS}
-        self._http2.local_settings = Settings(client=False, initial_values=limits)
-        self._calls: dict[int, tuple[Call, asyncio.Task[None]]] = {}
+        self._loop = asyncio.get_running_loop()
+        self._decoder = _MetadataDecoder()
+        self._calls: dict[int, Call] = {}
+        self._tasks: set[asyncio.Task[None]] = set()
+        self._input = self._block = b""
+        self._output: list[bytes] = []
+        self._skipped, self._unacked, self._last_stream = _PREFACE_BYTES, 0, 0
+        self._window = self.initial_window = _DEFAULT_WINDOW
 
     def connection_made(self, transport: asyncio.BaseTransport) -> None:
         self._transport = cast("asyncio.Transport", transport)
         self._connections.add(self)
-        self._http2.initiate_connection()
-        self._flush()
+        self._write(_SETTINGS, 0, 0, _SETTING.pack(_INITIAL_WINDOW_SIZE, _WINDOW))
+        self._write(_WINDOW_UPDATE, 0, 0, _WINDOW.to_bytes(4))
 
     def connection_lost(self, exc: Exception | None) -> None:
         self.close()
 
     def data_received(self, data: bytes) -> None:
-        try:
-            received = self._http2.receive_data(data)
-        except ProtocolError:
-            _log.exception("closing a connection from Envoy")
-            self.close()
-            return
-        for event in received:
-            self._handle_event(event)
-        self._flush()
+        data, start = self._input + data, self._skipped
+        while (payload_start := start + _FRAME_HEADER.size) <= len(data):
+            length_and_type, flags, stream = _FRAME_HEADER.unpack_from(data, start)
+            end = payload_start + (length_and_type >> 8)
+            if end > len(data):
+                break
+            self._handle_frame(length_and_type & 0xFF, flags, stream, data[payload_start:end])
+            start = end
+        self._input, self._skipped = data[start:], max(0, start - len(data))
 
-    def send(self, stream_id: int, data: bytes) -> None:
+    def send(self, call: Call, data: bytes) -> None:
         """Send data without waiting. Envoy's flow control windows hold thousands of messages."""
-        size = self._http2.max_outbound_frame_size
-        try:
-            for start in range(0, len(data), size):
-                self._http2.send_data(stream_id, data[start : start + size])
-        except FlowControlError:
-            self._http2.reset_stream(stream_id)
-            self._cancel(stream_id)
-        self._flush()
+        if call.id not in self._calls:
+            return
+        if len(data) > min(call.window, self._window):
+            _log.error("Envoy does not read the activator's responses")
+            self._finish(call, _INTERNAL)
+            call.task.cancel()
+            return
+        call.window -= len(data)
+        self._window -= len(data)
+        for start in range(0, len(data), _MAX_FRAME_BYTES):
+            self._write(_DATA, 0, call.id, data[start : start + _MAX_FRAME_BYTES])
 
     def close(self) -> list[asyncio.Task[None]]:
-        """Close the connection, and return the handlers that were cancelled."""
-        tasks = [task for _, task in self._calls.values()]
-        for task in tasks:
-            task.cancel()
+        """Close the connection, and return the handlers that have not ended yet."""
+        for call in self._calls.values():
+            call.task.cancel()
+        self._calls.clear()
         self._connections.discard(self)
+        self._flush()
         self._transport.close()
-        return tasks
+        return list(self._tasks)
 
-    def _handle_event(self, event: events.Event) -> None:
-        if isinstance(event, events.RequestReceived):
-            self._start(event.stream_id, cast("list[tuple[str, str]]", event.headers))
-        elif isinstance(event, events.DataReceived):
-            self._http2.acknowledge_received_data(event.flow_controlled_length, event.stream_id)
-            if event.stream_id in self._calls:
-                self._calls[event.stream_id][0].feed(event.data)
-        elif isinstance(event, events.StreamEnded | events.StreamReset):
-            self._cancel(event.stream_id)
-        elif isinstance(event, events.ConnectionTerminated):  # h2 sends nothing after a GOAWAY
+    def _handle_frame(self, kind: int, flags: int, stream: int, payload: bytes) -> None:
+        call = self._calls.get(stream)
+        if kind == _DATA:
+            self._acknowledge(call, len(payload))
+            if call and payload:
+                call.feed(_remove_padding(payload, flags))
+        elif kind in (_HEADERS, _CONTINUATION):
+            self._block += _remove_padding(payload, flags)[5 if flags & _PRIORITY else 0 :]
+            if flags & _END_HEADERS:
+                self._start(stream)
+        elif kind != _RST_STREAM:
+            self._handle_control_frame(kind, flags, stream, payload)
+            return
+        elif call:
+            del self._calls[stream]
+            call.task.cancel()
+        if flags & _END_STREAM and (call := self._calls.get(stream)):
+            self._finish(call, _OK)
+            call.task.cancel()
+
+    def _handle_control_frame(self, kind: int, flags: int, stream: int, payload: bytes) -> None:
+        if kind == _WINDOW_UPDATE and not stream:
+            self._window += int.from_bytes(payload)
+        elif kind == _WINDOW_UPDATE and stream in self._calls:
+            self._calls[stream].window += int.from_bytes(payload)
+        elif kind == _SETTINGS and not flags & _ACK:
+            size = dict(_SETTING.iter_unpack(payload)).get(
+                _INITIAL_WINDOW_SIZE, self.initial_window
+            )
+            for call in self._calls.values():
+                call.window += size - self.initial_window
+            self.initial_window = size
+            self._write(_SETTINGS, _ACK, 0, b"")
+        elif kind == _PING and not flags & _ACK:
+            self._write(_PING, _ACK, 0, payload)
+        elif kind == _GOAWAY:
             self.close()
 
-    def _start(self, stream_id: int, headers: list[tuple[str, str]]) -> None:
-        try:
-            self._http2.send_headers(stream_id, _RESPONSE_HEADERS)
-        except ProtocolError:  # the stream's reset arrived together with its headers
+    def _acknowledge(self, call: Call | None, size: int) -> None:
+        """Reopen the windows before they run out. Handlers read at once, so nothing piles up."""
+        self._unacked += size
+        if self._unacked > _WINDOW // 2:
+            self._write(_WINDOW_UPDATE, 0, 0, self._unacked.to_bytes(4))
+            self._unacked = 0
+        if call:
+            call.unacked += size
+            if call.unacked > _WINDOW // 2:
+                self._write(_WINDOW_UPDATE, 0, call.id, call.unacked.to_bytes(4))
+                call.unacked = 0
+
+    def _start(self, stream: int) -> None:
+        metadata, self._block = self._decoder.decode(self._block), b""
+        if stream <= self._last_stream or self._transport.is_closing():
             return
-        call = Call(self, stream_id, {key: text for key, text in headers if key.startswith("x-")})
-        task = asyncio.create_task(self._handle(call))
-        task.add_done_callback(lambda _: self._finish(stream_id))
-        self._calls[stream_id] = call, task
+        self._last_stream = stream
+        self._write(_HEADERS, _END_HEADERS, stream, _RESPONSE_HEADERS)
+        call = self._calls[stream] = Call(self, stream, metadata)
+        call.task = self._loop.create_task(self._handle(call))
+        self._tasks.add(call.task)
+        call.task.add_done_callback(lambda _: self._handle_exit(call))
 
-    def _cancel(self, stream_id: int) -> None:
-        if stream_id in self._calls:
-            self._calls[stream_id][1].cancel()
-
-    def _finish(self, stream_id: int) -> None:
-        _, task = self._calls.pop(stream_id)
+    def _handle_exit(self, call: Call) -> None:
+        task = call.task
+        del call.task  # the task's traceback refers to the call
+        self._tasks.remove(task)
         error = None if task.cancelled() else task.exception()
         if error is not None:
             _log.error("a request failed in the activator", exc_info=error)
-        with contextlib.suppress(ProtocolError):  # Envoy usually resets the stream first
-            trailers = [("grpc-status", _INTERNAL if error else _OK)]
-            self._http2.send_headers(stream_id, trailers, end_stream=True)
-            self._flush()
+        if call.id in self._calls:
+            self._finish(call, _INTERNAL if error else _OK)
+
+    def _finish(self, call: Call, trailers: bytes) -> None:
+        del self._calls[call.id]
+        self._write(_HEADERS, _END_HEADERS | _END_STREAM, call.id, trailers)
+
+    def _write(self, kind: int, flags: int, stream: int, payload: bytes) -> None:
+        if not self._output:
+            # Two turns of the loop, so that the handlers of a batch of new calls run first.
+            self._loop.call_soon(self._loop.call_soon, self._flush)
+        self._output += _FRAME_HEADER.pack(len(payload) << 8 | kind, flags, stream), payload
 
     def _flush(self) -> None:
-        if (data := self._http2.data_to_send()) and not self._transport.is_closing():
-            self._transport.write(data)
+        output, self._output = self._output, []
+        if output and not self._transport.is_closing():
+            self._transport.write(b"".join(output))
+
+
+def _remove_padding(payload: bytes, flags: int) -> bytes:
+    return payload[1 : len(payload) - payload[0]] if flags & _PADDED else payload
 
 
 class GrpcServer:

@@ -87,8 +87,12 @@ async def run_pod(count, size=0):
 
 def replace_ext_proc(bootstrap):
     listener = bootstrap["static_resources"]["listeners"][0]
-    filters = listener["filterChains"][0]["filters"][0]["typedConfig"]["httpFilters"]
-    filters[0]["typedConfig"] = {
+    http = listener["filterChains"][0]["filters"][0]["typedConfig"]
+    # Without the activator, nothing serves xDS.
+    del bootstrap["dynamic_resources"], http["scopedRoutes"]
+    del bootstrap["static_resources"]["listeners"][1:]
+    http["routeConfig"] = {}
+    http["httpFilters"][0]["typedConfig"] = {
         "@type": "type.googleapis.com/envoy.extensions.filters.http.fault.v3.HTTPFault",
         "delay": {"fixed_delay": f"{DEADLINE_SECONDS}s", "percentage": {"numerator": 100}},
     }

@@ -68,11 +68,18 @@ class Client(asyncio.Protocol):
 async def main(port: int, connections: int, seconds: float, size: int) -> dict[str, float]:
     data = build_body(size).replace(b"predictions", b"instances", 1)
     head = b"POST / HTTP/1.1\r\nHost: graph\r\nContent-Type: application/json\r\n"
-    load = Load(head + b"Content-Length: %d\r\n\r\n" % len(data) + data, seconds)
+    request = head + b"Content-Length: %d\r\n\r\n" % len(data) + data
+    return await send_load(("127.0.0.1", port), request, connections, seconds)
+
+
+async def send_load(
+    address: tuple[str, int], request: bytes, connections: int, seconds: float
+) -> dict[str, float]:
+    """Repeat a request on each connection. Responses must have a Content-Length."""
+    load = Load(request, seconds)
     loop, began = asyncio.get_running_loop(), perf_counter()
     clients = [
-        await loop.create_connection(lambda: Client(load), "127.0.0.1", port)
-        for _ in range(connections)
+        await loop.create_connection(lambda: Client(load), *address) for _ in range(connections)
     ]
     await asyncio.gather(*(client.over for _, client in clients))
     elapsed, times = perf_counter() - began, sorted(load.times)

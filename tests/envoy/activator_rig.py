@@ -6,7 +6,6 @@ import asyncio
 import contextlib
 import json
 import shutil
-import socket
 import sys
 
 import aiohttp
@@ -17,7 +16,7 @@ from ingressctl.cluster.activator.revision_cache import RevisionCache
 from ingressctl.cluster.client.connection import KubeOptions
 from ingressctl.cluster.client.rest import RestClient
 from ingressctl.core.serving.activator import sidecar, stats_stream
-from ingressctl.dataplane.activator.in_cluster.request_handler import QueueSettings
+from ingressctl.dataplane.activator.in_cluster.revision_table import QueueSettings
 from ingressctl.dataplane.activator.in_cluster.service import ActivatorService, ServiceSettings
 from ingressctl.providers.envoy.activation.activator_bootstrap import (
     BootstrapOptions,
@@ -122,6 +121,11 @@ class QueueProxy:
         return response
 
 
+def is_warm(seen):
+    """Return whether a request that a pod described came without the activator."""
+    return "/" in seen["headers"]["x-ingressctl-activator-request"]
+
+
 async def crash(request):
     request.transport.abort()
     return web.Response()
@@ -134,13 +138,9 @@ async def run_pod(handler=None):
         yield pod
 
 
-def is_listening(port):
-    with socket.socket() as client:
-        return client.connect_ex((LOOPBACK, port)) == 0
-
-
 @contextlib.asynccontextmanager
 async def run_envoy(directory, port, edit=lambda _: None):
+    """Run an activator's Envoy. It listens once the activator has sent its routes."""
     bootstrap = build_bootstrap(BootstrapOptions(directory, LOOPBACK, (port,), max_heap_mib=2048))
     edit(bootstrap)
     path = directory / sidecar.ENVOY_CONFIG
@@ -150,8 +150,6 @@ async def run_envoy(directory, port, edit=lambda _: None):
         *("--concurrency", "1", "--log-level", "error"),
     )
     try:
-        # Until Envoy listens, the next server that starts could be given its port.
-        await eventually("Envoy listens", lambda: is_listening(port))
         yield process
     finally:
         with contextlib.suppress(ProcessLookupError):
@@ -192,6 +190,16 @@ class Activator:
         async with asyncio.timeout(TIMEOUT_SECONDS):
             while await self.read_metric("pods") != pods:
                 await self.send()
+
+    async def warm_up(self, headers=None, name=NAME):
+        """Send requests until one is warm. Return how many were sent."""
+        for count in range(1, int(TIMEOUT_SECONDS * 20)):
+            status, seen = await self.send(headers={**name_revision(name), **(headers or {})})
+            assert status == 200, seen
+            if is_warm(seen):
+                return count
+            await asyncio.sleep(0.05)
+        raise AssertionError("no request was warm")
 
     async def wait_until_ready(self):
         async with asyncio.timeout(TIMEOUT_SECONDS):
@@ -276,19 +284,26 @@ async def run_activator(*objects, **queue):
 
 
 @contextlib.asynccontextmanager
+async def run_process(rig, *flags):
+    """Run `ingressctl activator` beside the rig's Envoy, as `rig.process`."""
+    process = rig.process = await asyncio.create_subprocess_exec(
+        *(sys.executable, "-m", "ingressctl", "activator", "--run-dir", str(rig.directory)),
+        *("--kubeconfig", str(rig.directory / "kubeconfig"), *flags),
+        *(f"--{name}-port={port}" for name, port in rig.ports.items()),
+    )
+    try:
+        await rig.wait_until_ready()
+        yield
+    finally:
+        with contextlib.suppress(ProcessLookupError):
+            process.kill()
+        await process.wait()
+
+
+@contextlib.asynccontextmanager
 async def run_command(*objects, flags=()):
-    """Run `ingressctl activator` as its own process, which is `rig.process`."""
+    """Run the activator as its own process."""
     async with prepare(*objects) as rig:
         rig.ports = {name: allocate_port() for name in ("health", "metrics", "stats")}
-        rig.process = await asyncio.create_subprocess_exec(
-            *(sys.executable, "-m", "ingressctl", "activator", "--run-dir", str(rig.directory)),
-            *("--kubeconfig", str(rig.directory / "kubeconfig"), *flags),
-            *(f"--{name}-port={port}" for name, port in rig.ports.items()),
-        )
-        try:
-            await rig.wait_until_ready()
+        async with run_process(rig, *flags):
             yield rig
-        finally:
-            with contextlib.suppress(ProcessLookupError):
-                rig.process.kill()
-            await rig.process.wait()

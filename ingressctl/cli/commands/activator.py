@@ -185,7 +185,7 @@ def _write_envoy_config(directory: Path, max_heap_mib: int) -> None:
 
 def _build_settings(directory: Path, server: ServerFlags) -> ServiceSettings:
     from ingressctl.core.compat.differences import Compat, UnknownSwitchError
-    from ingressctl.dataplane.activator.in_cluster.request_handler import QueueSettings
+    from ingressctl.dataplane.activator.in_cluster.revision_table import QueueSettings
     from ingressctl.dataplane.activator.in_cluster.service import ServiceSettings
 
     try:

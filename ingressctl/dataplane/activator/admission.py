@@ -16,7 +16,6 @@ Result = Literal["canceled", "forwarded", "unavailable", "timeout"]
 
 _HOLD_MARGIN = 0.1
 _MAX_HOLD_MARGIN_SECONDS = 1
-_LONG_TIMEOUT_SECONDS = 60
 _NEGLIGIBLE_WAIT = 0.1
 
 
@@ -52,7 +51,7 @@ class Admission:
                 self.endpoint = await self._throttler.acquire(self._key)
                 self.result, forwarded = "forwarded", now()
                 last = forwarded + once_started if once_started else end
-                self._awaits_start = bool(once_started) and _needs_own_timer(limit, end - forwarded)
+                self._awaits_start = _needs_own_timer(self._timeouts, end - forwarded)
                 request.forward(build_target(self.endpoint), reports_start=self._awaits_start)
                 while True:  # until the handler is cancelled
                     deadline.reschedule(end if self._awaits_start else last)
@@ -90,12 +89,13 @@ class Admission:
         return f"every replica was at its containerConcurrency of {self._throttler.limit}"
 
 
-def _needs_own_timer(limit: float, remaining: float) -> bool:
+def _needs_own_timer(timeouts: Timeouts, remaining: float) -> bool:
     """Timing a response's start delays it by a round trip from Envoy to this process.
 
-    After a short wait, a long timeout is left to the queue-proxy, where it ends little later.
+    After a short wait, a long timeout is left to the queue-proxy.
     """
-    return limit < _LONG_TIMEOUT_SECONDS or remaining < limit * (1 - _NEGLIGIBLE_WAIT)
+    has_waited = remaining < timeouts.from_arrival * (1 - _NEGLIGIBLE_WAIT)
+    return bool(timeouts.once_started) and (has_waited or not timeouts.is_long)
 
 
 def _compute_margin(limit: float) -> float:

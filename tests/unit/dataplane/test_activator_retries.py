@@ -9,7 +9,8 @@ from envoy.service.ext_proc.v3.external_processor_pb2 import ProcessingRequest, 
 from ingressctl.core.serving.activator import header_protocol, sidecar
 from ingressctl.core.serving.activator.backends import ProbeOutcome
 from ingressctl.core.serving.activator.state import Pods, RevisionSpec, RevisionState, Timeouts
-from ingressctl.dataplane.activator.in_cluster.request_handler import QueueSettings, RequestHandler
+from ingressctl.dataplane.activator.in_cluster.request_handler import RequestHandler
+from ingressctl.dataplane.activator.in_cluster.revision_table import QueueSettings, RevisionTable
 from tests.apiserver.replica import TIMEOUT_SECONDS
 
 
@@ -51,7 +52,8 @@ async def pass_probe(address, state):
 
 async def test_a_retry_for_a_deleted_revision_is_refused_and_leaves_no_series():
     source = Source()
-    handler = RequestHandler(source, pass_probe, QueueSettings())
+    table = RevisionTable(source, pass_probe, QueueSettings())
+    handler = RequestHandler(table, lambda *_: None)
     first = Call({header_protocol.HOST: b"model.team.svc"})
     async with asyncio.TaskGroup() as tasks:
         serving = tasks.create_task(handler.handle(first))
@@ -65,4 +67,4 @@ async def test_a_retry_for_a_deleted_revision_is_refused_and_leaves_no_series():
         serving.cancel()
 
     assert (refusal.status.code, refusal.body) == (503, b"model.team: the revision was deleted")
-    assert b"model" not in handler.metrics.render()
+    assert b"model" not in table.metrics.render()

@@ -17,26 +17,30 @@ HOST = ":authority"
 UPGRADE = "upgrade"
 PROBE = "k-network-probe"
 PASSTHROUGH = "k-passthrough-lb"
+KUBELET_PROBE = "k-kubelet-probe"
+USER_AGENT = "user-agent"
+KUBELET_AGENT = "kube-probe/"
+ORIGINAL_HOST = "k-original-host"
+PROXIED = "k-proxy-request"
+CONTENT_LENGTH = "content-length"
 REQUEST_ID = "x-ingressctl-activator-request"
-"""Identifies a request when Envoy asks about it again. A client's value is overwritten."""
+"""Identifies a request when Envoy asks about it again. A client's value is overwritten.
 
+Envoy first sets it to ``NAMESPACE/REVISION``, which selects the revision's warm routes.
+"""
+
+_WEBSOCKET = "websocket"
 _HASH = "k-network-hash"
-_KUBELET_PROBE = "k-kubelet-probe"
-_USER_AGENT = "user-agent"
-_NAMESPACE = "knative-serving-namespace"
-_REVISION = "knative-serving-revision"
-_ORIGINAL_HOST = "k-original-host"
-_PROXIED = "k-proxy-request"
-_CONTENT_LENGTH = "content-length"
 _CONTENT_TYPE = "content-type"
+_NAMESPACE, _REVISION = REVISION_HEADERS = ("knative-serving-namespace", "knative-serving-revision")
 
 INSPECTED = (
-    *(HOST, UPGRADE, _USER_AGENT, _ORIGINAL_HOST, REQUEST_ID, _CONTENT_LENGTH, _CONTENT_TYPE),
-    *(PROBE, _HASH, _KUBELET_PROBE, _NAMESPACE, _REVISION, affinity.HEADER),
+    *(HOST, UPGRADE, USER_AGENT, ORIGINAL_HOST, REQUEST_ID, CONTENT_LENGTH, _CONTENT_TYPE),
+    *(PROBE, _HASH, KUBELET_PROBE, _NAMESPACE, _REVISION, affinity.HEADER),
 )
 """The only request headers that Envoy shows to the activator."""
 
-_NAME = "activator"
+NAME = "activator"
 _LENGTH = re.compile(r"[0-9]{1,20}")
 _SERVICE_HOST = re.compile(r"([^.]+)\.([^.]+)\.svc(?:\.[^:]*)?(?::\d+)?")
 
@@ -54,13 +58,13 @@ def answer_probe(headers: Headers, unready: str) -> Reply | None:
 
     `unready` is the reason why the kubelet's probe must fail, if there is one.
     """
-    if headers.get(_KUBELET_PROBE) or headers.get(_USER_AGENT, "").startswith("kube-probe/"):
+    if headers.get(KUBELET_PROBE) or headers.get(USER_AGENT, "").startswith(KUBELET_AGENT):
         return Reply(HTTPStatus.INTERNAL_SERVER_ERROR, unready) if unready else Reply(HTTPStatus.OK)
     probe = headers.get(PROBE)
     if not probe:
         return None
-    if probe == _NAME:
-        return Reply(HTTPStatus.OK, _NAME)
+    if probe == NAME:
+        return Reply(HTTPStatus.OK, NAME)
     if probe != "probe":
         return Reply(HTTPStatus.BAD_REQUEST, f'unexpected probe header value: "{probe}"')
     if not headers.get(_HASH):
@@ -68,10 +72,23 @@ def answer_probe(headers: Headers, unready: str) -> Reply | None:
     return Reply(HTTPStatus.OK, headers={_HASH: headers[_HASH]})
 
 
+def refuse_tunnel(headers: Headers) -> Reply | None:
+    """Return the response to a protocol upgrade other than WebSocket."""
+    if headers.get(UPGRADE, _WEBSOCKET).lower() == _WEBSOCKET:
+        return None
+    return Reply(HTTPStatus.FORBIDDEN, "only WebSocket upgrades are supported")
+
+
 def read_revision_headers(headers: Headers) -> RevisionKey | None:
     """Return the revision that a gateway named."""
     key = RevisionKey(headers.get(_NAMESPACE, ""), headers.get(_REVISION, ""))
     return key if all(key) else None
+
+
+def read_warm_revision(headers: Headers) -> RevisionKey:
+    """Return the revision of a warm request that could not connect to its pod."""
+    namespace, _, name = headers.get(REQUEST_ID, "").partition("/")
+    return RevisionKey(namespace, name)
 
 
 def read_revision_host(headers: Headers) -> RevisionKey | None:
@@ -82,7 +99,7 @@ def read_revision_host(headers: Headers) -> RevisionKey | None:
 
 def read_content_length(headers: Headers) -> int | None:
     """Return the size of the body, or None if it is unknown."""
-    match = _LENGTH.fullmatch(headers.get(_CONTENT_LENGTH, ""))
+    match = _LENGTH.fullmatch(headers.get(CONTENT_LENGTH, ""))
     return int(match[0]) if match else None
 
 
@@ -102,14 +119,12 @@ def build_not_found(key: RevisionKey | None) -> Reply:
 def build_forwarded_headers(headers: Headers, endpoint: str, state: RevisionState) -> Headers:
     """Return the header changes for a request to a queue-proxy. An empty value removes a header.
 
-    The Host is replaced because a mesh sidecar routes by it. The queue-proxy restores it.
+    The Host is replaced because a mesh sidecar routes by it. The queue-proxy restores it. Envoy's
+    routes make the changes that are the same for all requests.
     """
     is_passthrough = state.mesh.is_passthrough and state.service.host
     return {
         HOST: state.service.host if is_passthrough else endpoint,
         PASSTHROUGH: "true" if is_passthrough else "",
-        _ORIGINAL_HOST: headers.get(_ORIGINAL_HOST) or headers.get(HOST, ""),
-        _PROXIED: _NAME,
-        _NAMESPACE: "",
-        _REVISION: "",
+        ORIGINAL_HOST: headers.get(ORIGINAL_HOST) or headers.get(HOST, ""),
     }

@@ -2,9 +2,15 @@
 
 from __future__ import annotations
 
-from ingressctl.core.autoscaling.load import RequestMeter
+from collections import Counter
+from collections.abc import Mapping
+
+from ingressctl.core.autoscaling.load import RequestMeter, Sample
 from ingressctl.core.serving.activator.state import RevisionKey
 from ingressctl.core.serving.activator.stats_stream import Report, Stat
+from ingressctl.core.serving.activator.warm_load import WarmLoad
+
+_NO_LOAD = Sample(0, 0)
 
 
 class LoadTracker:
@@ -13,6 +19,9 @@ class LoadTracker:
     def __init__(self, now: float) -> None:
         self._meters: dict[RevisionKey, RequestMeter] = {}
         self._announced: set[RevisionKey] = set()
+        self._warm_active: dict[RevisionKey, int] = {}
+        """The open warm requests of each revision that had warm load in the last sample."""
+        self._warm_samples: dict[RevisionKey, Sample] = {}
         self._period_start = now
 
     def start_request(self, key: RevisionKey, now: float) -> Report | None:
@@ -22,6 +31,8 @@ class LoadTracker:
             return None
         self._meters[key] = RequestMeter(now)
         self._meters[key].start_request(now)
+        if key in self._warm_active:
+            return None
         self._announced.add(key)
         return Report("arrival", (Stat(*key, concurrency=1, requests=1, active=1),))
 
@@ -29,20 +40,40 @@ class LoadTracker:
         """Stop counting a request."""
         self._meters[key].end_request(now)
 
+    def record_warm_load(self, loads: Mapping[RevisionKey, WarmLoad]) -> None:
+        """Add a sample of the requests that Envoy forwards by itself."""
+        self._warm_active = {key: sum(load.active.values()) for key, load in loads.items()}
+        for key, load in loads.items():
+            late = self._warm_samples.get(key, _NO_LOAD)
+            concurrency = max(load.concurrency, late.concurrency)
+            self._warm_samples[key] = Sample(concurrency, load.requests + late.requests)
+
     def take_snapshot(self) -> Report:
         """Return the requests that are open now."""
-        counts = ((key, meter.active) for key, meter in self._meters.items() if meter.active)
-        return Report("snapshot", tuple(Stat(*key, count, 0, count) for key, count in counts))
+        counts = Counter(self._warm_active)
+        counts.update({key: meter.active for key, meter in self._meters.items()})
+        stats = (Stat(*key, count, 0, count) for key, count in counts.items() if count)
+        return Report("snapshot", tuple(stats))
 
     def end_period(self, now: float) -> Report:
-        """Return the load since the previous period, without what arrivals already reported."""
+        """Return the load since the previous period, without what arrivals already reported.
+
+        If no sample of the warm requests came, those that were open count as still open.
+        """
         stats = []
-        for key, meter in list(self._meters.items()):
-            sample, reported = meter.take_sample(now), int(key in self._announced)
-            concurrency = max(0, sample.concurrency - reported)
-            stats.append(Stat(*key, concurrency, sample.requests - reported, meter.active))
-            if not (sample.concurrency or meter.active):
-                del self._meters[key]
+        open_warm = {key: Sample(count, 0) for key, count in self._warm_active.items() if count}
+        warm, self._warm_samples = open_warm | self._warm_samples, {}
+        for key in (*self._meters, *(warm.keys() - self._meters.keys())):
+            concurrency, requests = warm.get(key, _NO_LOAD)
+            active = self._warm_active.get(key, 0)
+            if meter := self._meters.get(key):
+                sample, reported = meter.take_sample(now), int(key in self._announced)
+                concurrency += max(0, sample.concurrency - reported)
+                requests += sample.requests - reported
+                active += meter.active
+                if not (sample.concurrency or meter.active):
+                    del self._meters[key]
+            stats.append(Stat(*key, concurrency, requests, active))
         self._announced.clear()
         seconds, self._period_start = now - self._period_start, now
         return Report("period", tuple(stats), seconds)

@@ -2,6 +2,7 @@
 
 ENVOY_CONFIG = "envoy.json"
 ADMIN_SOCKET = "admin.sock"
+XDS_SOCKET = "xds.sock"
 PROCESSOR_SOCKET = "processor.sock"
 """The files in the directory that the activator shares with its Envoy."""
 
@@ -10,6 +11,12 @@ H2C_KEY = "h2c"
 
 RETRY_METADATA = "x-ingressctl-retry"
 """The gRPC metadata with which Envoy marks a request that could not connect to its endpoint."""
+
+FALLBACK_METADATA = "x-ingressctl-fallback"
+"""The same for a warm request, which the activator has not seen before."""
+
+HELD_SCOPE, SCOPE_END = "held", ":"
+"""The start of each request ID from the activator, which selects the routes for its decisions."""
 
 READ_AHEAD_KEY = "read-ahead"
 """The dynamic metadata that says how many bytes of a held request's body Envoy may read."""

@@ -6,6 +6,8 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from typing import NamedTuple, Protocol
 
+_LONG_TIMEOUT_SECONDS = 60
+
 
 class RevisionKey(NamedTuple):
     """Identifies a revision."""
@@ -23,6 +25,11 @@ class Timeouts(NamedTuple):
     from_arrival: float
     once_started: float = 0
     """If set, this replaces the other when the response starts. It counts from the forwarding."""
+
+    @property
+    def is_long(self) -> bool:
+        """Whether the queue-proxy may time a response's start, where it ends little later."""
+        return self.from_arrival >= _LONG_TIMEOUT_SECONDS
 
 
 @dataclass(frozen=True, slots=True)

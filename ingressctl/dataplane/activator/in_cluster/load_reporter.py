@@ -5,12 +5,14 @@ from __future__ import annotations
 import asyncio
 import contextlib
 import time
+from collections.abc import Awaitable, Callable, Mapping
 
 from aiohttp import web
 
 from ingressctl.core.serving.activator import stats_stream
 from ingressctl.core.serving.activator.load import LoadTracker
 from ingressctl.core.serving.activator.state import RevisionKey
+from ingressctl.core.serving.activator.warm_load import WarmLoad
 
 _MAX_UNSENT_REPORTS = 2000
 
@@ -31,13 +33,18 @@ class LoadReporter:
         """Stop counting a request."""
         self._tracker.end_request(key, time.monotonic())
 
-    async def run(self) -> None:
-        """Publish a report each period, until cancelled."""
+    def record_warm_load(self, loads: Mapping[RevisionKey, WarmLoad]) -> None:
+        """Add the requests that Envoy forwards by itself to the next report."""
+        self._tracker.record_warm_load(loads)
+
+    async def run(self, prepare: Callable[[], Awaitable[None]]) -> None:
+        """Call `prepare` and publish a report each period, until cancelled."""
         period = stats_stream.PERIOD_SECONDS
         while True:
             # Mid-second, so that jitter cannot move a report to the autoscaler's next bucket.
-            await asyncio.sleep(period / 2)
+            await asyncio.sleep(period / 10)
             await asyncio.sleep((period / 2 - time.time()) % period)
+            await prepare()
             self._publish(self._tracker.end_period(time.monotonic()))
 
     async def handle_stats(self, request: web.Request) -> web.StreamResponse:

@@ -3,10 +3,12 @@
 from __future__ import annotations
 
 from collections import Counter
+from collections.abc import Mapping
 from typing import NamedTuple
 
 from ingressctl.core.serving.activator import header_protocol, sidecar
 from ingressctl.core.serving.activator.state import RevisionKey
+from ingressctl.core.serving.activator.warm_route import MAX_BODY_BYTES, SizeClass
 from ingressctl.dataplane.activator.ext_proc import Request
 from ingressctl.dataplane.activator.throttler import UnavailableError
 
@@ -17,6 +19,9 @@ _REQUEST_BYTES = 32 << 10
 
 _STREAMED_BYTES = 256 << 10
 """The estimate for a body of unknown size that is not read ahead."""
+
+_WARM_BYTES = {size: _REQUEST_BYTES + body for size, body in MAX_BODY_BYTES.items()}
+"""Only the size class of a warm request is known."""
 
 
 class Reservation(NamedTuple):
@@ -36,6 +41,7 @@ class MemoryBudget:
         self._total = total
         self._used = 0
         self._by_revision: Counter[RevisionKey] = Counter()
+        self._warm: dict[RevisionKey, int] = {}
 
     def get_usage(self, key: RevisionKey) -> int:
         """Return the bytes that are reserved for a revision's requests."""
@@ -44,7 +50,7 @@ class MemoryBudget:
     def reserve(self, key: RevisionKey, request: Request, *, will_wait: bool) -> Reservation:
         """Set memory aside for a request until `release`. Raises UnavailableError."""
         own = self._by_revision[key]
-        share = (self._total - self._used + own) // 2
+        share = self._compute_share(key)
         reservation = _estimate(request, will_wait=will_wait)
         is_guess = header_protocol.read_content_length(request.headers) is None
         if self._total and is_guess and own + reservation.size > share // 2:
@@ -55,14 +61,38 @@ class MemoryBudget:
                 f"too much request data is pending: this revision may use {share >> 20} MiB "
                 "of the activator's memory"
             )
-        self._by_revision[key] += reservation.size
-        self._used += reservation.size
+        self._add(key, reservation.size)
         return reservation
 
     def release(self, key: RevisionKey, reservation: Reservation) -> None:
         """Return a request's memory."""
-        self._used -= reservation.size
-        self._by_revision[key] -= reservation.size
+        self._add(key, -reservation.size)
+
+    def list_warm_limits(self) -> dict[SizeClass, int]:
+        """Return how many warm requests fill the largest share. This bounds a sudden burst."""
+        limits = {size: max(1, self._total // 2 // cost) for size, cost in _WARM_BYTES.items()}
+        return limits if self._total else {}
+
+    def set_warm_requests(self, key: RevisionKey, active: Mapping[SizeClass, int]) -> None:
+        """Count the warm requests that were open in the last sample."""
+        total = sum(_WARM_BYTES[size] * count for size, count in active.items())
+        self._add(key, total - self._warm.pop(key, 0))
+        if total:
+            self._warm[key] = total
+
+    def has_room(self, key: RevisionKey) -> bool:
+        """Return whether so much is free that the revision's requests need no reservation."""
+        return not self._total or (
+            self._used <= self._total // 2
+            and self._by_revision[key] <= self._compute_share(key) // 2
+        )
+
+    def _compute_share(self, key: RevisionKey) -> int:
+        return max(0, self._total - self._used + self._by_revision[key]) // 2
+
+    def _add(self, key: RevisionKey, size: int) -> None:
+        self._used += size
+        self._by_revision[key] += size
         if not self._by_revision[key]:
             del self._by_revision[key]
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Mapping
 
 from prometheus_client import (
     CollectorRegistry,
@@ -15,7 +15,7 @@ from prometheus_client import (
 
 from ingressctl.core.serving.activator.state import RevisionKey
 from ingressctl.dataplane.activator.in_cluster.memory_budget import MemoryBudget
-from ingressctl.dataplane.activator.throttler import Throttler
+from ingressctl.dataplane.activator.in_cluster.revision_pods import RevisionPods
 
 _PREFIX = "ingressctl_activator"
 _REVISION = ("namespace", "revision")
@@ -29,6 +29,9 @@ class ActivatorMetrics:
         self._registry = CollectorRegistry()
         ProcessCollector(registry=self._registry)
         self.requests = self._add_counter("requests", "Finished requests.", (*_REVISION, "result"))
+        self._warm = self._add_counter(
+            "warm_requests", "Finished requests that Envoy handled by itself.", _REVISION
+        )
         self.retries = self._add_counter(
             "retries", "Requests that could not connect to their pod.", _REVISION
         )
@@ -50,17 +53,26 @@ class ActivatorMetrics:
         clients = self._add_gauge("stats_clients", "Autoscalers that read the load.", ())
         clients.set_function(count_stats_clients)
 
-    def add_revision(self, key: RevisionKey, throttler: Throttler, budget: MemoryBudget) -> None:
+    def add_revision(self, key: RevisionKey, pods: RevisionPods, budget: MemoryBudget) -> None:
         """Export the gauges of a revision."""
+        throttler = pods.throttler
         self._held.labels(*key).set_function(lambda: throttler.waiting)
-        self._running.labels(*key).set_function(lambda: throttler.running)
+        self._running.labels(*key).set_function(lambda: pods.running)
         self._pods.labels(*key).set_function(lambda: len(throttler.endpoints))
         self._reserved.labels(*key).set_function(lambda: budget.get_usage(key))
+
+    def count_warm_requests(self, key: RevisionKey, results: Mapping[str, int]) -> None:
+        """Count finished warm requests by result."""
+        for result, count in results.items():
+            self.requests.labels(*key, result).inc(count)
+            self._warm.labels(*key).inc(count)
+            for _ in range(0 if result == "unavailable" else count):
+                self.hold_seconds.observe(0)
 
     def remove_revision(self, key: RevisionKey) -> None:
         """Drop all series of a revision."""
         gauges = (self._held, self._running, self._pods, self._reserved)
-        for metric in (self.requests, self.retries, *gauges):
+        for metric in (self.requests, self._warm, self.retries, *gauges):
             metric.remove_by_labels(dict(zip(_REVISION, key, strict=True)))
 
     def render(self) -> bytes:

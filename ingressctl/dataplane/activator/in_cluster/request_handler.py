@@ -5,35 +5,23 @@ from __future__ import annotations
 import asyncio
 import secrets
 import time
+from collections.abc import Callable
 from dataclasses import dataclass
 from http import HTTPStatus
 
 from ingressctl.core.serving.activator import header_protocol, sidecar
 from ingressctl.core.serving.activator.header_protocol import REQUEST_ID, Headers, Reply
-from ingressctl.core.serving.activator.state import RevisionKey, RevisionSource, RevisionState
-from ingressctl.dataplane.activator import load_balancer
+from ingressctl.core.serving.activator.state import RevisionKey, RevisionState
 from ingressctl.dataplane.activator.admission import Admission
 from ingressctl.dataplane.activator.ext_proc import Request, Target
 from ingressctl.dataplane.activator.grpc_server import Call
-from ingressctl.dataplane.activator.in_cluster.load_reporter import LoadReporter
-from ingressctl.dataplane.activator.in_cluster.memory_budget import DEFAULT_MIB, MemoryBudget
-from ingressctl.dataplane.activator.in_cluster.metrics import ActivatorMetrics
 from ingressctl.dataplane.activator.in_cluster.read_ahead import ReadAheadRequest
-from ingressctl.dataplane.activator.in_cluster.revision_pods import Probe, RevisionPods
-from ingressctl.dataplane.activator.throttler import MAX_REQUESTS, Throttler, UnavailableError
+from ingressctl.dataplane.activator.in_cluster.revision_pods import RevisionPods
+from ingressctl.dataplane.activator.in_cluster.revision_table import DELETED, RevisionTable
+from ingressctl.dataplane.activator.throttler import UnavailableError
 
 _NOT_SYNCED = "the activator has not listed the cluster's revisions yet"
-_DELETED = "the revision was deleted"
 _MAX_RETRIES = 5
-
-
-@dataclass(frozen=True, slots=True)
-class QueueSettings:
-    """The queue size and load balancing policy of each revision, and the memory of all."""
-
-    max_requests: int = MAX_REQUESTS
-    prefers_least_busy: bool = True
-    memory_mib: int = DEFAULT_MIB
 
 
 @dataclass(slots=True)
@@ -46,18 +34,19 @@ class _OpenRequest:
 
 
 class RequestHandler:
-    """Answers probes, and passes other requests through their revision's queue."""
+    """Answers probes, and passes other requests through their revision's queue.
 
-    def __init__(self, source: RevisionSource, probe: Probe, settings: QueueSettings) -> None:
-        self._source, self._probe, self._settings = source, probe, settings
-        self._revisions: dict[RevisionKey, RevisionPods] = {}
+    `on_request` is called for each request that names an existing revision.
+    """
+
+    def __init__(
+        self, table: RevisionTable, on_request: Callable[[RevisionKey, RevisionPods, Headers], None]
+    ) -> None:
+        self._table, self._on_request = table, on_request
+        self._source, self._budget, self._metrics = table.source, table.budget, table.metrics
         self._open: dict[str, _OpenRequest] = {}
-        self._budget = MemoryBudget(settings.memory_mib << 20)
         self._last_arrival = time.monotonic()
-        self.reporter = LoadReporter()
-        self.metrics = ActivatorMetrics(lambda: len(self.reporter.clients))
         self.is_draining = False
-        source.subscribe(self._update_revision)
 
     def is_idle_for(self, seconds: float) -> bool:
         """Return whether no request is open, and none has arrived for this long."""
@@ -72,12 +61,42 @@ class RequestHandler:
         if sidecar.READ_AHEAD_METADATA in call.metadata:
             await self._hold_read_ahead(request)
             return
+        if sidecar.FALLBACK_METADATA in call.metadata:
+            await self._serve_fallback(request)
+            return
         found = header_protocol.answer_probe(request.headers, self._explain_unready())
-        route = found or self._find_revision(request.headers)
+        route = (
+            found
+            or header_protocol.refuse_tunnel(request.headers)
+            or self._find_revision(request.headers)
+        )
         if isinstance(route, Reply):
             request.respond(*route)
-        else:
-            await self._serve(request, *route)
+            return
+        key, pods = route
+        self._on_request(key, pods, request.headers)
+        self._table.reporter.start_request(key)
+        try:
+            await self._serve(request, key, pods)
+        finally:
+            self._table.reporter.end_request(key)
+
+    async def _serve_fallback(self, request: Request) -> None:
+        """Serve a warm request that could not connect. Envoy still counts it as load.
+
+        Its pod is unknown, but is dropped as soon as a request from this queue also fails there.
+        """
+        key = header_protocol.read_warm_revision(request.headers)
+        if (pods := self._table.get(key)) is None:
+            cause = DELETED if self._source.is_synced else _NOT_SYNCED
+            request.respond(HTTPStatus.SERVICE_UNAVAILABLE, f"{key}: {cause}")
+            return
+        self._metrics.retries.labels(*key).inc()
+        pods.fallbacks += 1
+        try:
+            await self._serve(request, key, pods)
+        finally:
+            pods.fallbacks -= 1
 
     def _explain_unready(self) -> str:
         if self.is_draining:
@@ -90,13 +109,13 @@ class RequestHandler:
         key = header_protocol.read_revision_headers(headers) or by_host
         if by_host and by_host != key and self._source.get(by_host):
             reply = Reply(HTTPStatus.BAD_REQUEST, "the Host and headers name different revisions")
-        elif key and (pods := self._revisions.get(key) or self._add_revision(key)):
+        elif key and (pods := self._table.get(key)):
             return key, pods
         elif not self._source.is_synced:
             reply = Reply(HTTPStatus.SERVICE_UNAVAILABLE, _NOT_SYNCED)
         else:
             reply = header_protocol.build_not_found(key)
-        self.metrics.unrouted.inc()
+        self._metrics.unrouted.inc()
         return reply
 
     async def _serve(self, request: Request, key: RevisionKey, pods: RevisionPods) -> None:
@@ -106,28 +125,26 @@ class RequestHandler:
             reservation = self._budget.reserve(key, request, will_wait=will_wait)
         except UnavailableError as error:
             request.respond(HTTPStatus.SERVICE_UNAVAILABLE, f"{key}: {error}")
-            self.metrics.requests.labels(*key, "unavailable").inc()
+            self._metrics.requests.labels(*key, "unavailable").inc()
             return
-        request_id = secrets.token_hex(8)
+        request_id = f"{sidecar.HELD_SCOPE}{sidecar.SCOPE_END}{secrets.token_hex(8)}"
         if reservation.read_ahead:
             request = ReadAheadRequest(request, request_id, reservation.read_ahead)
 
         def build_target(endpoint: str) -> Target:
-            self.metrics.hold_seconds.observe(time.monotonic() - arrived)
+            self._metrics.hold_seconds.observe(time.monotonic() - arrived)
             return _build_target(request.headers, request_id, endpoint, pods.state)
 
         admission = Admission(pods.throttler, pods.state.spec.timeouts)
         self._open[request_id] = _OpenRequest(key, pods, admission, request)
-        self.reporter.start_request(key)
         pods.start_probing()
         try:
             await admission.serve(request, str(key), build_target)
         finally:
             del self._open[request_id]
             self._budget.release(key, reservation)
-            self.reporter.end_request(key)
-            if key in self._revisions:
-                self.metrics.requests.labels(*key, admission.result).inc()
+            if self._table.get(key) is pods:
+                self._metrics.requests.labels(*key, admission.result).inc()
 
     async def _hold_read_ahead(self, request: Request) -> None:
         original = self._open.get(request.headers.get(REQUEST_ID, ""))
@@ -144,11 +161,11 @@ class RequestHandler:
             request.respond(HTTPStatus.SERVICE_UNAVAILABLE, "the request has ended")
             return
         key, pods, admission = original.key, original.pods, original.admission
-        if self._revisions.get(key) is not pods:
-            request.respond(HTTPStatus.SERVICE_UNAVAILABLE, f"{key}: {_DELETED}")
+        if self._table.get(key) is not pods:
+            request.respond(HTTPStatus.SERVICE_UNAVAILABLE, f"{key}: {DELETED}")
             return
         pods.report_connect_failure(admission.endpoint)
-        self.metrics.retries.labels(*key).inc()
+        self._metrics.retries.labels(*key).inc()
         original.retries += 1
         if original.retries > _MAX_RETRIES:
             cause = f"could not connect to a replica in {original.retries} attempts"
@@ -160,27 +177,6 @@ class RequestHandler:
             request.respond(HTTPStatus.SERVICE_UNAVAILABLE, f"{key}: {error}")
             return
         request.forward(_build_target(request.headers, request_id, admission.endpoint, pods.state))
-
-    def _add_revision(self, key: RevisionKey) -> RevisionPods | None:
-        state = self._source.get(key)
-        if state is None:
-            return None
-        policy = load_balancer.Policy.LEAST_BUSY
-        if not self._settings.prefers_least_busy:
-            policy = load_balancer.choose_knative_policy(state.spec.container_concurrency)
-        throttler = Throttler(self._settings.max_requests, policy)
-        pods = self._revisions[key] = RevisionPods(state, throttler, self._probe)
-        self.metrics.add_revision(key, throttler, self._budget)
-        return pods
-
-    def _update_revision(self, key: RevisionKey) -> None:
-        if key not in self._revisions:
-            return
-        if state := self._source.get(key):
-            self._revisions[key].update(state)
-        else:
-            self._revisions.pop(key).close(_DELETED)
-            self.metrics.remove_revision(key)
 
 
 def _build_target(headers: Headers, request_id: str, endpoint: str, state: RevisionState) -> Target:

@@ -8,6 +8,7 @@ from collections.abc import Awaitable, Callable
 
 from ingressctl.core.serving.activator.backends import Backends, ProbeOutcome
 from ingressctl.core.serving.activator.state import RevisionState
+from ingressctl.core.serving.activator.warm_load import WarmLoad
 from ingressctl.dataplane.activator.throttler import Throttler
 
 Probe = Callable[[str, RevisionState], Awaitable[ProbeOutcome]]
@@ -20,8 +21,18 @@ _INTERVAL_GROWTH = 1.01
 class RevisionPods:
     """Probes each address on its own, and only while the revision has requests."""
 
-    def __init__(self, state: RevisionState, throttler: Throttler, probe: Probe) -> None:
+    def __init__(
+        self,
+        state: RevisionState,
+        throttler: Throttler,
+        probe: Probe,
+        on_change: Callable[[], None],
+    ) -> None:
         self.throttler = throttler
+        self.fallbacks = 0
+        """The open warm requests that Envoy has passed to the activator."""
+        self._warm_load: WarmLoad | None = None
+        self._on_change = on_change
         self._backends = Backends(state)
         self._probe = probe
         self._targets: set[str] = set()
@@ -32,6 +43,18 @@ class RevisionPods:
     def state(self) -> RevisionState:
         """The latest state."""
         return self._backends.state
+
+    @property
+    def running(self) -> int:
+        """The number of requests at a pod. Warm ones are those of the last sample."""
+        warm = sum(self._warm_load.active.values()) if self._warm_load else 0
+        return self.throttler.running + max(0, warm - self.fallbacks)
+
+    def set_warm_load(self, load: WarmLoad | None) -> None:
+        """Record a sample. Warm requests keep the probes running, as others do."""
+        self._warm_load = load
+        if load:
+            self.start_probing()
 
     def update(self, state: RevisionState) -> None:
         """Use a new state. A pod whose readiness changed is probed again at once."""
@@ -62,9 +85,10 @@ class RevisionPods:
             self._stop_probing(address)
         if self._has_requests():
             self.start_probing()
+        self._on_change()
 
     def _has_requests(self) -> bool:
-        return bool(self.throttler.waiting or self.throttler.running)
+        return bool(self.throttler.waiting or self.throttler.running or self._warm_load)
 
     def _stop_probing(self, address: str) -> None:
         if task := self._tasks.pop(address, None):

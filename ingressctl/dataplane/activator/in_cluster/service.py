@@ -1,4 +1,4 @@
-"""Run the in-cluster activator: its ext_proc server, its HTTP endpoints and its drain."""
+"""Run the in-cluster activator: its servers for Envoy, its HTTP endpoints and its drain."""
 
 from __future__ import annotations
 
@@ -13,10 +13,13 @@ from aiohttp import web
 
 from ingressctl.core.serving.activator import sidecar, stats_stream
 from ingressctl.core.serving.activator.state import RevisionSource
-from ingressctl.dataplane.activator.grpc_server import GrpcServer
+from ingressctl.dataplane.activator.grpc_server import GrpcServer, Handler
 from ingressctl.dataplane.activator.in_cluster import drain
+from ingressctl.dataplane.activator.in_cluster.envoy_admin import EnvoyAdmin
 from ingressctl.dataplane.activator.in_cluster.probe_client import ProbeClient
-from ingressctl.dataplane.activator.in_cluster.request_handler import QueueSettings, RequestHandler
+from ingressctl.dataplane.activator.in_cluster.request_handler import RequestHandler
+from ingressctl.dataplane.activator.in_cluster.revision_table import QueueSettings, RevisionTable
+from ingressctl.dataplane.activator.in_cluster.warm.path import WarmPath
 
 Listen = Callable[[web.AppRunner, int], Awaitable[None]]
 
@@ -46,9 +49,11 @@ class ActivatorService:
 
     def __init__(self, source: RevisionSource, settings: ServiceSettings) -> None:
         self._settings = settings
-        self._admin = settings.directory / sidecar.ADMIN_SOCKET
+        self._admin = EnvoyAdmin(settings.directory / sidecar.ADMIN_SOCKET)
         self._probes = ProbeClient()
-        self._handler = RequestHandler(source, self._probes.probe, settings.queue)
+        self._table = RevisionTable(source, self._probes.probe, settings.queue)
+        self._warm = WarmPath(self._table, self._admin)
+        self._handler = RequestHandler(self._table, self._warm.routes.record_request)
         self._drained = asyncio.Event()
 
     @contextlib.asynccontextmanager
@@ -56,36 +61,37 @@ class ActivatorService:
         """Serve while the block runs. `listen` binds an application to a port."""
         async with contextlib.AsyncExitStack() as stack:
             stack.push_async_callback(self._probes.close)
+            stack.push_async_callback(self._admin.close)
             for port, routes in self._list_routes():
                 if port:
                     runner = _create_runner(routes)
                     stack.push_async_callback(runner.cleanup)
                     await listen(runner, port)
-            stack.callback(asyncio.create_task(self._handler.reporter.run()).cancel)
+            stack.callback(self._warm.stop)
+            reports = asyncio.create_task(self._table.reporter.run(self._warm.end_period))
+            stack.callback(reports.cancel)
             await drain.undo(self._admin)
-            processor = await self._start_processor()
-            stack.push_async_callback(processor.stop)
+            for name, handle in (
+                (sidecar.PROCESSOR_SOCKET, self._handler.handle),
+                (sidecar.XDS_SOCKET, self._warm.xds.handle),
+            ):
+                server = await _start_server(self._settings.directory / name, handle)
+                stack.push_async_callback(server.stop)
             yield
 
     async def drain(self) -> None:
         """Fail the readiness probe, and serve until gateways have stopped sending requests."""
         _log.info("draining")
         self._handler.is_draining = True
-        await drain.drain(self._admin, self._handler.is_idle_for, self._settings.drain_seconds)
+        await drain.drain(self._admin, self._is_idle_for, self._settings.drain_seconds)
         self._drained.set()
         _log.info("drained")
 
-    async def _start_processor(self) -> GrpcServer:
-        path = self._settings.directory / sidecar.PROCESSOR_SOCKET
-        processor = GrpcServer(self._handler.handle)
-        try:
-            await processor.start(path)
-        except OSError as error:
-            raise SocketError(f"cannot listen on {path}: {error.strerror or error}") from None
-        return processor
+    async def _is_idle_for(self, seconds: float) -> bool:
+        return await self._warm.is_idle_for(seconds) and self._handler.is_idle_for(seconds)
 
     def _list_routes(self) -> list[tuple[int, list[web.RouteDef]]]:
-        settings, stats = self._settings, self._handler.reporter.handle_stats
+        settings, stats = self._settings, self._table.reporter.handle_stats
         health = [web.get("/healthz", _report_alive), web.get("/wait-for-drain", self._wait)]
         return [
             (settings.health_port, health),
@@ -99,8 +105,17 @@ class ActivatorService:
         return web.Response(text="drained\n")
 
     async def _render_metrics(self, request: web.Request) -> web.Response:
-        body = self._handler.metrics.render()
+        body = self._table.metrics.render()
         return web.Response(body=body, headers={"Content-Type": "text/plain; version=0.0.4"})
+
+
+async def _start_server(path: Path, handle: Handler) -> GrpcServer:
+    server = GrpcServer(handle)
+    try:
+        await server.start(path)
+    except OSError as error:
+        raise SocketError(f"cannot listen on {path}: {error.strerror or error}") from None
+    return server
 
 
 def _create_runner(routes: list[web.RouteDef]) -> web.AppRunner:

@@ -11,7 +11,7 @@ from collections.abc import Iterable, Mapping
 
 from envoy.config.cluster.v3 import cluster_pb2
 from envoy.config.listener.v3 import listener_pb2
-from envoy.config.route.v3 import route_components_pb2
+from envoy.config.route.v3 import route_components_pb2, route_pb2
 from envoy.extensions.filters.http.ext_proc.v3 import ext_proc_pb2
 from envoy.extensions.filters.http.router.v3 import router_pb2
 from envoy.extensions.filters.network.http_connection_manager.v3 import (
@@ -31,7 +31,7 @@ PROCESSOR_FILTER = "envoy.filters.http.ext_proc"
 _PROCESSOR = "activator"
 _REPLICAS = "activator-replicas"
 _STREAMS_PER_CONNECTION = 100
-"""The activator's HTTP/2 library visits all streams of a connection whenever one opens."""
+"""Envoy closes a connection on which too many frames are queued, as after a burst of resets."""
 
 _MAX_HOLD_SECONDS = 3600
 """The longest message timeout that Envoy accepts."""
@@ -48,7 +48,8 @@ def build_clusters(socket_path: str) -> tuple[cluster_pb2.Cluster, ...]:
 def build_listener(revision: str, address: Address) -> listener_pb2.Listener:
     """Return the listener that accepts a revision's requests under ``up --run``."""
     processor = build_processor({interface.REVISION_METADATA: revision}, [affinity.HEADER])
-    http = build_connection_manager({PROCESSOR_FILTER: processor}, [build_route(_REPLICAS)])
+    http = build_connection_manager({PROCESSOR_FILTER: processor})
+    set_routes(http.route_config, [build_route(_REPLICAS)])
     listener = wrap_in_listener(f"{_PROCESSOR}/{revision}", http)
     listener.address.socket_address.address = address.host
     listener.address.socket_address.port_value = address.port
@@ -61,9 +62,16 @@ def build_processor_cluster(socket_path: str) -> cluster_pb2.Cluster:
     protocol = clusters.build_http2_options()
     http2 = protocol.explicit_http_config.http2_protocol_options
     http2.max_concurrent_streams.value = _STREAMS_PER_CONNECTION
-    cluster = clusters.build_base_cluster(_PROCESSOR, protocol)
+    return build_socket_cluster(_PROCESSOR, socket_path, protocol)
+
+
+def build_socket_cluster(
+    name: str, socket_path: str, protocol: HttpProtocolOptions
+) -> cluster_pb2.Cluster:
+    """Return a cluster that connects to a Unix socket."""
+    cluster = clusters.build_base_cluster(name, protocol)
     cluster.ClearField("per_connection_buffer_limit_bytes")  # a burst must not pause requests
-    cluster.load_assignment.cluster_name = _PROCESSOR
+    cluster.load_assignment.cluster_name = name
     endpoint = cluster.load_assignment.endpoints.add().lb_endpoints.add().endpoint
     endpoint.address.pipe.path = socket_path
     return cluster
@@ -109,9 +117,16 @@ def build_route(cluster: str) -> route_components_pb2.Route:
     )
 
 
+def set_routes(
+    config: route_pb2.RouteConfiguration, routes: Iterable[route_components_pb2.Route]
+) -> None:
+    """Serve the routes for every host."""
+    config.validate_clusters.value = False
+    config.virtual_hosts.add(name=_PROCESSOR, domains=["*"], routes=routes)
+
+
 def build_connection_manager(
     processors: Mapping[str, ext_proc_pb2.ExternalProcessor],
-    routes: Iterable[route_components_pb2.Route],
 ) -> manager.HttpConnectionManager:
     """Return a connection manager that adds no limits to those of the gateway in front of it."""
     http = manager.HttpConnectionManager(
@@ -124,8 +139,6 @@ def build_connection_manager(
     listeners.lift_limits(http)
     http.delayed_close_timeout.seconds = backpressure.CLOSE_DELAY_SECONDS
     backpressure.set_windows(http.http2_protocol_options)
-    http.route_config.validate_clusters.value = False
-    http.route_config.virtual_hosts.add(name=_PROCESSOR, domains=["*"], routes=routes)
     for name, config in (
         *processors.items(),
         ("router", router_pb2.Router(suppress_envoy_headers=True)),

@@ -1,9 +1,10 @@
-"""Build the complete configuration of the Envoy in an activator pod.
+"""Build the bootstrap configuration of the Envoy in an activator pod.
 
-It never changes at run time: the activator names an endpoint and a protocol for each request. If
-the connection fails, Envoy sends the request to an internal listener, which asks the activator
-again. A second ext_proc filter holds the requests whose bodies the activator lets Envoy read ahead.
-The configuration is JSON because the protobuf package lacks the composite cluster.
+A request that matches no warm route (`warm_resources`) waits until the activator names an endpoint
+and a protocol. A second ext_proc filter holds the requests whose bodies the activator lets Envoy
+read ahead. If a connection to a pod fails, Envoy sends the request to an internal listener, which
+asks the activator. The configuration is JSON because the protobuf package lacks the composite
+cluster.
 """
 
 from __future__ import annotations
@@ -13,26 +14,45 @@ from pathlib import Path
 from typing import Any
 
 from envoy.config.cluster.v3 import cluster_pb2
+from envoy.config.core.v3 import base_pb2, config_source_pb2
 from envoy.config.listener.v3 import listener_pb2
-from envoy.config.route.v3 import route_components_pb2
+from envoy.config.route.v3 import route_components_pb2, route_pb2
 from envoy.extensions.filters.http.ext_proc.v3 import ext_proc_pb2
+from envoy.extensions.filters.network.http_connection_manager.v3 import (
+    http_connection_manager_pb2 as manager,
+)
+from envoy.extensions.upstreams.http.v3.http_protocol_options_pb2 import HttpProtocolOptions
 from google.protobuf.json_format import MessageToDict
 
 from ingressctl.api.knative import ports
 from ingressctl.core.autoscaling import interface
-from ingressctl.core.serving.activator import header_protocol, sidecar
+from ingressctl.core.serving.activator import header_protocol, sidecar, warm_load
 from ingressctl.providers.envoy.activation import activator as shared
+from ingressctl.providers.envoy.activation import warm_listener
 from ingressctl.providers.envoy.listener import listeners
 from ingressctl.providers.envoy.routing.routes import SAFE_RETRIES
-from ingressctl.providers.envoy.upstream import clusters
+from ingressctl.providers.envoy.upstream import backpressure, clusters
 
 Json = dict[str, Any]
+_Processors = dict[str, ext_proc_pb2.ExternalProcessor]
 
 _TYPES = "type.googleapis.com/envoy.extensions."
-_HTTP1, _H2C, _RETRY = "http1", "h2c", "retry"
-_CONNECT_SECONDS = 2
+
+HTTP1, H2C = "http1", "h2c"
+FALLBACK = "fallback"
+"""The cluster and internal listener for a warm request's second attempt."""
+
+COMPOSITE_CLUSTER = "envoy.clusters.composite"
+COMPOSITE_CONFIG = f"{_TYPES}clusters.composite.v3.ClusterConfig"
+CONNECT_SECONDS = 2
+READ_AHEAD_FILTER = "ingressctl.read-ahead"
+
+_RETRY, _XDS = "retry", "xds"
 _IDLE_SECONDS = 60
-_READ_AHEAD_FILTER = "ingressctl.read-ahead"
+_XDS_WINDOW_BYTES = 1 << 28
+_KEPT_STATS = (f"{warm_load.PREFIX}.", "http.activator.", "overload.", "server.")
+"""Other statistics are dropped, because every revision would add hundreds."""
+
 _CONNECTION_MONITOR = "envoy.resource_monitors.global_downstream_max_connections"
 _HEAP_MONITOR = "envoy.resource_monitors.fixed_heap"
 _HEAP_THRESHOLDS = {"shrink_heap": 0.85, "stop_accepting_requests": 0.95}
@@ -51,10 +71,21 @@ class BootstrapOptions:
 def build_bootstrap(options: BootstrapOptions) -> Json:
     """Return the bootstrap configuration."""
     processor = shared.build_processor_cluster(str(options.directory / sidecar.PROCESSOR_SOCKET))
-    upstreams = [processor, *_build_pod_clusters(), _build_retry_cluster()]
+    xds = _build_xds_cluster(options.directory / sidecar.XDS_SOCKET)
+    hops = (_RETRY, FALLBACK)
+    upstreams = [processor, xds, *_build_pod_clusters(), *map(_build_hop_cluster, hops)]
     inbound = [_build_port_listener(options.address, port) for port in options.listen_ports]
     internal = {"@type": f"{_TYPES}bootstrap.internal_listener.v3.InternalListener"}
+    # Bounded-load hashing reads the open requests of a cluster from its statistics.
+    kept = [*({"prefix": prefix} for prefix in _KEPT_STATS), {"suffix": ".upstream_rq_active"}]
     return {
+        "node": {"id": "activator", "cluster": "activator"},
+        "dynamic_resources": _build_dynamic_resources(),
+        "stats_config": {
+            "use_all_default_tags": False,
+            "stats_matcher": {"inclusion_list": {"patterns": kept}},
+        },
+        "cluster_manager": {"enable_deferred_cluster_creation": True},
         "admin": {"address": {"pipe": {"path": str(options.directory / sidecar.ADMIN_SOCKET)}}},
         "overload_manager": _build_overload_manager(options.max_heap_mib << 20),
         "stats_flush_on_admin": True,
@@ -64,89 +95,151 @@ def build_bootstrap(options: BootstrapOptions) -> Json:
             {"name": "envoy.bootstrap.internal_listener", "typed_config": internal}
         ],
         "static_resources": {
-            "listeners": [MessageToDict(one) for one in (*inbound, _build_retry_listener())],
-            "clusters": [*map(MessageToDict, upstreams), *map(_build_attempts, (_HTTP1, _H2C))],
+            "listeners": [MessageToDict(one) for one in (*inbound, *map(_build_hop, hops))],
+            "clusters": [*map(MessageToDict, upstreams), *map(_build_attempts, (HTTP1, H2C))],
         },
     }
 
 
-def _build_pod_clusters() -> list[cluster_pb2.Cluster]:
-    protocols = {
-        _HTTP1: clusters.build_http1_options(_IDLE_SECONDS),
-        _H2C: clusters.build_http2_options(),
+def build_xds_source() -> config_source_pb2.ConfigSource:
+    """Return the xDS source. Envoy must not listen before it has the activator's routes."""
+    source = clusters.build_ads_source()
+    source.initial_fetch_timeout.SetInParent()
+    return source
+
+
+def _build_dynamic_resources() -> Json:
+    reconnect = {"retry_back_off": {"base_interval": "0.05s", "max_interval": "0.2s"}}
+    return {
+        "ads_config": {
+            "api_type": "DELTA_GRPC",
+            "set_node_on_first_message_only": True,
+            "grpc_services": [{"envoy_grpc": {"cluster_name": _XDS, "retry_policy": reconnect}}],
+        },
+        "cds_config": MessageToDict(build_xds_source()),
     }
-    result = [shared.build_replica_cluster(name, options) for name, options in protocols.items()]
+
+
+def _build_xds_cluster(socket: Path) -> cluster_pb2.Cluster:
+    protocol = clusters.build_http2_options()
+    http2 = protocol.explicit_http_config.http2_protocol_options
+    http2.initial_stream_window_size.value = _XDS_WINDOW_BYTES
+    return shared.build_socket_cluster(_XDS, str(socket), protocol)
+
+
+def build_pod_protocol(name: str) -> HttpProtocolOptions:
+    """Return the options for `HTTP1` or `H2C`."""
+    if name == H2C:
+        return clusters.build_http2_options()
+    return clusters.build_http1_options(_IDLE_SECONDS)
+
+
+def _build_pod_clusters() -> list[cluster_pb2.Cluster]:
+    result = [shared.build_replica_cluster(name, build_pod_protocol(name)) for name in (HTTP1, H2C)]
     for cluster in result:
-        cluster.connect_timeout.seconds = _CONNECT_SECONDS
+        cluster.connect_timeout.seconds = CONNECT_SECONDS
     return result
 
 
-def _build_retry_cluster() -> cluster_pb2.Cluster:
-    cluster = clusters.build_base_cluster(_RETRY, clusters.build_downstream_options())
-    cluster.load_assignment.cluster_name = _RETRY
+def _build_hop_cluster(name: str) -> cluster_pb2.Cluster:
+    cluster = clusters.build_base_cluster(name, clusters.build_downstream_options())
+    backpressure.limit_requests(cluster, requests=0, uploads=0)
+    cluster.load_assignment.cluster_name = name
     endpoint = cluster.load_assignment.endpoints.add().lb_endpoints.add().endpoint
-    endpoint.address.envoy_internal_address.server_listener_name = _RETRY
+    endpoint.address.envoy_internal_address.server_listener_name = name
     return cluster
 
 
 def _build_attempts(protocol: str) -> Json:
     """Return the cluster that sends a first attempt to the pod and a second to be reassigned."""
     config = {
-        "@type": f"{_TYPES}clusters.composite.v3.ClusterConfig",
+        "@type": COMPOSITE_CONFIG,
         "clusters": [{"name": protocol}, {"name": _RETRY}],
     }
     return {
         "name": f"{protocol}-attempts",
         "lb_policy": "CLUSTER_PROVIDED",
-        "cluster_type": {"name": "envoy.clusters.composite", "typed_config": config},
+        "cluster_type": {"name": COMPOSITE_CLUSTER, "typed_config": config},
         "circuit_breakers": {"thresholds": [{"max_retries": clusters.UNLIMITED}]},
     }
 
 
 def _build_port_listener(address: str, port: int) -> listener_pb2.Listener:
-    listener = _build_listener(f"activator-{port}", is_retry=False)
+    http = _build_manager(_build_holding_processors())
+    warm_listener.configure(http, build_xds_source())
+    listener = shared.wrap_in_listener(f"activator-{port}", http)
     socket = listener.address.socket_address
     socket.address, socket.port_value = address, port
     socket.ipv4_compat = address == listeners.ALL_INTERFACES
     return listener
 
 
-def _build_retry_listener() -> listener_pb2.Listener:
-    listener = _build_listener(_RETRY, is_retry=True)
+def _build_hop(name: str) -> listener_pb2.Listener:
+    """Return the internal listener for the second attempt of a held request, or of a warm one."""
+    if name == FALLBACK:
+        processors = _build_holding_processors(sidecar.FALLBACK_METADATA)
+    else:
+        processors = {shared.PROCESSOR_FILTER: _build_later_processor(sidecar.RETRY_METADATA)}
+    http = _build_manager(processors)
+    http.route_config.CopyFrom(build_route_config(reads_ahead=name == FALLBACK))
+    listener = shared.wrap_in_listener(name, http)
     listener.internal_listener.SetInParent()
     return listener
 
 
-def _build_listener(name: str, *, is_retry: bool) -> listener_pb2.Listener:
-    routes = [*map(_build_pod_route, (_H2C, _HTTP1))]
-    if is_retry:
-        processors = {shared.PROCESSOR_FILTER: _build_processor(sidecar.RETRY_METADATA)}
-    else:
-        processors = {
-            shared.PROCESSOR_FILTER: _build_processor(),
-            _READ_AHEAD_FILTER: _build_processor(sidecar.READ_AHEAD_METADATA),
-        }
+def _build_manager(processors: _Processors) -> manager.HttpConnectionManager:
+    http = shared.build_connection_manager(processors)
+    # Knative answers 502 if a pod fails. Gateways may retry a 503, which would repeat the request.
+    http.local_reply_config.mappers.add(
+        filter={"response_flag_filter": {"flags": ["UF", "UC", "UR"]}}, status_code={"value": 502}
+    )
+    return http
+
+
+def build_route_config(*, reads_ahead: bool) -> route_pb2.RouteConfiguration:
+    """Return the routes that carry out the activator's decisions."""
+    routes = [*map(_build_pod_route, (H2C, HTTP1))]
+    if reads_ahead:
         routes += map(_build_read_ahead_route, (sidecar.READ_STREAMED, sidecar.READ_SIZED))
     # A new request matches only the last route, which leaves it with the small buffer.
     routes.append(
         route_components_pb2.Route(match={"prefix": "/"}, direct_response={"status": 500})
     )
-    http = shared.build_connection_manager(processors, routes)
-    # Knative answers 502 if a pod fails. Gateways may retry a 503, which would repeat the request.
-    http.local_reply_config.mappers.add(
-        filter={"response_flag_filter": {"flags": ["UF", "UC", "UR"]}}, status_code={"value": 502}
+    config = route_pb2.RouteConfiguration()
+    shared.set_routes(config, routes)
+    add_proxy_headers(config.virtual_hosts[0])
+    return config
+
+
+def add_proxy_headers(host: route_components_pb2.VirtualHost) -> None:
+    """Make the header changes that are the same for every request to a queue-proxy."""
+    host.request_headers_to_remove.extend(header_protocol.REVISION_HEADERS)
+    host.request_headers_to_add.add(
+        header={"key": header_protocol.PROXIED, "value": header_protocol.NAME},
+        append_action=base_pb2.HeaderValueOption.OVERWRITE_IF_EXISTS_OR_ADD,
     )
-    return shared.wrap_in_listener(name, http)
 
 
-def _build_processor(mark: str = "") -> ext_proc_pb2.ExternalProcessor:
-    """Return a filter that asks the activator. A `mark` identifies a request's later stream."""
+def _build_holding_processors(mark: str = "") -> _Processors:
+    return {
+        shared.PROCESSOR_FILTER: _build_processor(mark),
+        READ_AHEAD_FILTER: _build_later_processor(sidecar.READ_AHEAD_METADATA),
+    }
+
+
+def _build_processor(mark: str) -> ext_proc_pb2.ExternalProcessor:
+    """Return a filter that asks the activator. A `mark` tells it why."""
     processor = shared.build_processor({mark: "true"} if mark else {}, header_protocol.INSPECTED)
     processor.allow_mode_override = True
     processor.mutation_rules.allow_all_routing.value = True
-    if mark:  # the request's first stream reports its end
-        processor.processing_mode.response_trailer_mode = processor.processing_mode.SKIP
     processor.route_cache_action = processor.CLEAR
+    return processor
+
+
+def _build_later_processor(mark: str) -> ext_proc_pb2.ExternalProcessor:
+    """The request's first stream reports its end, so a later one need not."""
+    processor = _build_processor(mark)
+    processor.processing_mode.response_trailer_mode = processor.processing_mode.SKIP
     return processor
 
 
@@ -154,16 +247,16 @@ def _build_pod_route(protocol: str) -> route_components_pb2.Route:
     route = shared.build_route(f"{protocol}-attempts")
     route.route.retry_policy.retry_on = SAFE_RETRIES
     route.request_body_buffer_limit.value = sidecar.RETRY_BUFFER_BYTES
-    route.typed_per_filter_config[_READ_AHEAD_FILTER].Pack(
+    route.typed_per_filter_config[READ_AHEAD_FILTER].Pack(
         ext_proc_pb2.ExtProcPerRoute(disabled=True)
     )
-    _match_metadata(route, sidecar.H2C_KEY, {"bool_match": protocol == _H2C})
+    _match_metadata(route, sidecar.H2C_KEY, {"bool_match": protocol == H2C})
     return route
 
 
 def _build_read_ahead_route(limit: int) -> route_components_pb2.Route:
     """No request leaves on this route, but a direct response would ignore the buffer limit."""
-    route = shared.build_route(_HTTP1)
+    route = shared.build_route(HTTP1)
     # Envoy pauses a connection when its buffer is full, and would not see it close.
     route.request_body_buffer_limit.value = limit + 1
     _match_metadata(route, sidecar.READ_AHEAD_KEY, {"double_match": {"exact": limit}})

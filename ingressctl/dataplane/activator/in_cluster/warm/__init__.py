@@ -1,0 +1,1 @@
+"""The warm path, on which Envoy forwards requests without asking the activator."""

@@ -1,0 +1,82 @@
+"""Let a listener of the activator's Envoy find, count and refuse warm requests."""
+
+from __future__ import annotations
+
+from envoy.config.core.v3.config_source_pb2 import ConfigSource
+from envoy.config.route.v3.route_components_pb2 import Route
+from envoy.extensions.access_loggers.stats.v3 import stats_pb2
+from envoy.extensions.filters.network.http_connection_manager.v3 import (
+    http_connection_manager_pb2 as manager,
+)
+from envoy.extensions.http.early_header_mutation.header_mutation.v3.header_mutation_pb2 import (
+    HeaderMutation,
+)
+
+from ingressctl.core.autoscaling.interface import ENDPOINT_NAMESPACE
+from ingressctl.core.serving.activator import header_protocol, sidecar, warm_load
+from ingressctl.core.serving.activator.state import RevisionKey
+
+_REVISION, _LIMIT = (f"%METADATA(ROUTE:{ENDPOINT_NAMESPACE}:{key})%" for key in ("name", "limit"))
+_ERRORS = {
+    "UT": f"{_REVISION}: request timeout ({_LIMIT}s): the response did not start",
+    "UO": f"{_REVISION}: too much request data is pending: a burst of requests has used this "
+    "revision's share of the activator's memory",
+}
+"""The response bodies by Envoy's response flag. Only warm routes have timeouts and limits."""
+
+
+def configure(http: manager.HttpConnectionManager, source: ConfigSource) -> None:
+    """Select routes by the Knative-Serving headers, and keep the counters of `warm_load`."""
+    _set_request_id(http)
+    scopes = http.scoped_routes
+    scopes.name = "revisions"
+    extractor = {
+        "name": header_protocol.REQUEST_ID,
+        "element_separator": sidecar.SCOPE_END,
+        "index": 0,
+    }
+    scopes.scope_key_builder.fragments.add(header_value_extractor=extractor)
+    scopes.rds_config_source.CopyFrom(source)
+    scopes.scoped_rds.scoped_rds_config_source.CopyFrom(source)
+
+    http.access_log_options.flush_access_log_on_new_request = True
+    route = {warm_load.ROUTE_TAG: "%ROUTE_NAME%"}
+    outcome = {warm_load.OUTCOME_TAG: warm_load.OUTCOME_FORMAT}
+    _add_counter(http, "DownstreamStart", warm_load.STARTED, route, "START_TIME")
+    _add_counter(http, "DownstreamEnd", warm_load.ENDED, outcome | route, "EMIT_TIME")
+
+    for flag, text in _ERRORS.items():
+        http.local_reply_config.mappers.add(
+            filter={"response_flag_filter": {"flags": [flag]}},
+            body_format_override={"text_format_source": {"inline_string": text}},
+        )
+
+
+def describe_route(route: Route, key: RevisionKey, limit: float) -> None:
+    """Store what the error responses of a warm route say."""
+    values = {"name": str(key), "limit": f"{limit:g}"}
+    route.metadata.filter_metadata[ENDPOINT_NAMESPACE].update(values)
+
+
+def _set_request_id(http: manager.HttpConnectionManager) -> None:
+    """Unlike %REQ%, CEL joins repeated headers, so that a client's value cannot come first."""
+    value = "/".join(
+        f"%CEL(request.headers['{name}'])%" for name in header_protocol.REVISION_HEADERS
+    )
+    option = {
+        "header": {"key": header_protocol.REQUEST_ID, "value": value},
+        "append_action": "OVERWRITE_IF_EXISTS_OR_ADD",
+    }
+    extension = http.early_header_mutation_extensions.add(name="request-id")
+    extension.typed_config.Pack(HeaderMutation(mutations=[{"append": option}]))
+
+
+def _add_counter(
+    http: manager.HttpConnectionManager, event: str, name: str, tags: dict[str, str], time: str
+) -> None:
+    stat = {"name": name, "tags": [{"name": tag, "value_format": tags[tag]} for tag in tags]}
+    config = stats_pb2.Config(
+        stat_prefix=warm_load.PREFIX, counters=[{"stat": stat, "value_format": f"%{time}(%s%3f)%"}]
+    )
+    log = http.access_log.add(name=name, filter={"log_type_filter": {"types": [event]}})
+    log.typed_config.Pack(config, deterministic=True)

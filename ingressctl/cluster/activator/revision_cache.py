@@ -120,7 +120,8 @@ class RevisionCache:
     @property
     def is_synced(self) -> bool:
         """Whether every kind has been listed once."""
-        self._is_synced |= {informer.state for informer in self._informers} == {"live"}
+        if not self._is_synced:
+            self._is_synced = {informer.state for informer in self._informers} == {"live"}
         return self._is_synced
 
     def get(self, key: RevisionKey) -> RevisionState | None:

@@ -47,7 +47,9 @@ class Admission:
         now = asyncio.get_running_loop().time
         end = now() + limit
         try:
-            async with asyncio.timeout_at(end - _compute_margin(limit)) as deadline:
+            async with asyncio.timeout(None) as deadline:
+                if not self._throttler.has_free_slot:
+                    deadline.reschedule(end - _compute_margin(limit))
                 self.endpoint = await self._throttler.acquire(self._key)
                 self.result, forwarded = "forwarded", now()
                 last = forwarded + once_started if once_started else end

@@ -7,7 +7,8 @@ Bodies never leave Envoy.
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
+from functools import lru_cache
 from http import HTTPStatus
 from types import MappingProxyType
 from typing import NamedTuple
@@ -28,6 +29,9 @@ _GRPC_CODES = {
     HTTPStatus.GATEWAY_TIMEOUT: _GRPC_DEADLINE_EXCEEDED,
 }
 _NO_HEADERS: Mapping[str, str] = MappingProxyType({})
+_MAX_CACHED_BYTES = 1024
+
+_Pairs = tuple[tuple[str, object], ...]
 
 
 class Target(NamedTuple):
@@ -36,6 +40,7 @@ class Target(NamedTuple):
     endpoint: str
     is_h2c: bool = False
     headers: Mapping[str, str] = _NO_HEADERS
+    request_id: str = ""
 
 
 class Request:
@@ -55,33 +60,36 @@ class Request:
     @staticmethod
     async def receive(call: Call) -> Request:
         """Read the request that a call is about."""
-        message = ProcessingRequest.FromString(await call.read())
+        message = ProcessingRequest.FromString(await call.read()).request_headers
         headers: dict[str, str] = {}
-        for header in message.request_headers.headers.headers:
-            value, earlier = header.raw_value.decode("latin-1"), headers.get(header.key)
-            headers[header.key] = value if earlier is None else f"{earlier},{value}"
-        is_complete = message.request_headers.end_of_stream or header_protocol.UPGRADE in headers
+        for header in message.headers.headers[:]:
+            name, value = header.key, header.raw_value.decode("latin-1")
+            headers[name] = f"{headers[name]},{value}" if name in headers else value
+        is_complete = message.end_of_stream or header_protocol.UPGRADE in headers
         return Request(call, headers, has_body=not is_complete)
 
     def forward(self, target: Target, *, reports_start: bool = False) -> None:
         """Send the request on. `reports_start` adds an event for the response's headers."""
-        metadata = {interface.ENDPOINT_KEY: target.endpoint, sidecar.H2C_KEY: target.is_h2c}
-        self._resume(metadata, target.headers, reports_start=reports_start)
+        metadata = (interface.ENDPOINT_KEY, target.endpoint), (sidecar.H2C_KEY, target.is_h2c)
+        self._resume(metadata, target.headers, target.request_id, reports_start=reports_start)
 
-    def read_ahead(self, limit: int, headers: Mapping[str, str]) -> None:
+    def read_ahead(self, limit: int, request_id: str) -> None:
         """Make Envoy read up to `limit` bytes of the body, and ask again on another stream."""
-        self._resume({sidecar.READ_AHEAD_KEY: limit}, headers, reports_start=True)
+        self._resume(((sidecar.READ_AHEAD_KEY, limit),), {}, request_id, reports_start=True)
 
     def _resume(
-        self, metadata: Mapping[str, object], headers: Mapping[str, str], *, reports_start: bool
+        self, metadata: _Pairs, headers: Mapping[str, str], request_id: str, *, reports_start: bool
     ) -> None:
-        response = ProcessingResponse(request_headers={})
-        _add_headers(response.request_headers.response.header_mutation, headers)
-        response.dynamic_metadata[interface.ENDPOINT_NAMESPACE] = metadata
-        if reports_start:
-            mode = response.mode_override
-            mode.response_header_mode = mode.response_trailer_mode = mode.SEND
-        self.call.write(response.SerializeToString())
+        """Encoding is slow and only the ID is new for each request, so the rest is cached."""
+        is_small = sum(map(len, headers.values())) <= _MAX_CACHED_BYTES
+        encode = _encode_resumption if is_small else _encode_resumption.__wrapped__
+        message = encode(metadata, tuple(headers.items()), reports_start=reports_start)
+        if request_id:  # protobuf merges concatenated messages
+            response = ProcessingResponse()
+            mutation = response.request_headers.response.header_mutation
+            _add_headers(mutation, [(header_protocol.REQUEST_ID, request_id)])
+            message += response.SerializeToString()
+        self.call.write(message)
 
     async def pass_response_event(self) -> None:
         """Wait for the response's headers or trailers, and let them pass."""
@@ -95,14 +103,27 @@ class Request:
         response = ProcessingResponse(
             immediate_response={"status": {"code": status.value}, "body": body.encode()}
         )
-        _add_headers(response.immediate_response.headers, headers)
+        _add_headers(response.immediate_response.headers, headers.items())
         if status in _GRPC_CODES:
             response.immediate_response.grpc_status.status = _GRPC_CODES[status]
         self.call.write(response.SerializeToString())
 
 
-def _add_headers(mutation: HeaderMutation, headers: Mapping[str, str]) -> None:
-    for name, value in headers.items():
+@lru_cache(maxsize=4096)
+def _encode_resumption(
+    metadata: _Pairs, headers: tuple[tuple[str, str], ...], *, reports_start: bool
+) -> bytes:
+    response = ProcessingResponse(request_headers={})
+    _add_headers(response.request_headers.response.header_mutation, headers)
+    response.dynamic_metadata[interface.ENDPOINT_NAMESPACE] = dict(metadata)
+    if reports_start:
+        mode = response.mode_override
+        mode.response_header_mode = mode.response_trailer_mode = mode.SEND
+    return bytes(response.SerializeToString())
+
+
+def _add_headers(mutation: HeaderMutation, headers: Iterable[tuple[str, str]]) -> None:
+    for name, value in headers:
         if value:
             option = mutation.set_headers.add()
             option.header.key, option.header.raw_value = name, value.encode("latin-1")

@@ -119,7 +119,6 @@ class _Connection(asyncio.Protocol):
         self._loop = asyncio.get_running_loop()
         self._decoder = _MetadataDecoder()
         self._calls: dict[int, Call] = {}
-        self._tasks: set[asyncio.Task[None]] = set()
         self._input = self._block = b""
         self._output: list[bytes] = []
         self._skipped, self._unacked, self._last_stream = _PREFACE_BYTES, 0, 0
@@ -160,14 +159,15 @@ class _Connection(asyncio.Protocol):
             self._write(_DATA, 0, call.id, data[start : start + _MAX_FRAME_BYTES])
 
     def close(self) -> list[asyncio.Task[None]]:
-        """Close the connection, and return the handlers that have not ended yet."""
-        for call in self._calls.values():
-            call.task.cancel()
+        """Close the connection, and return the handlers that were cancelled."""
+        tasks = [call.task for call in self._calls.values()]
+        for task in tasks:
+            task.cancel()
         self._calls.clear()
         self._connections.discard(self)
         self._flush()
         self._transport.close()
-        return list(self._tasks)
+        return tasks
 
     def _handle_frame(self, kind: int, flags: int, stream: int, payload: bytes) -> None:
         call = self._calls.get(stream)
@@ -186,8 +186,8 @@ class _Connection(asyncio.Protocol):
             del self._calls[stream]
             call.task.cancel()
         if flags & _END_STREAM and (call := self._calls.get(stream)):
-            self._finish(call, _OK)
-            call.task.cancel()
+            # After the handler's first step, so that it still ends the call.
+            self._loop.call_soon(call.task.cancel)
 
     def _handle_control_frame(self, kind: int, flags: int, stream: int, payload: bytes) -> None:
         if kind == _WINDOW_UPDATE and not stream:
@@ -226,19 +226,19 @@ class _Connection(asyncio.Protocol):
         self._last_stream = stream
         self._write(_HEADERS, _END_HEADERS, stream, _RESPONSE_HEADERS)
         call = self._calls[stream] = Call(self, stream, metadata)
-        call.task = self._loop.create_task(self._handle(call))
-        self._tasks.add(call.task)
-        call.task.add_done_callback(lambda _: self._handle_exit(call))
+        call.task = self._loop.create_task(self._run(call))
 
-    def _handle_exit(self, call: Call) -> None:
-        task = call.task
-        del call.task  # the task's traceback refers to the call
-        self._tasks.remove(task)
-        error = None if task.cancelled() else task.exception()
-        if error is not None:
-            _log.error("a request failed in the activator", exc_info=error)
-        if call.id in self._calls:
-            self._finish(call, _INTERNAL if error else _OK)
+    async def _run(self, call: Call) -> None:
+        trailers = _OK
+        try:
+            await self._handle(call)
+        except asyncio.CancelledError:
+            pass  # stored in the task, it would form a reference cycle for every request
+        except Exception:
+            _log.exception("a request failed in the activator")
+            trailers = _INTERNAL
+        if call.id in self._calls:  # Envoy usually resets the stream first
+            self._finish(call, trailers)
 
     def _finish(self, call: Call, trailers: bytes) -> None:
         del self._calls[call.id]

@@ -39,6 +39,9 @@ class LoadBalancer:
 
     def pick(self, endpoints: Sequence[str], running: Mapping[str, int], limit: int) -> str | None:
         """Return an endpoint with fewer than `limit` running requests. 0 means no limit."""
+        if len(endpoints) == 1:  # the most common case behind an activator
+            self._turn = 1
+            return None if 0 < limit <= running[endpoints[0]] else endpoints[0]
         if self._turn >= len(endpoints) or self._policy is Policy.FIRST_AVAILABLE:
             self._turn = 0
         rotated = (*endpoints[self._turn :], *endpoints[: self._turn])

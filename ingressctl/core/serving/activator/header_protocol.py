@@ -41,7 +41,7 @@ INSPECTED = (
 """The only request headers that Envoy shows to the activator."""
 
 NAME = "activator"
-_LENGTH = re.compile(r"[0-9]{1,20}")
+_MAX_LENGTH_DIGITS = 20
 _SERVICE_HOST = re.compile(r"([^.]+)\.([^.]+)\.svc(?:\.[^:]*)?(?::\d+)?")
 
 
@@ -99,8 +99,8 @@ def read_revision_host(headers: Headers) -> RevisionKey | None:
 
 def read_content_length(headers: Headers) -> int | None:
     """Return the size of the body, or None if it is unknown."""
-    match = _LENGTH.fullmatch(headers.get(CONTENT_LENGTH, ""))
-    return int(match[0]) if match else None
+    text = headers.get(CONTENT_LENGTH, "")
+    return int(text) if text.isdecimal() and len(text) <= _MAX_LENGTH_DIGITS else None
 
 
 def is_grpc(headers: Headers) -> bool:

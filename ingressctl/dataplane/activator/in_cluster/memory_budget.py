@@ -51,11 +51,11 @@ class MemoryBudget:
         """Set memory aside for a request until `release`. Raises UnavailableError."""
         own = self._by_revision[key]
         share = self._compute_share(key)
-        reservation = _estimate(request, will_wait=will_wait)
-        is_guess = header_protocol.read_content_length(request.headers) is None
-        if self._total and is_guess and own + reservation.size > share // 2:
+        length = header_protocol.read_content_length(request.headers)
+        reservation = _estimate(request, length, will_wait=will_wait)
+        if self._total and length is None and own + reservation.size > share // 2:
             # Most such bodies are small, so they must not fill the share with guesses.
-            reservation = _estimate(request, will_wait=False)
+            reservation = _estimate(request, length, will_wait=False)
         if self._total and own + reservation.size > share:
             raise UnavailableError(
                 f"too much request data is pending: this revision may use {share >> 20} MiB "
@@ -97,7 +97,7 @@ class MemoryBudget:
             del self._by_revision[key]
 
 
-def _estimate(request: Request, *, will_wait: bool) -> Reservation:
+def _estimate(request: Request, length: int | None, *, will_wait: bool) -> Reservation:
     """A waiting request's body is read ahead, because a client's disconnect queues behind it.
 
     That is unnecessary for gRPC, whose cancellation overtakes the body, and for a body too large
@@ -105,7 +105,6 @@ def _estimate(request: Request, *, will_wait: bool) -> Reservation:
     """
     if not request.has_body:
         return Reservation(_REQUEST_BYTES)
-    length = header_protocol.read_content_length(request.headers)
     if length is None:
         if will_wait and not header_protocol.is_grpc(request.headers):
             return Reservation(_REQUEST_BYTES + sidecar.READ_STREAMED, sidecar.READ_STREAMED)

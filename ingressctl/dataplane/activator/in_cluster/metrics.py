@@ -28,7 +28,8 @@ class ActivatorMetrics:
     def __init__(self, count_stats_clients: Callable[[], int]) -> None:
         self._registry = CollectorRegistry()
         ProcessCollector(registry=self._registry)
-        self.requests = self._add_counter("requests", "Finished requests.", (*_REVISION, "result"))
+        self._results: dict[RevisionKey, dict[str, Counter]] = {}
+        self._requests = self._add_counter("requests", "Finished requests.", (*_REVISION, "result"))
         self._warm = self._add_counter(
             "warm_requests", "Finished requests that Envoy handled by itself.", _REVISION
         )
@@ -61,18 +62,26 @@ class ActivatorMetrics:
         self._pods.labels(*key).set_function(lambda: len(throttler.endpoints))
         self._reserved.labels(*key).set_function(lambda: budget.get_usage(key))
 
+    def count_requests(self, key: RevisionKey, result: str, count: int = 1) -> None:
+        """Count finished requests. Series are cached, because finding one costs more than that."""
+        series = self._results.setdefault(key, {})
+        if result not in series:
+            series[result] = self._requests.labels(*key, result)
+        series[result].inc(count)
+
     def count_warm_requests(self, key: RevisionKey, results: Mapping[str, int]) -> None:
         """Count finished warm requests by result."""
         for result, count in results.items():
-            self.requests.labels(*key, result).inc(count)
+            self.count_requests(key, result, count)
             self._warm.labels(*key).inc(count)
             for _ in range(0 if result == "unavailable" else count):
                 self.hold_seconds.observe(0)
 
     def remove_revision(self, key: RevisionKey) -> None:
         """Drop all series of a revision."""
+        self._results.pop(key, None)
         gauges = (self._held, self._running, self._pods, self._reserved)
-        for metric in (self.requests, self._warm, self.retries, *gauges):
+        for metric in (self._requests, self._warm, self.retries, *gauges):
             metric.remove_by_labels(dict(zip(_REVISION, key, strict=True)))
 
     def render(self) -> bytes:

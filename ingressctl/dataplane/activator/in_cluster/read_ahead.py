@@ -9,7 +9,6 @@ from __future__ import annotations
 
 import asyncio
 
-from ingressctl.core.serving.activator.header_protocol import REQUEST_ID
 from ingressctl.dataplane.activator.ext_proc import Request, Target
 
 
@@ -21,7 +20,7 @@ class ReadAheadRequest(Request):
     def __init__(self, first: Request, request_id: str, limit: int) -> None:
         super().__init__(first.call, first.headers, has_body=True)
         self._target: asyncio.Future[Target] = asyncio.get_running_loop().create_future()
-        first.read_ahead(limit, {REQUEST_ID: request_id})
+        first.read_ahead(limit, request_id)
 
     def forward(self, target: Target, *, reports_start: bool = False) -> None:
         """Send the request on. The start of its response is always reported."""

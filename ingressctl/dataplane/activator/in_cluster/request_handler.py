@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import asyncio
-import secrets
+import random
 import time
 from collections.abc import Callable
 from dataclasses import dataclass
@@ -125,9 +125,9 @@ class RequestHandler:
             reservation = self._budget.reserve(key, request, will_wait=will_wait)
         except UnavailableError as error:
             request.respond(HTTPStatus.SERVICE_UNAVAILABLE, f"{key}: {error}")
-            self._metrics.requests.labels(*key, "unavailable").inc()
+            self._metrics.count_requests(key, "unavailable")
             return
-        request_id = f"{sidecar.HELD_SCOPE}{sidecar.SCOPE_END}{secrets.token_hex(8)}"
+        request_id = f"{sidecar.HELD_SCOPE}{sidecar.SCOPE_END}{random.getrandbits(64):016x}"
         if reservation.read_ahead:
             request = ReadAheadRequest(request, request_id, reservation.read_ahead)
 
@@ -144,7 +144,7 @@ class RequestHandler:
             del self._open[request_id]
             self._budget.release(key, reservation)
             if self._table.get(key) is pods:
-                self._metrics.requests.labels(*key, admission.result).inc()
+                self._metrics.count_requests(key, admission.result)
 
     async def _hold_read_ahead(self, request: Request) -> None:
         original = self._open.get(request.headers.get(REQUEST_ID, ""))
@@ -183,4 +183,4 @@ def _build_target(headers: Headers, request_id: str, endpoint: str, state: Revis
     """An upgrade always uses HTTP/1, because the queue-proxy has no WebSocket over HTTP/2."""
     changes = header_protocol.build_forwarded_headers(headers, endpoint, state)
     is_h2c = state.spec.is_h2c and header_protocol.UPGRADE not in headers
-    return Target(endpoint, is_h2c, {**changes, REQUEST_ID: request_id})
+    return Target(endpoint, is_h2c, changes, request_id)

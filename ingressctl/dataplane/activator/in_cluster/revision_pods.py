@@ -70,8 +70,9 @@ class RevisionPods:
 
     def start_probing(self) -> None:
         """Probe the addresses that are not usable yet. Call this for each new request."""
-        for address in self._targets - self._tasks.keys():
-            self._tasks[address] = asyncio.create_task(self._keep_probing(address))
+        for address in self._targets:
+            if address not in self._tasks:
+                self._tasks[address] = asyncio.create_task(self._keep_probing(address))
 
     def close(self, cause: str) -> None:
         """Stop probing and reject the held requests."""

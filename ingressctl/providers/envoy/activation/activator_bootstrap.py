@@ -50,8 +50,10 @@ READ_AHEAD_FILTER = "ingressctl.read-ahead"
 _RETRY, _XDS = "retry", "xds"
 _IDLE_SECONDS = 60
 _XDS_WINDOW_BYTES = 1 << 28
-_KEPT_STATS = (f"{warm_load.PREFIX}.", "http.activator.", "overload.", "server.")
-"""Other statistics are dropped, because every revision would add hundreds."""
+_KEPT_STATS = (f"{warm_load.PREFIX}.", "overload.", "server.")
+_KEPT_GAUGES = ("_rq_active", ".downstream_cx_tx_bytes_buffered")
+"""The drain and bounded-load hashing read these gauges. Other statistics are dropped, because every
+revision would add hundreds."""
 
 _CONNECTION_MONITOR = "envoy.resource_monitors.global_downstream_max_connections"
 _HEAP_MONITOR = "envoy.resource_monitors.fixed_heap"
@@ -76,8 +78,7 @@ def build_bootstrap(options: BootstrapOptions) -> Json:
     upstreams = [processor, xds, *_build_pod_clusters(), *map(_build_hop_cluster, hops)]
     inbound = [_build_port_listener(options.address, port) for port in options.listen_ports]
     internal = {"@type": f"{_TYPES}bootstrap.internal_listener.v3.InternalListener"}
-    # Bounded-load hashing reads the open requests of a cluster from its statistics.
-    kept = [*({"prefix": prefix} for prefix in _KEPT_STATS), {"suffix": ".upstream_rq_active"}]
+    kept = [{"prefix": one} for one in _KEPT_STATS] + [{"suffix": one} for one in _KEPT_GAUGES]
     return {
         "node": {"id": "activator", "cluster": "activator"},
         "dynamic_resources": _build_dynamic_resources(),

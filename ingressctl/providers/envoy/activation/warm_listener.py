@@ -78,5 +78,11 @@ def _add_counter(
     config = stats_pb2.Config(
         stat_prefix=warm_load.PREFIX, counters=[{"stat": stat, "value_format": f"%{time}(%s%3f)%"}]
     )
-    log = http.access_log.add(name=name, filter={"log_type_filter": {"types": [event]}})
+    is_not_held = {
+        "name": header_protocol.REQUEST_ID,
+        "string_match": {"prefix": sidecar.HELD_SCOPE + sidecar.SCOPE_END},
+        "invert_match": True,
+    }
+    filters = [{"log_type_filter": {"types": [event]}}, {"header_filter": {"header": is_not_held}}]
+    log = http.access_log.add(name=name, filter={"and_filter": {"filters": filters}})
     log.typed_config.Pack(config, deterministic=True)

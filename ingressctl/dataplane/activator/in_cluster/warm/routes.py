@@ -56,12 +56,10 @@ class WarmRoutes:
 
     def record_request(self, key: RevisionKey, pods: RevisionPods, headers: Headers) -> None:
         """Learn from a request that the activator accepted."""
+        if pods.state.spec.container_concurrency:
+            return
         host = headers.get(header_protocol.HOST, "").lower()
-        if (
-            pods.state.spec.container_concurrency
-            or not header_protocol.read_revision_headers(headers)
-            or not _HOST.fullmatch(host)
-        ):
+        if not (header_protocol.read_revision_headers(headers) and _HOST.fullmatch(host)):
             return
         candidate = self._candidates.get(key)
         if candidate is None:

@@ -140,8 +140,29 @@ async def test_revision_headers_from_a_public_client_reach_no_other_revision(bed
 
     # No route sets the headers on the way to a revision's own Service.
     assert (await fetch(session, "revision.example.org"))[1]["version"] == "one"
-    refusal = await fetch(session, "revision.example.org", headers=forged)
-    assert refusal == (400, "the Host and headers name different revisions")
+    status, body = await fetch(session, "revision.example.org", headers=forged)
+    if layer is network_layers.ENVOY:  # its public listener removes the headers
+        assert (status, body["version"]) == (200, "one")
+    else:
+        assert (status, body) == (400, "the Host and headers name different revisions")
+
+
+async def test_warm_requests_skip_the_activator_and_still_scale_the_revision(bed, session):
+    scaling = {"autoscaling.knative.dev/target": "2", "autoscaling.knative.dev/max-scale": "2"}
+    deploy(bed, build_service("warm", "one", annotations=scaling))
+    host, pods = get_public_host("warm"), set()
+
+    async def fetch_warm(path):
+        status, echoed = await fetch(session, host, path)
+        assert (status, echoed["headers"]["host"]) == (200, host)
+        is_warm = echoed["headers"]["x-ingressctl-activator-request"] == f"{NAMESPACE}/warm-one"
+        return echoed["pod"] if is_warm else None
+
+    async with asyncio.timeout(client.SECONDS):
+        while not all([await fetch_warm("/") for _ in range(10)]):
+            await asyncio.sleep(0.2)
+        while len(pods - {None}) < 2:
+            pods.update(await asyncio.gather(*(fetch_warm("/slow?seconds=1") for _ in range(12))))
 
 
 async def test_draining_an_activator_loses_no_request(bed, gateway, session):

@@ -36,6 +36,10 @@ RATIOS = {
     "ready_ratio": "ready_p50_ms",
     "periodic_ratio": "periodic_p50_ms",
     "cold_ratio": "cold_p50_ms",
+    "warm_cpu_ratio": "warm_cpu_ms",
+    "warm_rps_ratio": "warm_rps",
+    "limited_cpu_ratio": "limited_cpu_ms",
+    "limited_rps_ratio": "limited_rps",
     "memory_ratio": "memory_mib",
     "fill_ratio": "fill_seconds",
 }
@@ -53,6 +57,7 @@ async def measure(bed: Bed, stack: Stack, address: str, options: argparse.Namesp
         measurements = Measurements(bed, stack, api, gateway)
         figures = await measurements.time_cold_starts(options.cold_starts)
         figures |= await measurements.count_hops()
+        figures |= await measurements.load_activator(address)
         log_figures(figures)
         if options.size:
             figures |= await measurements.fill(options.size)

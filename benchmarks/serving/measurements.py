@@ -11,6 +11,7 @@ from typing import Any, NamedTuple
 
 import aiohttp
 
+from benchmarks.router import load
 from benchmarks.serving import services, stacks
 from benchmarks.serving.stacks import Stack
 from e2e.bed.bed import Bed
@@ -23,6 +24,8 @@ Figures = dict[str, float]
 LOAD_SECONDS = (1.0, 2.0)
 """The range of a model's load time, which varies so that no polling interval is favored."""
 WARM_REQUESTS = 500
+CONNECTIONS = 32
+LOAD_TEST_SECONDS = 15
 SETTLE_SECONDS = 5
 IDLE_SECONDS = 30
 
@@ -83,6 +86,30 @@ class Measurements:
             figures[f"{mode}_p50_ms"] = _median_ms(seconds)
         return figures
 
+    async def load_activator(self, address: str) -> Figures:
+        """Saturate one pod through the gateway at `address` and the activator.
+
+        The limit is never reached, but makes the activator count each request against it.
+        """
+        limits = {"warm": 0, "limited": 2 * CONNECTIONS}
+        scaling = {"min-scale": "1", "max-scale": "1", "target-burst-capacity": "-1"}
+        built = {name: services.build(name, scaling) for name in limits}
+        for name, service in built.items():
+            service["spec"]["template"]["spec"]["containerConcurrency"] = limits[name]
+        await services.deploy(self._api, built.values())
+        pids = stacks.list_processes(self._bed, *self._stack.components["activator"])
+        figures: Figures = {}
+        for name in limits:
+            request = f"GET / HTTP/1.1\r\nHost: {client.get_public_host(name)}\r\n\r\n".encode()
+            await load.send_load((address, 80), request, CONNECTIONS, SETTLE_SECONDS)
+            used = sum(map(processes.read_cpu_seconds, pids))
+            result = await load.send_load((address, 80), request, CONNECTIONS, LOAD_TEST_SECONDS)
+            used = sum(map(processes.read_cpu_seconds, pids)) - used
+            figures[f"{name}_cpu_ms"] = used * 1000 / result["requests"]
+            figures[f"{name}_rps"] = result["rps"]
+            figures[f"{name}_errors"] = result["errors"]
+        return figures
+
     async def fill(self, size: int) -> Figures:
         """Create `size` Services at zero, then measure the resting control plane."""
         began = time.monotonic()
@@ -111,17 +138,17 @@ class Measurements:
         await services.deploy(
             self._api,
             (
-                services.build(name, services.IDLE, load, **container)
-                for name, load in loads.items()
+                services.build(name, services.IDLE, seconds, **container)
+                for name, seconds in loads.items()
             ),
         )
         await asyncio.sleep(SETTLE_SECONDS)
         starts = []
-        for name, load in loads.items():
+        for name, seconds in loads.items():
             began = time.monotonic()
             times, now = await self._fetch(name), time.monotonic()
             starts.append(
-                _Start(now - times["ready_at"], now - times["listening_at"], now - began - load)
+                _Start(now - times["ready_at"], now - times["listening_at"], now - began - seconds)
             )
             await asyncio.sleep(0.5)
         return starts

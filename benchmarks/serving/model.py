@@ -34,6 +34,7 @@ class Handler(BaseHTTPRequestHandler):
 
 if __name__ == "__main__":
     time.sleep(float(os.environ["LOAD_SECONDS"]))
+    ThreadingHTTPServer.request_queue_size = 128  # the load test opens its connections at once
     server = ThreadingHTTPServer(("127.0.0.1", int(os.environ["PORT"])), Handler)
     Handler.listening_at = time.monotonic()
     server.serve_forever()

@@ -27,9 +27,11 @@ class Client:
         self.http2, self.calls = H2Connection(), 0
         self.http2.initiate_connection()
         self.reader = self.writer = None
+        self.metadata = []
 
     async def echo(self, call):
         self.calls += 1
+        self.metadata.append(call.metadata)
         try:
             while True:
                 call.write(await call.read())
@@ -102,3 +104,19 @@ async def test_a_reset_that_arrives_with_the_headers_does_not_affect_other_calls
     client.http2.send_data(3, frame(b"kept"))
     client.flush()
     assert (await client.read(9), client.calls) == (frame(b"kept"), 1)
+
+
+async def test_the_same_header_block_means_new_metadata_after_the_table_changed(client):
+    marks = ["a", "a", "a", "b", "b", "b", "a"]
+    for number, mark in enumerate(marks):
+        client.http2.send_headers(2 * number + 1, [*HEADERS, ("x-mark", mark)])
+    client.flush()
+    await eventually("the handlers start", lambda: client.calls == len(marks))
+    assert client.metadata == [{"x-mark": mark} for mark in marks]
+
+
+async def test_a_call_ends_when_the_client_stops_accepting_data(client):
+    await client.open(1)
+    for _ in range(4):  # with their prefixes, these are one byte more than the window
+        client.writer.write(b"\0\x40\0\0\0\0\0\0\1" + frame(bytes(16_379)))
+    await eventually("the handler is cancelled", lambda: not client.calls)

@@ -14,6 +14,7 @@ from collections import Counter, defaultdict
 from dataclasses import dataclass, field
 
 from ingressctl.core.serving.activator.state import RevisionKey
+from ingressctl.core.serving.activator.stats_stream import PERIOD_SECONDS
 from ingressctl.core.serving.activator.warm_route import SizeClass, parse_route_name
 
 PREFIX = "warm"
@@ -30,6 +31,7 @@ OUTCOME_FORMAT = (
 _RESULTS = {"UO": "unavailable", "UT": "timeout", "DT": "timeout"}
 
 _SECOND_ATTEMPT = "2"
+_PERIOD_MS = PERIOD_SECONDS * 1000
 _MODULUS = 1 << 64
 """A counter wraps around after ten million requests."""
 
@@ -61,7 +63,7 @@ class WarmMeter:
         """Return the revisions with load, from the admin API's text and the Unix time in ms."""
         lines = set(text.splitlines())
         changes = self._list_changes(lines - self._lines)
-        elapsed = max(1, now - self._sampled) if self._sampled else 1000
+        elapsed = now - self._sampled if 0 < self._sampled < now else _PERIOD_MS
         self._lines, self._sampled = lines, now
         if not self._has_baseline:
             self._has_baseline, self._active = True, _count_open(changes, now)

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import contextlib
+import logging
 import time
 from collections.abc import Awaitable, Callable, Mapping
 
@@ -15,6 +16,8 @@ from ingressctl.core.serving.activator.state import RevisionKey
 from ingressctl.core.serving.activator.warm_load import WarmLoad
 
 _MAX_UNSENT_REPORTS = 2000
+
+_log = logging.getLogger(__name__)
 
 
 class LoadReporter:
@@ -44,7 +47,10 @@ class LoadReporter:
             # Mid-second, so that jitter cannot move a report to the autoscaler's next bucket.
             await asyncio.sleep(period / 10)
             await asyncio.sleep((period / 2 - time.time()) % period)
-            await prepare()
+            try:
+                await prepare()
+            except Exception:  # without reports, the autoscaler would start no pods
+                _log.exception("internal error in the activator")
             self._publish(self._tracker.end_period(time.monotonic()))
 
     async def handle_stats(self, request: web.Request) -> web.StreamResponse:

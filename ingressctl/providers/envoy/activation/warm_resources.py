@@ -174,8 +174,8 @@ def _build_routes(warm: WarmRoute, cluster: str, *, is_hashed: bool) -> Iterator
     action.retry_policy.retry_on = SAFE_RETRIES
     if not timeouts.is_long:
         action.retry_policy.per_try_timeout.seconds = max(1, int(timeouts.from_arrival))
-    longest = min(max(1, int(timeouts.once_started)), _MAX_SECONDS)
-    action.max_stream_duration.max_stream_duration.seconds = longest
+    # With max_stream_duration, Envoy would overwrite a gRPC client's deadline.
+    action.timeout.seconds = min(max(1, int(timeouts.once_started)), _MAX_SECONDS)
     if is_hashed:
         action.hash_policy.add(header={"header_name": affinity.HEADER})
     for size, matchers in _SIZE_MATCHERS:

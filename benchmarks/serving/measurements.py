@@ -97,7 +97,8 @@ class Measurements:
         for name, service in built.items():
             service["spec"]["template"]["spec"]["containerConcurrency"] = limits[name]
         await services.deploy(self._api, built.values())
-        pids = stacks.list_processes(self._bed, *self._stack.components["activator"])
+        activator = self._stack.components["activator"]
+        pids = await asyncio.to_thread(stacks.list_processes, self._bed, *activator)
         figures: Figures = {}
         for name in limits:
             request = f"GET / HTTP/1.1\r\nHost: {client.get_public_host(name)}\r\n\r\n".encode()

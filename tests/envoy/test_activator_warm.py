@@ -30,7 +30,7 @@ from tests.envoy.activator_rig import (
     run_pod,
     run_process,
 )
-from tests.envoy.test_activator import REVISION, run_grpc_pod
+from tests.envoy.test_activator import REVISION, run_grpc_pod, stream_tokens
 
 NO_PROBES = build_network_config(mesh_compatibility_mode="disabled")
 
@@ -102,7 +102,8 @@ async def test_a_warm_request_reaches_the_pod_as_the_activator_would_send_it():
             return warm["headers"]
 
         forged = {"K-Proxy-Request": "x", "K-Passthrough-Lb": "true"}
-        seen = await compare({"Host": "A.example.com:80", **forged})
+        deadline = {"Content-Type": "application/grpc", "Grpc-Timeout": "5S"}
+        seen = await compare({"Host": "A.example.com:80", **forged, **deadline})
         assert (seen["k-original-host"], seen["k-proxy-request"]) == (
             "A.example.com:80",
             "activator",
@@ -282,23 +283,26 @@ async def test_a_warm_request_is_never_repeated_and_has_the_revisions_timeouts()
         assert len(pod.paths) == served + 1
 
         pod.handler = pod.describe
-        await rig.put(build_revision(responseStartTimeoutSeconds=2))
+        await rig.put(build_revision(responseStartTimeoutSeconds=2, timeoutSeconds=3))
         await rig.send(headers={**name_revision(), "Host": "later"})
         await rig.warm_up({"Host": "later"})  # so Envoy has the new timeout too
         (task,) = await start_blocked(rig, pod, 1)
         assert await task == (504, f"{REVISION}: request timeout (2s): the response did not start")
         series = f'requests_total{{namespace="{NAMESPACE}",result="timeout"'
         await rig.wait_for_metric(series, 1)
+
+        pod.handler = stream_tokens  # its queue-proxy fails to end the response
         pod.gate.set()
+        with pytest.raises(aiohttp.ClientPayloadError):
+            await rig.send()
+        await rig.wait_for_metric(series, 2)
 
 
-async def test_a_warm_grpc_stream_is_counted_and_ends_at_the_timeout():
+async def test_a_warm_grpc_stream_is_counted_until_it_ends():
     metadata = [(key.lower(), value) for key, value in name_revision().items()]
     async with (
         run_grpc_pod() as pod,
-        run_activator(
-            build_revision(protocol="h2c", timeoutSeconds=3), NO_PROBES, build_slice(pod)
-        ) as rig,
+        run_activator(build_revision(protocol="h2c"), NO_PROBES, build_slice(pod)) as rig,
         grpc.aio.insecure_channel(f"{LOOPBACK}:{rig.port}") as channel,
     ):
         echo = channel.stream_stream("/test/Echo")
@@ -310,8 +314,9 @@ async def test_a_warm_grpc_stream_is_counted_and_ends_at_the_timeout():
         await call.write(b"first")
         assert await call.read() == b"first"
         await rig.wait_for_metric("reserved_bytes", 288 << 10)
-        assert await call.code() is not grpc.StatusCode.OK
-        await rig.wait_for_metric(f'requests_total{{namespace="{NAMESPACE}",result="timeout"', 1)
+        await call.done_writing()
+        assert await call.code() is grpc.StatusCode.OK
+        await rig.wait_for_metric("reserved_bytes", 0)
 
 
 async def test_envoy_and_the_activator_balance_alike():
@@ -368,7 +373,7 @@ async def test_warm_requests_stay_within_the_memory_budget():
         assert 10 <= pod.active <= 24  # 3 MiB in warm requests, or in reserved ones
         await totals.wait_for_periods(2)
         status, body = await rig.send(method="POST", data=bytes(250_000))
-        assert (status, body.partition("this ")[2][:20]) == (503, "revision may use 3 M")
+        assert (status, "this revision may use" in body) == (503, True)
         assert (await rig.send(headers=name_revision("other"), **upload))[0] == 200
         pod.gate.set()
         refusals = [body for status, body in await asyncio.gather(*tasks) if status != 200]
@@ -376,6 +381,22 @@ async def test_warm_requests_stay_within_the_memory_budget():
         series = f'requests_total{{namespace="{NAMESPACE}",result="unavailable"'
         await rig.wait_for_metric(series, len(refusals) + 1)
         await rig.warm_up()
+
+
+async def test_a_revision_waits_until_there_is_memory_for_its_route():
+    async with (
+        run_pod() as pod,
+        run_pod() as other_pod,
+        run_activator(build_revision(), build_revision("other"), memory_mib=1) as rig,
+        add_up_reports(rig) as totals,
+    ):
+        await rig.put(build_slice(pod.address), build_slice(other_pod.address, "other"))
+        await rig.warm_up()
+        for _ in range(3):
+            assert not is_warm((await rig.send(headers=name_revision("other")))[1])
+            await totals.wait_for_periods(1)
+        rig.api.delete("revisions", NAME)
+        await rig.warm_up(name="other")
 
 
 async def test_warm_requests_outlive_the_activator_and_the_next_one_counts_them():

@@ -22,14 +22,13 @@ STARTED, ENDED = "started", "ended"
 ROUTE_TAG, OUTCOME_TAG = "route", "outcome"
 """The counters are ``warm.started.route.NAME`` and ``warm.ended.outcome.OUTCOME.route.NAME``."""
 
-OUTCOME_FORMAT = (
-    "%UPSTREAM_REQUEST_ATTEMPT_COUNT%,%RESPONSE_FLAGS%,"
-    "%CEL(response.code_details == 'max_duration_timeout' ? 'DT' : '')%"
-)
-"""Envoy sets no response flag when a stream reaches its maximum duration."""
+OUTCOME_FORMAT = "%UPSTREAM_REQUEST_ATTEMPT_COUNT%,%RESPONSE_CODE_DETAILS%"
 
-_RESULTS = {"UO": "unavailable", "UT": "timeout", "DT": "timeout"}
-
+_RESULTS = {
+    "upstream_per_try_timeout": "timeout",
+    "response_timeout": "timeout",
+    "upstream_reset_before_response_started{overflow}": "unavailable",
+}
 _SECOND_ATTEMPT = "2"
 _PERIOD_MS = PERIOD_SECONDS * 1000
 _MODULUS = 1 << 64
@@ -114,7 +113,5 @@ def _count_open(totals: dict[_Route, list[tuple[str, int]]], now: int) -> dict[_
 
 
 def _find_result(outcome: str) -> str:
-    attempts, *flags = outcome.split(",")
-    if attempts == _SECOND_ATTEMPT:
-        return ""
-    return next((_RESULTS[flag] for flag in flags if flag in _RESULTS), "forwarded")
+    attempts, _, details = outcome.partition(",")
+    return "" if attempts == _SECOND_ATTEMPT else _RESULTS.get(details, "forwarded")

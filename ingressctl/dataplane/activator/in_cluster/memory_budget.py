@@ -23,6 +23,10 @@ _STREAMED_BYTES = 256 << 10
 _WARM_BYTES = {size: _REQUEST_BYTES + body for size, body in MAX_BODY_BYTES.items()}
 """Only the size class of a warm request is known."""
 
+_ROUTE_BYTES = 128 << 10
+_ROUTE_SHARE = 5
+"""What Envoy needs for a warm revision. All of them may take a fifth of the total."""
+
 
 class Reservation(NamedTuple):
     """The bytes set aside for a request, and how much of its body Envoy may read ahead."""
@@ -39,7 +43,7 @@ class MemoryBudget:
 
     def __init__(self, total: int) -> None:
         self._total = total
-        self._used = 0
+        self._used = self._routes = 0
         self._by_revision: Counter[RevisionKey] = Counter()
         self._warm: dict[RevisionKey, int] = {}
 
@@ -67,6 +71,19 @@ class MemoryBudget:
     def release(self, key: RevisionKey, reservation: Reservation) -> None:
         """Return a request's memory."""
         self._add(key, -reservation.size)
+
+    def reserve_route(self) -> bool:
+        """Set memory aside for one more warm revision, and return whether that was possible."""
+        if self._total and (self._routes + 1) * _ROUTE_BYTES > self._total // _ROUTE_SHARE:
+            return False
+        self._routes += 1
+        self._used += _ROUTE_BYTES
+        return True
+
+    def release_route(self) -> None:
+        """Return the memory of a revision that is no longer warm."""
+        self._routes -= 1
+        self._used -= _ROUTE_BYTES
 
     def list_warm_limits(self) -> dict[SizeClass, int]:
         """Return how many warm requests fill the largest share. This bounds a sudden burst."""

@@ -50,10 +50,6 @@ class WarmRoutes:
         self._candidates: dict[RevisionKey, _Candidate] = {}
         xds.publish(None, warm_resources.build_default_resources())
 
-    def is_warm(self, key: RevisionKey) -> bool:
-        """Return whether the revision has a route."""
-        return key in self._candidates and self._candidates[key].route is not None
-
     def record_request(self, key: RevisionKey, pods: RevisionPods, headers: Headers) -> None:
         """Learn from a request that the activator accepted."""
         if pods.state.spec.container_concurrency:
@@ -78,7 +74,7 @@ class WarmRoutes:
 
     def handle_change(self, key: RevisionKey) -> None:
         """Update or remove a revision's route at once, if it has one."""
-        if self.is_warm(key):
+        if key in self._candidates and self._candidates[key].route:
             self._update(key)
 
     def update_all(self) -> None:
@@ -92,15 +88,22 @@ class WarmRoutes:
 
     def remove(self, key: RevisionKey) -> None:
         """Forget a revision."""
-        self._candidates.pop(key, None)
-        self._xds.publish(key, {})
+        if candidate := self._candidates.pop(key, None):
+            self._publish(key, candidate, None)
 
     def _update(self, key: RevisionKey) -> None:
         candidate = self._candidates[key]
-        if (route := self._build_route(key, candidate)) != candidate.route:
-            candidate.route = route
-            resources = warm_resources.build_resources(route, self._options) if route else {}
-            self._xds.publish(key, resources)
+        self._publish(key, candidate, self._build_route(key, candidate))
+
+    def _publish(self, key: RevisionKey, candidate: _Candidate, route: WarmRoute | None) -> None:
+        if route == candidate.route or not (candidate.route or self._budget.reserve_route()):
+            return
+        if route is None:
+            self._budget.release_route()
+        candidate.route = route
+        self._xds.publish(
+            key, warm_resources.build_resources(route, self._options) if route else {}
+        )
 
     def _build_route(self, key: RevisionKey, candidate: _Candidate) -> WarmRoute | None:
         state, endpoints = candidate.pods.state, candidate.pods.throttler.endpoints

@@ -241,6 +241,18 @@ BENCHMARKS = (
         runs=1,
     ),
     Benchmark(
+        "activator-cpu",
+        ("-m", "benchmarks.activator_cpu", "1000"),
+        (
+            ("warm_cpu_ms", "activator pod: CPU per warm request", "ms", ""),
+            ("limited_cpu_ms", "activator pod: CPU per limited request", "ms", ""),
+            ("held_cpu_ms", "activator pod: CPU per held request", "ms", ""),
+            ("many_cpu_ms", "1,000 warm revisions: CPU per request", "ms", ""),
+            ("many_mib", "1,000 warm revisions: memory of the pod", "MiB", ""),
+        ),
+        runs=1,
+    ),
+    Benchmark(
         "activator",
         ("-m", "benchmarks.activator", "5000"),
         (
@@ -302,6 +314,12 @@ BENCHMARKS = (
             ("ready_ratio", "pod ready to first response: ingressctl / Knative", "", "<= 1"),
             ("periodic_ratio", "the same with a periodic readiness probe", "", "<= 1"),
             ("cold_ratio", "cold start without the model's load: ingressctl / Knative", "", ""),
+            ("warm_cpu_ratio", "activator CPU per warm request: ingressctl / Knative", "", "<= 1"),
+            ("warm_rps_ratio", "warm requests per second: ingressctl / Knative", "", ">= 1"),
+            ("limited_cpu_ratio", "with containerConcurrency, CPU: ingressctl / Knative", "", ""),
+            ("limited_rps_ratio", "the same, requests per second", "", ""),
+            ("ingressctl_warm_errors", "warm requests: failures under load", "", "0"),
+            ("ingressctl_limited_errors", "limited requests: failures under load", "", "0"),
             ("knative_memory_mib", "1,000 Services, control plane: Knative", "MiB", ""),
             ("ingressctl_memory_mib", "1,000 Services, control plane: ingressctl", "MiB", ""),
             ("memory_ratio", "1,000 Services, memory: ingressctl / Knative", "", "<= 1"),

@@ -30,6 +30,8 @@ _OPTIONS = (
     ("grpc.max_send_message_length", -1),
     # Two processes would share the port otherwise, and each serve some Envoys.
     ("grpc.so_reuseport", 0),
+    # By default, the gateway's keepalive pings would close an idle connection after 150 seconds.
+    ("grpc.http2.max_ping_strikes", 0),
 )
 
 

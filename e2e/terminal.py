@@ -22,6 +22,7 @@ INSTALLATION = tuple(
 )
 SCALE_TO_ZERO = ROOT / "docs" / "knative" / "scale-to-zero.md"
 AUTHENTICATION = ROOT / "docs" / "guides" / "authentication.md"
+SIZING = ROOT / "docs" / "operations" / "sizing.md"
 TIMEOUT_SECONDS = 420
 
 # Simulated pods share the host's files, so a volume at /tmp could hide this checkout.

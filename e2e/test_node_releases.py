@@ -8,12 +8,11 @@ import pytest
 from e2e import stub, terminal
 from e2e.bed import poll
 from e2e.node import workloads
-from e2e.terminal import SCALE_TO_ZERO, Terminal
+from e2e.terminal import SCALE_TO_ZERO, SIZING, Terminal
 
 pytestmark = pytest.mark.full
 
-SIZING = terminal.ROOT / "docs" / "operations" / "sizing.md"
-TEAMS = {"east": "team-a", "west": "team-c"}
+TEAMS = {"east": "team-a", "west": "team-b"}
 # The node has too few CPUs for the requests of two replicas each.
 ONE_REPLICA = "--set replicas=1,gateway.replicas=1,knativeServing.activator.replicas=1"
 
@@ -33,8 +32,8 @@ def find_gateway(node, release):
 
 def test_each_release_wakes_and_serves_only_its_own_services(node):
     shell = Terminal(node)
-    for team in "abcd":
-        node.kubectl("create", "namespace", f"team-{team}")
+    for team in TEAMS.values():
+        node.kubectl("create", "namespace", team)
     crds = terminal.read_commands("Install", SCALE_TO_ZERO)[0].splitlines()[:2]
     script, _ = terminal.read_commands("Divide a cluster among releases", SIZING)
     shell.run("\n".join(crds))

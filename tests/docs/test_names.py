@@ -18,6 +18,7 @@ OTHER_PROGRAM = re.compile(r"(\S*/)?(kubectl|helm|curl|pip|python|make|pytest|po
 
 # Flags of other programs that appear without their command.
 FOREIGN_FLAGS = {
+    "--alias",
     "--connect-to",
     "--field-manager",
     "--kube-version",

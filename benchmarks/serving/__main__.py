@@ -10,19 +10,19 @@ from __future__ import annotations
 import argparse
 import asyncio
 import json
-import os
 import sys
 import tempfile
 from pathlib import Path
 
 import aiohttp
 
+from benchmarks import isolation
 from benchmarks.controller import log_figures, log_progress
 from benchmarks.serving import services, stacks
 from benchmarks.serving.measurements import Figures, Measurements
 from benchmarks.serving.stacks import Stack
 from e2e.bed import bed as beds
-from e2e.bed import crds, gateways, go_build, prerequisites, programs
+from e2e.bed import gateways, prerequisites, programs
 from e2e.bed.bed import Bed
 from e2e.pods.runtime import PodRuntime
 from e2e.scale import cluster
@@ -44,8 +44,6 @@ RATIOS = {
     "fill_ratio": "fill_seconds",
 }
 """The figures that are also reported as ingressctl's divided by Knative's."""
-ISOLATED = "INGRESSCTL_BENCH_ISOLATED"
-"""The environment variable that is set inside the network namespace."""
 
 
 async def measure(bed: Bed, stack: Stack, address: str, options: argparse.Namespace) -> Figures:
@@ -77,19 +75,9 @@ def run_stack(stack: Stack, logs: Path, options: argparse.Namespace) -> Figures:
     return {f"{stack.name}_{name}": value for name, value in figures.items()}
 
 
-def isolate() -> None:
-    """Restart in a private network namespace. Raises UnavailableError."""
-    for program in PROGRAMS:  # nothing can be downloaded from inside
-        go_build.ensure_built(program)
-    crds.load_all()
-    command = [sys.executable, "-m", "e2e.pods.private", *sys.orig_argv]
-    os.execvpe(command[0], command, {**os.environ, ISOLATED: "1"})
-
-
 def run(options: argparse.Namespace) -> Figures:
     """Measure the stacks and compare them. Raises UnavailableError."""
-    if ISOLATED not in os.environ:
-        isolate()
+    isolation.enter(PROGRAMS)
     figures: Figures = {}
     with tempfile.TemporaryDirectory() as logs:
         for name in [options.only] if options.only else STACKS:

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from ingressctl.api.formats import spelling
 from ingressctl.api.refs import Kind, Raw, Ref, controller_of, ref_of, uid_of
-from ingressctl.core.kinds import SECRET, SERVICE
+from ingressctl.core.kinds import KNATIVE_SERVICE, SECRET, SERVICE
 from ingressctl.core.snapshot import Reader, Snapshot
 
 _INSTALLERS: dict[Kind, tuple[str, ...]] = {
@@ -42,7 +42,7 @@ def is_missing(ref: Ref, reads: Reader, *, port: int = 0) -> bool:
         return True
     if not has_peers or may_be_installed(ref.namespace, reads.world):
         return False
-    if kind not in (SERVICE, SECRET):
+    if kind not in (SERVICE, SECRET, KNATIVE_SERVICE):
         return True
     # Most Services and Secrets have nothing to do with routing, such as those of a database.
     return any(_may_be_meant(obj, ref, port) for obj in reads.world.list(kind, ref.namespace))
@@ -69,11 +69,13 @@ def _get_target_namespace(obj: Raw, path: tuple[str, ...]) -> str:
 
 
 def _may_be_meant(obj: Raw, wanted: Ref, port: int) -> bool:
-    """Return whether a reference to `wanted` may be a mistake for this Service or Secret."""
+    """Return whether a reference to `wanted` may be a mistake for this object."""
     name = ref_of(obj).name
     extends = name.startswith(f"{wanted.name}-") or wanted.name.startswith(f"{name}-")
     if controller_of(obj):  # it is generated, so only its name counts
         is_alike = extends
+    elif wanted[:2] == KNATIVE_SERVICE:
+        is_alike = False
     elif wanted[:2] == SECRET:
         is_alike = obj.get("type") == "kubernetes.io/tls"
     else:

@@ -254,6 +254,14 @@ DEFINITIONS = (
     ),
     FindingDefinition("IC3328", "error", "invalid route", "{judge} rejects {text}", "{remedy}"),
     FindingDefinition(
+        "IC3329",
+        "warning",
+        "local gateway not configured",
+        "Knative mode forwards requests to the local gateway, but ingress.{setting} is not set, "
+        "so all of them fail",
+        "set {setting} in the ingress key of inferenceservice-config, such as {example}",
+    ),
+    FindingDefinition(
         "IC3401",
         "error",
         "backend port not found",

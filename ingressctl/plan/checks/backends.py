@@ -76,6 +76,8 @@ def _list_istio_destinations(ref: Ref, obj: Raw, context: CheckContext) -> Itera
 def _check_services(context: CheckContext) -> Iterator[Finding]:
     """Report the Services that are known to be missing."""
     for source, target, port in dict.fromkeys(list_backends(context)):
+        if not target.name and source in context.owners:
+            continue  # IC3329 names the setting that is missing
         if text := missing_services.describe_if_missing(
             target.namespace, target.name, context.world, port=port, settings=context.settings
         ):

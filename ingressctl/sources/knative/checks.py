@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 
+from ingressctl.api.kserve import configmaps
 from ingressctl.api.refs import Ref, is_alias
 from ingressctl.core import naming
 from ingressctl.core.kinds import CONFIG_MAP, KNATIVE_SERVICE, SERVICE
@@ -15,12 +16,17 @@ from ingressctl.core.table import Request, TableRule, apply_filters, set_headers
 from ingressctl.sources.knative import domain_mappings, gateways
 
 _PROVIDERS = ("istio", "gateway_api")
+_WITHOUT_HOP = ("contour", "ingress")
+"""The providers that do not address the local gateway themselves."""
 
 
 def check(context: CheckContext) -> Iterator[Finding]:
-    """Report unclaimed domains, mismatched local gateways and missing Host rewrites."""
-    for ref, _ in context.list_objects(domain_mappings.KIND):
+    """Report unservable domains, unset or mismatched local gateways and missing Host rewrites."""
+    yield from _check_unset_gateway(context)
+    for ref, obj in context.list_objects(domain_mappings.KIND):
         step = context.steps.get(ref)
+        if not (step and step.errors):
+            yield from domain_mappings.check_target(obj, context.reads)
         if step and any(error.path == "metadata.name" for error in step.errors):
             continue  # the DomainMapping's reconciler has reported the claim
         if finding := domain_mappings.check_claim(ref, context.reads):
@@ -31,24 +37,41 @@ def check(context: CheckContext) -> Iterator[Finding]:
         yield from _check_forwarded_hosts(context, local)
 
 
+def _list_hops(context: CheckContext) -> Iterable[tuple[Ref, str, External]]:
+    """Return each owner and provider with the gateway that its routes forward to."""
+    return dict.fromkeys(
+        (owner, result.outcome.provider, split.target)
+        for owner, result in context.steps.items()
+        for route in result.outcome.routes
+        for group in route.groups
+        for rule in group.rules
+        for split in rule.splits
+        if isinstance(split.target, External) and split.role == "gateway"
+    )
+
+
+def _check_unset_gateway(context: CheckContext) -> Iterator[Finding]:
+    for owner, provider, target in _list_hops(context):
+        # Envoy serves the local gateway's routes itself, so it needs its name and no address.
+        setting, value = (
+            ("localGateway", target.entry)
+            if provider == "envoy"
+            else ("localGatewayService", target.host)
+        )
+        if not value and provider not in _WITHOUT_HOP:
+            example = configmaps.KSERVE_DEFAULTS["ingress"][setting]
+            yield Finding.of("IC3329", owner, setting=setting, example=example)
+
+
 def _check_local_gateway(context: CheckContext, local: dict[str, str]) -> Iterator[Finding]:
     config = Ref(*CONFIG_MAP, context.settings.knative_namespace, "config-istio")
     if context.world.get(config) is None:
         return
     hosts = route_tables.load("istio", context).hosts
     shared = {entry for host in hosts if local.keys() & host.entries for entry in host.entries}
-    targets = dict.fromkeys(
-        (owner, split.target)
-        for owner, result in context.steps.items()
-        if result.outcome.provider == "istio"
-        for route in result.outcome.routes
-        for group in route.groups
-        for rule in group.rules
-        for split in rule.splits
-        if isinstance(split.target, External)
-    )
-    for owner, target in targets:
-        if target.entry not in {"", *local, *shared} and target.host not in local.values():
+    for owner, provider, target in _list_hops(context):
+        is_served = target.entry in {"", *local, *shared} or target.host in local.values()
+        if provider == "istio" and not is_served:
             yield Finding.of("IC3323", owner, config, entry=target.entry, local=", ".join(local))
 
 

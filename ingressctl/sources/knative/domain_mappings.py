@@ -2,8 +2,11 @@
 
 from __future__ import annotations
 
-from ingressctl.api.refs import Raw, Ref, owner_of, ref_of
-from ingressctl.core import model, naming
+from collections.abc import Iterator
+
+from ingressctl.api.refs import Raw, Ref, group_of, owner_of, ref_of
+from ingressctl.core import model, naming, presence
+from ingressctl.core.kinds import KNATIVE_SERVICE
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.routing import knative_hosts
 from ingressctl.core.serving.resources import DOMAIN_MAPPING
@@ -59,3 +62,15 @@ def check_claim(ref: Ref, reads: Reader) -> Finding | None:
         return None
     why = f"it belongs to namespace {holder}" if holder else "none was found"
     return Finding.of("IC3322", ref, host=ref.name, namespace=ref.namespace, why=why)
+
+
+def check_target(obj: Raw, reads: Reader) -> Iterator[Finding]:
+    """Report a DomainMapping whose Knative Service is known to be missing."""
+    ref, fields = ref_of(obj), get_spec(obj).get("ref")
+    if not isinstance(fields, dict) or not fields.get("name"):
+        return
+    kind = group_of(str(fields.get("apiVersion") or "")), str(fields.get("kind"))
+    target = Ref(*kind, ref.namespace, str(fields["name"]))
+    if kind == KNATIVE_SERVICE and presence.is_missing(target, reads):
+        backend = f"{target} is not in the input"
+        yield Finding.of("IC3307", ref, path="spec.ref", backend=backend, status=404)

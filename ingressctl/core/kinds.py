@@ -21,6 +21,8 @@ POD: Kind = ("", "Pod")
 COLLECTOR: Kind = ("opentelemetry.io", "OpenTelemetryCollector")
 SECRET: Kind = ("", "Secret")
 CONFIG_MAP: Kind = ("", "ConfigMap")
+FLUX_KUSTOMIZATION: Kind = ("kustomize.toolkit.fluxcd.io", "Kustomization")
+ARGO_APPLICATION: Kind = ("argoproj.io", "Application")
 
 
 @dataclass(frozen=True, slots=True)

@@ -2,6 +2,8 @@
 
 from pathlib import Path
 
+import pytest
+
 from tests.cli.cli_runner import run
 
 EXAMPLES = Path(__file__).parents[2] / "examples"
@@ -25,3 +27,15 @@ def test_explain_honors_ignore():
     flags = ("--against", "none", "--assume", "ready")
     assert "IC5002" in run(*command, *flags).out
     assert "IC5002" not in run(*command, *flags, "--ignore", "IC5002").out
+
+
+@pytest.mark.parametrize(
+    "path", [*sorted(EXAMPLES.glob("*.yaml")), EXAMPLES / "demo"], ids=lambda path: path.name
+)
+def test_examples_have_no_warnings(path):
+    args = ("check", "-f", path, "--against", "none", "--fail-on", "warning")
+    model_host = "inferenceservice-config.ingress.modelHost=models.example.com"
+    done = run(*args, "--provider", "envoy", "--set", model_host)
+    assert done.code == 0, done.out
+    needs_gateway = path.stem in ("canary-step", "tag-routing", "rollout", "language-models")
+    assert run(*args).code == int(needs_gateway)

@@ -135,6 +135,8 @@ def build_each(
     )
     use_all = use_all and not _uses_cluster(base)
     names = files.choose_environments(input_flags.environment, printer, use_all=use_all)
+    if names[1:]:
+        printer.skip_repeated_notices()
     for name in names:
         loader = _Loader(input_flags, reconcile_flags, base, printer, settings, providers)
         loader.read(

@@ -30,7 +30,7 @@ def handle_missing(
         overlaid = overlay.delete(context.overlay, missing)
         settings = replace(context.settings, pruned=overlaid.deleted)
         return replace(context, overlay=overlaid, settings=settings)
-    if missing:
+    if missing := tuple(ref for ref in missing if ref not in context.overlay.generated):
         noun = "service" if all(ref[:2] in SERVICE_KINDS for ref in missing) else "object"
         notice = (
             f"left out {pluralize(len(missing), noun)} that the input lacks; "

@@ -70,6 +70,11 @@ class Printer:
         self.debug = output_flags.debug
         self.paint = Colorizer(should_colorize(output_flags.color, sys.stdout))
         self.paint_stderr = Colorizer(should_colorize(output_flags.color, sys.stderr))
+        self._printed: set[str] | None = None
+
+    def skip_repeated_notices(self) -> None:
+        """From now on, let `info` print each distinct line only once."""
+        self._printed = set()
 
     def print_lines(self, lines: Iterable[str]) -> None:
         """Print lines to stdout. A line break inside one of them is escaped."""
@@ -95,6 +100,10 @@ class Printer:
 
     def info(self, text: str) -> None:
         """Print a line to stderr unless -q is set."""
+        if self._printed is not None:
+            if text in self._printed:
+                return
+            self._printed.add(text)
         if not self.quiet:
             sys.stderr.write(f"{sanitize(text)}\n")
 

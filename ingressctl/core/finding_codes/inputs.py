@@ -110,7 +110,7 @@ DEFINITIONS = (
         "warning",
         "unsubstituted variable",
         "the variable {variable} is not substituted, so its name is checked in place of its value",
-        "substitute it first, for example with envsubst, or pass -R to apply Flux's postBuild",
+        "define it in Flux's postBuild, which -R applies, or substitute it first with envsubst",
     ),
     FindingDefinition(
         "IC1150",

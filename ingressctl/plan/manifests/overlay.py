@@ -14,7 +14,7 @@ from ingressctl.api.knative import config_mistakes
 from ingressctl.api.kserve import configmaps
 from ingressctl.api.refs import Raw, Ref, owner_of, ref_of
 from ingressctl.api.schemas import statuses
-from ingressctl.core.kinds import CONFIG_MAP, SECRET
+from ingressctl.core.kinds import ARGO_APPLICATION, CONFIG_MAP, FLUX_KUSTOMIZATION, SECRET
 from ingressctl.core.results.outcome import Finding, Origin
 from ingressctl.core.snapshot import Snapshot
 from ingressctl.plan.manifests import knative_operator, last_applied
@@ -68,6 +68,8 @@ class Overlay:
     """The inputs that a directory base lacks, and that its routes were generated with."""
     assumed: frozenset[Ref] = frozenset()
     """The base objects that only stand for a command-line flag."""
+    generated: frozenset[Ref] = frozenset()
+    """The base objects that a simulation created, and that no file defines."""
 
     def with_inputs(self, inputs: Iterable[InputObject]) -> Overlay:
         """Return the overlay of other input objects on the same base."""
@@ -159,7 +161,9 @@ def default_namespaces(
     documents: tuple[Document, ...], *, namespace: str, is_explicit: bool
 ) -> tuple[tuple[Document, ...], tuple[Diagnostic, ...]]:
     """Fill in missing namespaces, and return the documents with any notice about it."""
-    documents = tuple(Document(statuses.sanitize(item.obj), item.origin) for item in documents)
+    documents = tuple(
+        Document(statuses.sanitize(item.obj), item.origin, item.location) for item in documents
+    )
     unscoped = [document for document in documents if _is_missing_namespace(document.obj)]
     if not unscoped:
         return documents, ()
@@ -167,7 +171,7 @@ def default_namespaces(
     remedy = "" if is_explicit else "pass -n or set metadata.namespace to use another"
     notice = Diagnostic(text, remedy, unscoped[0].origin)
     namespaced = tuple(
-        Document(_with_namespace(document.obj, namespace), document.origin)
+        replace(document, obj=_with_namespace(document.obj, namespace))
         if _is_missing_namespace(document.obj)
         else document
         for document in documents
@@ -197,7 +201,8 @@ def _report_unknown_kinds(documents: tuple[Document, ...]) -> Iterable[Diagnosti
     for document in documents:
         ref = ref_of(document.obj)
         is_used = ref[:2] in registry.ADMISSION or ref[:2] == knative_operator.KNATIVE_SERVING
-        if not (kinds.is_known(ref[:2]) or is_used):
+        is_followed = bool(document.location) and ref[:2] in (FLUX_KUSTOMIZATION, ARGO_APPLICATION)
+        if not (kinds.is_known(ref[:2]) or is_used or is_followed):
             unknown.setdefault((ref.group, ref.kind), []).append(document)
     ignored = {
         identity: found

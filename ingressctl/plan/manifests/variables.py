@@ -7,9 +7,13 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 from typing import Any
 
-VARIABLE = re.compile(r"(?<!\$)\$\{(?P<name>[A-Za-z_]\w*)(?P<operator>[:=/-][^{}]*)?\}", re.ASCII)
-REMEDY = "substitute it first, for example with envsubst, or pass -R to apply Flux's postBuild"
+from ingressctl.api.kserve.rollout_plans import PLACEHOLDERS
+from ingressctl.api.kserve.rollouts import PLAN_ANNOTATION
 
+VARIABLE = re.compile(r"(?<!\$)\$\{(?P<name>[A-Za-z_]\w*)(?P<operator>[:=/-][^{}]*)?\}", re.ASCII)
+REMEDY = "define it in Flux's postBuild, which -R applies, or substitute it first with envsubst"
+
+_PLACEHOLDERS = frozenset(f"${{{name}}}" for name in PLACEHOLDERS)
 _DEFAULT = re.compile(r":?[=-](.*)", re.DOTALL)
 _REPLACEMENT = re.compile(r"/(/?)([^/]+)/(.*)")
 _NUMBER = re.compile(r"0|[1-9][0-9]{0,17}")
@@ -59,13 +63,21 @@ class Substitution:
         return value
 
 
+def find_placeholder(annotations: Mapping[str, str]) -> str:
+    """Return a placeholder of the rollout plan that is not escaped from substitution, or ""."""
+    found = (match[0] for match in VARIABLE.finditer(annotations.get(PLAN_ANNOTATION) or ""))
+    return next((variable for variable in found if variable in _PLACEHOLDERS), "")
+
+
 def iter_unsubstituted(
     value: Any, path: tuple[str | int, ...] = ()
 ) -> Iterator[tuple[tuple[str | int, ...], str]]:
     """Yield each variable with its field, except where a shell or another controller expands it."""
     if isinstance(value, str):
         if "${" in value:
-            yield from ((path, match[0]) for match in VARIABLE.finditer(value))
+            filled = _PLACEHOLDERS if path[-1:] == (PLAN_ANNOTATION,) else ()
+            found = (match[0] for match in VARIABLE.finditer(value))
+            yield from ((path, variable) for variable in found if variable not in filled)
     elif isinstance(value, list):
         for index, item in enumerate(value):
             yield from iter_unsubstituted(item, (*path, index))

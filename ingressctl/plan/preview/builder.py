@@ -150,6 +150,12 @@ class _PreviewRun:
         changed = (ref for ref, change in self.own.items() if change)
         self.touched = engine.ChangeSet((*changed, *self.pruned))
         self.after = self._simulate(self.overlay.world, settings, self._select_sources())
+        # A generated object without an owner reference, such as a claim, returns if it is needed.
+        self.pruned = {
+            ref: change
+            for ref, change in self.pruned.items()
+            if ref not in overlaid.generated or self.after.world.get(ref) != overlaid.base.get(ref)
+        }
         self.steps = {result.ref: result for result in self.after.steps}
         self.families = families.group(self.after, self.raw, settings)
 

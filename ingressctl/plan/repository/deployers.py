@@ -7,13 +7,13 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 from typing import Any
 
-from ingressctl.api.refs import Kind, Raw, ref_of
+from ingressctl.api.refs import Raw, ref_of
+from ingressctl.core.kinds import ARGO_APPLICATION, FLUX_KUSTOMIZATION
 
-FLUX_KUSTOMIZATION: Kind = ("kustomize.toolkit.fluxcd.io", "Kustomization")
-ARGO_APPLICATION: Kind = ("argoproj.io", "Application")
 MENTION = re.compile(rb"kustomize\.toolkit\.fluxcd\.io/v1|argoproj\.io/v1")
 """Matches the files that may contain a deployer."""
 
+_SUBSTITUTE_KEY = "kustomize.toolkit.fluxcd.io/substitute"
 _SHARED_FIELDS = ("namePrefix", "nameSuffix", "patches")
 
 
@@ -43,6 +43,15 @@ def read(obj: Raw) -> Iterator[Deployer]:
         for source in map(_as_mapping, _as_list(spec.get("sources")) or [spec.get("source")]):
             if source.get("path") and source.keys().isdisjoint(("helm", "chart", "plugin")):
                 yield _read_argo(source, namespace)
+
+
+def is_substituted(obj: Raw) -> bool:
+    """Return False if an object opts out of Flux's variables, with a label or an annotation."""
+    metadata = _as_mapping(obj.get("metadata"))
+    return all(
+        _as_mapping(metadata.get(key)).get(_SUBSTITUTE_KEY) != "disabled"
+        for key in ("labels", "annotations")
+    )
 
 
 def _read_flux(spec: Raw) -> Deployer:

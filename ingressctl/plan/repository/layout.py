@@ -141,6 +141,18 @@ def follow(
     return None
 
 
+def is_misspelled(deployer: Deployer, tree: Tree) -> bool:
+    """Return whether the tree has the parent directory of a deployer's path, but not the path."""
+    path = os.path.normpath(deployer.path.lstrip("/"))
+
+    def exists(name: str) -> bool:
+        targets = (os.path.normpath(os.path.join(root, name)) for root in tree.list_roots())
+        return any(map(tree.list_files, targets))
+
+    parent = os.path.dirname(path)
+    return bool(parent) and not exists(path) and exists(parent)
+
+
 def _list_resources(directory: str, tree: Tree, *, is_recursive: bool) -> Sequence[str]:
     """Return what a controller lists in the kustomization that it generates for a directory."""
     if kustomization.find(directory, tree):

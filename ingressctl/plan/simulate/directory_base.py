@@ -86,7 +86,8 @@ def deploy_base(
     base = base.overlay(
         (*_adopt_routes(simulation, base), *generated, *_list_deployed(simulation, base, settings))
     )
-    simulated = canaries.union(map(ref_of, generated)) if settings.replaces_serving else canaries
+    overlaid = replace(overlaid, generated=frozenset(map(ref_of, generated)))
+    simulated = canaries | overlaid.generated if settings.replaces_serving else canaries
     if simulation.steps:
         borrowed = (ref for ref in inputs if simulation.start.get(ref) and not base.get(ref))
         overlaid = replace(overlaid, borrowed=frozenset(borrowed))

@@ -98,3 +98,61 @@ def test_a_domain_change_in_the_operator_fails_the_gate(prefix):
         write_operator(config)
         done = run(*gate)
         assert (done.code, "oak.lab.corp.test" in done.out) == (1, True)
+
+
+def test_a_followed_deployer_is_not_called_ignored_and_a_misspelled_path_is_reported():
+    paths = {"oak": "./apps/oak", "typo": "./apps/oka", "foreign": "./deploy/prod"}
+    write({f"cluster/{name}.yaml": flux(name, path) for name, path in paths.items()})
+    write({"apps/oak/oak.yaml": ksvc(namespace="lab")})
+    notices = run("check", *ALL).err
+    assert "cluster/typo.yaml:1: the path ./apps/oka is not in the repository" in notices
+    assert notices.count("is not in the repository") == 1
+    assert "is ignored" not in notices
+    assert "is ignored" in run("check", "-f", "cluster").err
+
+
+@pytest.mark.parametrize(
+    ("placeholder", "annotations", "is_reported"),
+    [
+        ("${canary}", {}, True),
+        ("$${canary}", {}, False),
+        ("${canary}", {"kustomize.toolkit.fluxcd.io/substitute": "disabled"}, False),
+    ],
+)
+def test_flux_would_erase_a_rollout_placeholder(placeholder, annotations, is_reported):
+    gate = {"name": "up", "min": 1, "query": f'up{{service="{placeholder}"}}'}
+    plan = json.dumps({"steps": [{"weight": 100}], "gates": [gate]})
+    spec = {"predictor": {"model": {"modelFormat": {"name": "sklearn"}, "storageUri": "s3://a/b"}}}
+    model = obj("serving.kserve.io/v1beta1", "InferenceService", "oak", "lab", spec=spec)
+    model["metadata"]["annotations"] = {"ingressctl.dev/rollout": plan, **annotations}
+    deployer = flux("apps", "./apps", postBuild={"substitute": {"A": "b"}})
+    write({"cluster/apps.yaml": deployer, "apps/oak.yaml": model})
+    done = run("check", *ALL)
+    assert "IC1130" not in done.out
+    assert ("write $${canary}" in done.err) == is_reported
+
+
+@needs_kustomize
+def test_a_failed_build_names_only_the_overlay_and_the_cause():
+    patch = json.dumps([{"op": "add", "path": "/spec/typo/x", "value": 1}])
+    overlay = {"resources": ["oak.yaml"], "patches": [{"patch": patch, "target": {"name": "oak"}}]}
+    write({"cluster/apps.yaml": flux("apps", "./apps")})
+    write({"apps/oak.yaml": ksvc(), "apps/kustomization.yaml": overlay})
+    done = run("check", *ALL)
+    assert done.code == 2
+    assert "/apps: add operation does not apply" in done.err
+    assert '"/spec/typo/x"' in done.err
+    assert "accumulat" not in done.err
+    assert "command failed" not in done.err
+
+
+def test_environments_do_not_repeat_a_notice():
+    write(
+        {
+            f"{name}/oak.yaml": (ksvc(namespace="lab"), domain(f"{name}.test"))
+            for name in ("prod", "staging")
+        }
+    )
+    done = run("check", *ALL)
+    assert done.out.count("Environment ") == 2
+    assert done.err.count("simulating Knative Serving") == 1

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os.path
+import re
 import shutil
 import subprocess
 import tempfile
@@ -21,6 +22,9 @@ from ingressctl.plan.repository.kustomization import Build
 
 SECONDS = 120
 HELM_REMEDY = "pass --enable-helm to render charts"
+
+_KUBECTL_LOG_LINE = re.compile(r'^E\d{4} [^\]]*\] "command failed" err="(.*)"$')
+_OUTER_BASES = re.compile(r"^accumulating .*recursed accumulation of path '([^']*)'")
 
 
 def find_program() -> tuple[str, ...]:
@@ -102,7 +106,14 @@ def _run(program: tuple[str, ...], arguments: list[str], where: str, *, enable_h
         ) from None
     if result.returncode:
         lines = result.stderr.decode(errors="replace").strip().split("\n")
-        stderr = "; ".join(line for line in lines if not line.startswith("# Warning"))
+        stderr = "; ".join(_shorten(line) for line in lines if not line.startswith("# Warning"))
         remedy = HELM_REMEDY if "specify --enable-helm" in stderr else "correct the kustomization"
         raise CommandError.of(f"{' '.join(program)} failed: {stderr}", remedy, where)
     return result.stdout
+
+
+def _shorten(line: str) -> str:
+    """Remove kubectl's log header from an error, and all bases but the one that failed."""
+    if logged := _KUBECTL_LOG_LINE.match(line):
+        line = re.sub(r'\\(["\\])', r"\1", logged[1])
+    return _OUTER_BASES.sub(r"\1", line.removeprefix("error: "))

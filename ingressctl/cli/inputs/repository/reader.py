@@ -14,6 +14,7 @@ from ingressctl.cli.inputs.loaded_manifests import LoadedManifests
 from ingressctl.cli.inputs.repository.rendering import Renderer
 from ingressctl.core.kinds import CONFIG_MAP
 from ingressctl.plan.manifests import loader
+from ingressctl.plan.manifests.loader import Diagnostic
 from ingressctl.plan.manifests.variables import Substitution
 from ingressctl.plan.repository import deployers, layout
 from ingressctl.plan.repository.deployers import Deployer
@@ -103,6 +104,10 @@ class _Reader:
                     build, location = found[0], (*found[1], *unit.location)
                     substitution = self._find_variables(deployer, unit, location)
                     yield Unit(path, build, location, deployer.default_namespace, substitution)
+                elif layout.is_misspelled(deployer, tree):
+                    text = f"the path {deployer.path} is not in the repository, so it is not read"
+                    remedy = "correct it, unless it is in another repository"
+                    self.render(unit).notices.append(Diagnostic(text, remedy, document.origin))
 
     def _find_variables(
         self, deployer: Deployer, parent: Unit, location: tuple[str, ...]

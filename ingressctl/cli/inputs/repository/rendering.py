@@ -9,13 +9,20 @@ from contextlib import suppress
 from dataclasses import dataclass, field, replace
 from functools import partial
 
-from ingressctl.api.refs import Raw, ref_of
+from ingressctl.api.refs import Raw, annotations_of, ref_of
 from ingressctl.cli.exit_status import CommandError, Problem
 from ingressctl.cli.inputs.loaded_manifests import LoadedManifests
 from ingressctl.cli.inputs.repository import kustomize
 from ingressctl.core.results.outcome import Origin
-from ingressctl.plan.manifests import encoding, folder_filter, loader, yaml_parser, yaml_size
-from ingressctl.plan.manifests.loader import Diagnostic
+from ingressctl.plan.manifests import (
+    encoding,
+    folder_filter,
+    loader,
+    variables,
+    yaml_parser,
+    yaml_size,
+)
+from ingressctl.plan.manifests.loader import Diagnostic, Document
 from ingressctl.plan.repository import deployers
 from ingressctl.plan.repository.kustomization import Build
 from ingressctl.plan.repository.layout import Unit
@@ -60,6 +67,8 @@ class Renderer:
             pairs = ", ".join(f"{key}={text}" for key, text in unit.substitution.assumed.items())
             text = f"the values of some variables are not in the repository; assuming {pairs}"
             loaded.notices.append(Diagnostic(text, "", Origin(where)))
+        if unit.substitution:
+            loaded.warnings += _report_placeholders(loaded.documents)
         loaded.documents = [replace(item, location=unit.location) for item in loaded.documents]
         return loaded
 
@@ -145,8 +154,17 @@ def _prepare(unit: Unit, namespace: str, obj: Raw) -> Raw:
         elif unit.default_namespace and not metadata.get("namespace"):
             metadata["namespace"] = unit.default_namespace
         obj = {**obj, "metadata": metadata}
-    result: Raw = unit.substitution.apply(obj) if unit.substitution else obj
-    return result
+    if unit.substitution and deployers.is_substituted(obj):
+        obj = unit.substitution.apply(obj)
+    return obj
+
+
+def _report_placeholders(documents: list[Document]) -> Iterator[Diagnostic]:
+    for item in documents:
+        found = variables.find_placeholder(annotations_of(item.obj))
+        if found and deployers.is_substituted(item.obj):
+            text = f"Flux's postBuild replaces the rollout placeholder {found} with an empty string"
+            yield Diagnostic(text, f"write ${found}", item.origin)
 
 
 def _report_left_out(build: Build, origin: Origin) -> Iterator[Diagnostic]:

@@ -98,7 +98,7 @@ def test_every_value_is_used(path: tuple[str, ...]) -> None:
 def test_the_templates_know_no_further_values() -> None:
     known = {".".join(path) for path in leaves(VALUES)}
     used = set(re.findall(r"\.Values\.([A-Za-z.]+)", TEMPLATES))
-    keys = ("gatewayCertificates", "gatewayImplementation", "ingressDomain")
+    keys = ("gatewayCertificates", "gatewayImplementation", "ingressDomain", "modelHost")
     ingress = {f"configuration.ingress.{key}" for key in keys}
     assert used - known == {"knative", *ingress}
 

@@ -17,7 +17,7 @@ def set_runtime_image(cluster, image):
     runtime = {
         "apiVersion": "serving.kserve.io/v1alpha1",
         "kind": "ClusterServingRuntime",
-        "metadata": {"name": "sklearn"},
+        "metadata": {"name": "kserve-sklearnserver"},
         "spec": {
             "supportedModelFormats": [{"name": "sklearn", "autoSelect": True}],
             "containers": [{"name": "kserve-container", "image": image}],
@@ -35,6 +35,7 @@ def test_qualifying_the_image_of_a_runtime_changes_no_pod_template(mode):
     cluster = Simulation(service(mode))
     set_runtime_image(cluster, SHORT)
     before = cluster.specs[WORKLOADS[mode]]["template"]
+    assert get_image() == SHORT
     set_runtime_image(cluster, QUALIFIED)
     assert cluster.specs[WORKLOADS[mode]]["template"] == before
     cluster.patch({"spec": {"predictor": {"model": {"image": QUALIFIED}}}})

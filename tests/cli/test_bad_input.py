@@ -245,6 +245,20 @@ def test_invalid_flags_are_rejected(words: list[str | Path], says: str) -> None:
     refused(run(*words), says)
 
 
+@pytest.mark.parametrize(
+    ("header", "says"),
+    [
+        ("Authorization Bearer hunter2", "a header name and a colon"),
+        ("Bearer hunter2: x", "a header name and a colon"),
+        ("X-Api-Key: hunter2\r", "header x-api-key contains the character '\\r'"),
+    ],
+)
+def test_an_invalid_header_is_not_printed(header: str, says: str) -> None:
+    done = run("explain", "http://a/", "-H", header)
+    refused(done, says)
+    assert "hunter2" not in done.err
+
+
 def test_usage_mistakes_end_with_two() -> None:
     """A mistake must never look like a difference."""
     for words in (["nonsense"], ["preview", "--nonsense"], ["preview", "-o", "xml"], ["explain"]):

@@ -288,10 +288,20 @@ def _validate_host(host: str) -> str:
 
 
 def _parse_header(text: str) -> tuple[str, str]:
+    """Errors do not repeat the text, which may contain an API key."""
     name, colon, value = text.partition(":")
-    if not colon or not _TOKEN.fullmatch(name.strip()) or not value.isprintable():
-        raise CommandError.of(f"invalid -H value {text!r}", "use -H 'name: value'")
-    return name.strip().lower(), value.strip()
+    name = name.strip().lower()
+    if not colon or not _TOKEN.fullmatch(name):
+        raise CommandError.of(
+            "invalid -H value: it does not start with a header name and a colon",
+            "use -H 'name: value'",
+        )
+    if unprintable := [character for character in value if not character.isprintable()]:
+        raise CommandError.of(
+            f"invalid -H value: header {name} contains the character {unprintable[0]!r}",
+            "remove that character",
+        )
+    return name, value.strip()
 
 
 def _reconcile_relevant(

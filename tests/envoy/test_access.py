@@ -95,6 +95,15 @@ async def test_the_backend_gets_the_name_and_never_the_key(rig):
         assert response.headers["grpc-status"] == "16"  # UNAUTHENTICATED
 
 
+async def test_a_401_has_exactly_one_challenge(rig):
+    await put_secrets(rig, jwks=Signer().jwks)
+    await rig.serve(protect(KEYS), protect(TOKENS, name="jwt"))
+    for host, start in (("m.org", "Bearer"), ("jwt.org", "Bearer realm=")):
+        async with rig.client.get(rig.base, headers={"Host": host}) as response:
+            (challenge,) = response.headers.getall("WWW-Authenticate")
+            assert (response.status, challenge[: len(start)]) == (401, start)
+
+
 async def test_an_open_route_cannot_be_pointed_at_another_revision(rig):
     await rig.serve(OPEN)
     sent = {"Knative-Serving-Revision": "m-00001", "Knative-Serving-Namespace": "ns"}

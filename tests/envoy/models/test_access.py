@@ -103,6 +103,7 @@ async def test_a_token_opens_only_the_models_that_trust_its_signer_and_audience(
             for headers in ({}, bearer(ours.issue(exp=1)), bearer(Signer().issue())):
                 status, reply = await host.send(path="/v1/models", method="GET", **headers)
                 assert (status, reply["error"]["code"]) == (401, "invalid_api_key")
+                assert host.last_headers["www-authenticate"] == "Bearer"
 
             for number in range(450):  # more than two workers report
                 await host.chat("one", **bearer(ours.issue(sub=f"user-{number}")))
@@ -117,6 +118,7 @@ async def test_the_model_host_and_the_own_url_share_a_limit_and_follow_a_revoked
             assert await host.chat("llm", Host=name, **bearer("one")) == "a-predictor/0"
         status, reply = await host.send({"model": "llm"}, **bearer("one"))
         assert (status, reply["error"]["type"]) == (429, "rate_limit_error")
+        assert reply["error"]["message"] == "Rate limit exceeded."
         assert "retry-after" in host.last_headers
         assert await host.get_metric("envoy_model_requests", client="alice", code=429) == 1
         assert await host.list_models(**bearer("two")) == ["llm"]

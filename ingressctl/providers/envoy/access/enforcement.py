@@ -3,9 +3,13 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
+from http import HTTPStatus
 
 import msgspec
 from envoy.config.route.v3 import route_components_pb2 as components
+from envoy.extensions.filters.network.http_connection_manager.v3 import (
+    http_connection_manager_pb2 as hcm,
+)
 from google.protobuf import any_pb2
 from google.protobuf.message import Message
 
@@ -33,6 +37,16 @@ def build_filters(listener: str) -> dict[str, Message]:
         names.AUTHN_FILTER: authentication.build_listener_filter(),
         **{name: rate_limits.build_listener_filter(name) for name in limits},
     }
+
+
+def add_challenge(manager: hcm.HttpConnectionManager) -> None:
+    """Add the header that HTTP requires in a 401, which Envoy's API key filter leaves out."""
+    status = {"default_value": HTTPStatus.UNAUTHORIZED.value, "runtime_key": "unauthorized"}
+    challenge = {"key": "www-authenticate", "value": "Bearer"}
+    manager.local_reply_config.mappers.add(
+        filter={"status_code_filter": {"comparison": {"op": "EQ", "value": status}}},
+        headers_to_add=[{"header": challenge, "append_action": "ADD_IF_ABSENT"}],
+    )
 
 
 def list_untrusted_headers(listener: str) -> tuple[str, ...]:

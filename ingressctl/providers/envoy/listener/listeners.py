@@ -144,6 +144,7 @@ def _build_chain(
         lift_limits(http)  # the first hop has already enforced them
     else:
         downstream.apply_limits(http, options)
+        enforcement.add_challenge(http)
     has_models = options.has_model_host and name == names.PUBLIC
     if options.access_log:
         extra = telemetry.LOG_FIELDS if has_models else {}

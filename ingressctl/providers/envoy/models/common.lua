@@ -6,6 +6,9 @@ local JSON = "application/json"
 local ERROR_TYPES = {
   [401] = "authentication_error", [403] = "permission_error", [429] = "rate_limit_error",
 }
+local RATE_LIMITED = {
+  status = 429, code = "rate_limit_exceeded", message = "Rate limit exceeded.",
+}
 
 -- Return a function that reads a table of `scripts.format_table` from the route's context.
 -- `add_row` gets the result and the fields of each row, but only after the text has changed.
@@ -74,5 +77,6 @@ local function convert_error(handle)
   if not length and headers:get("content-type") then return end -- a body of unknown size
   local buffer = handle:body(true)
   local text = string.match(buffer:getBytes(0, buffer:length()), "^.*%S")
+  if text == "local_rate_limited" then return send_error(handle, RATE_LIMITED) end
   send_error(handle, { status = status, message = text or "HTTP status " .. status })
 end

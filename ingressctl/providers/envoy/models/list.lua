@@ -43,6 +43,7 @@ function envoy_on_response(handle)
     end
   end
   if #usable == 0 then
+    handle:headers():replace("www-authenticate", "Bearer")
     send_error(handle, UNAUTHORIZED)
   elseif name == "" then
     replace_response(handle, 200, '{"object":"list","data":[' .. table.concat(usable, ",") .. "]}")

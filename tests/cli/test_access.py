@@ -50,6 +50,17 @@ def test_explain_shows_the_denial_or_the_client(invoke, mode, url):
     assert "not verified: Secret keys is not in the input" in invoke(valid, manifests[0]).out
 
 
+def test_explain_names_a_wrong_scheme_instead_of_blaming_the_key(invoke):
+    command = ("explain", URL, "-H", "Authorization: bearer key-of-alice")
+    assert "401: write Bearer once" in invoke(command, builders.service(), builders.secret()).out
+
+
+def test_a_misspelled_access_annotation_is_not_reported_as_ignored(invoke):
+    result = invoke(("check",), builders.service(annotations={"ingressctl.dev/api-key": "keys"}))
+    assert "did you mean ingressctl.dev/api-keys?" in result.out + result.err
+    assert "is ignored" not in result.out + result.err
+
+
 def test_explain_runs_a_graph_only_for_an_accepted_client(invoke):
     command = ("explain", "http://chain-team-a.example.com/", "-d", "{}", "--trace", "-o", "json")
     manifests = (builders.graph("chain"), builders.secret())

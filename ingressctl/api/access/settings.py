@@ -84,14 +84,17 @@ def parse(annotations: Mapping[str, object]) -> AccessSettings | None:
     return _parse(found) if found else None
 
 
+def is_access_annotation(key: str) -> bool:
+    """Return whether `parse` reads the annotation, or refuses it as a misspelling."""
+    return key.startswith(_PREFIX) and _normalize_spelling(key) in _BY_SPELLING
+
+
 def _select_annotations(annotations: Mapping[str, object]) -> Iterator[tuple[str, str]]:
     """A near miss such as ``api-key`` is an error, since ignoring it would leave a model open."""
     for key, value in annotations.items():
-        if not str(key).startswith(_PREFIX):
+        if not is_access_annotation(str(key)):
             continue
-        meant = _BY_SPELLING.get(_normalize_spelling(key))
-        if meant is None:
-            continue
+        meant = _BY_SPELLING[_normalize_spelling(key)]
         if key != meant:
             raise SettingError(key, f"unknown annotation; did you mean {meant}?")
         if not isinstance(value, str) or len(value) > MAX_LENGTH:

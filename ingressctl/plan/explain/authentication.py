@@ -59,6 +59,8 @@ def _check_api_key(access: Access, headers: Mapping[str, str], reads: Reader) ->
     if not key:
         detail = "no credentials; send them with -H 'Authorization: Bearer KEY'"
         return Authentication(access, _DENIED, detail=detail)
+    if key.lower().startswith(_BEARER.lower()):
+        return Authentication(access, _DENIED, detail="write Bearer once, in this letter case")
     clients = _read_secret(access, access.api_keys, credentials.parse_api_keys, reads)
     if clients is None:
         return Authentication(access, detail=f"not verified: {_describe_unknown(access.api_keys)}")

@@ -42,6 +42,8 @@ _KNOWN = frozenset(_SET_BY_USERS) | {
 def check(obj: Raw) -> Iterator[Finding]:
     """Report annotations that have ingressctl's prefix and no meaning."""
     for key in annotations_of(obj):
+        if access_settings.is_access_annotation(key):
+            continue  # a misspelled one is not ignored: it is an error that denies every request
         if key.startswith(INGRESSCTL_PREFIX) and key not in _KNOWN:
             path = format_annotation_path(key)
             yield Finding.of("IC1150", ref_of(obj), path=path, annotation=key, remedy=_suggest(key))

@@ -48,6 +48,8 @@ class AutoscalerRuntime:
         self._list_activators = partial(list_activators, world, settings.activator_service)
         self._requeue, self._expedite = requeue, expedite
         self.scalers: dict[Ref, RevisionScaler] = {}
+        self._reported: dict[str, set[tuple[str, str]]] = {}
+        """The namespace and name of the revisions for which each activator last reported load."""
         self._has_revisions = asyncio.Event()
         connector = aiohttp.TCPConnector(limit=0)
         self._session = aiohttp.ClientSession(
@@ -133,7 +135,20 @@ class AutoscalerRuntime:
             if (scaler := self._find(stat.namespace, stat.name)) is not None:
                 usage = Usage(stat.concurrency, stat.requests / seconds)
                 scaler.report(activator, usage, is_busy=stat.active > 0)
+        self._clear_omitted(activator, report)
+
+    def _clear_omitted(self, activator: str, report: Report) -> None:
+        """A report applies until the next, so a revision that is left out must be set to idle."""
+        listed = {(stat.namespace, stat.name) for stat in report.stats}
+        if report.kind == "arrival":
+            self._reported.setdefault(activator, set()).update(listed)
+            return
+        for revision in self._reported.get(activator, set()) - listed:
+            if (scaler := self._find(*revision)) is not None:
+                scaler.collector.remove_activator(activator)
+        self._reported[activator] = listed
 
     def _handle_loss(self, activator: str) -> None:
+        self._reported.pop(activator, None)
         for scaler in self.scalers.values():
             scaler.collector.remove_activator(activator)

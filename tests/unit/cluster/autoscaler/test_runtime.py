@@ -14,6 +14,7 @@ from ingressctl.api.refs import ref_of
 from ingressctl.cluster.autoscaler.activator_streams import list_activators
 from ingressctl.cluster.autoscaler.runtime import AutoscalerRuntime
 from ingressctl.core.autoscaling import spec
+from ingressctl.core.autoscaling.collector import Usage
 from ingressctl.core.autoscaling.runtime import Pod, ScalingRequest, ScrapeTarget
 from ingressctl.core.serving.activator.stats_stream import Report, Stat
 from ingressctl.core.settings import Settings
@@ -89,6 +90,23 @@ async def test_a_revision_at_zero_sleeps_until_an_activator_has_a_request(harnes
     await wait_until(lambda: harness.expedited)
 
     assert (harness.expedited[0], harness.decision.replicas) == (ref_of(OBJ), 5)
+
+
+@pytest.mark.parametrize("kind", ["arrival", "snapshot", "period"])
+async def test_a_revision_that_a_period_omits_has_no_load(harness, kind):
+    """The last report of warm requests is followed by no report of zero."""
+    harness.runtime.watch(OBJ, RUNNING)
+    collector = harness.runtime.scalers[ref_of(OBJ)].collector
+
+    def measure(second, report):
+        harness.runtime._handle_report("activator", report)
+        collector.clear()
+        collector.sample(second, Usage(), is_complete=True)
+        return collector.compute_load(second).stable
+
+    assert measure(1, Report(kind, (Stat("team", "model", 2, 1, 0),))) == 2
+    assert measure(2, Report("arrival", (Stat("team", "other", 1, 1, 1),))) == 2
+    assert measure(3, Report("period")) == 0
 
 
 async def test_scraped_load_scales_up_and_is_exported_until_the_revision_is_gone(harness, peers):

@@ -2,9 +2,13 @@
 
 import base64
 import json
+from dataclasses import replace
 
 import pytest
 
+from ingressctl.core.snapshot import Snapshot
+from ingressctl.core.status import route_record
+from ingressctl.plan.simulate import engine
 from tests.access import builders
 from tests.access.builders import KEYS
 from tests.cli.cli_runner import run
@@ -69,6 +73,24 @@ def test_explain_runs_a_graph_only_for_an_accepted_client(invoke):
     assert "has no InferenceGraph" not in denied.err
     accepted = invoke((*command, "-H", "Authorization: Bearer key-of-bob"), *manifests)
     assert json.loads(accepted.out)["walks"]
+
+
+def test_explain_and_get_routes_use_the_routes_that_a_live_service_has_recorded(api, tmp_path):
+    service = builders.service()
+    world = Snapshot.of([*builders.configure(), service])
+    steps = engine.run(
+        world, replace(builders.EVERYTHING, provider="envoy"), now=builders.NOW
+    ).steps
+    routes = tuple(route for step in steps for route in step.emission.routes)
+    status = route_record.with_text({}, route_record.build_update(service, routes))
+    api.manifests += [*builders.configure(), builders.secret(), {**service, "status": status}]
+    cluster = ("--kubeconfig", api.kubeconfig(tmp_path / "config"), *FLAGS)
+    assert "client   bob" in run("explain", URL, "-H", "x-api-key: key-of-bob", *cluster).out
+    assert "iris-team-a.example.com" in run("get", "routes", "-A", *cluster).out
+
+    private = builders.service(labels={"networking.kserve.io/visibility": "cluster-local"})
+    changed = ("-f", write(tmp_path / "iris.yaml", private), *cluster)
+    assert "iris-team-a.example.com" not in run("get", "routes", "-A", *changed).out
 
 
 def test_explain_reads_the_secret_from_a_cluster(api, tmp_path):

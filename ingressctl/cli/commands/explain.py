@@ -33,7 +33,7 @@ from ingressctl.plan.explain import (
     tracer,
 )
 from ingressctl.plan.explain.model import walk as walk_hops
-from ingressctl.plan.routing import cluster_dns, effective_state, knative_ingresses
+from ingressctl.plan.routing import cluster_dns, effective_state, knative_ingresses, proxy_routes
 from ingressctl.plan.simulate import dry_run
 
 _TOKEN = re.compile(r"[-!#$%&'*+.^_`|~0-9A-Za-z]+")
@@ -320,6 +320,7 @@ def _reconcile_relevant(
         context.settings,
         now=context.now,
         providers=context.providers,
+        recorded=proxy_routes.read_recorded(context.overlay),
     )
     others = tuple(item for item in context.overlay.inputs if item.ref not in kept)
     _, rejections = dry_run.apply(replace(context.overlay, inputs=others), context.settings)

@@ -26,7 +26,7 @@ from ingressctl.plan.describe import route_rows, tag_routes
 from ingressctl.plan.describe.route_rows import RouteRow
 from ingressctl.plan.explain import no_route_hints
 from ingressctl.plan.manifests.loader import Diagnostic
-from ingressctl.plan.routing import effective_state
+from ingressctl.plan.routing import effective_state, proxy_routes
 from ingressctl.plan.routing.effective_state import EffectiveState
 from ingressctl.reconcile import registry
 from ingressctl.reconcile.resources import kind_names
@@ -125,7 +125,11 @@ def command(
             )
             progress.step = "Reconciling"
             state = effective_state.compute(
-                context.overlay, context.settings, now=context.now, providers=context.providers
+                context.overlay,
+                context.settings,
+                now=context.now,
+                providers=context.providers,
+                recorded=proxy_routes.read_recorded(context.overlay),
             )
         failed = diagnostics.report_failures(state, context, printer)
         query = _Query(context, state, requested_kinds, object_name, selector, namespace)

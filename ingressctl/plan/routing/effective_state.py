@@ -42,14 +42,19 @@ class EffectiveState:
 
 
 def compute(
-    overlaid: Overlay, settings: Settings, *, now: datetime, providers: Mapping[str, Provider]
+    overlaid: Overlay,
+    settings: Settings,
+    *,
+    now: datetime,
+    providers: Mapping[str, Provider],
+    recorded: proxy_routes.RoutesByOwner | None = None,
 ) -> EffectiveState:
-    """Admit and reconcile the overlay's input objects."""
+    """Admit and reconcile the overlay's input objects. The tables also get `recorded` routes."""
     overlaid, rejections = dry_run.apply(overlaid, settings)
     only = frozenset(item.ref for item in overlaid.inputs)
     if not only:
         stored = engine.Simulation(overlaid.world, (), 0, overlaid.world)
-        tables = proxy_routes.build_tables(stored, settings, providers)
+        tables = proxy_routes.build_tables(stored, settings, providers, recorded=recorded)
         return EffectiveState(overlaid.world, rejections, extra_tables=tables)
     simulation = engine.run(overlaid.world, settings, now=now, providers=providers, only=only)
     return EffectiveState(
@@ -61,6 +66,6 @@ def compute(
             for finding in finding_report.list_failures(result)
         ),
         tuple((result.ref, error) for result in simulation.steps for error in result.errors),
-        proxy_routes.build_tables(simulation, settings, providers),
+        proxy_routes.build_tables(simulation, settings, providers, recorded=recorded),
         simulation,
     )

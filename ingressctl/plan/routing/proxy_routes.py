@@ -10,7 +10,7 @@ from collections.abc import Container, Iterator, Mapping
 from dataclasses import dataclass, replace
 from datetime import datetime
 
-from ingressctl.api.kserve import configmaps
+from ingressctl.api.kserve import configmaps, inferencegraphs, inferenceservices
 from ingressctl.api.refs import Ref, ref_of
 from ingressctl.core import naming, values
 from ingressctl.core.kinds import KNATIVE_SERVICE
@@ -19,6 +19,7 @@ from ingressctl.core.provider import Provider, ProviderOutput
 from ingressctl.core.results.outcome import Finding, ReconcileFailure
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Reader, Snapshot
+from ingressctl.core.status import route_record
 from ingressctl.core.table import Table
 from ingressctl.plan.checks import inputs
 from ingressctl.plan.manifests.overlay import Overlay
@@ -30,6 +31,9 @@ from ingressctl.sources.knative import model_host, traffic
 
 UNSUPPORTED_FEATURE_CODE = "IC4001"
 """The finding code for a feature that a provider cannot express."""
+
+_RECORDING_KINDS = (inferenceservices.KIND, inferencegraphs.KIND)
+"""KIngresses have a record too, but their spec is enough to compute their routes."""
 
 RoutesByOwner = Mapping[Ref, tuple[Route, ...]]
 
@@ -122,15 +126,29 @@ def find_unsupported_features(
     return found
 
 
+def read_recorded(overlaid: Overlay) -> RoutesByOwner:
+    """Return the xDS routes in the status of the services and graphs that are not inputs."""
+    given = {item.ref for item in overlaid.inputs}
+    owners = (obj for kind in _RECORDING_KINDS for obj in overlaid.world.list(kind))
+    return {
+        ref_of(obj): routes
+        for obj in owners
+        if ref_of(obj) not in given and (routes := route_record.read(obj))
+    }
+
+
 def build_tables(
     simulation: engine.Simulation,
     settings: Settings,
     providers: Mapping[str, Provider],
     followed: Container[Ref] | None = None,
+    *,
+    recorded: RoutesByOwner | None = None,
 ) -> tuple[Table, ...]:
     """Return the route tables of providers that create no Kubernetes objects.
 
-    `followed` limits the KIngresses that replace the model of their Knative Service.
+    `followed` limits the KIngresses that replace the model of their Knative Service. `recorded`
+    supplies the routes of owners that the simulation did not reconcile.
     """
     reads = Reader(simulation.world, settings, providers=providers)
     steps = {result.ref: result for result in simulation.steps}
@@ -141,8 +159,14 @@ def build_tables(
         for ref, one in steps.items()
         if one.emission.routes
     )
+    stored = (
+        (xds[0], ref, ProviderOutput(routes[0].owner, (), routes=routes))
+        for ref, routes in (recorded or {}).items()
+        if xds and ref not in steps
+    )
+    of_ingresses = knative_ingresses.emit_proxy_routes(reads, steps)
     by_provider: dict[str, dict[Ref, ProviderOutput]] = {}
-    for name, ref, emission in (*reconciled, *knative_ingresses.emit_proxy_routes(reads, steps)):
+    for name, ref, emission in (*stored, *reconciled, *of_ingresses):
         if emission.routes:
             emissions = by_provider.setdefault(name, {})
             if not knative_ingresses.is_modelled(ref, reads, followed):

@@ -32,6 +32,7 @@ def test_settings_become_a_policy():
         ({settings.API_KEYS: "other/keys"}, "not the name of a Secret"),
         ({settings.API_KEYS: 7}, "use a string"),
         ({"ingressctl.dev/apiKey": "keys"}, "did you mean ingressctl.dev/api-keys"),
+        ({"ingressctl.io/api-keys": "keys"}, "did you mean ingressctl.dev/api-keys"),
         ({settings.JWT: "{"}, "expected a JSON object"),
         ({settings.JWT: "[" * 8000}, "expected a JSON object"),
         (builders.jwt(clientClaim="email"), "either jwksUri or jwksSecret"),

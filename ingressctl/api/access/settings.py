@@ -13,7 +13,8 @@ from ingressctl.api import dns
 from ingressctl.api.formats import key_servers, pydantic_errors
 from ingressctl.api.kserve.closed_model import ClosedModel
 
-_PREFIX = "ingressctl.dev/"
+_NAME = "ingressctl"
+_PREFIX = f"{_NAME}.dev/"
 API_KEYS = f"{_PREFIX}api-keys"
 JWT = f"{_PREFIX}jwt"
 RATE_LIMIT = f"{_PREFIX}rate-limit"
@@ -86,7 +87,7 @@ def parse(annotations: Mapping[str, object]) -> AccessSettings | None:
 
 def is_access_annotation(key: str) -> bool:
     """Return whether `parse` reads the annotation, or refuses it as a misspelling."""
-    return key.startswith(_PREFIX) and _normalize_spelling(key) in _BY_SPELLING
+    return key.startswith(_NAME) and _normalize_spelling(key) in _BY_SPELLING
 
 
 def _select_annotations(annotations: Mapping[str, object]) -> Iterator[tuple[str, str]]:
@@ -103,7 +104,8 @@ def _select_annotations(annotations: Mapping[str, object]) -> Iterator[tuple[str
 
 
 def _normalize_spelling(key: str) -> str:
-    return key.lower().replace("-", "").replace("_", "").removesuffix("s")
+    """Leave out the domain too, which is easily mistaken for ``ingressctl.io``."""
+    return key.rpartition("/")[2].lower().replace("-", "").replace("_", "").removesuffix("s")
 
 
 @lru_cache(maxsize=1024)

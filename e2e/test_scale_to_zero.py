@@ -52,6 +52,7 @@ OBJECTS = (
     build_service("model", containerConcurrency=CONCURRENCY, maxReplicas=2),
     build_service("step", containerConcurrency=CONCURRENCY, maxReplicas=1),
     build_graph("graph", "step"),
+    build_service("warm", maxReplicas=1),
     # WORKERS requests need two pods, which then have enough capacity to spare.
     build_service(
         "busy",
@@ -154,6 +155,13 @@ async def test_a_burst_at_zero_is_served_within_the_concurrency_limit(bed, post,
 
     assert max(response["in_flight"] for response in responses) <= CONCURRENCY
     assert all(map(is_proxied, responses))
+
+
+async def test_a_revision_returns_to_zero_after_warm_requests(bed, post):
+    for _ in range(20):  # after the first seconds, the activator's Envoy forwards them by itself
+        await post("warm", 0.2)
+
+    await asyncio.to_thread(client.wait_for_zero_pods, bed, "warm-predictor-00001")
 
 
 async def test_the_activator_leaves_the_path_and_a_killed_controller_loses_no_request(bed, post):

@@ -7,13 +7,12 @@ and a protected one. Memory is its peak resident set, as a percentage of the cha
 from __future__ import annotations
 
 import asyncio
-import json
 import statistics
 import sys
 from pathlib import Path
 
 from benchmarks.envoy_gateway import read_memory_percent
-from e2e.bed.prerequisites import UnavailableError
+from benchmarks.output import print_figures
 from e2e.gateway_pod import build_rig
 from ingressctl.core.model import Access, Jwt, RateLimit
 from ingressctl.core.snapshot import Snapshot
@@ -78,8 +77,4 @@ async def measure(count):
 
 
 if __name__ == "__main__":
-    try:
-        print(json.dumps(asyncio.run(measure(int(sys.argv[1])))))
-    except UnavailableError as error:
-        print(f"skipped: {error}", file=sys.stderr)
-        print("{}")
+    print_figures(lambda: asyncio.run(measure(int(sys.argv[1]))))

@@ -19,9 +19,10 @@ from typing import Any
 
 import yaml
 
+from benchmarks.output import print_figures
 from e2e import charts, controllers
 from e2e.bed import bed as beds
-from e2e.bed import prerequisites, releases
+from e2e.bed import releases
 from e2e.bed.bed import Bed
 from e2e.controllers import Controller
 from e2e.scale import cluster, processes
@@ -45,12 +46,7 @@ CONFIG_PATH = "/api/v1/namespaces/kserve/configmaps/inferenceservice-config"
 def main() -> None:
     """Run the benchmark and print its figures."""
     size = int(sys.argv[1]) if len(sys.argv) > 1 else 10_000
-    try:
-        figures = run(size)
-    except prerequisites.UnavailableError as error:
-        print(f"skipped: {error}", file=sys.stderr)
-        figures = {}
-    print(json.dumps(figures))
+    print_figures(lambda: run(size))
 
 
 def run(size: int) -> dict[str, float]:

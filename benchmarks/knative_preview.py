@@ -6,7 +6,6 @@ Services with as many InferenceServices in Standard mode. Times include the prog
 
 from __future__ import annotations
 
-import json
 import os
 import resource
 import subprocess
@@ -18,7 +17,8 @@ from typing import Any
 import yaml
 
 from benchmarks import commands
-from e2e.bed import prerequisites, releases
+from benchmarks.output import print_figures
+from e2e.bed import releases
 from tests import builders
 
 ROUNDS = 3
@@ -94,12 +94,7 @@ def run(count: int) -> dict[str, float]:
 
 def main() -> None:
     """Run the benchmark and print its figures."""
-    try:
-        figures = run(int(sys.argv[1]) if len(sys.argv) > 1 else 1000)
-    except prerequisites.UnavailableError as error:
-        print(f"skipped: {error}", file=sys.stderr)
-        figures = {}
-    print(json.dumps(figures))
+    print_figures(lambda: run(int(sys.argv[1]) if len(sys.argv) > 1 else 1000))
 
 
 if __name__ == "__main__":

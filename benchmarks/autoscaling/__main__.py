@@ -8,7 +8,6 @@ from __future__ import annotations
 
 import argparse
 import asyncio
-import json
 import subprocess
 import sys
 import tempfile
@@ -20,10 +19,11 @@ from benchmarks.autoscaling import autoscalers, measurements, revisions
 from benchmarks.autoscaling.autoscalers import Autoscaler
 from benchmarks.autoscaling.measurements import Figures, Fleet, Replicas
 from benchmarks.controller import log_figures, log_progress
+from benchmarks.output import print_figures
 from e2e import charts
 from e2e.addons import knative, manifests
 from e2e.bed import bed as beds
-from e2e.bed import prerequisites, programs
+from e2e.bed import programs
 from e2e.bed.bed import Bed
 from e2e.pods.network import commands
 from e2e.scale import cluster
@@ -146,12 +146,7 @@ def main() -> None:
     parser.add_argument("sizes", type=int, nargs="*", default=[100, 1000])
     parser.add_argument("--alone", action="store_true", help="leave out Knative's autoscaler")
     parser.add_argument("--logs", type=Path, help="a directory in which to keep the logs")
-    try:
-        figures = run(parser.parse_args())
-    except prerequisites.UnavailableError as error:
-        print(f"skipped: {error}", file=sys.stderr)
-        figures = {}
-    print(json.dumps(figures))
+    print_figures(lambda: run(parser.parse_args()))
 
 
 if __name__ == "__main__":

@@ -9,7 +9,6 @@ from __future__ import annotations
 import argparse
 import asyncio
 import contextlib
-import json
 import os
 import statistics
 import subprocess
@@ -20,6 +19,7 @@ from pathlib import Path
 from benchmarks.controller import log_figures, log_progress
 from benchmarks.kingress import gateways, objects, traffic
 from benchmarks.kingress.changes import Ingresses
+from benchmarks.output import print_figures
 from e2e import charts
 from e2e.bed import bed as beds
 from e2e.bed import crds, go_build, prerequisites, programs
@@ -150,12 +150,7 @@ def run(options: argparse.Namespace) -> dict[str, float]:
 
 def main() -> None:
     """Run the benchmark and print its figures."""
-    try:
-        figures = run(parse_options())
-    except prerequisites.UnavailableError as error:
-        print(f"skipped: {error}", file=sys.stderr)
-        figures = {}
-    print(json.dumps(figures))
+    print_figures(lambda: run(parse_options()))
 
 
 if __name__ == "__main__":

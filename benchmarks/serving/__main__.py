@@ -9,8 +9,6 @@ from __future__ import annotations
 
 import argparse
 import asyncio
-import json
-import sys
 import tempfile
 from pathlib import Path
 
@@ -18,11 +16,12 @@ import aiohttp
 
 from benchmarks import isolation
 from benchmarks.controller import log_figures, log_progress
+from benchmarks.output import print_figures
 from benchmarks.serving import services, stacks
 from benchmarks.serving.measurements import Figures, Measurements
 from benchmarks.serving.stacks import Stack
 from e2e.bed import bed as beds
-from e2e.bed import gateways, prerequisites, programs
+from e2e.bed import gateways, programs
 from e2e.bed.bed import Bed
 from e2e.pods.runtime import PodRuntime
 from e2e.scale import cluster
@@ -100,12 +99,7 @@ def parse_options() -> argparse.Namespace:
 
 def main() -> None:
     """Run the benchmark and print its figures."""
-    try:
-        figures = run(parse_options())
-    except prerequisites.UnavailableError as error:
-        print(f"skipped: {error}", file=sys.stderr)
-        figures = {}
-    print(json.dumps(figures))
+    print_figures(lambda: run(parse_options()))
 
 
 if __name__ == "__main__":

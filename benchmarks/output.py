@@ -1,0 +1,19 @@
+"""Print a benchmark's figures in the form that ``python -m benchmarks`` reads."""
+
+from __future__ import annotations
+
+import json
+import sys
+from collections.abc import Callable, Mapping
+
+from e2e.bed.prerequisites import UnavailableError
+
+
+def print_figures(measure: Callable[[], Mapping[str, float]]) -> None:
+    """Print the figures as one JSON object, which is empty if a component is unavailable."""
+    try:
+        figures = measure()
+    except UnavailableError as error:
+        print(f"skipped: {error}", file=sys.stderr)
+        figures = {}
+    print(json.dumps(figures))

@@ -27,7 +27,7 @@ class Received:
 
 
 class MockServer:
-    """Replies with its name. A stream stops after its first event until `resume` is set."""
+    """Replies with its name once `resume` is set. A stream sends its first event regardless."""
 
     def __init__(self, name):
         self.name = name
@@ -48,6 +48,7 @@ class MockServer:
         await asyncio.sleep(self.delay)
         if "/chat/" in request.path and b'"stream":true' in body.replace(b" ", b""):
             return await self._stream(request, json.loads(body))
+        await self.resume.wait()
         message = {"role": "assistant", "content": self.name}
         return web.json_response({"choices": [{"index": 0, "message": message}], "usage": USAGE})
 

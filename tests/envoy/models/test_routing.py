@@ -4,11 +4,13 @@ from __future__ import annotations
 
 import asyncio
 import json
+from collections import Counter
 
 import pytest
 
 from ingressctl.core.settings import Settings
 from ingressctl.providers.envoy.models import scripts
+from tests.envoy.fleet import wait_until
 from tests.envoy.models.host import CHAT, serve
 from tests.model_manifests import HOST, domain, knative_service, service, with_metadata
 
@@ -136,7 +138,7 @@ async def test_a_script_error_reaches_no_backend(tmp_path, monkeypatch):
         assert not host.take_received()
 
 
-async def test_affinity_keeps_conversations_together_and_bounds_the_load(tmp_path):
+async def test_affinity_keeps_conversations_together(tmp_path):
     objects = [service("a", "llm", model_affinity="true")]
     async with serve(tmp_path, objects, {"a-predictor": 4}) as host:
 
@@ -159,9 +161,21 @@ async def test_affinity_keeps_conversations_together_and_bounds_the_load(tmp_pat
         assert given == await get_key("c", "d", prompt_cache_key="k")
         assert given != await get_key("a", "b", prompt_cache_key="other")
 
-        for pod in host.pods.values():
-            pod.delay = 1
-        assert len(set(await asyncio.gather(*(host.chat("llm") for _ in range(24))))) > 1
+
+async def test_affinity_bounds_the_load_of_a_popular_prompt(tmp_path):
+    objects = [service("a", "llm", model_affinity="true")]
+    async with serve(tmp_path, objects, {"a-predictor": 4}) as host:
+        pods, tasks = host.pods.values(), []
+        for pod in pods:
+            pod.resume.clear()
+        for _ in range(24):  # one by one, as Envoy counts only requests that have a connection
+            tasks.append(asyncio.create_task(host.chat("llm")))
+            await wait_until(lambda: sum(len(pod.received) for pod in pods) == len(tasks))
+        for pod in pods:
+            pod.resume.set()
+        served = Counter(await asyncio.gather(*tasks))
+        assert set(served) <= set(host.pods)
+        assert 9 <= max(served.values()) <= 10  # 1.5 times the mean, and the one that exceeds it
 
 
 async def test_plain_http_is_redirected_within_the_model_host(tmp_path):

@@ -35,7 +35,6 @@ TOO_FEW_PODS = ScrapeFailure(NO_STAT, "did not receive stat from an unscraped po
 
 _PATH = pod_stats.PATH.encode()
 _PROTOBUF = (b"content-type", pod_stats.CONTENT_TYPE.encode())
-_RESET = os.strerror(errno.ECONNRESET).lower()
 _MESH_STATUSES = (HTTPStatus.BAD_GATEWAY, HTTPStatus.SERVICE_UNAVAILABLE)
 
 
@@ -155,8 +154,9 @@ def _describe_error(error: UpstreamError) -> FetchFailure:
         case "lost":
             return FetchFailure("closed the connection", suggests_mesh=True)
         case "unreachable":
-            cause = error.text.rpartition(": ")[2]
-            return FetchFailure(f"could not be reached ({cause})", suggests_mesh=cause == _RESET)
+            cause = os.strerror(error.errno).lower() if error.errno else error.text
+            is_reset = error.errno == errno.ECONNRESET
+            return FetchFailure(f"could not be reached ({cause})", suggests_mesh=is_reset)
         case _:
             return _INVALID
 

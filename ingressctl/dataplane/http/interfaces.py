@@ -99,14 +99,18 @@ Failure = Literal["unreachable", "lost", "late", "unusable"]
 class UpstreamError(Exception):
     """A call produced no response. `sent` is true if the backend may have seen the request.
 
-    Clients see the message, so it must not contain the backend's IP address.
+    Clients see the message, so it must not contain the backend's IP address. `errno` is set if the
+    operating system refused to connect.
     """
 
-    def __init__(self, failure: Failure, text: str, *, sent: bool) -> None:
+    def __init__(
+        self, failure: Failure, text: str, *, sent: bool, errno: int | None = None
+    ) -> None:
         super().__init__(text)
         self.failure = failure
         self.text = text
         self.sent = sent
+        self.errno = errno
 
 
 class DropConnectionError(Exception):

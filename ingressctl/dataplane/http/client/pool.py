@@ -107,7 +107,7 @@ class ConnectionPool:
             raise UpstreamError("unreachable", text, sent=False) from None
         except OSError as error:
             text = f"the step cannot be reached: {_describe_os_error(error)}"
-            raise UpstreamError("unreachable", text, sent=False) from None
+            raise UpstreamError("unreachable", text, sent=False, errno=error.errno) from None
 
     async def _try_addresses(self, attempt: Callable[[str, int], Awaitable[T]]) -> T:
         addresses = await self._resolver.resolve(self._origin.host)

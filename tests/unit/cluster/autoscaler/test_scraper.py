@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
+import asyncio
 import contextlib
+import errno
 import math
 import random
 import time
@@ -75,6 +77,22 @@ async def test_a_mesh_that_blocks_pods_switches_scraping_to_the_service(peers, s
     peers.scrapes.clear()
     assert (await scrape()).failure is None
     assert all(headers["Host"].startswith("model-private") for headers in peers.scrapes)
+
+
+@pytest.mark.parametrize(
+    ("code", "expected"),
+    [
+        (errno.ECONNRESET, ("could not be reached (connection reset by peer)", True)),
+        (errno.ECONNREFUSED, ("could not be reached (connection refused)", False)),
+    ],
+)
+async def test_only_a_reset_while_connecting_suggests_a_mesh(monkeypatch, code, expected):
+    async def fail(*_, **__):
+        raise OSError(code, "Connect call failed ('127.0.0.1', 9090)")
+
+    monkeypatch.setattr(asyncio.get_running_loop(), "create_connection", fail)
+    with contextlib.closing(scraper.create_client()) as client:
+        assert await scraper.fetch(client, "127.0.0.1", {}) == expected
 
 
 async def test_pod_addressability_asks_the_mesh_for_the_pod(peers, scrape):

@@ -59,6 +59,9 @@ input or cluster error, or an object that is rejected or fails to reconcile
 (check reports that as a finding); 3 wait ended before the object was ready.
 """
 
+_UNQUOTED_HEADER = "Got unexpected extra arguments. Quote each header, as in -H 'NAME: VALUE'"
+"""Does not repeat the arguments, which may include an API key."""
+
 
 class Commands(TyperGroup):
     """A command group that imports each command on first use."""
@@ -101,6 +104,7 @@ class Command(TyperCommand):
 
         typer counts dashes when it suggests flags, so it would offer --color for --foo.
         """
+        has_header = any(word.startswith(("-H", "--header")) for word in args)
         try:
             return super().parse_args(ctx, args)
         except Exception as exc:
@@ -110,7 +114,8 @@ class Command(TyperCommand):
             if isinstance(exc, typer.BadParameter):
                 exc.message = pydantic_errors.strip_prefix(exc.message)
             elif "unexpected extra argument" in str(getattr(exc, "message", "")):
-                exc.message += self._suggest_syntax()  # type: ignore[attr-defined]
+                text = _UNQUOTED_HEADER if has_header else exc.message + self._suggest_syntax()  # type: ignore[attr-defined]
+                exc.message = text  # type: ignore[attr-defined]
             raise
 
     def _suggest_syntax(self) -> str:

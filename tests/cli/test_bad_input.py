@@ -280,6 +280,13 @@ def test_extra_argument_gets_a_usage_hint(words: list[str], says: str) -> None:
     assert says in done.err
 
 
+def test_an_unquoted_header_is_not_echoed():
+    done = run("explain", "http://a.example.com", "-H", "Authorization:", "Bearer", "sk-secret")
+    assert done.code == 2
+    assert "Quote each header" in done.err
+    assert "sk-secret" not in done.err
+
+
 @pytest.mark.parametrize(
     ("old", "new", "says"),
     [

@@ -78,6 +78,16 @@ async def test_a_service_is_defaulted_once_and_may_have_a_generated_name(webhook
     assert "runAsNonRoot" in warning
 
 
+async def test_an_invalid_access_annotation_is_denied_unless_it_is_already_stored(webhooks):
+    stored = await admit(webhooks, service(), **ALICE)
+    invalid = copy.deepcopy(stored)
+    invalid["metadata"]["annotations"]["ingressctl.dev/rate-limit"] = "10/week"
+    assert "'10/week' is not a rate" in await get_denial(webhooks, invalid, stored)
+    labelled = copy.deepcopy(invalid)
+    labelled["metadata"]["labels"] = {"team": "a"}
+    assert await get_denial(webhooks, labelled, invalid) == ""
+
+
 async def test_a_named_revision_can_be_applied_again_but_not_changed(webhooks):
     pod = {"volumes": [{"name": "model", "secret": {"secretName": "model"}}]}
     manifest = service("hello-v1", pod, volumeMounts=[{"name": "model", "mountPath": "/model"}])

@@ -5,9 +5,10 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 
 from ingressctl.api.access import settings
+from ingressctl.api.admission import FieldError
 from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.kserve import cors
-from ingressctl.api.refs import Raw, Ref, ref_of
+from ingressctl.api.refs import Raw, Ref, format_annotation_path, ref_of
 from ingressctl.core.kinds import SECRET
 from ingressctl.core.model import Access, Cors, Jwt, RateLimit
 from ingressctl.core.results.outcome import Finding
@@ -53,6 +54,15 @@ def _read_cors(annotations: Mapping[str, object]) -> Cors | None:
 
 def _convert_jwt(jwt: settings.JwtConfig) -> Jwt:
     return Jwt(jwt.issuer, jwt.audiences, jwt.clientClaim, jwt.jwksSecret, jwt.jwksUri)
+
+
+def find_errors(annotations: Mapping[str, object]) -> Iterator[FieldError]:
+    """Report an invalid access annotation."""
+    try:
+        settings.parse(annotations)
+    except settings.SettingError as error:
+        remedy = "correct the annotation; until then the gateway denies every request"
+        yield FieldError(str(error), format_annotation_path(error.annotation), remedy)
 
 
 def find_misplaced(owner: Ref, annotations: Mapping[str, str], path: str) -> Iterator[Finding]:

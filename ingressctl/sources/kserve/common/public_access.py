@@ -8,12 +8,12 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 
 from ingressctl.api import dns
-from ingressctl.api.access import settings
 from ingressctl.api.admission import FieldError
 from ingressctl.api.kserve import cors
 from ingressctl.api.kserve.configmaps import IngressConfig
 from ingressctl.api.kserve.inferenceservices import TLS_ANNOTATION
 from ingressctl.api.refs import format_annotation_path
+from ingressctl.core.access import policy as access_policy
 from ingressctl.core.model import Cors, Route, Tls
 from ingressctl.core.provider import get_traits
 from ingressctl.core.routing.cors import build_policy
@@ -28,11 +28,7 @@ _BOOLEANS = {"true": True, "false": False}
 
 def find_errors(annotations: Mapping[str, str]) -> Iterator[FieldError]:
     """Report invalid annotations."""
-    try:
-        settings.parse(annotations)
-    except settings.SettingError as error:
-        remedy = "correct the annotation; until then the gateway denies every request"
-        yield FieldError(str(error), format_annotation_path(error.annotation), remedy)
+    yield from access_policy.find_errors(annotations)
     redirect = annotations.get(HTTPS_REDIRECT)
     if redirect is not None and redirect.lower() not in _BOOLEANS:
         path = format_annotation_path(HTTPS_REDIRECT)

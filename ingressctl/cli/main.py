@@ -181,6 +181,8 @@ def main(arguments: Sequence[str] | None = None) -> None:
     try:
         _run(arguments)
     finally:
+        if arguments is None:  # the process ends; enabling would first scan all that it allocated
+            gc.freeze()
         gc.enable()
 
 

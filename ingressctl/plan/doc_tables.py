@@ -71,6 +71,7 @@ SCOPES: Mapping[rbac.RoleScope, str] = {
     "own": "the controller's namespace",
     "tls": "namespaces of the gateway's certificates",
     "activator": "namespace of the activator",
+    "gateway": "namespace of the Envoy gateway",
 }
 
 

@@ -693,3 +693,16 @@ roles:
     - apiGroups: [discovery.k8s.io]
       resources: [endpointslices]
       verbs: [get, list, watch]
+- name: gateway-endpoints
+  place: gateway
+  when: ['provider:envoy', 'kingress:kourier']
+  blocks:
+  - when: []
+    namespaced: true
+    rules:
+    - apiGroups: ['']
+      resources: [services]
+      verbs: [get, list, watch]
+    - apiGroups: [discovery.k8s.io]
+      resources: [endpointslices]
+      verbs: [get, list, watch]

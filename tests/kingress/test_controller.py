@@ -5,7 +5,7 @@ from __future__ import annotations
 import contextlib
 import logging
 import re
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 import pytest
 import pytest_asyncio
@@ -13,6 +13,7 @@ from aiohttp import web
 
 from ingressctl.api.knative import ingresses
 from ingressctl.cluster.controller import pod_prober, reconcile_loop, reconcile_reporter
+from ingressctl.cluster.controller.manager_config import list_watches
 from ingressctl.core.settings import Settings
 from ingressctl.reconcile import pipeline
 from ingressctl.reconcile.resources import cache_filter
@@ -97,6 +98,25 @@ async def test_ready_waits_for_every_pod_and_names_the_one_that_fails(cluster):
         "ingress": [{"domainInternal": "istio-ingressgateway.istio-system.svc.cluster.local"}]
     }
     assert not cluster.get()["metadata"].get("finalizers")
+
+
+async def test_a_gateway_outside_the_watched_namespaces_is_named_as_the_cause(cluster):
+    namespace = kingress()["metadata"]["namespace"]
+    cluster.server.put(kingress())
+    async with cluster.run(replace(configure("istio"), namespaces=(namespace, "knative-serving"))):
+        await cluster.wait_for(f"add {GATEWAY_NAMESPACE} to the watched namespaces")
+
+
+@pytest.mark.parametrize(
+    ("namespaces", "expected"),
+    [(("team-a",), ["team-a", "ingressctl"]), (("ingressctl",), ["ingressctl"]), ((), [""])],
+)
+def test_the_envoy_gateway_is_watched_in_any_namespace(namespaces, expected):
+    settings = Settings(ingress_classes=frozenset({ingresses.expand_class("kourier")}))
+    config = replace(build_config("envoy", settings=settings, knative=True), namespaces=namespaces)
+    watches = [(resource.identity, namespace) for resource, namespace, _ in list_watches(config)]
+    for kind in (("", "Service"), ("discovery.k8s.io", "EndpointSlice")):
+        assert [namespace for one, namespace in watches if one == kind] == expected
 
 
 async def test_a_change_is_not_ready_while_a_pod_serves_the_old_generation(cluster):

@@ -185,8 +185,17 @@ def _list_namespaces(
     if scope == "knative":
         return (config.settings.knative_namespace,)
     if scope == "activator":
-        return (config.settings.activator_service.partition("/")[0],) if config.namespaces else ()
+        return _list_unwatched_namespaces(config, config.settings.activator_service)
+    if scope == "gateway":
+        services = (config.settings.gateway_service, config.settings.gateway_internal_service)
+        return _list_unwatched_namespaces(config, *services)
     if not resource.namespaced:
         # A namespaced Role cannot grant access to cluster-scoped kinds.
         return ("",) if config.cluster_scoped or not config.namespaces else ()
     return config.namespaces or ("",)
+
+
+def _list_unwatched_namespaces(config: ManagerConfig, *services: str) -> tuple[str, ...]:
+    """Return the namespaces of NAMESPACE/NAME Services that --namespace leaves out."""
+    found = {service.partition("/")[0] for service in services} if config.namespaces else set()
+    return tuple(sorted(found.difference(config.namespaces)))

@@ -44,5 +44,6 @@ def _list_namespaces(
         "knative": (Settings().knative_namespace,),
         "own": (controller.ref.namespace,),
         "activator": (controller.ref.namespace,),
+        "gateway": (controller.ref.namespace,),
         "tls": ("",) if "*" in controller.tls_namespaces else controller.tls_namespaces,
     }[scope]

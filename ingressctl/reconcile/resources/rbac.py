@@ -37,9 +37,9 @@ from ingressctl.core.source.pod_mutation import PODS
 from ingressctl.reconcile.resources import kind_names, kinds
 from ingressctl.sources import registry
 
-RoleScope = Literal["everywhere", "config", "knative", "own", "tls", "activator"]
+RoleScope = Literal["everywhere", "config", "knative", "own", "tls", "activator", "gateway"]
 """The namespaces of a role: all watched ones, KServe's, Knative's, the controller's own, those of
---gateway-tls-namespace, or that of --activator-service."""
+--gateway-tls-namespace, that of --activator-service, or those of the Envoy gateway's Services."""
 
 
 LEASE = "ingressctl-controller"
@@ -176,6 +176,14 @@ KNATIVE_SERVING = (
 )
 """The roles for detecting Knative's own controller, and for finding the activator's pods."""
 
+GATEWAY_ENDPOINTS = Role(
+    "gateway-endpoints",
+    "gateway",
+    (_allow_read(_SERVICE), permissions.allow_read(ENDPOINT_SLICE)),
+    (XDS, f"{KINGRESS}:kourier"),
+)
+"""The role for finding the Envoy pods to probe, if their namespace is not among the watched."""
+
 COORDINATION = (
     Role(
         "leader",
@@ -272,7 +280,7 @@ def list_roles(providers: Iterable[ProviderInfo]) -> tuple[Role, ...]:
     adapter_roles = map(_build_adapter_role, filter(None, map(adapters.get_adapter, ordered)))
     provider_roles = (*map(build_provider_role, ordered), *(r for r in adapter_roles if r.rules))
     namespaced = (*CONFIGURATION, *COORDINATION, *SERVING_CERTIFICATES, *KNATIVE_SERVING)
-    return (BASE, COMPONENTS, *provider_roles, *namespaced)
+    return (BASE, COMPONENTS, *provider_roles, *namespaced, GATEWAY_ENDPOINTS)
 
 
 def select_features(

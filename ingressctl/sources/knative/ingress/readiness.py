@@ -75,7 +75,7 @@ class ProbedGateways:
             pods = _list_pods(probe, reads)
             requests |= dict.fromkeys(_build_requests(ingress, probe, pods))
             if not pods:
-                empty[_describe_empty_gateway(probe)] = None
+                empty[_describe_empty_gateway(probe, reads)] = None
         results = {request: self._results.get(request) for request in requests}
         is_ready = not empty and all(map(_is_passed, results.values()))
         return Readiness(is_ready, "; ".join((*empty, *_describe_failures(results))), (*requests,))
@@ -145,9 +145,12 @@ def _select_path(ingress: KIngress, host: str) -> Path:
     return min(paths, key=lambda path: (len(path.headers), len(path.path)), default=Path())
 
 
-def _describe_empty_gateway(probe: Probe) -> str:
+def _describe_empty_gateway(probe: Probe, reads: Reader) -> str:
     if probe.service is None:
         return "the gateway has no address"
+    namespace, watched = probe.service.namespace, reads.settings.watched_namespaces
+    if watched and namespace not in watched and reads.get(probe.service) is None:
+        return f"{probe.service} was not found; add {namespace} to the watched namespaces"
     return f"{probe.service} has no ready endpoint for port {probe.port}"
 
 

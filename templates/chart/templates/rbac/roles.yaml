@@ -8,6 +8,7 @@
   "knative" (list "knative-serving")
   "tls" (eq $secrets "*" | ternary (list "") (splitList " " $secrets | compact))
   "activator" (list .Release.Namespace)
+  "gateway" (list .Release.Namespace)
   "own" (list .Release.Namespace) }}
 {{- range $role := (.Files.Get "rights.yaml" | fromYaml).roles }}
 {{- if include "ingressctl.covers" (dict "on" $on "wanted" $role.when) }}

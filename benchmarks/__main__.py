@@ -283,6 +283,7 @@ BENCHMARKS = (
             ("ready_seconds_ratio", "the same / 1b727284", "", "<= 0.67"),
             ("apiserver_cpu", "500 new services: API server CPU", "s", ""),
             ("apiserver_cpu_ratio", "the same / 1b727284", "", "<= 0.67"),
+            ("floor_apiserver_cpu_ratio", "the floor, without a controller / 1b727284", "", ""),
             ("requests", "500 new services: API requests for each", "", ""),
         ),
         runs=1,

@@ -315,18 +315,14 @@ async def delete_routes(
 
 
 def strip_server_fields(item: Raw) -> dict[str, Any]:
-    """Return an HTTPRoute without the fields that the server sets."""
+    """Return an object without its status and the fields that the server sets."""
     meta = {
         key: item["metadata"][key]
         for key in ("name", "namespace", "labels", "annotations", "ownerReferences")
         if key in item["metadata"]
     }
-    return {
-        "apiVersion": "gateway.networking.k8s.io/v1",
-        "kind": "HTTPRoute",
-        "metadata": meta,
-        "spec": item["spec"],
-    }
+    spec = {key: value for key, value in item["spec"].items() if not key.startswith("clusterIP")}
+    return {"apiVersion": item["apiVersion"], "kind": item["kind"], "metadata": meta, "spec": spec}
 
 
 async def wait_until_idle(controller: Controller) -> tuple[float, float]:

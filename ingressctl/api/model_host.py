@@ -51,7 +51,7 @@ class MembershipError(ValueError):
 
 @dataclass(frozen=True, slots=True)
 class Membership:
-    """What a service asks of the model host. A `path_prefix` of None depends on the runtime."""
+    """A service's model host settings. A `path_prefix` of None depends on the runtime."""
 
     names: tuple[str, ...]
     path_prefix: str | None = None

@@ -299,7 +299,7 @@ class RateLimit(Value, frozen=True):
 
 
 class Access(Value, frozen=True):
-    """Who may call a service, and how often. It names Secrets and never contains a key.
+    """A service's authentication and rate limits. It names Secrets and never contains a key.
 
     `holder` is the object that declares the policy. The Secrets are in its namespace, and all
     routes with the same holder count toward the same limits. A client needs one of the keys in the

@@ -127,7 +127,7 @@ class Traits(Value, frozen=True):
     enforces_access: bool = False
     """Whether the gateway enforces `Route.access`. If not, such routes get no public hosts."""
     access_resources: str = "your gateway's own policy resources"
-    """What to use for authentication and rate limits on a gateway without `enforces_access`."""
+    """The gateway's own resources for authentication and limits, without `enforces_access`."""
     has_model_host: bool = False
     """Whether the gateway can route by the `model` of a request's body."""
 

@@ -96,7 +96,7 @@ class ClusterCache:
         self._config_deleted = False
         self.running = False
         self.secret_users: Counter[Ref] = Counter()
-        """How many users each Secret has. The data of the others is not cached."""
+        """The reference count of each Secret in use. The data of the others is not cached."""
 
     @property
     def has_synced(self) -> bool:

@@ -1,4 +1,4 @@
-"""Follow a watch across reconnects, for the controller's informers and for CLI commands."""
+"""Resume a watch after reconnects, for the controller's informers and for CLI commands."""
 
 from __future__ import annotations
 

@@ -1,1 +1,1 @@
-"""What a reconciler returns."""
+"""The result types of reconcilers."""

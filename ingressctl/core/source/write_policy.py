@@ -1,4 +1,4 @@
-"""How the result of a source's reconcile is compared with the cluster and written."""
+"""Policies for comparing a source's reconcile result with the cluster and writing it."""
 
 from __future__ import annotations
 

@@ -72,7 +72,7 @@ class Build:
     remote: list[str] = field(default_factory=list)
     charts: list[str] = field(default_factory=list)
     plugins: list[str] = field(default_factory=list)
-    """What was left out. Charts are included if Helm is enabled."""
+    """The omitted inputs. Charts are included if Helm is enabled."""
     errors: list[str] = field(default_factory=list)
     unsafe: list[str] = field(default_factory=list)
     """The chart settings that Helm would take for options, such as --post-renderer."""

@@ -20,7 +20,7 @@ from ingressctl.plan.repository.kustomization import Build, Resource
 from ingressctl.plan.repository.tree import Tree
 
 _WRAPPER_DIRECTORY = "/.deployer"
-"""Where a deployer's kustomization is staged. A base must not contain its overlay."""
+"""The staging folder of a deployer's kustomization. A base must not contain its overlay."""
 _KIND = re.compile(rb"""^kind:|"kind"\s*:""", re.MULTILINE)
 _API_VERSION = re.compile(rb"""^apiVersion:|"apiVersion"\s*:""", re.MULTILINE)
 

@@ -31,7 +31,7 @@ class GatewayOptions:
     whether a second port on the proxies is private."""
 
     buffer_mib: int = 1
-    """How much of a request's body is kept for a retry."""
+    """The largest request body that is buffered for a retry."""
 
     max_headers_kib: int = 128
     max_header_count: int = 1000

@@ -15,7 +15,7 @@ from ingressctl.core.results.outcome import Finding
 from ingressctl.providers.gateway_api import features
 
 Losses = dict[str, str]
-"""What was left out, with the remedy."""
+"""The omitted features, with their remedies."""
 
 _HEADER_FIELDS = {
     "RequestHeaderModifier": "requestHeaderModifier",

@@ -25,7 +25,7 @@ _USUAL_CLASS_NAMES = {"cilium": "Cilium", "eg": "Envoy Gateway", "traefik": "Tra
 
 
 class GatewayClass(NamedTuple):
-    """What is known about a Gateway's class. `listed` is empty unless it publishes its features."""
+    """The traits of a GatewayClass. `listed` is empty unless it publishes its features."""
 
     name: str
     implementation: Implementation

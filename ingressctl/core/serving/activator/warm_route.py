@@ -1,4 +1,4 @@
-"""What the activator's Envoy needs to forward a revision's requests without the activator."""
+"""The route on which the activator's Envoy forwards a revision's requests by itself."""
 
 from __future__ import annotations
 

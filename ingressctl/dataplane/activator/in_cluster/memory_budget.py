@@ -15,7 +15,7 @@ from ingressctl.dataplane.activator.throttler import UnavailableError
 DEFAULT_MIB = 640
 
 _REQUEST_BYTES = 32 << 10
-"""What Envoy needs for a request without a body."""
+"""Envoy's memory for a request without a body."""
 
 _STREAMED_BYTES = 256 << 10
 """The estimate for a body of unknown size that is not read ahead."""
@@ -25,7 +25,7 @@ _WARM_BYTES = {size: _REQUEST_BYTES + body for size, body in MAX_BODY_BYTES.item
 
 _ROUTE_BYTES = 128 << 10
 _ROUTE_SHARE = 5
-"""What Envoy needs for a warm revision. All of them may take a fifth of the total."""
+"""Envoy's memory for a warm revision. All of them may take a fifth of the total."""
 
 
 class Reservation(NamedTuple):

@@ -240,7 +240,7 @@ def _build_rule(
 
 
 def _limits_only_start(context: RoutingContext, component: str) -> bool:
-    """Where the gateway allows it, the default timeout must not cut a streamed response."""
+    """The default timeout must not cut a streamed response, if the gateway can avoid it."""
     is_default = dict(context.service.components)[component].timeout is None
     return is_default and get_traits(context.reads.providers[context.provider]).has_start_timeout
 

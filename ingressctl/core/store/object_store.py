@@ -43,15 +43,16 @@ MAX_CLAIM_MEMO_SIZE = 16
 class LazyObjectMap(Mapping[Ref, Raw]):
     """A mapping that stores serialized objects and decodes them on access.
 
-    A decoded object outlives a reconcile only if the previous reconcile had it too. Freeing the
+    A decoded object outlives a reconcile only if the previous reconcile read it too. Freeing the
     rest lets later decodes reuse memory that is still in the CPU cache.
     """
 
-    __slots__ = ("_before", "_recent", "packed")
+    __slots__ = ("_before", "_kept", "_recent", "packed")
 
     def __init__(self) -> None:
         self.packed: dict[Ref, SerializedObject] = {}
         self._recent: dict[Ref, Raw] = {}
+        self._kept: dict[Ref, Raw] = {}
         self._before: frozenset[Ref] = frozenset()
 
     def __getitem__(self, ref: Ref) -> Raw:
@@ -70,13 +71,14 @@ class LazyObjectMap(Mapping[Ref, Raw]):
             return default
         if len(self._recent) >= MAX_DECODED_OBJECTS:
             self._recent.clear()
-        found = self._recent[ref] = packed.decode()
+        found = self._recent[ref] = self._kept.get(ref) or packed.decode()
         return found
 
     def evict_decoded(self) -> None:
-        """Evict the objects that were decoded only for the last reconcile."""
+        """Evict all but the objects that both of the last two reconciles read."""
         before, self._before = self._before, frozenset(self._recent)
-        self._recent = {ref: self._recent[ref] for ref in before & self._before}
+        self._kept = {ref: self._recent[ref] for ref in before & self._before}
+        self._recent = {}
 
     def __contains__(self, ref: object) -> bool:
         return ref in self.packed
@@ -90,12 +92,16 @@ class LazyObjectMap(Mapping[Ref, Raw]):
     def put(self, new: SerializedObject) -> None:
         """Store an object."""
         self.packed[new.ref] = new
-        self._recent.pop(new.ref, None)
+        self._forget_decoded(new.ref)
 
     def drop(self, ref: Ref) -> None:
         """Remove an object if it exists."""
         self.packed.pop(ref, None)
+        self._forget_decoded(ref)
+
+    def _forget_decoded(self, ref: Ref) -> None:
         self._recent.pop(ref, None)
+        self._kept.pop(ref, None)
 
 
 class _DerivedKey(NamedTuple):

@@ -6,6 +6,8 @@ import re
 from collections.abc import Mapping
 from typing import Any
 
+from ingressctl.api.refs import MAPPINGS
+
 _STEP = re.compile(r'\["?([^\]"]*)"?\]|([^.\[]+)')
 
 
@@ -13,7 +15,7 @@ def get_value(obj: Mapping[str, Any], path: str) -> Any:
     """Return the value at a path, or None."""
     value: Any = obj
     for subscript, name in _STEP.findall(path):
-        if isinstance(value, Mapping):
+        if isinstance(value, MAPPINGS):
             value = value.get(subscript or name)
         elif isinstance(value, list) and subscript.isdecimal() and int(subscript) < len(value):
             value = value[int(subscript)]

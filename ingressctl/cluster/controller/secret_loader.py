@@ -47,9 +47,9 @@ class SecretLoader(BackgroundTask):
 
     def record(self, result: ReconcileResult) -> bool:
         """Record the Secrets that a reconcile used, and return whether it lacked one's data."""
-        read = (Ref(*one.key) for one in result.lookups if one.what == "get")
+        read = [one.key for one in result.lookups if one.what == "get"]
         copies = (ref_of(one.body) for one in result.outcome.shared.objects)
-        self._set_used(result.ref, (ref for ref in (*read, *copies) if ref[:2] == SECRET))
+        self._set_used(result.ref, (Ref(*key) for key in (*read, *copies) if key[:2] == SECRET))
         return bool(self._list_withheld(result.ref))
 
     def record_gateway(self, secrets: Iterable[Ref]) -> None:
@@ -100,6 +100,8 @@ class SecretLoader(BackgroundTask):
         before, after = self._by_user.pop(user, frozenset()), frozenset(secrets)
         if after:
             self._by_user[user] = after
+        if after == before:
+            return
         users = self._cache.secret_users
         users.update(after - before)
         for ref in before - after:

@@ -17,7 +17,7 @@ from ingressctl.api.kserve.inferenceservices import (
     KSERVE_VISIBILITY,
     RETIRED_VISIBILITY,
 )
-from ingressctl.api.refs import Raw, ref_of
+from ingressctl.api.refs import MAPPINGS, Raw, ref_of
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.values import Value
 
@@ -64,7 +64,7 @@ def find(subject: LabeledObject) -> Iterator[Finding]:
 def _read_strings(obj: Raw, path: str) -> Mapping[str, str]:
     """The object may be malformed, which is reported separately."""
     found = field_paths.get_value(obj, path)
-    items = found.items() if isinstance(found, Mapping) else ()
+    items = found.items() if found and isinstance(found, MAPPINGS) else ()
     return {key: text for key, text in items if isinstance(key, str) and isinstance(text, str)}
 
 

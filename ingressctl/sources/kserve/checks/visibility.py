@@ -23,6 +23,7 @@ from ingressctl.sources.kserve.checks.context import KServeContext
 from ingressctl.sources.kserve.common import configuration, deployment_modes
 from ingressctl.sources.kserve.inferencegraph import reconcile as graphs
 from ingressctl.sources.kserve.inferencegraph import view
+from ingressctl.sources.kserve.inferenceservice import views
 
 
 def check(context: KServeContext) -> Iterator[Finding]:
@@ -43,7 +44,7 @@ def check(context: KServeContext) -> Iterator[Finding]:
 def check_service(obj: Raw, reads: Reader) -> Iterator[Finding]:
     """Report the ignored visibility settings of an InferenceService."""
     try:
-        service = InferenceService(obj)
+        service = views.get_view(obj, reads.world)
         mode = deployment_modes.resolve(service, configuration.load(reads), reads)
     except (FieldTypeError, configmaps.ConfigError):
         return  # reported by the reconciler

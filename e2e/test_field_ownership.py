@@ -22,8 +22,8 @@ POD = {
     "serviceAccountName": "models",
 }
 NO_POD = dict.fromkeys(POD)
-ADAPTER = "--field-manager=controller"
-"""Like Knative's adapters, this manager is recognized only by the owner reference it set."""
+INGRESS = "ingress.networking.k8s.io"
+KSERVE = "--field-manager=manager"
 RESTARTED_AT = "kubectl.kubernetes.io/restartedAt"
 
 
@@ -36,6 +36,9 @@ def cluster(bed):
     for name in ("taken", "earlier", "restarted"):
         deploy_like_kserve(bed, name, "Standard", {"team": "a"}, **POD)
     deploy_like_kserve(bed, "serverless", "Knative", {}, timeout=45, **POD)
+    backup = get(bed, INGRESS, "restarted")
+    backup["metadata"]["annotations"] = {"foreign": "kept"}
+    bed.kubectl("replace", "--force", "-f", "-", stdin=json.dumps(backup))
     before = list_generations(bed)
     values = {**VALUES, "providers": ["ingress", "istio"]}
     controller = controllers.start_controller(bed, *FLAGS, values=values)
@@ -59,8 +62,7 @@ def deploy_like_kserve(bed, name, mode, labels, **predictor):
     provider = "ingress" if mode == "Standard" else "istio"
     for obj in Simulation(get(bed, "inferenceservice", name), provider, "kserve").world:
         if obj["metadata"].get("ownerReferences"):
-            manager = ADAPTER if obj["kind"] == "Ingress" else "--field-manager=manager"
-            bed.kubectl("create", manager, "-f", "-", stdin=json.dumps(obj))
+            bed.kubectl("create", KSERVE, "-f", "-", stdin=json.dumps(obj))
     if mode == "Standard":
         available(bed, f"{name}-predictor")
 
@@ -130,15 +132,25 @@ def test_fields_are_removed_from_a_knative_service(cluster):
 
 
 def test_fields_are_removed_from_an_adopted_route(cluster):
-    bed, kind = cluster, "ingress.networking.k8s.io"
+    bed, kind = cluster, INGRESS
     tls = {"metadata": {"labels": {"old": "1"}}, "spec": {"tls": [{"secretName": "old"}]}}
     bed.kubectl("label", kind, "earlier", "-n", "team-a", "foreign=kept")
-    flags = ("-n", "team-a", ADAPTER, "--type=merge")
+    flags = ("-n", "team-a", KSERVE, "--type=merge")
     bed.kubectl("patch", kind, "earlier", *flags, "-p", json.dumps(tls))
     route = eventually(
         "the removal", lambda: "tls" not in (obj := get(bed, kind, "earlier"))["spec"] and obj
     )
     assert route["metadata"]["labels"].keys() & {"old", "foreign"} == {"foreign"}
+
+
+def test_a_route_that_a_user_restored_keeps_its_foreign_annotation(cluster):
+    patch(cluster, INGRESS, "restarted", {"spec": {"rules": [{"host": "by-hand.example.com"}]}})
+
+    def get_repaired():
+        obj = get(cluster, INGRESS, "restarted")
+        return None if "by-hand" in json.dumps(obj["spec"]) else obj
+
+    assert eventually("the repair", get_repaired)["metadata"]["annotations"]["foreign"] == "kept"
 
 
 def test_a_rollout_restart_is_kept_and_reconciling_continues(cluster):

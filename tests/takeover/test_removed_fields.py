@@ -101,13 +101,20 @@ def test_only_the_leftovers_change_hands():
     assert leftovers.take_over(moved, desired, OURS) is None
 
 
-@pytest.mark.parametrize(("uid", "is_taken"), [("owner", True), ("another", False)])
-def test_the_manager_that_set_the_controller_reference_is_the_predecessor(uid, is_taken):
+@pytest.mark.parametrize(
+    ("api_version", "uid", "is_taken"),
+    [
+        ("networking.internal.knative.dev/v1alpha1", "owner", True),
+        ("networking.internal.knative.dev/v1alpha1", "another", False),
+        ("serving.kserve.io/v1beta1", "owner", False),
+    ],
+)
+def test_the_manager_that_set_a_knative_owner_is_the_predecessor(api_version, uid, is_taken):
     fields = to_field_set({"metadata": {"labels": {"old": "1"}}, "spec": {"exportTo": ["."]}}, ())
     fields["f:metadata"]["f:ownerReferences"] = {f'k:{{"uid":"{uid}"}}': {}}
     meta = {
         "labels": {"old": "1"},
-        "ownerReferences": [{"uid": "owner", "controller": True}],
+        "ownerReferences": [{"apiVersion": api_version, "uid": "owner", "controller": True}],
         "managedFields": [{"manager": "controller", "operation": "Update", "fieldsV1": fields}],
     }
     route = {"apiVersion": "networking.istio.io/v1", "kind": "VirtualService", "metadata": meta}

@@ -11,7 +11,7 @@ from datetime import datetime
 
 import msgspec
 
-from ingressctl.api.refs import Raw
+from ingressctl.api.refs import Raw, group_of
 from ingressctl.core.drift import field_sets
 from ingressctl.core.values import Value
 
@@ -76,6 +76,7 @@ def is_controller(entry: Raw, obj: Raw) -> bool:
     """Return whether an entry belongs to ingressctl or to the controller that it replaced.
 
     Knative's managers have no fixed names, but they own the controller reference that they set.
+    Under another owner, such a manager has restored the object with everyone's fields.
     """
     manager = str(entry.get("manager"))
     if entry.get("subresource"):
@@ -83,7 +84,11 @@ def is_controller(entry: Raw, obj: Raw) -> bool:
     if manager.startswith(PREFIX) or manager in KSERVE_MANAGERS:
         return True
     owned = _get_metadata_fields(entry, "ownerReferences")
-    references = obj["metadata"].get("ownerReferences") or ()
+    references = (
+        one
+        for one in obj["metadata"].get("ownerReferences") or ()
+        if group_of(one.get("apiVersion") or "").endswith(".knative.dev")
+    )
     return not is_apply(entry) and any(
         one.get("controller") and f'k:{{"uid":"{one.get("uid")}"}}' in owned for one in references
     )

@@ -101,6 +101,20 @@ def test_explain_reads_the_secret_from_a_cluster(api, tmp_path):
     assert "client   bob" in result.out
 
 
+def test_a_secret_that_only_the_stored_object_names_is_read(api, tmp_path):
+    stored, written = builders.service(), builders.service(annotations={})
+    last_applied = {"kubectl.kubernetes.io/last-applied-configuration": json.dumps(written)}
+    stored["metadata"]["annotations"] |= last_applied
+    stored["metadata"]["uid"] = "iris"
+    other = builders.service(annotations={"ingressctl.dev/api-keys": "other"})
+    other["metadata"]["name"] = "other"
+    api.manifests += [*builders.configure(), builders.secret(), stored, other]
+    write(tmp_path / "iris.yaml", written)
+    cluster = ("-f", tmp_path / "iris.yaml", "--kubeconfig", api.kubeconfig(tmp_path / "config"))
+    result = run("explain", URL, "-H", "x-api-key: key-of-bob", *cluster, *FLAGS)
+    assert "client   bob" in result.out
+
+
 @pytest.mark.parametrize("mode", ["Standard", "Knative"])
 def test_preview_warns_when_a_url_loses_its_authentication(invoke, tmp_path, mode):
     base = tmp_path / "base"

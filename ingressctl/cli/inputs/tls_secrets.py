@@ -40,8 +40,12 @@ def add_to_baseline(
 
     world = baseline.world.overlay(inputs)
     referenced = (
-        *tls_listeners.list_referenced_secrets(world, settings),
-        *_list_key_secrets(world),
+        ref
+        for state in (baseline.world, world)  # an apply keeps the annotations that a file omits
+        for ref in (
+            *tls_listeners.list_referenced_secrets(state, settings),
+            *_list_key_secrets(state),
+        )
     )
     missing = set(filter(_is_valid, referenced))
     if not missing:

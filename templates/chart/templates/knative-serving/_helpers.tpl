@@ -36,12 +36,13 @@ localGatewayService: envoy.contour-internal.{{ include "ingressctl.serviceDomain
 
 {{/* The data of Knative's ConfigMaps, by name without the `config-` prefix. */}}
 {{- define "ingressctl.serving.config" -}}
+{{- $overrides := .Values.knativeServing.config | default dict -}}
 {{- $network := dict "ingress-class" (printf "%s.ingress.networking.knative.dev" (first .Values.knative.ingressClasses)) -}}
 {{- if .Values.tls.enabled }}{{ $_ := set $network "default-external-scheme" "https" }}{{ end -}}
 {{- $config := dict "network" $network "deployment" (dict "queue-sidecar-image" .Values.knativeServing.queueProxyImage) -}}
 {{- /* These exist even if empty, so that removing a ConfigMap's last key from the values takes effect. */ -}}
 {{- range list "autoscaler" "defaults" "domain" "features" "gc" "logging" "observability" }}{{ $_ := set $config . dict }}{{ end -}}
-{{- if and .Values.configuration.create (not (hasKey .Values.knativeServing.config "domain")) -}}
+{{- if and .Values.configuration.create (not (hasKey $overrides "domain")) -}}
 {{- $_ := set $config.domain (.Values.configuration.ingress.ingressDomain | default "example.com") "" -}}
 {{- end -}}
 {{- if .Values.gatewayResource.create -}}
@@ -56,7 +57,7 @@ localGatewayService: envoy.contour-internal.{{ include "ingressctl.serviceDomain
 {{- $_ := set $config "gateway" (dict "external-gateways" (list $public)) -}}
 {{- end -}}
 {{- end -}}
-{{- mergeOverwrite $config (deepCopy .Values.knativeServing.config) | toYaml -}}
+{{- mergeOverwrite $config (deepCopy $overrides) | toYaml -}}
 {{- end -}}
 
 {{/* "true" if the `object` that a lookup returned exists and belongs to something else. */}}

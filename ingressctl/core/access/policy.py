@@ -61,7 +61,7 @@ def find_errors(annotations: Mapping[str, object]) -> Iterator[FieldError]:
     try:
         settings.parse(annotations)
     except settings.SettingError as error:
-        remedy = "correct the annotation; until then the gateway denies every request"
+        remedy = "correct the annotation, with which the gateway would deny every request"
         yield FieldError(str(error), format_annotation_path(error.annotation), remedy)
 
 

@@ -4,6 +4,7 @@ import json
 import re
 
 import pytest
+import yaml
 
 from e2e import stub, terminal
 from e2e.bed import poll
@@ -57,3 +58,10 @@ def test_each_release_wakes_and_serves_only_its_own_services(node):
         }
         assert statuses == {**dict.fromkeys(TEAMS.values(), 404), team: 200}
         assert "Traceback" not in node.read_pod_logs(release)
+
+    assert {finding["code"] for finding in shell.check()} == {"IC5708"}, "no load balancer"
+    manifests = shell.folder / "models.yaml"
+    manifests.write_text(yaml.safe_dump_all(map(build_service, TEAMS.values())))
+    assert shell.run(f"ingressctl preview -f {manifests}").count("Environment") == len(TEAMS)
+    upgrade = terminal.read_commands("Upgrade and uninstall")[0]
+    shell.run(upgrade.replace("ingressctl", "west"))

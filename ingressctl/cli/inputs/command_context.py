@@ -5,6 +5,7 @@ Every invalid flag or input is raised as a CommandError.
 
 from __future__ import annotations
 
+import copy
 import os
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, field, replace
@@ -34,7 +35,7 @@ from ingressctl.core.provider import Provider
 from ingressctl.core.results.outcome import Origin
 from ingressctl.core.settings import Assume, Part, Settings
 from ingressctl.core.snapshot import Kind, Snapshot
-from ingressctl.plan.installation import controllers
+from ingressctl.plan.installation import controllers, releases
 from ingressctl.plan.manifests import knative_operator, overlay
 from ingressctl.plan.manifests.loader import Diagnostic, Document
 from ingressctl.plan.manifests.overlay import Overlay
@@ -71,7 +72,7 @@ class CommandContext:
     prune_notice: str = ""
     """Without --prune, the notice that counts the base objects missing from the input."""
     environment: str = ""
-    """The environment of the input, if the command covers several."""
+    """The environment of the input, or the installed release, if the command covers several."""
 
 
 def build(
@@ -123,7 +124,7 @@ def build_each(
     as_written: bool = False,
     use_all: bool = True,
 ) -> Iterator[CommandContext]:
-    """Like `build`, but yield a context for each environment. A cluster is only one of them."""
+    """Like `build`, but yield a context for each environment, or for each release of a cluster."""
     settings, providers = resolve_settings(
         reconcile_flags, provider_flags, assume=reconcile_flags.assume
     )
@@ -133,8 +134,10 @@ def build_each(
     files = input_files.read(
         input_flags, base.against, printer, need_files=need_files, as_written=as_written
     )
-    use_all = use_all and not _uses_cluster(base)
-    names = files.choose_environments(input_flags.environment, printer, use_all=use_all)
+    is_offline = not _uses_cluster(base)
+    names = files.choose_environments(
+        input_flags.environment, printer, use_all=use_all and is_offline
+    )
     if names[1:]:
         printer.skip_repeated_notices()
     for name in names:
@@ -142,11 +145,12 @@ def build_each(
         loader.read(
             files.select(name, with_notices=name == names[0]), with_descendants=with_descendants
         )
-        if reconcile_flags.knative_serving is None:
-            loader.detect_serving(reconciles_base=reconciles_base)
-        context = replace(loader.build_context(whole=whole), environment=name if names[1:] else "")
-        _report_context(context, reconcile_flags, provider_flags, printer)
-        yield context
+        for label, part in loader.split_by_release(use_all=use_all).items():
+            part.adopt_installation(reconciles_base=reconciles_base)
+            environment = name if names[1:] else label
+            context = replace(part.build_context(whole=whole), environment=environment)
+            _report_context(context, reconcile_flags, provider_flags, printer)
+            yield context
 
 
 @dataclass(slots=True)
@@ -162,6 +166,7 @@ class _Loader:
     now: datetime = field(default_factory=lambda: datetime.now(UTC))
     sources: manifest_files.LoadedManifests = field(init=False)
     baseline: BaseSnapshot = field(init=False)
+    release: releases.Release | None = None
 
     @property
     def on_commit(self) -> bool:
@@ -192,19 +197,65 @@ class _Loader:
         )
         if self.baseline.is_empty and not (flags.filename or flags.kustomize):
             raise _build_no_input_error(self.base)
+
+    def split_by_release(self, *, use_all: bool) -> dict[str, _Loader]:
+        """Return a loader for each release that the command concerns, by name if several do."""
+        found = releases.divide(controllers.find(self.baseline.world)) if self.on_cluster else ()
+        if not found:
+            return {"": self}
+        documents, _ = overlay.default_namespaces(
+            tuple(self.sources.documents), namespace=self.namespace, is_explicit=True
+        )
+        refs = [ref_of(item.obj) for item in documents]
+        namespaces = {ref.namespace for ref in refs} or {self.input_flags.namespace}
+        selected = releases.select(found, namespaces, self.reconcile_flags.config_namespace)
+        if selected[1:] and not use_all:
+            names = ", ".join(release.name for release in selected)
+            self.printer.warn(
+                f"warning: the releases in {names} have different configurations; "
+                "select one with -n or --config-namespace"
+            )
+            return {"": self}
+        self.printer.skip_repeated_notices()
+        return {one.name if selected[1:] else "": self._narrow(one, refs) for one in selected}
+
+    def _narrow(self, release: releases.Release, refs: list[Ref]) -> _Loader:
+        """Return a copy for one release. `refs` has an entry for each input document."""
+        inputs = zip(self.sources.documents, refs, strict=True)
+        documents = [item for item, ref in inputs if release.includes(ref)]
+        skipped = len(refs) - len(documents)
+        rest = f", without the {skipped} input objects of other releases" if skipped else ""
+        self.printer.info(f"notice: covering the release in namespace {release.name}{rest}")
+        part = copy.copy(self)
+        part.release, part.sources = release, replace(self.sources, documents=documents)
+        return part
+
+    def adopt_installation(self, *, reconciles_base: bool) -> None:
+        """Take over the settings of the installed controller, or those that the files imply."""
         if self.on_cluster:
-            installed = controllers.find(self.baseline.world)
-            self.settings = controllers.adopt_activator(self.settings, installed)
-        if self.on_cluster and not self.reconcile_flags.cluster_domain:
+            self._hide_other_releases()
+            self._adopt_controller()
+        if self.reconcile_flags.knative_serving is None:
+            self._detect_serving(reconciles_base=reconciles_base)
+            self._hide_other_releases()
+
+    def _hide_other_releases(self) -> None:
+        if self.release is not None:
+            self.baseline = replace(self.baseline, world=self.release.narrow(self.baseline.world))
+
+    def _adopt_controller(self) -> None:
+        installed = controllers.find(self.baseline.world)
+        self.settings = controllers.adopt_activator(self.settings, installed)
+        if not self.reconcile_flags.cluster_domain:
             domain = cluster_domain.detect_in_objects(self.baseline.world)
             self.settings = replace(self.settings, cluster_domain=domain)
         has_config = config_location.has_config(self.sources.documents)
-        if self.on_cluster and not (self.reconcile_flags.config_namespace or has_config):
+        if not (self.reconcile_flags.config_namespace or has_config):
             self.baseline, self.settings = installation_reader.use_controller_config(
-                self.baseline, self.settings, self.base, printer
+                self.baseline, self.settings, self.base, self.printer
             )
 
-    def detect_serving(self, *, reconciles_base: bool) -> None:
+    def _detect_serving(self, *, reconciles_base: bool) -> None:
         if not self.on_cluster:
             documents, _ = overlay.default_namespaces(
                 tuple(self._list_input_documents()), namespace=self.namespace, is_explicit=True

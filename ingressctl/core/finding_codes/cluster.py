@@ -203,6 +203,13 @@ DEFINITIONS = (
         "set the chart value webhook.enabled",
     ),
     FindingDefinition(
+        "IC5715",
+        "warning",
+        "namespace not watched",
+        "no installed controller watches namespace {namespace}, so the object is not reconciled",
+        "add {namespace} to the chart value namespaces of one release",
+    ),
+    FindingDefinition(
         "IC5720",
         "error",
         "webhook without a backend",

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ingressctl.api.refs import Raw, Ref, labels_of, ref_of
+from ingressctl.api.refs import Raw, Ref, controller_of, labels_of, ref_of
 from ingressctl.core.kinds import KNATIVE_INGRESS, SERVICE
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Kind
@@ -16,7 +16,7 @@ from ingressctl.core.source.installation import (
     get_service_ref,
     list_selected_labels,
 )
-from ingressctl.core.source.permissions import KINGRESS, SERVING
+from ingressctl.core.source.permissions import KINGRESS, SERVING, WORKLOADS
 from ingressctl.plan.installation import controllers, knative_leases
 from ingressctl.plan.installation.controllers import DEPLOYMENT
 from ingressctl.reconcile.resources import kind_names, kinds, rbac
@@ -38,6 +38,7 @@ def check(context: CheckContext) -> Iterator[Finding]:
         return
     yield from _check_crds(installation, context)
     yield from _check_webhook_services(installation, context)
+    yield from _check_watched(installation, context)
     for controller in installation.controllers:
         yield from _check_available(controller.ref, context)
         yield from _check_permissions(controller, installation.denied.get(controller.ref, ()))
@@ -81,6 +82,18 @@ def _list_needed_kinds(installation: Installation, context: CheckContext) -> Ite
             resource = source.resource
             if resource.group == kinds.KSERVE and controller.is_enabled(resource.kind.lower()):
                 yield from (item.identity for item in (resource, *source.related))
+
+
+def _check_watched(installation: Installation, context: CheckContext) -> Iterator[Finding]:
+    """An object with a status has a controller, and beside KServe a new one will have."""
+    found = installation.controllers
+    if not found or not all(one.namespaces and WORKLOADS in one.features for one in found):
+        return
+    watched = {"", *(namespace for one in found for namespace in one.namespaces)}
+    for ref in context.steps:
+        obj = context.base.get(ref)
+        if obj and ref.namespace not in watched and not (obj.get("status") or controller_of(obj)):
+            yield Finding.of("IC5715", ref, namespace=ref.namespace)
 
 
 def _check_available(ref: Ref, context: CheckContext) -> Iterator[Finding]:

@@ -1,0 +1,63 @@
+"""Divide a cluster among releases that watch different namespaces.
+
+Each release has its own configuration, gateway and activator, so it is simulated on its own.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Sequence
+from dataclasses import dataclass
+
+from ingressctl.api.refs import Ref, ref_of
+from ingressctl.core.kinds import SERVICE
+from ingressctl.core.snapshot import Snapshot
+from ingressctl.core.source.installation import InstalledController
+
+
+@dataclass(frozen=True, slots=True)
+class Release:
+    """A controller and the namespaces that it uses. Those in `foreign` belong to the others."""
+
+    controller: InstalledController
+    namespaces: frozenset[str]
+    foreign: frozenset[str]
+    foreign_homes: frozenset[str]
+    """The namespaces in which the other releases run."""
+
+    @property
+    def name(self) -> str:
+        """The namespace in which the release runs."""
+        return self.controller.ref.namespace
+
+    def includes(self, ref: Ref) -> bool:
+        """Return whether an object is not another release's.
+
+        The Services of the others stay, because cluster-scoped webhook configurations name them.
+        """
+        is_shared = ref[:2] == SERVICE and ref.namespace in self.foreign_homes
+        return ref.namespace not in self.foreign or is_shared
+
+    def narrow(self, world: Snapshot) -> Snapshot:
+        """Return the snapshot without the objects of the other releases."""
+        return world.overlay((), without=(r for r in map(ref_of, world) if not self.includes(r)))
+
+
+def divide(found: Sequence[InstalledController]) -> tuple[Release, ...]:
+    """Return the releases, or () unless there are several and each has a list of namespaces."""
+    used = {one.ref.namespace: frozenset((one.ref.namespace, *one.namespaces)) for one in found}
+    if len(found) < 2 or len(used) < len(found) or not all(one.namespaces for one in found):
+        return ()
+    every, homes = frozenset().union(*used.values()), frozenset(used)
+    return tuple(
+        Release(one, own, every - own - {one.config_namespace}, homes - own)
+        for one, own in zip(found, used.values(), strict=True)
+    )
+
+
+def select(
+    releases: Sequence[Release], namespaces: Collection[str], config_namespace: str
+) -> tuple[Release, ...]:
+    """Return the releases with this configuration, or else for these namespaces, or else all."""
+    named = [one for one in releases if one.controller.config_namespace == config_namespace]
+    candidates = named or releases
+    return tuple([one for one in candidates if one.namespaces & {*namespaces}] or candidates)

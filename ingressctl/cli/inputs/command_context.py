@@ -24,6 +24,7 @@ from ingressctl.cli.inputs import (
     installation_reader,
     knative_serving,
     manifest_files,
+    release_selection,
     tls_secrets,
 )
 from ingressctl.cli.inputs.cluster_reader import BaseSnapshot
@@ -145,10 +146,13 @@ def build_each(
         loader.read(
             files.select(name, with_notices=name == names[0]), with_descendants=with_descendants
         )
-        for label, part in loader.split_by_release(use_all=use_all).items():
+        parts = loader.split_by_release(use_all=use_all)
+        for part in parts:
             part.adopt_installation(reconciles_base=reconciles_base)
-            environment = name if names[1:] else label
-            context = replace(part.build_context(whole=whole), environment=environment)
+            label = part.release.name if part.release else name
+            is_one_of_several = len(names) * len(parts) > 1
+            context = part.build_context(whole=whole)
+            context = replace(context, environment=label if is_one_of_several else "")
             _report_context(context, reconcile_flags, provider_flags, printer)
             yield context
 
@@ -198,37 +202,23 @@ class _Loader:
         if self.baseline.is_empty and not (flags.filename or flags.kustomize):
             raise _build_no_input_error(self.base)
 
-    def split_by_release(self, *, use_all: bool) -> dict[str, _Loader]:
-        """Return a loader for each release that the command concerns, by name if several do."""
-        found = releases.divide(controllers.find(self.baseline.world)) if self.on_cluster else ()
-        if not found:
-            return {"": self}
-        documents, _ = overlay.default_namespaces(
-            tuple(self.sources.documents), namespace=self.namespace, is_explicit=True
+    def split_by_release(self, *, use_all: bool) -> list[_Loader]:
+        """Return a copy for each release that the command covers, or else only this loader."""
+        if not self.on_cluster:
+            return [self]
+        inputs = release_selection.assign_inputs(
+            self.baseline.world,
+            self.sources.documents,
+            self.printer,
+            default_namespace=self.namespace,
+            namespace_flag=self.input_flags.namespace,
+            config_flag=self.reconcile_flags.config_namespace,
+            use_all=use_all,
         )
-        refs = [ref_of(item.obj) for item in documents]
-        namespaces = {ref.namespace for ref in refs} or {self.input_flags.namespace}
-        selected = releases.select(found, namespaces, self.reconcile_flags.config_namespace)
-        if selected[1:] and not use_all:
-            names = ", ".join(release.name for release in selected)
-            self.printer.warn(
-                f"warning: the releases in {names} have different configurations; "
-                "select one with -n or --config-namespace"
-            )
-            return {"": self}
-        self.printer.skip_repeated_notices()
-        return {one.name if selected[1:] else "": self._narrow(one, refs) for one in selected}
-
-    def _narrow(self, release: releases.Release, refs: list[Ref]) -> _Loader:
-        """Return a copy for one release. `refs` has an entry for each input document."""
-        inputs = zip(self.sources.documents, refs, strict=True)
-        documents = [item for item, ref in inputs if release.includes(ref)]
-        skipped = len(refs) - len(documents)
-        rest = f", without the {skipped} input objects of other releases" if skipped else ""
-        self.printer.info(f"notice: covering the release in namespace {release.name}{rest}")
-        part = copy.copy(self)
-        part.release, part.sources = release, replace(self.sources, documents=documents)
-        return part
+        parts = [copy.copy(self) for _ in inputs]
+        for part, (release, documents) in zip(parts, inputs.items(), strict=True):
+            part.release, part.sources = release, replace(self.sources, documents=documents)
+        return parts or [self]
 
     def adopt_installation(self, *, reconciles_base: bool) -> None:
         """Take over the settings of the installed controller, or those that the files imply."""

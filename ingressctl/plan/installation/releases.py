@@ -7,9 +7,11 @@ from __future__ import annotations
 
 from collections.abc import Collection, Sequence
 from dataclasses import dataclass
+from itertools import filterfalse
 
 from ingressctl.api.refs import Ref, ref_of
 from ingressctl.core.kinds import SERVICE
+from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Snapshot
 from ingressctl.core.source.installation import InstalledController
 
@@ -39,7 +41,7 @@ class Release:
 
     def narrow(self, world: Snapshot) -> Snapshot:
         """Return the snapshot without the objects of the other releases."""
-        return world.overlay((), without=(r for r in map(ref_of, world) if not self.includes(r)))
+        return world.overlay((), without=filterfalse(self.includes, map(ref_of, world)))
 
 
 def divide(found: Sequence[InstalledController]) -> tuple[Release, ...]:
@@ -47,7 +49,8 @@ def divide(found: Sequence[InstalledController]) -> tuple[Release, ...]:
     used = {one.ref.namespace: frozenset((one.ref.namespace, *one.namespaces)) for one in found}
     if len(found) < 2 or len(used) < len(found) or not all(one.namespaces for one in found):
         return ()
-    every, homes = frozenset().union(*used.values()), frozenset(used)
+    homes = frozenset(used)
+    every = frozenset().union(*used.values()) - {Settings().knative_namespace}
     return tuple(
         Release(one, own, every - own - {one.config_namespace}, homes - own)
         for one, own in zip(found, used.values(), strict=True)

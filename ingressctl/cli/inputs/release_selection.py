@@ -1,0 +1,51 @@
+"""Choose the releases that a command covers, on a cluster that is divided among several."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from ingressctl.api.refs import ref_of
+from ingressctl.cli.output.console import Printer
+from ingressctl.core.snapshot import Snapshot
+from ingressctl.plan.installation import controllers, releases
+from ingressctl.plan.installation.releases import Release
+from ingressctl.plan.manifests import overlay
+from ingressctl.plan.manifests.loader import Document
+
+
+def assign_inputs(
+    world: Snapshot,
+    documents: Sequence[Document],
+    printer: Printer,
+    *,
+    default_namespace: str,
+    namespace_flag: str,
+    config_flag: str,
+    use_all: bool,
+) -> dict[Release, list[Document]]:
+    """Return each release to cover with its input documents, or {} to cover the whole cluster."""
+    found = releases.divide(controllers.find(world))
+    if not found:
+        return {}
+    namespaced, _ = overlay.default_namespaces(
+        tuple(documents), namespace=default_namespace, is_explicit=True
+    )
+    refs = [ref_of(item.obj) for item in namespaced]
+    namespaces = {ref.namespace for ref in refs} or {namespace_flag}
+    selected = releases.select(found, namespaces, config_flag)
+    if selected[1:] and not use_all:
+        printer.warn(
+            f"warning: the releases in {', '.join(one.name for one in selected)} have separate "
+            "configurations; select one with -n or --config-namespace"
+        )
+        return {}
+    if selected[1:]:
+        printer.skip_repeated_notices()
+    else:
+        skipped = sum(not selected[0].includes(ref) for ref in refs)
+        rest = f"; ignoring input objects of other releases: {skipped}" if skipped else ""
+        printer.info(f"notice: covering the release in namespace {selected[0].name}{rest}")
+    return {
+        one: [item for item, ref in zip(documents, refs, strict=True) if one.includes(ref)]
+        for one in selected
+    }

@@ -36,6 +36,7 @@ SOURCES: Mapping[str, Reconcile] = {
 """The part of the reconciler that each case stage tests."""
 
 PARTIAL_KINDS = (("apps", "Deployment"), ("serving.knative.dev", "Service"))
+UNCOMPARED_CHILDREN = (("autoscaling", "HorizontalPodAutoscaler"),)
 ERROR_LOG_MARKERS = (
     "internal error while reconciling",
     "IC7104",
@@ -134,7 +135,8 @@ async def _find_missing_events(
 
 
 async def _clean(cluster: CaseCluster, objects: Iterable[Raw]) -> None:
-    stored = [ref_of(obj) for obj in await cluster.world()]
+    """No garbage collector runs, and a leftover child would block the next case's service."""
+    stored = [ref_of(obj) for obj in await cluster.world(*UNCOMPARED_CHILDREN)]
     other_inputs = [ref for ref in map(ref_of, objects) if ref[:2] not in COMPARED_KINDS]
     await cluster.remove([*stored, *other_inputs])
 

@@ -110,9 +110,9 @@ class CaseCluster:
                 raise
         self._namespaces.add(namespace)
 
-    async def world(self) -> Snapshot:
-        """Return a snapshot of the compared kinds, skipping those that are not served."""
-        lists = await asyncio.gather(*(self._list(kind) for kind in COMPARED_KINDS))
+    async def world(self, *extra: Kind) -> Snapshot:
+        """Return a snapshot of the compared and `extra` kinds, skipping those not served."""
+        lists = await asyncio.gather(*(self._list(kind) for kind in (*COMPARED_KINDS, *extra)))
         return Snapshot.of(
             [obj for found in lists for obj in found if not _is_kubernetes_service(obj)]
         )

@@ -7,6 +7,7 @@ run.
 from __future__ import annotations
 
 import asyncio
+import contextlib
 import json
 import os
 import signal
@@ -14,6 +15,7 @@ import subprocess
 import sys
 import tempfile
 import time
+from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
@@ -52,14 +54,13 @@ def main() -> None:
 def run(size: int) -> dict[str, float]:
     """Take all measurements on a new cluster. Raises UnavailableError."""
     releases.compile_package(releases.ROOT)
-    with tempfile.TemporaryDirectory() as logs, Bed.start((beds.CRDS,), logs=Path(logs)) as bed:
-        prepare(bed)
+    with start_cluster() as bed:
         return asyncio.run(measure_all(bed, size))
 
 
-def prepare(bed: Bed) -> None:
-    """Create the ConfigMap, the Gateway and the namespaces."""
-    charts.make_namespaces(bed)
+@contextlib.contextmanager
+def start_cluster() -> Iterator[Bed]:
+    """Start a cluster with the ConfigMap, the Gateway and the namespaces."""
     namespaces = [
         {
             "apiVersion": "v1",
@@ -68,7 +69,10 @@ def prepare(bed: Bed) -> None:
         }
         for number in range(cluster.NAMESPACES)
     ]
-    bed.apply(yaml.safe_dump_all([builders.config(), builders.gateway(), *namespaces]))
+    with tempfile.TemporaryDirectory() as logs, Bed.start((beds.CRDS,), logs=Path(logs)) as bed:
+        charts.make_namespaces(bed)
+        bed.apply(yaml.safe_dump_all([builders.config(), builders.gateway(), *namespaces]))
+        yield bed
 
 
 async def measure_all(bed: Bed, size: int) -> dict[str, float]:

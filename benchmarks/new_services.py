@@ -8,12 +8,10 @@ of each version are listed on stderr. The floor writes the same objects without 
 from __future__ import annotations
 
 import asyncio
-import contextlib
 import sys
-import tempfile
 import time
 from collections import Counter, defaultdict
-from collections.abc import Awaitable, Callable, Iterator, Mapping, Sequence
+from collections.abc import Awaitable, Callable, Mapping, Sequence
 from functools import partial
 from pathlib import Path
 
@@ -23,7 +21,6 @@ from benchmarks import controller as setup
 from benchmarks import floor
 from benchmarks.output import print_figures
 from e2e import controllers
-from e2e.bed import bed as beds
 from e2e.bed import releases
 from e2e.bed.bed import Bed
 from e2e.scale import cluster, processes
@@ -44,7 +41,7 @@ def compare(size: int) -> Figures:
     """Measure both versions and the floor. Raises UnavailableError."""
     released, _ = run_version(releases.ensure_checkout(releases.PREVIOUS), size)
     current, objects = run_version(releases.ROOT, size)
-    with start_cluster() as bed:
+    with setup.start_cluster() as bed:
         lowest = asyncio.run(measure(bed, {}, size, partial(time_replay, objects=objects)))
     figures = {f"released_{key}": value for key, value in released.items()}
     for prefix, measured in (("", current), ("floor_", lowest)):
@@ -53,18 +50,10 @@ def compare(size: int) -> Figures:
     return figures
 
 
-@contextlib.contextmanager
-def start_cluster() -> Iterator[Bed]:
-    """Start a cluster that is ready for services."""
-    with tempfile.TemporaryDirectory() as logs, Bed.start((beds.CRDS,), logs=Path(logs)) as bed:
-        setup.prepare(bed)
-        yield bed
-
-
 def run_version(checkout: Path, size: int) -> tuple[Figures, list[Raw]]:
     """Return the figures of one version on a new cluster, and the resulting objects."""
     releases.compile_package(checkout)
-    with start_cluster() as bed:
+    with setup.start_cluster() as bed:
         controller = controllers.start_controller(bed, *FLAGS, values=VALUES, checkout=checkout)
         pids = {"controller_cpu": controller.pid}
         figures = asyncio.run(measure(bed, pids, size, cluster.time_new_services))

@@ -85,7 +85,11 @@ def _list_needed_kinds(installation: Installation, context: CheckContext) -> Ite
 
 
 def _check_watched(installation: Installation, context: CheckContext) -> Iterator[Finding]:
-    """An object with a status has a controller, and beside KServe a new one will have."""
+    """Report objects in namespaces that no controller watches.
+
+    Objects with a status are skipped, and so are installations beside KServe, because another
+    controller may reconcile those.
+    """
     found = installation.controllers
     if not found or not all(one.namespaces and WORKLOADS in one.features for one in found):
         return

@@ -18,13 +18,14 @@ from ingressctl.core.source.installation import InstalledController
 
 @dataclass(frozen=True, slots=True)
 class Release:
-    """A controller and the namespaces that it uses. Those in `foreign` belong to the others."""
+    """A controller with its own and watched namespaces."""
 
     controller: InstalledController
     namespaces: frozenset[str]
-    foreign: frozenset[str]
-    foreign_homes: frozenset[str]
-    """The namespaces in which the other releases run."""
+    excluded: frozenset[str]
+    """The namespaces that only other releases use."""
+    other_releases: frozenset[str]
+    """The namespaces in which the other releases are installed."""
 
     @property
     def name(self) -> str:
@@ -32,12 +33,12 @@ class Release:
         return self.controller.ref.namespace
 
     def includes(self, ref: Ref) -> bool:
-        """Return whether an object is not another release's.
+        """Return whether an object belongs in this release's snapshot.
 
-        The Services of the others stay, because cluster-scoped webhook configurations name them.
+        Other releases' own Services do, because cluster-scoped webhook configurations name them.
         """
-        is_shared = ref[:2] == SERVICE and ref.namespace in self.foreign_homes
-        return ref.namespace not in self.foreign or is_shared
+        is_shared = ref[:2] == SERVICE and ref.namespace in self.other_releases
+        return ref.namespace not in self.excluded or is_shared
 
     def narrow(self, world: Snapshot) -> Snapshot:
         """Return the snapshot without the objects of the other releases."""
@@ -49,10 +50,10 @@ def divide(found: Sequence[InstalledController]) -> tuple[Release, ...]:
     used = {one.ref.namespace: frozenset((one.ref.namespace, *one.namespaces)) for one in found}
     if len(found) < 2 or len(used) < len(found) or not all(one.namespaces for one in found):
         return ()
-    homes = frozenset(used)
+    installed = frozenset(used)
     every = frozenset().union(*used.values()) - {Settings().knative_namespace}
     return tuple(
-        Release(one, own, every - own - {one.config_namespace}, homes - own)
+        Release(one, own, every - own - {one.config_namespace}, installed - own)
         for one, own in zip(found, used.values(), strict=True)
     )
 

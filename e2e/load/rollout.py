@@ -23,6 +23,7 @@ from e2e.load.snapshots import ServiceSnapshot
 from e2e.load.streams import Streams
 from e2e.load.supervisor import ControllerSupervisor
 from e2e.load.traffic import Traffic
+from ingressctl.reconcile.writes import progress
 
 SECONDS = 120
 QUIET_SECONDS = 1.5
@@ -243,7 +244,7 @@ class Rollout:
 
 
 def _is_ready(snapshot: ServiceSnapshot) -> bool:
-    return snapshot.condition("Ready") == "True"
+    return snapshot.condition("Ready") == "True" and not snapshot.condition(progress.CONDITION)
 
 
 def _is_rolled(deployment: dict[str, Any]) -> bool:

@@ -45,13 +45,14 @@ def gateway(bed, pods, layer):
 
 
 def build_service(name, container, **predictor):
+    """Without `maxReplicas`, held requests start dozens of pods, which starve the test machine."""
     annotations = {"serving.kserve.io/enable-tag-routing": "true"}
     containers = [{"name": "kserve-container", **container}]
     return {
         "apiVersion": "serving.kserve.io/v1beta1",
         "kind": "InferenceService",
         "metadata": {"name": name, "namespace": NAMESPACE, "annotations": annotations},
-        "spec": {"predictor": {"containers": containers, **predictor}},
+        "spec": {"predictor": {"containers": containers, "maxReplicas": 2, **predictor}},
     }
 
 

@@ -29,8 +29,10 @@ FURTHER = (
 """The other tests."""
 
 SUITE_SECONDS = 420
-PARALLEL_TESTS = 8
-"""Each test starts pods, and a burst of them starves the control plane on two cores."""
+PARALLEL_TESTS = 4
+"""Each test starts pods, and a burst of them starves the control plane on two cores. An update
+then takes seconds, conflicts with a status write, and the suite gives up after five attempts.
+"""
 
 # The missing image is in a registry that does not exist, so that resolving its tag fails.
 CONFIG = {"config-deployment": {"registries-skipping-tag-resolving": knative.REGISTRY}}

@@ -2,7 +2,10 @@
 
 from __future__ import annotations
 
+import asyncio
 import base64
+import contextlib
+import socket
 import ssl
 
 import pytest
@@ -75,11 +78,38 @@ async def test_the_proxy_protocol_header_comes_first():
     assert request.startswith(b"\r\n\r\n\x00\r\nQUIT\n\x20\x00\x00\x00GET /healthz")
 
 
-async def test_https_sends_the_host_as_sni_and_accepts_any_certificate(tmp_path):
+@pytest.fixture
+def context(tmp_path):
     data = Authority().issue_secret("a", "b", "other.example.com")["data"]
     (tmp_path / "pair").write_bytes(b"".join(map(base64.b64decode, data.values())))
-    context, names = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER), []
+    context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
     context.load_cert_chain(tmp_path / "pair")
+    return context
+
+
+async def test_a_listener_that_requires_a_client_certificate_passes(context):
+    """asyncio's server closes without sending the alert, so this one uses a blocking socket."""
+
+    def refuse(server):
+        with server.accept()[0] as connection, connection.dup() as kept_open:
+            with pytest.raises(ssl.SSLError):
+                context.wrap_socket(connection, server_side=True)
+            with contextlib.suppress(OSError):
+                while kept_open.recv(4096):
+                    pass
+
+    context.verify_mode = ssl.CERT_REQUIRED
+    with socket.create_server(("127.0.0.1", 0)) as server:
+        address = server.getsockname()
+        request = ProbeRequest("", "v2", "pod a", *address, "web.example.com", scheme="https")
+        result, _ = await asyncio.gather(
+            probe_client.send(request), asyncio.to_thread(refuse, server)
+        )
+    assert result.passed
+
+
+async def test_https_sends_the_host_as_sni_and_accepts_any_certificate(context):
+    names = []
     context.sni_callback = lambda _socket, name, _context: names.append(name)
     result, _ = await probe(build_response(200, "v2"), context, scheme="https")
     assert (result.passed, names) == (True, ["web.example.com"])

@@ -35,6 +35,7 @@ _STATUS = re.compile(rb"HTTP/1\.[01] (\d{3})")
 _HASH = re.compile(rb"\r\n%s:[ \t]*(\S*)" % HASH_HEADER.encode(), re.IGNORECASE)
 _HTTPS_REDIRECT = re.compile(rb"\r\nlocation:[ \t]*https://", re.IGNORECASE)
 _PASSED = ProbeResult(True)
+_CERTIFICATE_REQUIRED = "TLSV13_ALERT_CERTIFICATE_REQUIRED"
 _INVALID = "sent no valid HTTP response"
 _CLOSED = "closed the connection without a response (is it short of memory?)"
 _DENIALS = (HTTPStatus.UNAUTHORIZED, HTTPStatus.FORBIDDEN, HTTPStatus.FOUND, HTTPStatus.SEE_OTHER)
@@ -63,7 +64,9 @@ async def _send_once(request: ProbeRequest) -> ProbeResult:
             return judge(request, await _fetch_response(request))
     except TimeoutError:
         return ProbeResult(False, f"did not answer within {TIMEOUT_SECONDS:g} s")
-    except ssl.SSLError:
+    except ssl.SSLError as error:
+        if getattr(error, "reason", "") == _CERTIFICATE_REQUIRED:
+            return _PASSED  # the host's listener is open, and no probe can get any further
         return ProbeResult(False, "failed the TLS handshake")
     except OSError as error:
         cause = os.strerror(error.errno) if (error.errno or 0) > 0 and error.errno else "no answer"

@@ -182,6 +182,17 @@ def test_redirect(compat, plain, scheme):
     assert [probe.scheme for probe in cluster.probes] == [scheme, "http"]
 
 
+@pytest.mark.parametrize(("compat", "secure"), [("better", [(HOST,)]), ("kserve", [])])
+def test_a_host_with_a_certificate_is_also_probed_over_https(compat, secure):
+    cluster = start(compat=compat)
+    rules = (rule(path("app")), rule(path("app"), hosts=[TAG_HOST]), local_rule(path("app")))
+    cluster.settle(*rules, tls=[tls(HOST)])
+    cluster.edit(*rules, tls=[tls(HOST)])
+    cluster.step()
+    assert [one.hosts for one in cluster.probes if one.scheme == "https"] == secure
+    assert len({one.key for one in cluster.probes}) == len(cluster.probes) == 3 + len(secure)
+
+
 def test_nothing_is_redirected_before_there_is_a_certificate():
     cluster = start()
     cluster.settle(rule(path("app")), httpOption="Redirected")

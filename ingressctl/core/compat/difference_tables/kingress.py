@@ -149,8 +149,10 @@ DIFFERENCES = (
     Difference(
         (Switch.KINGRESS_CONDITIONS,),
         'A KIngress that cannot be served reports "Ingress reconciliation failed". One whose '
-        "Service is deleted stays Ready.",
-        "Ready is False and names the missing Service, the bad Secret or the invalid setting.",
+        "Service is deleted stays Ready. On Gateway API and Contour, HTTPS is probed only for "
+        "hosts that redirect to it.",
+        "Ready is False and names the missing Service, the bad Secret or the invalid setting. "
+        "Every host with a certificate is probed over HTTPS.",
         "Knative copies this condition to the Service, where users look first.",
     ),
     Difference(

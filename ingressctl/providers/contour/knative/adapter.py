@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Sequence
 
 from ingressctl.api.knative import ingresses
-from ingressctl.api.knative.ingresses import KIngress
+from ingressctl.api.knative.ingresses import EXTERNAL, KIngress
 from ingressctl.api.refs import Raw, labels_of
 from ingressctl.api.switches import Switch
 from ingressctl.core import naming
@@ -74,7 +74,7 @@ class ContourAdapter:
             shared=shared,
             public=_find_load_balancer(settings.public, reader),
             private=_find_load_balancer(settings.local, reader),
-            probes=tuple(_iter_probes(ingress, hosts)),
+            probes=tuple(_iter_probes(ingress, hosts, reader)),
             pending=_find_rejection(current, reader),
             findings=tuple(_report_unserved(ingress, hosts)),
         )
@@ -129,16 +129,19 @@ def _find_load_balancer(installation: Installation, reader: Reader) -> LoadBalan
     return LoadBalancer(host, "" if address == "None" else address)
 
 
-def _iter_probes(ingress: KIngress, hosts: Iterable[ServedHost]) -> Iterator[Probe]:
+def _iter_probes(ingress: KIngress, hosts: Iterable[ServedHost], reader: Reader) -> Iterator[Probe]:
     """HTTPS with external authorization would reject a probe, so its redirect must suffice."""
     listed = {host.lower() for rule in ingress.rules for host in rule.hosts}
+    entries = ingress.select_tls(EXTERNAL) if reader.is_enabled(Switch.KINGRESS_CONDITIONS) else ()
+    certified = {host.lower() for entry in entries for host in entry.hosts}
     for host in (host for host in hosts if host.name in listed):
         names, service = (host.name,), host.installation.service
         is_redirected = "tls" in host.virtual_host and not host.permits_http
-        if is_redirected and "authorization" not in host.virtual_host:
-            yield Probe(names, service, 443, "https", key=HOSTS_KEY)
-        else:
+        accepts_https = "tls" in host.virtual_host and "authorization" not in host.virtual_host
+        if not (is_redirected and accepts_https):
             yield Probe(names, service, key=HOSTS_KEY, accepts_redirect=is_redirected)
+        if accepts_https and (is_redirected or host.name in certified):
+            yield Probe(names, service, 443, "https", key=HOSTS_KEY)
 
 
 def _find_rejection(current: Iterable[Raw], reader: Reader) -> Pending | None:

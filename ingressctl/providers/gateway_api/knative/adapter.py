@@ -59,7 +59,7 @@ class GatewayAPIAdapter:
             shared=secure.shared.merge(local_gateway.sync_grant(ingress, reader)).merge(grants),
             public=public or LoadBalancer(),
             private=private or LoadBalancer(),
-            probes=tuple(part.probe for part in parts),
+            probes=tuple(probe for part in parts for probe in part.probes),
             pending=pending,
             findings=(*secure.findings, *(item for part in parts for item in part.findings)),
         )

@@ -1,4 +1,4 @@
-"""Translate one rule of a KIngress into its HTTPRoutes and their probe."""
+"""Translate one rule of a KIngress into its HTTPRoutes and their probes."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ from functools import partial
 from typing import NamedTuple
 
 from ingressctl.api.gateway_features import Feature
-from ingressctl.api.knative.ingresses import KIngress, Rule
+from ingressctl.api.knative.ingresses import EXTERNAL, KIngress, Rule
 from ingressctl.api.refs import Raw, Ref, labels_of
 from ingressctl.api.switches import Switch
 from ingressctl.core.kinds import HTTP_ROUTE
@@ -17,6 +17,7 @@ from ingressctl.core.model import GatewayRef
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.results.probes import Scheme
 from ingressctl.core.snapshot import Reader
+from ingressctl.core.values import replace
 from ingressctl.providers.gateway_api import downgrade, https_redirect
 from ingressctl.providers.gateway_api.https_redirect import Ports
 from ingressctl.providers.gateway_api.knative import (
@@ -31,10 +32,10 @@ from ingressctl.providers.gateway_api.knative.transitions import Step
 
 
 class RuleRoutes(NamedTuple):
-    """The HTTPRoutes and probe of one rule. `is_settled` means its final version is stored."""
+    """The HTTPRoutes and probes of one rule. `is_settled` means its final version is stored."""
 
     objects: tuple[Raw, ...]
-    probe: Probe
+    probes: tuple[Probe, ...]
     is_settled: bool
     findings: tuple[Finding, ...]
 
@@ -68,7 +69,7 @@ class RuleTranslator:
         lost = downgrade.report_losses(self.ingress.owner.ref, self.gateway.implementation, losses)
         return RuleRoutes(
             objects,
-            self._build_probe(step, "https" if ports.https else "http"),
+            (self._build_probe(step, "https"),) if ports.https else self._list_probes(step),
             is_settled=step.version == self.ingress.hash == rules.get_version(stored),
             findings=(*findings, *lost),
         )
@@ -119,6 +120,24 @@ class RuleTranslator:
             rules.build_redirect(self.rule, ports.redirect, self.gateway, self.reader),
         )
         yield build(self.name, ports.bind(entry, ports.https, served_by), step.rules)
+
+    def _list_probes(self, step: Step) -> tuple[Probe, ...]:
+        """A new listener can open well after the route is served over HTTP.
+
+        Its probe has another key, so that a listener which never opens holds back no update.
+        """
+        plain = self._build_probe(step, "http")
+        if not (self.reader.is_enabled(Switch.KINGRESS_CONDITIONS) and self._has_tls_listener()):
+            return (plain,)
+        return plain, replace(self._build_probe(step, "https"), key=f"{self.name}/https")
+
+    def _has_tls_listener(self) -> bool:
+        ingress, hosts = self.ingress, [host.lower() for host in self.rule.hosts]
+        secure = {host.lower() for entry in ingress.select_tls(EXTERNAL) for host in entry.hosts}
+        if self.rule.is_local or not hosts or not secure.issuperset(hosts):
+            return False
+        ports = https_redirect.find_ports(self.gateway.entry, hosts, ingress.namespace, self.reader)
+        return https_redirect.HTTPS_PORT in ports.https
 
     def _build_probe(self, step: Step, scheme: Scheme) -> Probe:
         """The other hosts of a cluster-local rule are short forms of its last one."""

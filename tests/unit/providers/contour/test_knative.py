@@ -112,6 +112,17 @@ def test_redirect_and_retries(compat, challenge):
     assert [(probe.scheme, probe.port) for probe in cluster.probes] == [("https", 443)]
 
 
+@pytest.mark.parametrize(("compat", "ports"), [("better", [80, 443]), ("kserve", [80])])
+def test_a_host_with_a_certificate_is_also_probed_over_https(compat, ports):
+    cluster = start(compat=compat)
+    cluster.settle(rule(path("app")), tls=[tls(HOST)])
+    cluster.edit(rule(path("app")), tls=[tls(HOST)])
+    cluster.step()
+    cluster.step(passed=True, ref=ref_of(find_child(cluster)))
+    cluster.step()
+    assert [probe.port for probe in cluster.probes] == ports
+
+
 @pytest.mark.parametrize(("compat", "protocol"), [("better", "h2"), ("kserve", "tls")])
 def test_internal_tls_with_a_late_http2_port(compat, protocol):
     network = config_map("config-network", system_internal_tls="Enabled")

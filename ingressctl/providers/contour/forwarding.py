@@ -48,9 +48,10 @@ def delegate(proxies: Iterable[Raw], reader: Reader) -> tuple[tuple[Raw, ...], S
     return tuple(roots), SharedChanges(tuple(included.values()))
 
 
-def get_service_name(include: Raw) -> str:
-    """Return the Service that an included HTTPProxy of the hop leads to."""
-    return str(include.get("name")).partition(".")[0]
+def find_service_name(include: Raw) -> str:
+    """Return the Service behind an included HTTPProxy of the hop, or "" for any other include."""
+    service, _, rest = str(include.get("name")).partition(".")
+    return service if rest.startswith(("http.", "https.")) else ""
 
 
 def _build_child(service: Ref, ingress_class: str, *, is_redirected: bool) -> Raw:

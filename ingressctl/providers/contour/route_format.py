@@ -33,8 +33,9 @@ class HttpProxyFormat(RouteFormat):
         """Yield the services of all routes, and the second hop if the object includes it."""
         namespace, hosts = ref_of(obj).namespace, self.list_hosts(obj)
         for include in list_items(obj.get("spec"), "includes"):
-            name = forwarding.get_service_name(include)
-            yield Backend(Ref(*SERVICE, include.get("namespace") or namespace, name), hosts=hosts)
+            if name := forwarding.find_service_name(include):
+                service = Ref(*SERVICE, include.get("namespace") or namespace, name)
+                yield Backend(service, hosts=hosts)
         for route in list_items(obj.get("spec"), "routes"):
             for item in list_items(route, "services"):
                 weight = None if item.get("mirror") else item.get("weight")

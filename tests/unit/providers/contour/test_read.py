@@ -4,6 +4,7 @@ import pytest
 import yaml
 
 from ingressctl.providers.contour import provider
+from ingressctl.providers.contour.route_format import HttpProxyFormat
 from tests.cli.cli_runner import run
 from tests.unit.providers import routes
 from tests.unit.providers.objects import get_destination, read, reasons, route_request
@@ -87,6 +88,12 @@ def test_includes_add_their_conditions():
     assert get_destination(send(objects, "/posts")) == "shop"
     assert get_destination(send(objects, "/gone")) == 502
     assert "creates a cycle" in reasons(send(objects))
+
+
+def test_only_an_include_of_the_second_hop_is_a_backend():
+    includes = [{"name": "blog.v2"}, {"name": "envoy.https.contour", "namespace": "gateways"}]
+    backends = HttpProxyFormat().list_backends(proxy(includes=includes))
+    assert [backend.service[2:] for backend in backends] == [("gateways", "envoy")]
 
 
 def test_exponential_includes_are_cut_off():

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Mapping
+from functools import lru_cache
 from typing import Any
 
 from ingressctl.api.refs import MAPPINGS
@@ -14,7 +15,7 @@ _STEP = re.compile(r'\["?([^\]"]*)"?\]|([^.\[]+)')
 def get_value(obj: Mapping[str, Any], path: str) -> Any:
     """Return the value at a path, or None."""
     value: Any = obj
-    for subscript, name in _STEP.findall(path):
+    for subscript, name in _split(path):
         if isinstance(value, MAPPINGS):
             value = value.get(subscript or name)
         elif isinstance(value, list) and subscript.isdecimal() and int(subscript) < len(value):
@@ -22,3 +23,8 @@ def get_value(obj: Mapping[str, Any], path: str) -> Any:
         else:
             return None
     return value
+
+
+@lru_cache(maxsize=256)
+def _split(path: str) -> tuple[tuple[str, str], ...]:
+    return tuple(_STEP.findall(path))

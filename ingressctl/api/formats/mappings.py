@@ -16,4 +16,4 @@ def omit_empty(**fields: object) -> dict[str, Any]:
 def get_mapping(parent: object, key: str) -> Mapping[str, Any]:
     """Return `parent[key]`, or an empty mapping if it or the parent is not a mapping."""
     value = parent.get(key) if isinstance(parent, MAPPINGS) else None
-    return value if isinstance(value, MAPPINGS) else {}
+    return value if value is not None and isinstance(value, MAPPINGS) else {}

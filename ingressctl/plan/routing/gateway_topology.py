@@ -46,12 +46,17 @@ class GatewayTopology:
     """Knative's local gateways, each with the DNS name of its Service."""
     public: frozenset[str] = frozenset()
     """The gateways at which KServe or Knative is configured to publish hosts."""
-    inner: str = ""
-    """The public listener of the second hop, which clients reach through another gateway."""
+    hop: envoy_hop.EnvoyHop | None = None
+    """The second hop, which clients reach through another gateway."""
 
     def is_second_hop(self, entry: str) -> bool:
         """Return whether a gateway is a listener of the second hop, which no client addresses."""
-        return bool(self.inner) and entry in (self.inner, f"{self.inner}-internal")
+        hop = self.hop
+        return hop is not None and entry in (hop.public_entry.name, hop.local_entry.name)
+
+    def is_public_hop(self, entry: str) -> bool:
+        """Return whether a gateway is the second hop's public listener."""
+        return self.hop is not None and entry == self.hop.public_entry.name
 
     def find_gateway(self, target: Target) -> str:
         """Return the gateway that a target points to, or "" for an ordinary backend."""
@@ -115,7 +120,6 @@ def discover(reader: Reader) -> GatewayTopology:
         *filter(None, (ingress.kserveIngressGateway, ingress.ingressClassName)),
     }
     public = frozenset((*(name for name, _ in knative.public), *map(_normalize, ingress.gateways)))
-    inner = hop.public_entry.name if hop else ""
     first = contour.local if _uses_only("contour", reader) else ()
     return GatewayTopology(
         frozenset(private),
@@ -124,7 +128,7 @@ def discover(reader: Reader) -> GatewayTopology:
         reader,
         (*first, *knative.local),
         public,
-        inner,
+        hop,
     )
 
 

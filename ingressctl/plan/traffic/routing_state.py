@@ -210,7 +210,7 @@ class RoutingState:
             else:
                 trace.services.append(hop.rule.source)
             self._follow(request, hop, share, trace, depth)
-        elif request.bare_host in trace.known_hosts or request.entry == self.topology.inner:
+        elif request.bare_host in trace.known_hosts or self.topology.is_public_hop(request.entry):
             trace.add("status 404", share, is_answered=False)
         else:
             trace.add(f"{request.host} via {request.entry}", share, is_answered=True)

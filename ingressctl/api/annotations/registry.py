@@ -47,7 +47,7 @@ class Annotation:
     """The section of the manual, relative to docs/."""
 
     value_name: str = ""
-    """What to call a structured value, before an error that only names a part of it."""
+    """The name of a structured value, which prefixes errors about its fields."""
     access: Literal["", "credentials", "limit"] = ""
     """What the annotation enforces. A misspelled or misplaced one is then an error."""
     aliases: tuple[str, ...] = ()

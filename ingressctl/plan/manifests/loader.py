@@ -49,7 +49,7 @@ class Diagnostic:
     origin: Origin
     path: str = ""
     detail: str = ""
-    """What differs between notices that are printed as one."""
+    """Appended to `text`. Notices that differ only in this field are printed together."""
 
     def __str__(self) -> str:
         where = f"{self.origin}: {self.path}" if self.path else str(self.origin)

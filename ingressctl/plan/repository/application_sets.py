@@ -1,7 +1,7 @@
 """Generate the Applications of an ApplicationSet, for the list, Git and matrix generators.
 
-Other generators, and template functions, leave their placeholders in the result. Most select only
-the cluster, so what the Application deploys is often known all the same.
+Placeholders of other generators and of template functions are left unresolved. They usually fill
+in only the destination cluster, so the Application's source can still be built.
 """
 
 from __future__ import annotations

@@ -61,12 +61,12 @@ def _mentions_routing(data: bytes) -> bool:
 
 @dataclass(slots=True)
 class References:
-    """What the routing objects may refer to."""
+    """The names and namespaces that routing objects may refer to."""
 
     names: set[str] = field(default_factory=set)
-    """Every word in them, and its parts between hyphens, since a build can add a prefix."""
+    """Every word in those objects, whole and split at hyphens, as a build can add a prefix."""
     owners: set[str] = field(default_factory=set)
-    """Their own names, with which the names of generated objects start."""
+    """The names of those objects. The names of generated objects start with one of them."""
     namespaces: set[str] = field(default_factory=set)
     """The namespaces of routes that are deployed without any Service."""
 

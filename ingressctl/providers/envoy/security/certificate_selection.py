@@ -122,7 +122,7 @@ class CertificateSelector:
         yield from (item for item in current if item[0] not in gateway)
 
     def restore(self, stored: Iterable[tuple[Ref, Certificate]]) -> None:
-        """Take over another process's `list_in_use`, for the Secrets that are still in use."""
+        """Load the certificates that a previous process served, unless their Secret is unused."""
         for ref, certificate in stored:
             result = self._secrets.get(ref)
             if result is not None and result.certificate is None:

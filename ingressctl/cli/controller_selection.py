@@ -54,7 +54,7 @@ def select_sources(text: str, settings: Settings, *, knative: bool) -> Mapping[K
     serving = pipeline.SERVING if settings.replaces_serving else {}
     available = ingress_classes.drop_disabled(pipeline.SOURCES, settings)
     if knative and settings.provider == xds_options.PROVIDER and not settings.ingress_classes:
-        available |= pipeline.SECOND_HOPS  # no KIngress routes the Knative Services
+        available |= pipeline.PROXY_ONLY  # no KIngress routes the Knative Services
     enabled = _parse_controllers(text, set(map(_get_controller_name, available)))
     if not (enabled or serving):
         raise CommandError.of("--controllers disables every controller", "enable at least one kind")
@@ -79,4 +79,4 @@ def _get_controller_name(kind: Kind) -> str:
     """Return a kind's name for --controllers. The kinds of one feature share its name."""
     if feature := source_registry.OPTIONAL.get(kind):
         return feature.partition(":")[0]
-    return f"knative{kind[1]}".lower() if kind in pipeline.SECOND_HOPS else kind[1].lower()
+    return f"knative{kind[1]}".lower() if kind in pipeline.PROXY_ONLY else kind[1].lower()

@@ -47,8 +47,8 @@ from ingressctl.sources import registry as source_registry
 SOURCES: Mapping[Kind, Reconcile] = {
     source.resource.identity: source.reconcile for source in source_registry.PRIMARY
 }
-SECOND_HOPS: Mapping[Kind, Reconcile] = {
-    source.resource.identity: source.reconcile for source in source_registry.SECOND_HOPS
+PROXY_ONLY: Mapping[Kind, Reconcile] = {
+    source.resource.identity: source.reconcile for source in source_registry.PROXY_ONLY
 }
 """Additional sources that are reconciled when ingressctl's own proxies serve the routes."""
 SERVING: Mapping[Kind, Reconcile] = {

@@ -50,9 +50,9 @@ BY_KIND: Mapping[Kind, Source] = {source.resource.identity: source for source in
 PRIMARY = tuple(
     source
     for source in SOURCES
-    if not source.is_second_hop and source.feature != permissions.SERVING
+    if not source.is_proxy_only and source.feature != permissions.SERVING
 )
-SECOND_HOPS = tuple(source for source in SOURCES if source.is_second_hop)
+PROXY_ONLY = tuple(source for source in SOURCES if source.is_proxy_only)
 OPTIONAL: Mapping[Kind, str] = {kind: one.feature for kind, one in BY_KIND.items() if one.feature}
 """The kinds that the controller reconciles only with a feature."""
 RESOURCES = tuple(

@@ -288,7 +288,7 @@ def test_knative_service_without_a_kingress_competes_with_a_model(is_model_first
         cluster.snapshot,
         cluster.settings,
         now=START,
-        sources=pipeline.SOURCES | pipeline.SECOND_HOPS,
+        sources=pipeline.SOURCES | pipeline.PROXY_ONLY,
     )
     routes = (route for step in result.steps for route in step.output.routes)
     holders = {

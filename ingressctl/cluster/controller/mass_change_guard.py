@@ -301,6 +301,6 @@ class MassChangeGuard(BackgroundTask):
         """Count a Route or Knative Service as the service or graph that owns it."""
         stored = None if ref[:2] in pipeline.SOURCES else self._cache.store.get_serialized(ref)
         owner = stored.controller if stored else None
-        if owner and ref[:2] == ROUTE.identity and owner[:2] in pipeline.SECOND_HOPS:
+        if owner and ref[:2] == ROUTE.identity and owner[:2] in pipeline.PROXY_ONLY:
             return self._find_service(owner)
         return owner if owner and owner[:2] in pipeline.SOURCES else ref

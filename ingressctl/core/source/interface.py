@@ -73,7 +73,7 @@ class Source:
     """Resources that only the replaced controller serves. They are listed for the checks."""
     feature: str = ""
     """A feature without which the controller neither watches nor reconciles the kind."""
-    is_second_hop: bool = False
+    is_proxy_only: bool = False
     """Whether the kind is reconciled only when ingressctl's own proxies serve the routes."""
     refers_to_sources: bool = False
     """Whether an object can depend on any other source object in its namespace."""

@@ -69,12 +69,8 @@ def find(
 
     A Knative Service is listed by itself only if `only` names it.
     """
-    steps = {
-        step.ref: step for step in simulation.steps if step.ref[:2] not in pipeline.SECOND_HOPS
-    }
-    standalone = (
-        ref_of(obj) for kind in pipeline.SECOND_HOPS for obj in reader.snapshot.list(kind)
-    )
+    steps = {step.ref: step for step in simulation.steps if step.ref[:2] not in pipeline.PROXY_ONLY}
+    standalone = (ref_of(obj) for kind in pipeline.PROXY_ONLY for obj in reader.snapshot.list(kind))
     refs = steps if only is None else (ref for ref in (*steps, *standalone) if ref in only)
     return tuple(
         tag
@@ -98,7 +94,7 @@ def find_in_snapshot(refs: Iterable[Ref], reader: Reader, *, now: datetime) -> t
 def _may_have_tags(ref: Ref, reader: Reader) -> bool:
     obj = reader.snapshot.get(ref) or {}
     components = (obj.get("status") or {}).get("components") or {}
-    holders = (get_spec(obj),) if ref[:2] in pipeline.SECOND_HOPS else components.values()
+    holders = (get_spec(obj),) if ref[:2] in pipeline.PROXY_ONLY else components.values()
     return TAG_ANNOTATION in annotations_of(obj) or any(
         target.get("tag") for item in holders for target in item.get("traffic") or ()
     )
@@ -142,7 +138,7 @@ def _list_second_hops(obj: Raw, reader: Reader, now: datetime) -> Iterator[Route
     settings = replace(reader.settings, write=reader.settings.write - {"serving"})
     reader = Reader(reader.snapshot, settings, providers=reader.providers)
     for item in (obj, *reader.snapshot.owned(owner_of(obj))):
-        if reconcile := pipeline.SECOND_HOPS.get(ref_of(item)[:2]):
+        if reconcile := pipeline.PROXY_ONLY.get(ref_of(item)[:2]):
             yield from reconcile(item, reader=reader, now=now).routes
 
 

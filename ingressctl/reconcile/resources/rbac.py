@@ -122,7 +122,7 @@ BASE = Role(
         ),
         _allow_read(_SERVICE),
         _allow_read(_DEPLOYMENT),
-        *(rule for source in registry.SECOND_HOPS for rule in source.permissions),
+        *(rule for source in registry.PROXY_ONLY for rule in source.permissions),
         *dict.fromkeys(
             rule
             for source in registry.SERVING

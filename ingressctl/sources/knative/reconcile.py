@@ -50,8 +50,8 @@ def list_claims(obj: Raw, reader: Reader) -> tuple[Claim, ...]:
 def _list_host_claims(obj: Raw, reader: Reader) -> tuple[Claim, ...]:
     """Claim the public hosts of a Knative Service that Envoy routes without a KIngress."""
     settings, owner = reader.settings, owner_of(obj)
-    is_second_hop = settings.provider == PROVIDER and settings.ingress_classes == frozenset()
-    if not is_second_hop or settings.replaces_serving:
+    is_proxied = settings.provider == PROVIDER and settings.ingress_classes == frozenset()
+    if not is_proxied or settings.replaces_serving:
         return ()
     try:
         route = traffic.build_route(obj, reader=reader)

@@ -80,15 +80,31 @@ llama-files: $(STAMP)
 
 SOAK_SECONDS ?= 3600
 SOAK_SEED ?= 1
+SOAKS = soak-fuzz soak-oversized soak-envoy soak-controller soak-chaos soak-crashes
+.PHONY: $(SOAKS)
 soak: $(STAMP)
+	$(MAKE) --jobs=1 --keep-going $(SOAKS)
+
+soak-fuzz: $(STAMP)
 	INGRESSCTL_FUZZ=40000 $(BIN)/python -m pytest -n 2 tests/fuzz tests/unit/api/formats/test_gjson.py
+
+soak-oversized: $(STAMP)
 	INGRESSCTL_FUZZ_SEED=$(SOAK_SEED) $(BIN)/python -m pytest -n 2 -m soak tests/oversized
+
+soak-envoy: $(STAMP)
 	$(BIN)/python -m pytest tests/envoy/test_explain_accuracy.py --truth-worlds 2000
 	INGRESSCTL_FUZZ=200000 INGRESSCTL_FUZZ_SEED=$(SOAK_SEED) $(BIN)/python -m pytest tests/envoy/models/test_scanner.py tests/envoy/models/test_multipart.py
 	$(BIN)/python -m pytest -m soak tests/envoy/models
+
+soak-controller: $(STAMP)
 	INGRESSCTL_SOAK=1 INGRESSCTL_SOAK_SECONDS=600 $(BIN)/python -m pytest -m '' tests/soak tests/cases
+
+soak-chaos: $(STAMP)
 	$(BIN)/python -m e2e.bed build
 	INGRESSCTL_CHAOS_SECONDS=$(SOAK_SECONDS) INGRESSCTL_CHAOS_SEED=$(SOAK_SEED) $(BIN)/python -m pytest -rs -m '' e2e/test_chaos.py
+
+soak-crashes: $(STAMP)
+	$(BIN)/python -m e2e.bed build
 	INGRESSCTL_EVERY_WRITE=1 $(E2E) e2e/test_load*.py e2e/test_install_upgrade.py
 
 e2e-shell: $(STAMP)

@@ -12,7 +12,7 @@ import statistics
 import subprocess
 import sys
 import time
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass
 from pathlib import Path
 
@@ -450,16 +450,30 @@ def collect_rows(
         yield ResultRow(label, statistics.median(values), spread, unit, target)
 
 
-def main(names: list[str]) -> None:
-    """Run the benchmarks and print the table. Progress goes to stderr."""
+def print_rows(rows: Iterable[ResultRow]) -> None:
+    """Print the results of one benchmark."""
     table = Table("figure", "median", "min - max", "unit", "target", box=None, pad_edge=False)
-    chosen = [benchmark for benchmark in BENCHMARKS if not names or benchmark.name in names]
-    for benchmark in chosen:
-        start = time.monotonic()
-        for row in collect_rows(benchmark, run_once):
-            table.add_row(row.label, f"{row.median:.3g}", row.spread, row.unit, row.target)
-        print(f"{benchmark.name}: {time.monotonic() - start:.0f} s", file=sys.stderr)
+    for row in rows:
+        table.add_row(row.label, f"{row.median:.3g}", row.spread, row.unit, row.target)
     Console(width=110).print(table)
+
+
+def main(names: list[str]) -> None:
+    """Run the benchmarks. All of them take hours, so a failure does not stop the rest."""
+    known = {benchmark.name: benchmark for benchmark in BENCHMARKS}
+    if unknown := [name for name in names if name not in known]:
+        sys.exit(f"there is no benchmark {unknown[0]}; choose from: {', '.join(known)}")
+    failed = []
+    for name in names or known:
+        start = time.monotonic()
+        try:
+            print_rows(collect_rows(known[name], run_once))
+        except subprocess.SubprocessError as error:
+            print(f"{name}: {error}", file=sys.stderr)
+            failed.append(name)
+        print(f"{name}: {time.monotonic() - start:.0f} s\n", file=sys.stderr)
+    if failed:
+        sys.exit(f"failed: {', '.join(failed)}")
 
 
 if __name__ == "__main__":

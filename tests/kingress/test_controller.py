@@ -222,7 +222,12 @@ async def test_a_deletion_finishes_after_istio_is_uninstalled(cluster):
         await cluster.wait_until_ready()
         istio = "networking.istio.io"
         cluster.server.take((istio, "gateways"), (istio, "virtualservices"))
-        await wait_until_stable(lambda: cluster.server.work)
+
+        def list_missing():
+            lists = (one for one in cluster.server.log if (one.verb, one.status) == ("list", 404))
+            return {one.plural for one in lists}
+
+        await eventually("both 404s", lambda: list_missing() >= {"gateways", "virtualservices"})
         cluster.server.delete(KINGRESS, "web")
         await eventually("the deletion", lambda: cluster.get() is None)
 

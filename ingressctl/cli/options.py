@@ -327,7 +327,7 @@ def command(function: Callable[..., Any]) -> Callable[..., Any]:
         )
     ]
     run.__name__ = function.__name__
-    run.__doc__ = (function.__doc__ or "").replace("    Examples:", "    \b\n    Examples:")
+    run.__doc__ = inspect.cleandoc(function.__doc__ or "").replace("Examples:", "\b\nExamples:")
     run.__signature__ = inspect.Signature(parameters)  # type: ignore[attr-defined]
     run.__annotations__ = {parameter.name: parameter.annotation for parameter in parameters}
     return run

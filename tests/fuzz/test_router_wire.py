@@ -122,6 +122,8 @@ def by_library(data: bytes) -> list[One]:
         handler.raw_requestline = handler.rfile.readline(65537)
         if not handler.raw_requestline.strip() or not handler.parse_request():
             return found
+        if isinstance(handler.headers, dict):  # HTTP/0.9, which has no headers
+            return found
         lengths = handler.headers.get_all("Content-Length", [])
         if handler.headers.get_all("Transfer-Encoding") or len(lengths) > 1:
             return found

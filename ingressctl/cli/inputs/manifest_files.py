@@ -232,6 +232,7 @@ def _download(url: str) -> bytes:
         with urllib.request.urlopen(url, timeout=URL_SECONDS) as response:
             return _read_limited(response, url)
     except urllib.error.HTTPError as error:
+        error.close()
         raise CommandError.of(
             f"returned {error.code} {error.reason}", "check the URL", url
         ) from None

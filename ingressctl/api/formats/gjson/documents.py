@@ -7,6 +7,9 @@ library's decoder is used because orjson cannot be configured this way.
 from __future__ import annotations
 
 import json
+import re
+from array import array
+from itertools import accumulate
 from typing import Any, NoReturn
 
 
@@ -16,6 +19,13 @@ class InvalidJsonError(ValueError):
 
 MAX_DEPTH = 900
 """Nesting depth that always decodes, allowing for the caller's stack frames."""
+
+GO_MAX_DEPTH = 10_000
+"""The nesting limit of Go's decoder. pygjson can handle ten times as much."""
+
+_STRING = re.compile(rb'"[^"\\]*+(?:\\.[^"\\]*+)*+"?', re.DOTALL)
+_DEPTH_STEPS = bytes.maketrans(b"[{]}", b"\x01\x01\xff\xff")
+_NOT_BRACKETS = bytes(set(range(256)).difference(b"[{]}"))
 
 
 class NestingTooDeepError(InvalidJsonError):
@@ -42,8 +52,22 @@ def decode_utf8(document: bytes) -> str:
     return document.decode(errors="replace")
 
 
+def exceeds_max_depth(document: bytes) -> bool:
+    """Return whether valid JSON is nested more deeply than Go allows.
+
+    Since Python 3.12, the recursion limit no longer stops the decoders before that depth.
+    """
+    if len(document) <= GO_MAX_DEPTH or document.count(b"[") + document.count(b"{") <= GO_MAX_DEPTH:
+        return False
+    steps = _STRING.sub(b"", document).translate(_DEPTH_STEPS, _NOT_BRACKETS)
+    without_leaves = steps.replace(b"\x01\xff", b"")  # most brackets of a tensor, and one level
+    return max(accumulate(array("b", without_leaves)), default=0) + 1 > GO_MAX_DEPTH
+
+
 def parse_json(document: bytes | str) -> Any:
     """Decode the document into Python values. Raises InvalidJsonError."""
+    if isinstance(document, bytes) and exceeds_max_depth(document):
+        raise NestingTooDeepError
     try:
         text = document if isinstance(document, str) else decode_utf8(document)
         return _decode_with_big_integers(text)

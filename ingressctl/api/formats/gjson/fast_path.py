@@ -14,10 +14,12 @@ import msgspec
 
 from ingressctl.api.formats.gjson.comparisons import Predicate, compile_predicate
 from ingressctl.api.formats.gjson.documents import (
+    GO_MAX_DEPTH,
     MISSING,
     InvalidJsonError,
     NestingTooDeepError,
     decode_utf8,
+    exceeds_max_depth,
     parse_json,
 )
 
@@ -31,9 +33,6 @@ except ImportError:  # pragma: no cover - platforms without a wheel
 
 _SKIP = msgspec.json.Decoder(msgspec.Raw).decode
 """Validates a document without building values. Unlike pygjson, it limits the depth."""
-
-MAX_DEPTH = 10_000
-"""Nesting limit on the fast path, as in Go. pygjson can handle ten times as much."""
 
 
 class Document:
@@ -145,7 +144,7 @@ def _parse_root(document: bytes) -> Result:
     """Validate the document and return its root. Raises InvalidJsonError."""
     if not is_json(document, deep=True):
         if _is_too_nested(document):
-            raise NestingTooDeepError(f"nested deeper than {MAX_DEPTH} levels")
+            raise NestingTooDeepError(f"nested deeper than {GO_MAX_DEPTH} levels")
         raise InvalidJsonError("the document is not valid JSON")
     try:
         return pygjson.get_bytes(document, "@this")
@@ -156,7 +155,7 @@ def _parse_root(document: bytes) -> Result:
 def is_json(document: bytes, *, deep: bool = False) -> bool:
     """Return whether the bytes are a single JSON value within the nesting limit.
 
-    `deep` raises the limit to Go's, which is more than Python can decode. Strings may contain
+    `deep` raises the limit to Go's, if that is more than Python can decode. Strings may contain
     invalid UTF-8.
     """
     try:
@@ -165,7 +164,7 @@ def is_json(document: bytes, *, deep: bool = False) -> bool:
         return deep and _is_deep_json(document)
     except msgspec.DecodeError:
         return b"\\u" in document and _can_decode(document)
-    return True
+    return not exceeds_max_depth(document)
 
 
 def to_valid_utf8(document: bytes) -> bytes:
@@ -177,7 +176,7 @@ def to_valid_utf8(document: bytes) -> bytes:
 
 def _is_deep_json(document: bytes) -> bool:
     """Validate deeply nested JSON, using the bracket count as an upper bound on its depth."""
-    if pygjson is None or document.count(b"[") + document.count(b"{") > MAX_DEPTH:
+    if pygjson is None or document.count(b"[") + document.count(b"{") > GO_MAX_DEPTH:
         return False
     return pygjson.validate(decode_utf8(document))
 
@@ -189,7 +188,7 @@ def _is_too_nested(document: bytes) -> bool:
         return True
     except msgspec.DecodeError:
         return False
-    return False
+    return exceeds_max_depth(document)
 
 
 def _can_decode(document: bytes) -> bool:

@@ -14,6 +14,7 @@ from math import isinf
 from typing import Any, NamedTuple
 
 from ingressctl.api.formats import gjson
+from ingressctl.api.formats.gjson.documents import exceeds_max_depth
 
 _ESCAPES = str.maketrans(
     {"<": "\\u003c", ">": "\\u003e", "&": "\\u0026", "\u2028": "\\u2028", "\u2029": "\\u2029"}
@@ -101,6 +102,8 @@ def _encode_number(value: float) -> str:
 
 def decode_json(body: bytes) -> Any:
     """Decode JSON with all numbers as floats. Raises ValueError."""
+    if exceeds_max_depth(body):
+        raise ValueError("nested too deeply")
     try:
         return json.loads(_decode_utf8(body), parse_int=float, parse_constant=_reject_constant)
     except RecursionError:

@@ -15,6 +15,7 @@ from hypothesis import strategies as st
 
 from ingressctl.api.formats import gjson
 from ingressctl.api.formats.gjson import conditions, fast_path
+from ingressctl.api.formats.gjson.documents import exceeds_max_depth
 
 EXAMPLES = int(os.environ.get("INGRESSCTL_FUZZ", "500"))
 
@@ -84,10 +85,16 @@ def test_a_key_beside_deep_nesting_is_found(text: str) -> None:
         raw = b'{"deep":%b,"kind":1}' % inner
         assert condition.exists(raw)
         assert gjson.is_json(raw, deep=True)
-        assert not gjson.is_json(raw)
         assert not gjson.is_json(raw[:-1], deep=True)
         with pytest.raises(gjson.InvalidJsonError):
             condition.exists(raw[:-1])
+
+
+@pytest.mark.parametrize("levels", [3, 10_000, 10_001])
+def test_depth_counts_neither_siblings_nor_brackets_in_strings(levels: int) -> None:
+    siblings = b'[],"\\"]]{[",' * 6000
+    raw = b"[" + siblings + b'{"]":' * (levels - 1) + b"1" + b"}" * (levels - 1) + b"]"
+    assert exceeds_max_depth(raw) == (levels > 10_000)
 
 
 def test_conditions_of_one_document_check_it_once(monkeypatch: pytest.MonkeyPatch) -> None:

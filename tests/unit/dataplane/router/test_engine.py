@@ -169,7 +169,7 @@ async def test_float_overflow_fails_to_decode_under_kserve(number: bytes) -> Non
 
 async def test_a_member_that_is_nested_too_deeply_fails_the_graph() -> None:
     spec = graph("Ensemble", step("a", name="a"))
-    for levels in range(900, 1100, 5):
+    for levels in (*range(900, 1100, 5), 10_001):
         body = b'{"a":' * levels + b"1" + b"}" * levels
         answer = await run_graph(spec, FakeUpstream(a=body), compat="kserve")
         assert answer.status in (200, 500)

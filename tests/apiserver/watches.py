@@ -75,8 +75,10 @@ class Watches:
                 if clock() >= due:
                     due = clock() + self._bookmarks
                     await self._send_bookmark(response, last_version)
+                # Python 3.11's wait_for loses a cancellation that comes with a change.
                 with contextlib.suppress(TimeoutError):
-                    await asyncio.wait_for(changed.wait(), max(0.0, due - clock()))
+                    async with asyncio.timeout_at(due):
+                        await changed.wait()
 
     async def _send_events(
         self, response: web.StreamResponse, info: RequestInfo, last_version: int

@@ -57,7 +57,9 @@ def exceeds_max_depth(document: bytes) -> bool:
 
     Since Python 3.12, the recursion limit no longer stops the decoders before that depth.
     """
-    if len(document) <= GO_MAX_DEPTH or document.count(b"[") + document.count(b"{") <= GO_MAX_DEPTH:
+    if len(document) <= 2 * GO_MAX_DEPTH:  # each level takes two brackets
+        return False
+    if document.count(b"[") + document.count(b"{") <= GO_MAX_DEPTH:
         return False
     steps = _STRING.sub(b"", document).translate(_DEPTH_STEPS, _NOT_BRACKETS)
     without_leaves = steps.replace(b"\x01\xff", b"")  # most brackets of a tensor, and one level
@@ -66,7 +68,9 @@ def exceeds_max_depth(document: bytes) -> bool:
 
 def parse_json(document: bytes | str) -> Any:
     """Decode the document into Python values. Raises InvalidJsonError."""
-    if isinstance(document, bytes) and exceeds_max_depth(document):
+    if exceeds_max_depth(
+        document.encode(errors="replace") if isinstance(document, str) else document
+    ):
         raise NestingTooDeepError
     try:
         text = document if isinstance(document, str) else decode_utf8(document)

@@ -175,8 +175,8 @@ def to_valid_utf8(document: bytes) -> bytes:
 
 
 def _is_deep_json(document: bytes) -> bool:
-    """Validate deeply nested JSON, using the bracket count as an upper bound on its depth."""
-    if pygjson is None or document.count(b"[") + document.count(b"{") > GO_MAX_DEPTH:
+    """Validate JSON that is too deep for Python. pygjson itself does not limit the depth."""
+    if pygjson is None or exceeds_max_depth(document):
         return False
     return pygjson.validate(decode_utf8(document))
 

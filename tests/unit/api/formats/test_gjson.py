@@ -97,6 +97,11 @@ def test_depth_counts_neither_siblings_nor_brackets_in_strings(levels: int) -> N
     assert exceeds_max_depth(raw) == (levels > 10_000)
 
 
+def test_a_deep_document_may_have_more_brackets_than_the_depth_limit() -> None:
+    raw = b"[" + b"[]," * 10_000 + b"[" * 5000 + b"]" * 5001
+    assert gjson.is_json(raw, deep=True)
+
+
 def test_conditions_of_one_document_check_it_once(monkeypatch: pytest.MonkeyPatch) -> None:
     checked: list[bytes] = []
     good = fast_path.is_json

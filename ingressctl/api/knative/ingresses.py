@@ -165,6 +165,12 @@ class KIngress(msgspec.Struct, frozen=True, gc=False):
             if set(rule.hosts).issubset(entry.hosts)
         )
 
+    def list_certified_hosts(self) -> frozenset[str]:
+        """Return the lowercase hosts of the certificates that public rules use."""
+        return frozenset(
+            host.lower() for entry in self.select_tls(EXTERNAL) for host in entry.hosts
+        )
+
     def with_probe_paths(self, version: str = "") -> KIngress:
         """Return a copy in which each rule starts with probe copies of its paths.
 

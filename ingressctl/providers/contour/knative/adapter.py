@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Sequence
 
 from ingressctl.api.knative import ingresses
-from ingressctl.api.knative.ingresses import EXTERNAL, KIngress
+from ingressctl.api.knative.ingresses import KIngress
 from ingressctl.api.refs import Raw, labels_of
 from ingressctl.api.switches import Switch
 from ingressctl.core import naming
@@ -32,6 +32,8 @@ from ingressctl.providers.contour.knative.proxies import ServedHost
 
 HOSTS_KEY = "hosts"
 """The key of the probes for the KIngress's own hosts."""
+LISTENER_KEY = "https"
+"""The key of an additional HTTPS probe, so that a listener which never opens keeps no child."""
 ENDPOINTS_KEY = "endpoints"
 """A key without probes. It has passed only in a simulation, which needs no child KIngress."""
 
@@ -132,8 +134,8 @@ def _find_load_balancer(installation: Installation, reader: Reader) -> LoadBalan
 def _iter_probes(ingress: KIngress, hosts: Iterable[ServedHost], reader: Reader) -> Iterator[Probe]:
     """HTTPS with external authorization would reject a probe, so its redirect must suffice."""
     listed = {host.lower() for rule in ingress.rules for host in rule.hosts}
-    entries = ingress.select_tls(EXTERNAL) if reader.is_enabled(Switch.KINGRESS_CONDITIONS) else ()
-    certified = {host.lower() for entry in entries for host in entry.hosts}
+    awaits_listener = reader.is_enabled(Switch.KINGRESS_CONDITIONS)
+    certified = ingress.list_certified_hosts() if awaits_listener else ()
     for host in (host for host in hosts if host.name in listed):
         names, service = (host.name,), host.installation.service
         is_redirected = "tls" in host.virtual_host and not host.permits_http
@@ -141,7 +143,9 @@ def _iter_probes(ingress: KIngress, hosts: Iterable[ServedHost], reader: Reader)
         if not (is_redirected and accepts_https):
             yield Probe(names, service, key=HOSTS_KEY, accepts_redirect=is_redirected)
         if accepts_https and (is_redirected or host.name in certified):
-            yield Probe(names, service, 443, "https", key=HOSTS_KEY)
+            yield Probe(
+                names, service, 443, "https", key=HOSTS_KEY if is_redirected else LISTENER_KEY
+            )
 
 
 def _find_rejection(current: Iterable[Raw], reader: Reader) -> Pending | None:

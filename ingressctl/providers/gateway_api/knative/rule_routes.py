@@ -8,7 +8,7 @@ from functools import partial
 from typing import NamedTuple
 
 from ingressctl.api.gateway_features import Feature
-from ingressctl.api.knative.ingresses import EXTERNAL, KIngress, Rule
+from ingressctl.api.knative.ingresses import KIngress, Rule
 from ingressctl.api.refs import Raw, Ref, labels_of
 from ingressctl.api.switches import Switch
 from ingressctl.core.kinds import HTTP_ROUTE
@@ -133,8 +133,7 @@ class RuleTranslator:
 
     def _has_tls_listener(self) -> bool:
         ingress, hosts = self.ingress, [host.lower() for host in self.rule.hosts]
-        secure = {host.lower() for entry in ingress.select_tls(EXTERNAL) for host in entry.hosts}
-        if self.rule.is_local or not hosts or not secure.issuperset(hosts):
+        if self.rule.is_local or not hosts or not ingress.list_certified_hosts().issuperset(hosts):
             return False
         ports = https_redirect.find_ports(self.gateway.entry, hosts, ingress.namespace, self.reader)
         return https_redirect.HTTPS_PORT in ports.https

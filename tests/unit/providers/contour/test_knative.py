@@ -121,6 +121,7 @@ def test_a_host_with_a_certificate_is_also_probed_over_https(compat, ports):
     cluster.step(passed=True, ref=ref_of(find_child(cluster)))
     cluster.step()
     assert [probe.port for probe in cluster.probes] == ports
+    assert [probe.port for probe in cluster.probes if probe.key == adapter.HOSTS_KEY] == [80]
 
 
 @pytest.mark.parametrize(("compat", "protocol"), [("better", "h2"), ("kserve", "tls")])

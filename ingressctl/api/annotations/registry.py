@@ -49,7 +49,7 @@ class Annotation:
     value_name: str = ""
     """The name of a structured value, which prefixes errors about its fields."""
     access: Literal["", "credentials", "limit"] = ""
-    """What the annotation enforces. A misspelled or misplaced one is then an error."""
+    """The kind of access control that it sets, if any. Misspelling or misplacing it is an error."""
     aliases: tuple[str, ...] = ()
     """Other names that users guess. They are reported like misspellings."""
     requires: str = ""

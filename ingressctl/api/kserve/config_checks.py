@@ -67,7 +67,7 @@ class ConfigNotice:
     - overridden: the key appears again later as `known`.
     - example: the key is set only inside `_example`.
     - ignored: the value is invalid, so KServe falls back to its defaults.
-    - dropped: the part `known` of the value has no effect, for the reason in `why`.
+    - dropped: part of the value has no effect; `known` is that part and `why` the reason.
     """
 
     kind: Literal["unknown", "other-case", "overridden", "example", "ignored", "dropped"]

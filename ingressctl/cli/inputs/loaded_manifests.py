@@ -15,11 +15,11 @@ from ingressctl.plan.repository.layout import UnitKey
 
 @dataclass(slots=True)
 class UnitIndex:
-    """What became of the units under -R, for comparing two versions of a repository."""
+    """The units that -R built or skipped, for comparing two versions of a repository."""
 
     built: set[UnitKey] = field(default_factory=set)
     unbuilt: dict[UnitKey, Callable[[], LoadedManifests]] = field(default_factory=dict)
-    """The units that cannot affect routing, each with a function that builds it after all."""
+    """The units that cannot affect routing, each with a function that builds it on demand."""
     broken: dict[UnitKey, list[Problem]] = field(default_factory=dict)
     failed: set[UnitKey] = field(default_factory=set)
     """The broken units whose build failed, rather than one of their objects."""

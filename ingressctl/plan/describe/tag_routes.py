@@ -106,7 +106,7 @@ def _list_tags(
     obj = simulation.snapshot.get(ref)
     if obj is None or (result and result.output.failure):
         return
-    routes = [*(_list_routes(result) if result else ()), *_list_second_hops(obj, reader, now)]
+    routes = [*(_list_routes(result) if result else ()), *_list_knative_routes(obj, reader, now)]
     status = result.outcome.status if result else obj.get("status")
     url = urlsplit(str((status or {}).get("url") or ""))
     get_sample = registry.BY_KIND[ref[:2]].get_sample_request
@@ -133,7 +133,7 @@ def _list_routes(result: ReconcileResult) -> tuple[Route, ...]:
     return (*result.outcome.routes, *(result.output.routes if result.is_forwarded else ()))
 
 
-def _list_second_hops(obj: Raw, reader: Reader, now: datetime) -> Iterator[Route]:
+def _list_knative_routes(obj: Raw, reader: Reader, now: datetime) -> Iterator[Route]:
     """Yield the routes of the object and its children that are Knative Services."""
     settings = replace(reader.settings, write=reader.settings.write - {"serving"})
     reader = Reader(reader.snapshot, settings, providers=reader.providers)

@@ -46,17 +46,16 @@ class GatewayTopology:
     """Knative's local gateways, each with the DNS name of its Service."""
     public: frozenset[str] = frozenset()
     """The gateways at which KServe or Knative is configured to publish hosts."""
-    hop: envoy_hop.EnvoyHop | None = None
-    """The second hop, which clients reach through another gateway."""
+    hop_listeners: tuple[str, ...] = ()
+    """The second hop's public and local listeners, which clients reach through another gateway."""
 
     def is_second_hop(self, entry: str) -> bool:
         """Return whether a gateway is a listener of the second hop, which no client addresses."""
-        hop = self.hop
-        return hop is not None and entry in (hop.public_entry.name, hop.local_entry.name)
+        return entry in self.hop_listeners
 
     def is_public_hop(self, entry: str) -> bool:
         """Return whether a gateway is the second hop's public listener."""
-        return self.hop is not None and entry == self.hop.public_entry.name
+        return entry in self.hop_listeners[:1]
 
     def find_gateway(self, target: Target) -> str:
         """Return the gateway that a target points to, or "" for an ordinary backend."""
@@ -128,7 +127,7 @@ def discover(reader: Reader) -> GatewayTopology:
         reader,
         (*first, *knative.local),
         public,
-        hop,
+        (hop.public_entry.name, hop.local_entry.name) if hop else (),
     )
 
 

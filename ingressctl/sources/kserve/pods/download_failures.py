@@ -26,7 +26,7 @@ class DownloadFailure(NamedTuple):
 
     @property
     def subject(self) -> str:
-        """What failed."""
+        """The step that failed, as the status message names it."""
         return "the model server" if self.is_crash else "the model download"
 
 

@@ -2,11 +2,12 @@
 
 Each step must end with the same objects as without crashes, no request may fail, and no stream may
 be cut. e2e/load/rollout.py defines the steps. With INGRESSCTL_EVERY_WRITE, a separate rollout runs
-for a crash at each write.
+for a crash at each write, starting at INGRESSCTL_FIRST_WRITE.
 """
 
 from __future__ import annotations
 
+import itertools
 import os
 from collections.abc import Callable, Iterator
 
@@ -24,9 +25,10 @@ from e2e.pods.runtime import PodRuntime
 pytestmark = pytest.mark.full
 
 EVERY_WRITE = bool(os.environ.get("INGRESSCTL_EVERY_WRITE"))
+FIRST_WRITE = int(os.environ.get("INGRESSCTL_FIRST_WRITE") or 1)
 STEP = 1 if EVERY_WRITE else 13
 ORDERS = (True, False) if EVERY_WRITE else (True,)
-"""Whether the first to die has no answer to its write, and the second one has; or otherwise."""
+"""Whether the first controller is killed before it receives the response to its write."""
 
 
 @pytest.fixture(scope="module")
@@ -65,6 +67,23 @@ def assert_same(told: RolloutReport, undisturbed: RolloutReport) -> None:
     assert "\n".join(found) == ""
 
 
+def run_single_crashes(
+    runner: RolloutRunner, step: int, *, both_orders: bool = False
+) -> Iterator[RolloutReport]:
+    """Crash once per rollout, at ever later writes, until a rollout ends before its crash.
+
+    The number of writes varies, because the controller coalesces status updates.
+    """
+    for place in itertools.count(FIRST_WRITE, step):
+        for before in (True, False) if both_orders else (place % 2 == 0,):
+            told = runner.run(lambda write, place=place: write == place, before=before)
+            if len(told.writes) < place:
+                assert place > FIRST_WRITE
+                return
+            assert told.kills == 1
+            yield told
+
+
 def test_rollout_drops_no_requests(undisturbed: RolloutReport) -> None:
     assert_unnoticed(undisturbed)
 
@@ -100,10 +119,6 @@ def test_controller_crash_at_every_write_drops_no_requests(
 def test_single_controller_crash_drops_no_requests(
     gateway_api: RolloutRunner, undisturbed: RolloutReport
 ) -> None:
-    """One rollout runs for each write at which the controller can crash."""
-    for place in range(1, len(undisturbed.writes) + 1, STEP):
-        for before in ORDERS if EVERY_WRITE else (place % 2 == 0,):
-            told = gateway_api.run(lambda write, place=place: write == place, before=before)
-            assert_unnoticed(told)
-            assert_same(told, undisturbed)
-            assert told.kills == 1
+    for told in run_single_crashes(gateway_api, STEP, both_orders=EVERY_WRITE):
+        assert_unnoticed(told)
+        assert_same(told, undisturbed)

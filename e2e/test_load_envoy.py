@@ -18,7 +18,7 @@ from e2e.load.loop import BackgroundLoop
 from e2e.load.rollout import RolloutReport
 from e2e.load.runs import RolloutRunner, RolloutTiming
 from e2e.pods.runtime import PodRuntime
-from e2e.test_load import EVERY_WRITE, assert_same, assert_unnoticed
+from e2e.test_load import EVERY_WRITE, assert_same, assert_unnoticed, run_single_crashes
 
 pytestmark = pytest.mark.full
 
@@ -78,8 +78,6 @@ def test_controller_crash_at_every_write_drops_no_requests(
 def test_single_controller_crash_drops_no_requests(
     envoy: RolloutRunner, undisturbed: RolloutReport
 ) -> None:
-    for place in range(1, len(undisturbed.writes) + 1, STEP):
-        told = envoy.run(lambda write, place=place: write == place, before=place % 2 == 0)
+    for told in run_single_crashes(envoy, STEP):
         assert_unnoticed(told)
         assert_same(lasting(told), lasting(undisturbed))
-        assert told.kills == 1

@@ -88,6 +88,7 @@ def define_controller_benchmark(services: int) -> Benchmark:
                 "<= 1.5" if big else "",
             ),
             ("edit_p99_ms", f"{label}: edit to route, p99", "ms", "<= 50"),
+            ("both_writes_p99_ms", f"{label}: its two writes alone, p99", "ms", ""),
             ("domain_wall", f"{label}: domain change reaches all routes", "s", ""),
             ("edit_during_domain_p50_ms", f"{label}: edit during domain change, p50", "ms", ""),
         ),

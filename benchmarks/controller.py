@@ -205,6 +205,8 @@ async def measure_edits(
         [await time_direct_writes(client, number, 50 + number % 49) for number in range(rounds)]
     )
     figures["both_writes_ms"] = written[rounds // 2] * 1000
+    p99 = max(0, int(rounds * 0.99) - 1)
+    figures["both_writes_p99_ms"] = written[p99] * 1000
     controller = await start_controller(bed, "--no-mass-change-guard")  # for the domain change
     await wait_until_idle(controller)
     log_progress("edits")
@@ -213,7 +215,7 @@ async def measure_edits(
     times.sort()
     figures["edit_p50_ms"] = times[len(times) // 2] * 1000
     figures["edit_to_both_writes"] = figures["edit_p50_ms"] / figures["both_writes_ms"]
-    figures["edit_p99_ms"] = times[max(0, int(rounds * 0.99) - 1)] * 1000
+    figures["edit_p99_ms"] = times[p99] * 1000
     figures["edit_cpu_ms"] = (processes.read_cpu_seconds(controller.pid) - before) / rounds * 1000
     log_figures(figures)
     log_progress("changing the domain")

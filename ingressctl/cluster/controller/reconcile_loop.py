@@ -9,7 +9,7 @@ from __future__ import annotations
 import asyncio
 import math
 import time
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from dataclasses import dataclass, field
 
 from ingressctl.api.refs import Kind, Raw, Ref, labels_of
@@ -145,22 +145,12 @@ class Controller:
             kind for kind in sources if source_registry.reads_main_config(kind, settings)
         )
         """The kinds whose routes follow from the installation's ConfigMap."""
-        self._guard = MassChangeGuard(
-            options.guard,
-            self.cache,
-            BaselineStore(client, self.cache, options.guard.installation),
-            GuardReporter(recorder, metrics),
-            providers=self._providers,
-            sources=self._configured_kinds,
-            enqueue=lambda ref: self.queue.add(ref, Priority.BULK),
-            may_write=may_write,
-        )
+        self._may_write = may_write
+        self._guard = self._create_guard(client, recorder)
         self._secrets = SecretLoader(client, self.cache)
         if isinstance(route_sink, SecretUser):
             route_sink.report_secrets(self._secrets.record_gateway)
-        self._may_write = may_write
         self._now = client.now
-        self._conflicts = ConflictTracker()
         self._prober = GatewayProber(self.requeue, self._list_probes if options.probes else None)
         self._rollouts = RolloutDriver(
             options.prometheus_url, self.requeue, options.prometheus_credentials
@@ -168,38 +158,51 @@ class Controller:
         self._config = cache_filter.get_config_map_ref(settings)
         self._restores = RestoreGate(options.restore_quiet, self.cache.store, sources)
         self.cache.handle_creation = self._restores.handle_creation
-        self._tasks: tuple[BackgroundTask, ...] = (
-            self._restores,
-            self._guard,
-            self._secrets,
-            self._rollouts,
-            *source_tasks.create(
-                client,
-                self.cache,
-                self.queue,
-                kinds=sources,
-                recorder=recorder,
-                metrics=metrics,
-                dry_run=options.dry_run,
-                allowed_registries=options.allowed_registries,
-            ),
-            self._prober,
-        )
-        if options.self_signed_secret:
-            issuer = SelfSignedIssuer(
-                client,
-                options.self_signed_secret,
-                get_ingress=self._guard.get_accepted_ingress,
-                may_write=may_write,
-            )
-            self._tasks += (issuer,)
+        self._tasks = tuple(self._create_tasks(client, recorder))
         self._writer = PlanWriter(
             client,
             update_cache=self.cache.record_response,
             version=self.cache.select_version,
             may_write=may_write,
-            conflicts=self._conflicts,
+            conflicts=ConflictTracker(),
         )
+
+    def _create_guard(self, client: RestClient, recorder: EventRecorder) -> MassChangeGuard:
+        options = self._options.guard
+        return MassChangeGuard(
+            options,
+            self.cache,
+            BaselineStore(client, self.cache, options.installation),
+            GuardReporter(recorder, self.metrics),
+            providers=self._providers,
+            sources=self._configured_kinds,
+            enqueue=lambda ref: self.queue.add(ref, Priority.BULK),
+            may_write=self._may_write,
+        )
+
+    def _create_tasks(
+        self, client: RestClient, recorder: EventRecorder
+    ) -> Iterator[BackgroundTask]:
+        options = self._options
+        yield from (self._restores, self._guard, self._secrets, self._rollouts)
+        yield from source_tasks.create(
+            client,
+            self.cache,
+            self.queue,
+            kinds=self._sources,
+            recorder=recorder,
+            metrics=self.metrics,
+            dry_run=options.dry_run,
+            allowed_registries=options.allowed_registries,
+        )
+        yield self._prober
+        if options.self_signed_secret:
+            yield SelfSignedIssuer(
+                client,
+                options.self_signed_secret,
+                get_ingress=self._guard.get_accepted_ingress,
+                may_write=self._may_write,
+            )
 
     async def run(self) -> None:
         """Run the workers. The cache must already be synced."""

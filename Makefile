@@ -86,10 +86,10 @@ soak: $(STAMP)
 	$(MAKE) --jobs=1 --keep-going $(SOAKS)
 
 soak-fuzz: $(STAMP)
-	INGRESSCTL_FUZZ=40000 $(BIN)/python -m pytest -n 2 tests/fuzz tests/unit/api/formats/test_gjson.py
+	INGRESSCTL_FUZZ=40000 $(BIN)/python -m pytest -n 2 --dist worksteal tests/fuzz tests/unit/api/formats/test_gjson.py
 
 soak-oversized: $(STAMP)
-	INGRESSCTL_FUZZ_SEED=$(SOAK_SEED) $(BIN)/python -m pytest -n 2 -m soak tests/oversized
+	INGRESSCTL_FUZZ_SEED=$(SOAK_SEED) $(BIN)/python -m pytest -n 2 --dist worksteal -m soak tests/oversized
 
 soak-envoy: $(STAMP)
 	$(BIN)/python -m pytest tests/envoy/test_explain_accuracy.py --truth-worlds 2000

@@ -8,10 +8,7 @@ from functools import lru_cache
 
 from ingressctl.api import dns
 from ingressctl.api.formats import gotemplate
-
-_STRINGS = frozenset({"Name", "Namespace", "IngressDomain"})
-_MAPS = frozenset({"Annotations", "Labels"})
-_PATH_STRINGS = frozenset({"Name", "Namespace"})
+from ingressctl.api.kserve.template_fields import DOMAIN_MAPS, DOMAIN_STRINGS, PATH_STRINGS
 
 
 class InvalidNameError(ValueError):
@@ -91,7 +88,7 @@ def _render_host_cached(template: str, name: str, namespace: str, domain: str) -
 
 def _render_and_validate(template: str, values: Mapping[str, gotemplate.Value]) -> tuple[str, str]:
     try:
-        host = gotemplate.parse(template, _STRINGS, _MAPS).render(values)
+        host = gotemplate.parse(template, DOMAIN_STRINGS, DOMAIN_MAPS).render(values)
     except gotemplate.TemplateError as error:
         raise InvalidNameError(f"error rendering the domain template: {error}") from None
     return host, dns.fqdn_fault(host)
@@ -104,7 +101,7 @@ def _format_invalid_host(host: str, template: str, problem: str) -> str:
 def render_path(template: str, *, name: str, namespace: str) -> str:
     """Render a pathTemplate and validate the result. Raises PathFault."""
     try:
-        text = gotemplate.parse(template, _PATH_STRINGS).render(
+        text = gotemplate.parse(template, PATH_STRINGS).render(
             {"Name": name, "Namespace": namespace}
         )
     except gotemplate.TemplateError as error:

@@ -129,6 +129,14 @@ def test_a_config_map_that_the_controller_would_refuse_is_denied():
     assert review_config(builders.config(domainTemplate="{{ .Name")).errors
 
 
+@pytest.mark.parametrize(
+    "setting", [{"domainTemplate": "{{ .Nmae }}.org"}, {"pathTemplate": "/{{ .IngressDomain }}"}]
+)
+def test_a_template_with_an_unknown_field_is_denied(setting):
+    (error,) = review_config(builders.config(**setting)).errors
+    assert "can't evaluate field" in str(error.args)
+
+
 def test_the_keys_of_the_pod_webhook_are_validated_and_misspellings_warn():
     broken = config_map(storageInitializer='{"memoryLimit": "much"}')
     assert list_paths(review_config(broken).errors) == ["data.storageInitializer"]

@@ -20,9 +20,10 @@ import yaml
 from pydantic import BaseModel, ValidationError
 
 from ingressctl.api import dns
-from ingressctl.api.formats import spelling
+from ingressctl.api.formats import gotemplate, spelling
 from ingressctl.api.kserve import configmaps, pod_config
 from ingressctl.api.kserve.configmaps import EXAMPLE_KEY, ConfigError
+from ingressctl.api.kserve.template_fields import DOMAIN_MAPS, DOMAIN_STRINGS, PATH_STRINGS
 
 MODELS: Mapping[str, type[BaseModel]] = {
     "ingress": configmaps.IngressConfig,
@@ -104,8 +105,8 @@ def find_errors(
     return tuple(found)
 
 
-def find_domain_template_errors(data: Mapping[str, str]) -> tuple[InvalidKey, ...]:
-    """Report a domainTemplate that does not parse.
+def find_template_errors(data: Mapping[str, str]) -> tuple[InvalidKey, ...]:
+    """Report a domainTemplate or pathTemplate that can render for no service.
 
     KServe accepts such a template and then fails to reconcile every service.
     """
@@ -113,9 +114,17 @@ def find_domain_template_errors(data: Mapping[str, str]) -> tuple[InvalidKey, ..
         ingress = configmaps.parse_ingress(data.get("ingress"), gateway_optional=True)
     except ConfigError:
         return ()  # reported by `find_errors`
-    problem = configmaps.find_template_error(ingress.domainTemplate)
-    text = f"invalid ingress config - unable to parse domainTemplate: {problem}"
-    return (InvalidKey("ingress.domainTemplate", text),) if problem else ()
+    found = []
+    for key, template, strings, maps in (
+        ("domainTemplate", ingress.domainTemplate, DOMAIN_STRINGS, DOMAIN_MAPS),
+        ("pathTemplate", ingress.pathTemplate, PATH_STRINGS, frozenset[str]()),
+    ):
+        try:
+            gotemplate.parse(template, strings, maps)
+        except gotemplate.TemplateError as error:
+            text = f"invalid ingress config - unable to parse {key}: {error}"
+            found.append(InvalidKey(f"ingress.{key}", text))
+    return tuple(found)
 
 
 def _find_type_errors(key: str, text: str) -> Iterator[InvalidKey]:

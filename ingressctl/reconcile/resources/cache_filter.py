@@ -55,7 +55,7 @@ def filter_object(obj: Raw, last_valid: Raw | None, settings: Settings) -> Filte
         *config_checks.find_errors(
             data, gateway_optional=settings.compat.is_enabled(Switch.OPTIONAL_INGRESS_GATEWAY)
         ),
-        *config_checks.find_domain_template_errors(data),
+        *config_checks.find_template_errors(data),
     )
     refused = tuple(configuration.build_invalid_key_finding(ref, error) for error in errors)
     return FilterResult(

@@ -122,6 +122,18 @@ def test_an_edit_changes_only_the_necessary_lines(path, before, words, after):
     assert path.read_text() == after
 
 
+@pytest.mark.parametrize(
+    ("words", "warns"), [("promote", True), ("set 50", True), ("set 0", False)]
+)
+def test_more_traffic_for_a_revision_that_is_not_ready_warns(path, words, warns):
+    path.write_text(
+        KNATIVE.replace("CreatedRevision: iris-predictor-00002", "CreatedRevision: new")
+    )
+    done = canary(path, words)
+    assert done.code == 0, done.err
+    assert ("new is not ready, so latest is iris-predictor-00002" in done.err) == warns
+
+
 ERRORS = [
     (BROKEN, "promote green", "no runtime found"),
     (BROKEN, "set green=11", "canary green: no runtime found"),

@@ -39,7 +39,9 @@ def format_status(description: Description, observation: Observation | None) -> 
 def _format_row(share: Share, observed: float | None) -> tuple[str, ...]:
     values = (share.desired, share.served, observed)
     percents = ("-" if value is None else f"{value:g}%" for value in values)
-    reason = f" ({share.state.reason})" if share.state.status == "False" else ""
+    reason = (
+        f" ({share.state.reason})" if share.state.status == "False" and share.state.reason else ""
+    )
     return (share.variant, share.backend or "-", *percents, _STATES[share.state.status] + reason)
 
 

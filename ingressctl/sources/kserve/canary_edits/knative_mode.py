@@ -32,7 +32,8 @@ def apply(obj: Raw, service: InferenceService, request: Request, reader: Reader)
         and (spec.canaryTrafficPercent is not None or overrides.is_planned(service, (name,)))
     ]
     if request.action == "set":
-        return _set(obj, service, request, active or [request.component or "predictor"], reader)
+        names = active or [request.component or "predictor"]
+        return _warn_about_lag(_set(obj, service, request, names, reader), service, names)
     for word in request.words:
         canary_weights.resolve_name(word, (LATEST,))
     if not active:
@@ -42,7 +43,8 @@ def apply(obj: Raw, service: InferenceService, request: Request, reader: Reader)
         )
     if request.action == "abort":
         return overrides.remove_plan(_with_percent(obj, active, 0), service, active)
-    edit, progress = _with_percent(obj, active, None), rollouts.read_progress(service.raw)
+    edit = _warn_about_lag(_with_percent(obj, active, None), service, active)
+    progress = rollouts.read_progress(service.raw)
     if progress and (progress.phase, progress.weight) == ("Succeeded", FULL):
         return edit  # the plan can be reused for the next revision
     return overrides.remove_plan(edit, service, active)
@@ -66,6 +68,17 @@ def _set(
         "the rollout plan overrides this weight if the controller has --write routes,workloads"
     )
     return Edit(edit.obj, edit.summary, (warning,))
+
+
+def _warn_about_lag(edit: Edit, service: InferenceService, names: Sequence[str]) -> Edit:
+    """`latest` is the latest ready revision, so its traffic may still reach the old model."""
+    warnings = list(edit.warnings)
+    for name in names:
+        status = (service.status.get("components") or {}).get(name) or {}
+        newest, ready = status.get("latestCreatedRevision"), status.get("latestReadyRevision")
+        if ready and newest and newest != ready and edit.obj["spec"][name].get(_FIELD) != 0:
+            warnings.append(f"the newest revision {newest} is not ready, so latest is {ready}")
+    return Edit(edit.obj, edit.summary, tuple(warnings))
 
 
 def _with_percent(obj: Raw, names: Sequence[str], percent: int | None) -> Edit:

@@ -218,7 +218,11 @@ def describe(
         node,
         tuple(_list_owner_nodes(obj, shown)),
         _find_cause(
-            node, reported, result if ref_of(root) == node.ref else None, is_partial=is_partial
+            node,
+            splits,
+            reported,
+            result if ref_of(root) == node.ref else None,
+            is_partial=is_partial,
         ),
         tuple(dict.fromkeys(_list_urls(obj, rows))),
         splits,
@@ -301,6 +305,7 @@ def _list_routes(
 
 def _find_cause(
     node: OwnerNode,
+    splits: Iterable[TrafficSplit],
     reported: tuple[Finding, ...],
     result: ReconcileResult | None,
     *,
@@ -309,7 +314,7 @@ def _find_cause(
     """Return the root cause if the object is not ready.
 
     A model that failed to load takes precedence, then a failed descendant, then a reconcile or
-    check error, then a pending object.
+    check error, then a canary or a pending object.
     """
     found = owner_chain.find_root_cause(node)
     if found is None and (node.state.status == "True" or result is None):
@@ -322,8 +327,10 @@ def _find_cause(
     claim = next((item for item in reported if item.code == codes.DOMAIN_NOT_CLAIMED), None)
     if claim is not None and node.state.reason == DOMAIN_NOT_CLAIMED:
         return RootCause.from_finding(claim, node.ref)
-    failed = found is not None and found.state.status == "False" and found.ref != node.ref
-    if found is not None and (failed or is_partial):
+    required = owner_chain.find_root_cause(traffic_splits.omit_canaries(node, splits))
+    if required is not None and required.state.status == "False" and required.ref != node.ref:
+        return _to_cause(required)
+    if found is not None and is_partial:
         return _to_cause(found)
     for error in result.errors if result else ():
         return RootCause.from_error(error, node.ref)

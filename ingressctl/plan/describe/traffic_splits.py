@@ -162,6 +162,17 @@ def mark_starting_canaries(node: OwnerNode, splits: Iterable[TrafficSplit]) -> O
     return replace(node, children=tuple(children))
 
 
+def omit_canaries(node: OwnerNode, splits: Iterable[TrafficSplit]) -> OwnerNode:
+    """Return the tree without the canaries' Deployments, on which readiness does not depend."""
+    canaries = {
+        Ref(*DEPLOYMENT, node.ref.namespace, share.name)
+        for split in splits
+        for share in split.shares
+        if share.role == "canary"
+    }
+    return replace(node, children=tuple(item for item in node.children if item.ref not in canaries))
+
+
 def _mark_starting(node: OwnerNode) -> OwnerNode:
     state = STARTING if node.state.reason in STARTUP_REASONS else node.state
     return replace(node, state=state, children=tuple(map(_mark_starting, node.children)))

@@ -47,6 +47,19 @@ def test_the_deepest_object_that_is_not_ready_is_the_first_cause() -> None:
     assert remedy == "  help: kubectl -n a describe pod m-two-predictor-1-x"
 
 
+def test_an_error_of_the_service_precedes_a_failed_canary() -> None:
+    ingress = '{"ingressGateway": "a/b", "domainTemplate": "{{ .Labels.team }}.org"}'
+    config = {
+        "apiVersion": "v1",
+        "kind": "ConfigMap",
+        "metadata": {"name": "inferenceservice-config", "namespace": "kserve"},
+        "data": {"ingress": ingress},
+    }
+    told = describe(*owner_chains.build_stuck_canary(), config)
+    assert told.cause is not None
+    assert "domainTemplate" in told.cause.message
+
+
 def test_ready_object_has_no_cause_despite_failing_children() -> None:
     objects = owner_chains.build_stuck_canary()
     objects[0]["status"] = ready("True")

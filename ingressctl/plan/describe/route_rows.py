@@ -28,6 +28,7 @@ from ingressctl.core.table import (
 )
 from ingressctl.plan.describe import ready_state
 from ingressctl.plan.describe.tag_routes import TagRoute
+from ingressctl.plan.routing.gateway_topology import MESH
 from ingressctl.plan.routing.host_tables import HostTables
 
 NONE = "<none>"
@@ -202,19 +203,21 @@ def _is_for_other_host(match: TableMatch, host: str) -> bool:
 
 
 def _list_rejected(table: Table, include: Callable[[Ref], bool]) -> Iterator[RouteRow]:
-    """A gateway accepts a route for a host if any of its listeners does."""
-    served = {
-        (rule.source, entry, name)
-        for host in (table.hosts if table.refusals else ())
-        for rule in host.rules
-        for entry in host.entries
-        for name in (*host.hosts, "*")
-    }
+    """A gateway accepts a route for a host if any of its listeners does.
+
+    A route may also list several gateways, each of which accepts only some of its hosts.
+    """
+    served: dict[Ref, dict[str, set[str]]] = {}
+    for host in table.hosts if table.refusals else ():
+        for source in {rule.source for rule in host.rules}:
+            for entry in host.entries:
+                served.setdefault(source, {}).setdefault(entry, set()).update((*host.hosts, "*"))
     for refusal in table.refusals:
-        is_served = all(
-            (refusal.source, refusal.entry, name) in served for name in refusal.hosts or ("*",)
-        )
-        if include(refusal.source) and not is_served:
+        by_entry = served.get(refusal.source, {})
+        accepted = by_entry.get(refusal.entry, set())
+        if accepted and refusal.hosts and refusal.entry != MESH:
+            accepted = accepted.union(*(by_entry[entry] for entry in by_entry.keys() - {MESH}))
+        if include(refusal.source) and not accepted.issuperset(refusal.hosts or ("*",)):
             yield from _expand_rejection(table.provider, refusal)
 
 

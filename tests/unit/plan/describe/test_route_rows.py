@@ -81,6 +81,26 @@ def test_a_route_that_no_gateway_takes_is_a_row_and_not_ready() -> None:
     assert "namespace" in row.reason
 
 
+def test_gateways_may_each_accept_a_part_of_the_hosts() -> None:
+    def gateway(name: str, host: str) -> dict[str, Any]:
+        server = {"hosts": [host], "port": {"number": 80, "name": "http", "protocol": "HTTP"}}
+        return {
+            "apiVersion": "networking.istio.io/v1",
+            "kind": "Gateway",
+            "metadata": {"name": name, "namespace": "b"},
+            "spec": {"selector": {"app": name}, "servers": [server]},
+        }
+
+    route = virtual_service(route=[{"destination": {"host": "s"}}])
+    route["spec"] |= {"hosts": ["x.org", "y.org", "z.org"], "gateways": ["b/x", "b/y"]}
+    found = rows(gateway("x", "x.org"), gateway("y", "y.org"), route)
+    assert [(row.host, row.ready) for row in found] == [
+        ("x.org", "<unknown>"),
+        ("y.org", "<unknown>"),
+        ("z.org", "False"),
+    ]
+
+
 @pytest.mark.parametrize(
     ("word", "kinds"),
     [

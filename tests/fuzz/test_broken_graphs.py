@@ -140,8 +140,10 @@ def test_a_router_starts_with_what_admission_accepts(obj: dict[str, Any]) -> Non
         return
     spec = inferencegraphs.parse_spec(obj["spec"])
     reads = Reader(WORLD, Settings(), providers={})
-    resolved = targets.resolve("team-a", spec, reads).spec
-    text = graph_json.serialize(resolved, None)
+    resolved = targets.resolve("team-a", spec, reads)
+    if resolved.problems:  # the controller starts no router until every target exists
+        return
+    text = graph_json.serialize(resolved.spec, None)
     again = inferencegraphs.parse_spec(json.loads(text))
     assert graphs.validate_for_router(again, differs=BETTER.is_enabled) == ()
     assert json.loads(graph_json.serialize(again, None)) == json.loads(text)

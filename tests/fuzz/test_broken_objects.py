@@ -110,6 +110,21 @@ def test_a_cascade_never_raises(
     engine.run(Snapshot.of(objects), replace(chosen, provider=provider), now=NOW, passes=3)
 
 
+@pytest.mark.parametrize("value", [True, "x", {"a": 1}, [True], [[1]]], ids=str)
+def test_a_graph_reads_any_pod_template_of_its_stored_router(value: Any) -> None:
+    world, index = next(
+        (objects, index)
+        for objects in WORLDS
+        for index, obj in enumerate(objects)
+        if obj["kind"] == "Deployment" and "--graph-json" in str(obj)
+    )
+    for path in paths(world[index]["spec"]["template"], ("spec", "template")):
+        objects = copy.deepcopy(world)
+        broken(objects[index], path, value)
+        if shapes.find_type_error(objects[index]) is None:
+            assert engine.run(Snapshot.of(objects), CHOSEN[1], now=NOW, passes=1).steps
+
+
 def test_every_recorded_object_has_the_shape_of_its_kind() -> None:
     """Our schemas accept every object that a real API server has stored."""
     faults = [

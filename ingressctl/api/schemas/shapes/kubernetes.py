@@ -125,7 +125,22 @@ class DeploymentSpec(Shape):
 
 class PodTemplate(Shape):
     metadata: Metadata | None = None
-    spec: JsonObject | None = None
+    spec: PodSpec | None = None
+
+
+class PodSpec(Shape):
+    containers: list[PodContainer] | None = None
+    initContainers: list[PodContainer] | None = None
+
+
+class PodContainer(Shape):
+    """Looser than `Container`, because a manifest may have placeholders in place of numbers."""
+
+    name: Text = None
+    image: Text = None
+    args: list[Any] | None = None
+    env: list[JsonObject] | None = None
+    ports: list[JsonObject] | None = None
 
 
 class DeploymentStatus(Shape):
@@ -133,7 +148,12 @@ class DeploymentStatus(Shape):
     conditions: list[Condition] | None = None
     availableReplicas: Number = None
     readyReplicas: Number = None
+    updatedReplicas: Number = None
     replicas: Number = None
+
+
+class Autoscaler(ObjectShape):
+    spec: JsonObject | None = None
 
 
 class SelectorExpression(Shape):

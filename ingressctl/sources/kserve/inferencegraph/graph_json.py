@@ -70,5 +70,7 @@ def get_stored_argument(stored: Raw | None) -> str:
     """Return the --graph-json value of a stored Deployment or Knative Service."""
     template = ((stored or {}).get("spec") or {}).get("template") or {}
     containers = (template.get("spec") or {}).get("containers") or ()
-    args = list(containers[0].get("args") or ()) if containers else []
-    return str(args[1]) if len(args) > 1 and args[0] == FLAG else ""
+    match containers[0].get("args") if containers else None:
+        case [flag, text, *_] if flag == FLAG:
+            return str(text)
+    return ""

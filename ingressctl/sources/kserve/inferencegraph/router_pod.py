@@ -8,6 +8,7 @@ from typing import Any
 
 from ingressctl.api import dns
 from ingressctl.api.formats import quantities
+from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.kserve.configmaps import RouterConfig
 from ingressctl.api.refs import Raw
 from ingressctl.api.switches import Switch
@@ -63,7 +64,7 @@ def _build_security_context(scope: GraphScope, stored: Raw | None) -> Raw:
     pod = (((stored or {}).get("spec") or {}).get("template") or {}).get("spec") or {}
     is_deferred = any(
         item.get("image") == scope.router.image
-        and "seccompProfile" not in (item.get("securityContext") or {})
+        and "seccompProfile" not in get_mapping(item, "securityContext")
         for item in pod.get("containers") or ()
     )
     if is_deferred or not scope.reader.is_enabled(Switch.RESTRICTED_POD_SECURITY):

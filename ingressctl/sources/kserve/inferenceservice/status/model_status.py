@@ -71,7 +71,7 @@ def _is_updating(scope: ServiceScope, work: Workload) -> bool:
         else None
     )
     status = get_mapping(deployment, "status")
-    return bool(status.get("replicas", 0) > status.get("updatedReplicas", 0))
+    return (status.get("replicas") or 0) > (status.get("updatedReplicas") or 0)
 
 
 def _find_failed_pod(

@@ -7,6 +7,7 @@ import re
 from dataclasses import replace
 from datetime import UTC, datetime
 
+from ingressctl.api.kserve.inferenceservices import FieldTypeError, InferenceService
 from ingressctl.api.refs import Raw, ref_of
 from ingressctl.api.schemas import shapes
 from ingressctl.cluster.webhook import json_patch
@@ -67,4 +68,9 @@ def check(manifests: bytes, provider: str) -> cli_runner.CommandResult:
 
 def is_malformed(obj: Raw) -> bool:
     """Return whether a field has the wrong type, which the controller reports instead."""
+    if obj["kind"] == "InferenceService":
+        try:
+            InferenceService(obj)
+        except FieldTypeError:
+            return True
     return shapes.find_type_error(obj) is not None

@@ -89,11 +89,11 @@ def test_a_sample_of_fields(case):
 
 @pytest.mark.soak
 @pytest.mark.parametrize("seed", SEEDS)
-def test_every_field(seed):
+def test_every_field(seed, subtests):
     for case in generator.iter_cases(SEED, fills_per_string=1):
         if case.seed == seed:
-            print(case)
-            run_case(case)
+            with subtests.test(str(case)):
+                run_case(case)
 
 
 def test_there_is_a_valid_seed_of_every_admitted_kind():

@@ -20,6 +20,7 @@ MAX_KINGRESS_VALUES = 20_000
 MAX_ITEMS = 2_048
 MAX_CHARACTERS = 512 * 1024
 MAX_KEY_LENGTH = 2_048
+"""Also the limit of a ``name`` in the spec, because statuses repeat names."""
 MAX_DEPTH = 32
 MAX_MODEL_FORMATS = 256
 MAX_CANARIES = 32
@@ -167,7 +168,10 @@ class _Counter:
                     problem = f"has a key of {length:,} characters; the limit is {MAX_KEY_LENGTH:,}"
                     raise _ExceededError(problem)
             if type(item) is str:
-                self.characters += len(item)
+                self.characters += (length := len(item))
+                if length > MAX_KEY_LENGTH and key == "name" and self.part == "spec":
+                    problem = f"has {length:,} characters; the limit is {MAX_KEY_LENGTH:,}"
+                    raise _ExceededError(problem, key)
             elif type(item) in _COLLECTIONS:
                 try:
                     self.add(item, depth + 1)
@@ -181,7 +185,7 @@ class _Counter:
         if len(value) > MAX_ITEMS:
             return f"has {len(value):,} items; the limit is {MAX_ITEMS:,}"
         if depth > MAX_DEPTH:
-            return f"is nested more than {MAX_DEPTH} levels deep"
+            return _describe_excess(self.part, MAX_DEPTH, "levels of nesting")
         return _describe_excess(self.part, self.max_values, "values")
 
 

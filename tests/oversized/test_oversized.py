@@ -172,6 +172,7 @@ def test_large_objects_of_real_use_are_admitted():
     [
         (limits.MAX_ITEMS, lambda size: {"a": [0] * size}),
         (limits.MAX_KEY_LENGTH, lambda size: {"a" * size: 0}),
+        (limits.MAX_KEY_LENGTH, lambda size: {"a": [{"name": "a" * size}]}),
         (limits.MAX_CHARACTERS, lambda size: {"a": "a" * (size - 1)}),
         (limits.MAX_DEPTH, lambda size: generator.nest(size - 1)),
         (limits.MAX_VALUES, lambda size: [[0] * 1999] * 4 + [[0] * (size - 8001)]),
@@ -192,6 +193,19 @@ def test_a_status_does_not_quote_a_long_value_in_full():
     step = get_step(readers.reconcile([obj], PROVIDER), ref_of(obj))
     assert conditions.get_status(step.status, "Ready") == "False"
     assert len(json.dumps(step.status)) < 10_000
+
+
+@pytest.mark.parametrize(
+    ("seed", "path"),
+    [
+        ("InferenceService", ("spec", "canary", 0, "predictor", "name")),
+        ("KnativeMode", ("spec", "predictor", "initContainers", 0, "name")),
+        ("Service", ("spec", "template", "metadata", "name")),
+    ],
+)
+@pytest.mark.parametrize("is_within_limits", [True, False])
+def test_a_long_name_does_not_fill_the_status(seed, path, is_within_limits):
+    run_case(generator.Case(seed, path, "quotes", is_within_limits))
 
 
 def test_a_graph_may_call_only_so_many_others():

@@ -7,6 +7,7 @@ so it never visits more values than the limit. docs/reference/limits.md lists th
 
 from __future__ import annotations
 
+import json
 from collections.abc import Iterator, Mapping, Sized
 from typing import Any, NamedTuple
 
@@ -25,6 +26,10 @@ MAX_DEPTH = 32
 MAX_MODEL_FORMATS = 256
 MAX_CANARIES = 32
 MAX_TRAFFIC_TARGETS = 128
+MAX_EXPANDED_PATHS = 4_096
+MAX_EXPANDED_BYTES = 2 * 1024 * 1024
+"""A gateway repeats a KIngress rule for each of its hosts. Three hosts per rule, which is the most
+that a Route has, fit these two limits if they fit the others."""
 
 MAX_FINDINGS = 100
 """The errors, warnings or unknown fields of one object after which no more are looked for."""
@@ -137,7 +142,7 @@ def find_violation(obj: Raw) -> Violation | None:
     for total in TOTALS.get(kind, ()):
         if violation := _check_total(total, obj):
             return violation
-    return None
+    return _check_expansion(obj) if kind == _KINGRESS else None
 
 
 class _ExceededError(Exception):
@@ -220,6 +225,23 @@ def _check_total(total: Total, obj: Raw) -> Violation | None:
                 return Violation(
                     format_path(path), _describe_excess("spec", total.limit, total.noun)
                 )
+    return None
+
+
+def _check_expansion(ingress: Raw) -> Violation | None:
+    count = size = 0
+    for path, rule in select(ingress, "spec.rules.*"):
+        match rule:
+            case {"hosts": list(hosts), "http": {"paths": list(paths)}}:
+                count += len(hosts) * len(paths)
+                size += len(hosts) * len(json.dumps(paths, separators=(",", ":"), default=str))
+        for found, limit, noun in (
+            (count, MAX_EXPANDED_PATHS, "paths"),
+            (size, MAX_EXPANDED_BYTES, "bytes of paths"),
+        ):
+            if found > limit:
+                problem = _describe_excess("spec", limit, f"{noun}, counted once for each host")
+                return Violation(format_path(path), problem)
     return None
 
 

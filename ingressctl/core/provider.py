@@ -8,7 +8,7 @@ objects.
 from __future__ import annotations
 
 from collections.abc import Iterable
-from typing import Literal, Protocol, get_args
+from typing import Literal, Protocol, get_args, runtime_checkable
 
 from ingressctl.api.refs import Owner, Raw, Ref
 from ingressctl.core.finding_codes import codes
@@ -148,6 +148,15 @@ def get_traits(provider: object) -> Traits:
 def list_route_kinds(provider: Provider) -> tuple[Kind, ...]:
     """Return the kinds whose objects make up a provider's route table."""
     return (*provider.kinds, *get_traits(provider).extra_route_kinds)
+
+
+@runtime_checkable
+class TableBuilder(Protocol):
+    """An optional part of a provider without Kubernetes objects."""
+
+    def build_table(self, routes: Iterable[Route]) -> Table:
+        """Return what `read` finds in the result of `merge`, without the JSON in between."""
+        ...
 
 
 class Provider(Protocol):

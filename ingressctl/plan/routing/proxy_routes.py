@@ -18,7 +18,7 @@ from ingressctl.core.finding_codes import codes
 from ingressctl.core.kinds import KNATIVE_SERVICE
 from ingressctl.core.kingress import adapter, classes
 from ingressctl.core.model import Route
-from ingressctl.core.provider import Provider, ProviderOutput
+from ingressctl.core.provider import Provider, ProviderOutput, TableBuilder
 from ingressctl.core.results.outcome import Finding, ReconcileFailure
 from ingressctl.core.routing import envoy_hop
 from ingressctl.core.settings import Settings
@@ -206,9 +206,10 @@ def _build_table(
     followed: Container[Ref] | None,
 ) -> Table:
     modelled = dict(_emit_knative_routes(reader, provider, [], followed))
-    return provider.read(
-        provider.merge((*outputs.values(), *modelled.values())).objects, reads=reader
-    )
+    emitted = (*outputs.values(), *modelled.values())
+    if isinstance(provider, TableBuilder):
+        return provider.build_table(route for output in emitted for route in output.routes)
+    return provider.read(provider.merge(emitted).objects, reads=reader)
 
 
 def _emit_knative_routes(

@@ -82,6 +82,12 @@ class Envoy:
         )
         return table
 
+    def build_table(self, routes: Iterable[Route]) -> Table:
+        """Build the xDS resources of all owners' routes, and read them as a table."""
+        resources = _import_lazily("snapshot").build_resources(routes)
+        table: Table = _import_lazily("routing.table_reader").read_resources(resources)
+        return table
+
     def readiness(self, route: Route, *, reads: Reader) -> Readiness:
         """Return ready. The xDS server reports rejected configuration separately."""
         return Readiness(True)

@@ -125,9 +125,7 @@ def test_merged_objects_read_back_as_the_served_table() -> None:
         shared("a", "/x"),
     ]
     merged = envoy.provider.merge(envoy.provider.emit((item,), reads=READS) for item in routes)
-    assert envoy.provider.read(merged.objects, reads=READS) == table_reader.read_resources(
-        snapshot.build_resources(routes)
-    )
+    assert envoy.provider.read(merged.objects, reads=READS) == envoy.provider.build_table(routes)
 
 
 def random_route(choose: random.Random, name: str) -> Route:

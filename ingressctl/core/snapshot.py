@@ -220,6 +220,8 @@ class Lookup(Value, frozen=True, cache_hash=True):
 Derivations = dict[Any, tuple[Any, Mapping[Lookup, None]]]
 """Derived values by key, each with the lookups that it depends on."""
 
+_NO_OVERLAY = Snapshot({})
+
 
 class Reader:
     """A snapshot reader that records the lookups of one reconcile.
@@ -256,7 +258,7 @@ class Reader:
         self.budget = Budget()
         """Bounds the templates of the object that is reconciled."""
         self.lookups: dict[Lookup, None] = {}
-        self._front: Mapping[Ref, Raw] = {}
+        self._front = _NO_OVERLAY
         self._derivations = world.derivations
 
     def get(self, ref: Ref) -> Raw | None:
@@ -267,7 +269,7 @@ class Reader:
 
     def exists(self, ref: Ref) -> bool:
         """Return whether the object exists, without depending on its content."""
-        found = ref in self._front or self.snapshot.get(ref) is not None
+        found = self._front.get(ref) is not None or self.snapshot.get(ref) is not None
         self.lookups[Lookup("exists", ref, found)] = None
         return found
 
@@ -279,17 +281,15 @@ class Reader:
     ) -> tuple[Raw, ...]:
         """Call `Snapshot.list` and record the lookup."""
         found = self.snapshot.list(kind, namespace, labels)
-        if self._front:
-            found = _merge_objects(found, Snapshot(self._front).list(kind, namespace, labels))
+        if self._front is not _NO_OVERLAY and (front := self._front.list(kind, namespace, labels)):
+            found = _merge_objects(found, front)
         selector = tuple(sorted((labels or {}).items()))
         self.lookups[Lookup("list", (*kind, namespace, selector), bool(found))] = None
         return found
 
     def has_any(self, kind: Kind, namespace: str | None = None) -> bool:
         """Return whether any object of a kind exists, without depending on which."""
-        found = self.snapshot.has_any(kind, namespace) or any(
-            ref[:2] == kind and namespace in (None, ref.namespace) for ref in self._front
-        )
+        found = self.snapshot.has_any(kind, namespace) or self._front.has_any(kind, namespace)
         self.lookups[Lookup("holds", (*kind, namespace), found)] = None
         return found
 
@@ -336,7 +336,7 @@ class Reader:
         """Return a reader with `objects` overlaid that shares this reader's lookups."""
         reader = self._fork()
         reader.lookups = self.lookups
-        reader._front = {**self._front, **{ref_of(obj): obj for obj in objects}}
+        reader._front = Snapshot.of((*self._front, *objects))
         reader._derivations = {}
         return reader
 

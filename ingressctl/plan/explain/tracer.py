@@ -39,7 +39,7 @@ from ingressctl.plan.explain.gateway_selection import UnknownEntry
 from ingressctl.plan.explain.model import Attempt, Branch, Explanation
 from ingressctl.plan.routing import activator_path, cluster_dns, gateway_topology
 from ingressctl.plan.routing.gateway_topology import GatewayTopology
-from ingressctl.plan.routing.host_tables import HostTables, check_domain_claims, relevant
+from ingressctl.plan.routing.host_tables import HostTables, relevant
 from ingressctl.reconcile import registry
 
 MAX_HOPS = 8
@@ -120,7 +120,7 @@ class Tracer:
         )
         for attempt in attempts:
             trace.record(path_checks.check_path(attempt, trace.topology))
-        trace.record(check_domain_claims(reader, request.bare_host))
+        trace.record(self.tables.check_domain_claims(request.bare_host))
         answer = Explanation(request, attempts, tuple(trace.findings), private)
         if not answer.missed:
             return answer

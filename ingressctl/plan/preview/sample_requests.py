@@ -10,15 +10,18 @@ from __future__ import annotations
 
 from collections.abc import Container, Iterator, Mapping
 from dataclasses import dataclass
+from datetime import UTC, datetime
 from urllib.parse import urlsplit
 
 from ingressctl.api.refs import Ref
 from ingressctl.core.provider import Provider
 from ingressctl.core.settings import Settings
+from ingressctl.core.snapshot import Reader
 from ingressctl.core.table import Request
-from ingressctl.plan.explain import tracer
 from ingressctl.plan.explain.model import iter_leaves
+from ingressctl.plan.explain.tracer import Tracer
 from ingressctl.plan.routing import gateway_topology, proxy_routes
+from ingressctl.plan.routing.host_tables import HostTables
 from ingressctl.plan.simulate.engine import Simulation
 from ingressctl.reconcile import registry
 from ingressctl.reconcile.pipeline import ReconcileResult
@@ -51,16 +54,11 @@ def format_requests(
     """Return lines with an external and an in-cluster request for each service."""
     installed = registry.load_providers() if providers is None else providers
     carried = proxy_routes.build_tables(simulation, settings, installed)
+    reader = Reader(simulation.snapshot, settings, providers=installed)
+    tracer = Tracer(HostTables(reader, carried), datetime.now(UTC))
 
     def is_routable(url: str, via: str = "") -> bool:
-        explanation = tracer.explain(
-            _build_request(url),
-            simulation.snapshot,
-            settings,
-            via=via,
-            providers=installed,
-            carried=carried,
-        )
+        explanation = tracer.trace(_build_request(url), via)
         ends = (leaf for attempt in explanation.attempts for leaf in iter_leaves(attempt))
         return explanation.is_denied or any(leaf.status == 0 for leaf in ends)
 

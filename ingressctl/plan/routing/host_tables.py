@@ -22,7 +22,7 @@ from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.core.table import Request, Table
 from ingressctl.plan.checks import rule_coverage
 from ingressctl.plan.routing import knative_ingresses, references
-from ingressctl.plan.routing.host_index import HostIndex
+from ingressctl.plan.routing.host_index import HostIndex, NameIndex
 from ingressctl.sources.knative import domain_mappings, traffic
 from ingressctl.sources.kserve.common import configuration as config
 
@@ -39,6 +39,9 @@ class HostTables:
     __slots__ = (
         "_backends",
         "_carried",
+        "_childless_ingresses",
+        "_domain_mappings",
+        "_emitted",
         "_groups",
         "_indexes",
         "_knative",
@@ -60,7 +63,10 @@ class HostTables:
             if provider.kinds
         }
         self._knative = reader.list(KNATIVE_SERVICE)
-        self._named_sources = [(ref_of(obj).name, obj) for obj in self._list_knative_sources()]
+        self._named_sources = NameIndex(self._list_knative_sources())
+        self._domain_mappings = NameIndex(reader.list(domain_mappings.KIND))
+        self._childless_ingresses = knative_ingresses.index_childless(reader)
+        self._emitted: dict[Ref, tuple[Raw, ...]] = {}
         self._backends = reader.over(self._list_placeholders())
         self._tables: dict[str, tuple[Table, ...]] = {}
         self._groups = {group_of(str(obj.get("apiVersion"))) for obj in reader.snapshot}
@@ -73,11 +79,7 @@ class HostTables:
     def get_for_host(self, host: str) -> tuple[Table, ...]:
         """Return one table per provider for a lowercase host without a port."""
         if host not in self._tables:
-            knative = (obj for name, obj in self._named_sources if name in host)
-            knative_routes = (
-                *(obj for _, obj in _emit_knative_routes(knative, self.reader)),
-                *knative_ingresses.emit_missing_objects(host, self.reader),
-            )
+            knative_routes = tuple(self._emit_missing_routes(host))
             by_host = (
                 self._build_table(name, (*index.find(host).values(), *knative_routes))
                 for name, index in self._indexes.items()
@@ -115,6 +117,21 @@ class HostTables:
             )
             hosts.append(replace(host, rules=rules))
         return (Table("knative", tuple(hosts)),)
+
+    def check_domain_claims(self, host: str) -> Iterator[Finding]:
+        """Report the DomainMappings of a host that lack a claim."""
+        for ref in map(ref_of, self._domain_mappings.find(host)):
+            if host == ref.name and (finding := domain_mappings.check_claim(ref, self.reader)):
+                yield finding
+
+    def _emit_missing_routes(self, host: str) -> Iterator[Raw]:
+        """Yield the objects that Knative has, or would have, for a host."""
+        for _, obj in _emit_knative_routes(self._named_sources.find(host), self.reader):
+            yield obj
+        for ingress in self._childless_ingresses.get(host, ()):
+            if (ref := ref_of(ingress)) not in self._emitted:
+                self._emitted[ref] = knative_ingresses.emit(ingress, self.reader).objects
+            yield from self._emitted[ref]
 
     def _list_knative_sources(self) -> tuple[Raw, ...]:
         return () if self._carried else (*self._knative, *self.reader.list(domain_mappings.KIND))
@@ -202,13 +219,6 @@ def _find_graph_targets(refs: Iterable[Ref], snapshot: Snapshot) -> frozenset[Re
                     found.add(other)
                     pending += [other] if kind == inferencegraphs.KIND else []
     return frozenset(found)
-
-
-def check_domain_claims(reader: Reader, host: str) -> Iterator[Finding]:
-    """Report the DomainMappings of a host that lack a claim."""
-    for ref in map(ref_of, reader.list(domain_mappings.KIND)):
-        if host == ref.name and (finding := domain_mappings.check_claim(ref, reader)):
-            yield finding
 
 
 def _emit_knative_routes(services: Iterable[Raw], reader: Reader) -> Iterator[tuple[Ref, Raw]]:

@@ -58,20 +58,24 @@ def emit_proxy_routes(
         if not name or ref_of(obj) in skip:
             continue
         if not reader.providers[name].kinds:
-            yield name, ref_of(obj), _emit(obj, reader)
+            yield name, ref_of(obj), emit(obj, reader)
         elif (recorded := route_record.read(obj)) and envoy_hop.find(name, reader):
             yield envoy_hop.ENVOY, ref_of(obj), ProviderOutput(owner_of(obj), (), routes=recorded)
 
 
-def emit_missing_objects(host: str, reader: Reader) -> Iterator[Raw]:
-    """Yield the objects of the host's KIngresses if the snapshot lacks them.
+def index_childless(reader: Reader) -> dict[str, list[Raw]]:
+    """Return the KIngresses whose objects the snapshot lacks, by host.
 
     A KIngress from a cluster counts only if it is Ready, which shows that the objects exist.
     """
+    by_host: dict[str, list[Raw]] = {}
     for obj in reader.list(KNATIVE_INGRESS):
         is_served = ingresses.is_ready(obj) or not overlay.is_live(obj)
-        if is_served and not reader.owned(owner_of(obj)) and _has_host(obj, host):
-            yield from _emit(obj, reader).objects
+        name = adapters.find_provider(ingresses.get_class(obj), reader)
+        if is_served and name and reader.providers[name].kinds and not reader.owned(owner_of(obj)):
+            for host in {host for rule in ingresses.parse_rules(obj) for host in rule.hosts}:
+                by_host.setdefault(host, []).append(obj)
+    return by_host
 
 
 def is_unrelated(ref: Ref, hosts: Collection[str], reader: Reader) -> bool:
@@ -138,11 +142,8 @@ def _with_class(obj: Raw, ingress_class: str) -> Raw:
     return {**obj, "metadata": {**obj["metadata"], "annotations": annotations}}
 
 
-def _has_host(obj: Raw, host: str) -> bool:
-    return any(host in rule.hosts for rule in ingresses.parse_rules(obj))
-
-
-def _emit(obj: Raw, reader: Reader) -> ProviderOutput:
+def emit(obj: Raw, reader: Reader) -> ProviderOutput:
+    """Return what a KIngress's provider generates for it."""
     reconcile = pipeline.SOURCES[KNATIVE_INGRESS]
     return pipeline.reconcile_one(
         obj, reconcile, reader.snapshot, reader.settings, now=_ANY_TIME, providers=reader.providers

@@ -1,0 +1,73 @@
+"""The work of a command grows in proportion to its input. Calls are counted, not timed."""
+
+import cProfile
+import json
+from collections import Counter
+from pathlib import Path
+
+import pytest
+
+import ingressctl
+from tests import builders
+from tests.cli import cli_runner
+
+SIZE = 12
+SOURCE = str(Path(ingressctl.__file__).parent)
+SERVING = "serving.knative.dev/v1"
+
+
+def build(api_version, kind, name, spec):
+    metadata = {"name": name, "namespace": "team"}
+    return {"apiVersion": api_version, "kind": kind, "metadata": metadata, "spec": spec}
+
+
+def build_model(name):
+    spec = {"predictor": {"containers": [{"name": "kserve-container", "image": "model:1"}]}}
+    yield build("serving.kserve.io/v1beta1", "InferenceService", name, spec)
+    yield build("v1", "Service", f"{name}-other", {"ports": [{"port": 80}]})
+
+
+def build_knative_service(name):
+    yield build(SERVING, "Service", name, {"template": {"spec": {"containers": [{"image": "a"}]}}})
+    domain, target = f"{name}.example.org", {"apiVersion": SERVING, "kind": "Service", "name": name}
+    yield build("serving.knative.dev/v1beta1", "DomainMapping", domain, {"ref": target})
+    yield {
+        "apiVersion": "networking.internal.knative.dev/v1alpha1",
+        "kind": "ClusterDomainClaim",
+        "metadata": {"name": domain},
+        "spec": {"namespace": "team"},
+    }
+
+
+def count_calls(arguments, objects):
+    manifests = "".join(f"---\n{json.dumps(obj)}\n" for obj in objects).encode()
+    with cProfile.Profile() as profile:
+        result = cli_runner.run(*arguments, "-f", "-", "--against", "none", stdin=manifests)
+    assert result.code in (0, 1), result.err
+    return Counter(
+        {
+            entry.code: entry.callcount
+            for entry in profile.getstats()
+            if getattr(entry.code, "co_filename", "").startswith(SOURCE)
+        }
+    )
+
+
+@pytest.mark.parametrize(
+    ("mode", "build_objects", "flags"),
+    [
+        ("Standard", build_model, ("--provider", "gateway_api")),
+        ("Knative", build_model, ()),
+        ("Knative", build_knative_service, ()),
+        ("Knative", build_knative_service, ("--knative-serving",)),
+    ],
+)
+def test_no_function_of_preview_is_called_once_per_pair_of_objects(mode, build_objects, flags):
+    def count(size):
+        objects = (obj for number in range(size) for obj in build_objects(f"m{number:02}"))
+        return count_calls(("preview", *flags), (builders.config(mode), *objects))
+
+    count(2 * SIZE)  # fills the process-wide caches
+    small, large = count(SIZE), count(2 * SIZE)
+    assert small
+    assert not [code for code in large if large[code] > 3 * small[code] + 4 * SIZE]

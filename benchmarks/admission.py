@@ -10,23 +10,19 @@ from __future__ import annotations
 
 import asyncio
 import copy
-import json
 import os
 import signal
 import statistics
 import sys
-import tempfile
 import time
 from collections.abc import Awaitable, Callable
-from pathlib import Path
 
 import yaml
 
 from benchmarks import controller as bench
 from benchmarks import empty_webhook
+from benchmarks.output import print_figures
 from e2e import webhooks
-from e2e.bed import bed as beds
-from e2e.bed import prerequisites
 from e2e.bed.bed import Bed
 from e2e.controllers import Controller
 from e2e.scale import cluster, processes
@@ -47,17 +43,13 @@ Send = Callable[[RestClient, int], Awaitable[object]]
 def main() -> None:
     """Run the benchmark and print its figures."""
     size = int(sys.argv[1]) if len(sys.argv) > 1 else 10_000
-    try:
-        with (
-            tempfile.TemporaryDirectory() as logs,
-            Bed.start((beds.CRDS,), logs=Path(logs), api=webhooks.API) as bed,
-        ):
-            bench.prepare(bed)
-            figures = asyncio.run(measure_all(bed, size))
-    except prerequisites.UnavailableError as error:
-        print(f"skipped: {error}", file=sys.stderr)
-        figures = {}
-    print(json.dumps(figures))
+    print_figures(lambda: run(size))
+
+
+def run(size: int) -> dict[str, float]:
+    """Take all measurements on a new cluster. Raises UnavailableError."""
+    with bench.start_cluster(webhooks.API) as bed:
+        return asyncio.run(measure_all(bed, size))
 
 
 def build_service(number: int) -> dict[str, object]:

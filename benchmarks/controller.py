@@ -23,8 +23,8 @@ import yaml
 
 from benchmarks.output import print_figures
 from e2e import charts, controllers
+from e2e.bed import apiserver, releases
 from e2e.bed import bed as beds
-from e2e.bed import releases
 from e2e.bed.bed import Bed
 from e2e.controllers import Controller
 from e2e.scale import cluster, processes
@@ -59,7 +59,7 @@ def run(size: int) -> dict[str, float]:
 
 
 @contextlib.contextmanager
-def start_cluster() -> Iterator[Bed]:
+def start_cluster(api: apiserver.Settings = apiserver.DEFAULT_SETTINGS) -> Iterator[Bed]:
     """Start a cluster with the ConfigMap, the Gateway and the namespaces."""
     namespaces = [
         {
@@ -69,7 +69,10 @@ def start_cluster() -> Iterator[Bed]:
         }
         for number in range(cluster.NAMESPACES)
     ]
-    with tempfile.TemporaryDirectory() as logs, Bed.start((beds.CRDS,), logs=Path(logs)) as bed:
+    with (
+        tempfile.TemporaryDirectory() as logs,
+        Bed.start((beds.CRDS,), logs=Path(logs), api=api) as bed,
+    ):
         charts.make_namespaces(bed)
         bed.apply(yaml.safe_dump_all([builders.config(), builders.gateway(), *namespaces]))
         yield bed

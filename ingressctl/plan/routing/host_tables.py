@@ -46,6 +46,7 @@ class HostTables:
         "_indexes",
         "_knative",
         "_named_sources",
+        "_shared_tables",
         "_tables",
         "reader",
     )
@@ -69,6 +70,7 @@ class HostTables:
         self._emitted: dict[Ref, tuple[Raw, ...]] = {}
         self._backends = reader.over(self._list_placeholders())
         self._tables: dict[str, tuple[Table, ...]] = {}
+        self._shared_tables: dict[tuple[str, tuple[int, ...]], Table] = {}
         self._groups = {group_of(str(obj.get("apiVersion"))) for obj in reader.snapshot}
 
     @property
@@ -81,7 +83,7 @@ class HostTables:
         if host not in self._tables:
             knative_routes = tuple(self._emit_missing_routes(host))
             by_host = (
-                self._build_table(name, (*index.find(host).values(), *knative_routes))
+                self._get_table(name, (*index.find(host).values(), *knative_routes))
                 for name, index in self._indexes.items()
             )
             self._tables[host] = (*self._carried, *by_host)
@@ -126,8 +128,11 @@ class HostTables:
 
     def _emit_missing_routes(self, host: str) -> Iterator[Raw]:
         """Yield the objects that Knative has, or would have, for a host."""
-        for _, obj in _emit_knative_routes(self._named_sources.find(host), self.reader):
-            yield obj
+        for source in self._named_sources.find(host):
+            if (ref := ref_of(source)) not in self._emitted:
+                pairs = _emit_knative_routes((source,), self.reader)
+                self._emitted[ref] = tuple(obj for _, obj in pairs)
+            yield from self._emitted[ref]
         for ingress in self._childless_ingresses.get(host, ()):
             if (ref := ref_of(ingress)) not in self._emitted:
                 self._emitted[ref] = knative_ingresses.emit(ingress, self.reader).objects
@@ -146,6 +151,13 @@ class HostTables:
                 metadata = {"name": ref.name, "namespace": ref.namespace}
                 spec = {"ports": [{"port": traffic.HTTP1_PORT}]}
                 yield {"apiVersion": "v1", "kind": "Service", "metadata": metadata, "spec": spec}
+
+    def _get_table(self, name: str, objects: tuple[Raw, ...]) -> Table:
+        """Return the table of the objects. The hosts of one service usually share it."""
+        key = (name, tuple(map(id, objects)))  # the snapshot and `_emitted` keep them alive
+        if key not in self._shared_tables:
+            self._shared_tables[key] = self._build_table(name, objects)
+        return self._shared_tables[key]
 
     def _build_table(self, name: str, objects: tuple[Raw, ...]) -> Table:
         """Parse objects into a table, which is empty if the provider's API is not in use."""

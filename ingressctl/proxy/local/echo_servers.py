@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import asyncio
 import contextlib
+import math
 import socket
 from collections.abc import Iterable
 from dataclasses import dataclass
@@ -91,13 +92,24 @@ def create_app(identity: EchoIdentity) -> web.Application:
             return await echo_websocket(request)
         if request.path.endswith("/events"):
             return await _stream_events(request)
-        await request.read()
-        await asyncio.sleep(float(request.query.get("seconds", "0")))
+        try:
+            await request.read()
+        except (ConnectionError, web.RequestPayloadError):
+            raise web.HTTPBadRequest(text="the body is incomplete or corrupt\n") from None
+        await asyncio.sleep(_read_number(request, "seconds", 0))
         return web.json_response(_describe_request(identity, request))
 
     app = web.Application(client_max_size=0)
     app.router.add_route("*", "/{path:.*}", handle)
     return app
+
+
+def _read_number(request: web.Request, name: str, default: float) -> float:
+    """Return a query parameter, or answer with 400 if it is not a finite number."""
+    with contextlib.suppress(ValueError):
+        if math.isfinite(number := float(request.query.get(name, default))):
+            return number
+    raise web.HTTPBadRequest(text=f"the query parameter {name} must be a number\n")
 
 
 def _describe_identity(identity: EchoIdentity) -> dict[str, Any]:
@@ -134,10 +146,10 @@ async def echo_websocket(request: web.Request) -> web.WebSocketResponse:
 
 async def _stream_events(request: web.Request) -> web.StreamResponse:
     """Send server-sent events until the client disconnects, or ``?count=N`` of them."""
+    count = _read_number(request, "count", 0)
+    pause = _read_number(request, "every", EVENT_SECONDS)
     stream = web.StreamResponse(headers={"Content-Type": "text/event-stream"})
     await stream.prepare(request)
-    count = int(request.query.get("count", "0"))
-    pause = float(request.query.get("every", EVENT_SECONDS))
     number = 0
     with contextlib.suppress(ConnectionResetError):
         while not count or number < count:

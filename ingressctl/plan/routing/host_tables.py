@@ -65,7 +65,9 @@ class HostTables:
         }
         self._knative = reader.list(KNATIVE_SERVICE)
         self._named_sources = NameIndex(self._list_knative_sources())
-        self._domain_mappings = NameIndex(reader.list(domain_mappings.KIND))
+        self._domain_mappings: dict[str, list[Ref]] = {}
+        for ref in map(ref_of, reader.list(domain_mappings.KIND)):
+            self._domain_mappings.setdefault(ref.name, []).append(ref)
         self._childless_ingresses = knative_ingresses.index_childless(reader)
         self._emitted: dict[Ref, tuple[Raw, ...]] = {}
         self._backends = reader.over(self._list_placeholders())
@@ -122,8 +124,8 @@ class HostTables:
 
     def check_domain_claims(self, host: str) -> Iterator[Finding]:
         """Report the DomainMappings of a host that lack a claim."""
-        for ref in map(ref_of, self._domain_mappings.find(host)):
-            if host == ref.name and (finding := domain_mappings.check_claim(ref, self.reader)):
+        for ref in self._domain_mappings.get(host, ()):
+            if finding := domain_mappings.check_claim(ref, self.reader):
                 yield finding
 
     def _emit_missing_routes(self, host: str) -> Iterator[Raw]:

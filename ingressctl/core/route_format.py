@@ -64,7 +64,7 @@ def omit_hosts(parent: Raw, field: str, removed: Set[str]) -> Raw:
 
 
 class RouteFormat:
-    """Where the objects of one kind keep their hosts and backends."""
+    """Accessors for the hosts and backends in one kind of route object."""
 
     def list_hosts(self, obj: Raw) -> tuple[str, ...]:
         """Return the hosts that the object names."""

@@ -155,7 +155,7 @@ class TableRule(Value, frozen=True):
     """The origins whose CORS preflight requests the gateway answers itself."""
     access: Access | None = None
     timeout_origin: str = ""
-    """Where `timeout` comes from, if the rule does not set it."""
+    """The policy or default that sets `timeout`, if the rule does not."""
 
     @property
     def status(self) -> int:

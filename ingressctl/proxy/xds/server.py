@@ -36,7 +36,7 @@ _OPTIONS = (
 )
 
 VERIFIER_GRACE_SECONDS = 10.0
-"""How long a verifier outlives its last caller.
+"""The delay before a verifier is removed, once no route uses it.
 
 A request that matched the old route calls the verifier a moment later. Envoy's ACK says nothing
 about such requests, because its main thread does not wait for the workers.

@@ -53,6 +53,9 @@ _GENERATED_NAME = re.compile(
     r"(?:-default|-\d{5})?(?:-private)?|(?:knative|cluster)-local-gateway|kourier-internal"
 )
 _REVISION_SUFFIX = re.compile(r"(?:-\d{5})?(?:-private)?$")
+_SERVICE_WILDCARD = re.compile(
+    r"\*(?:(?:\.cluster)?\.local|(?:[^.]*\.(?P<namespace>[^.]+))?\.svc\..+)?"
+)
 _MODEL_LABEL = re.compile(r"kserve|knative|llminferenceservice|^component$|^isvc\.")
 _GATEWAY_NAME_LABEL = re.compile(r"gateway-name$")
 _INGRESS_PODS = re.compile(r"ingress-?gateway|istio-ingress|ingress-nginx|kourier|^activator$")
@@ -146,7 +149,19 @@ class Ties:
             text = f"{ref.kind} {ref.name} {get_text(obj, 'spec', 'url')}"
             is_platform = _PLATFORM_KIND.fullmatch(ref.kind) or self.names_product(text)
             return bool(self._models and is_platform)
-        return any(map(self._leads_to_model, found)) or self._selects_pods(obj, found)
+        return (
+            any(map(self._leads_to_model, found))
+            or self._selects_pods(obj, found)
+            or self._covers_services(obj)
+        )
+
+    def _covers_services(self, obj: Raw) -> bool:
+        """Return whether a wildcard host, as in a DestinationRule, includes a model's Services."""
+        host = _SERVICE_WILDCARD.fullmatch(get_text(obj, "spec", "host"))
+        if not (host and self._models):
+            return False
+        is_near = ref_of(obj).namespace in ("", _MESH_NAMESPACE, *self._namespaces)
+        return is_near and host["namespace"] in (None, *self._namespaces)
 
     def _is_tied_by_name(self, ref: Ref) -> bool:
         if ref.kind == "Namespace":

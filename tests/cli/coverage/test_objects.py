@@ -55,6 +55,25 @@ def test_an_unread_object_that_is_tied_to_a_model_is_not_checked(added):
     assert "new.yaml" in list_unchecked()[0]
 
 
+@pytest.mark.parametrize(
+    ("namespace", "host", "is_tied"),
+    [
+        ("istio-system", "*.local", True),
+        ("lab", "*", True),
+        ("lab", "*.svc.example.internal", True),
+        ("istio-system", "*.lab.svc.cluster.local", True),
+        ("istio-system", "*.billing.svc.cluster.local", False),
+        ("lab", "*.example.com", False),
+        ("billing", "*.local", False),
+    ],
+)
+def test_a_wildcard_host_is_tied_if_it_includes_a_model(namespace, host, is_tied):
+    repository.start()
+    policy = {"connectionPool": {"http": {"http2MaxRequests": 1}}}
+    write({"new.yaml": add(ISTIO, "DestinationRule", namespace, host=host, trafficPolicy=policy)})
+    assert ["connectionPool" in text for text in list_unchecked()] == [True] * is_tied
+
+
 def test_other_applications_stay_silent():
     repository.start()
     others = (

@@ -34,6 +34,12 @@ def test_a_knative_plan_is_ignored_only_without_workloads(install, action, flag,
     assert (result.code, "IC7201" in result.err) == (0, is_ignored), result.err
 
 
+@pytest.mark.parametrize(("flag", "is_ignored"), [(WORKLOADS, False), ("--write=routes", True)])
+def test_set_is_refused_if_the_controller_follows_the_plan(install, flag, is_ignored):
+    result = run("canary", "m", "set", "latest=20", "--dry-run", *install(flag))
+    assert (result.code, "IC7201" in result.err) == (0 if is_ignored else 2, is_ignored), result.err
+
+
 GATED = "{steps: [{weight: 10}], gates: [{name: up, query: up, min: 1}]}"
 
 

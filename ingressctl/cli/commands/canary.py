@@ -107,9 +107,7 @@ def command(
             reconciles_base=dry_run,
             as_written=True,
         )
-        found = target.find(name, context, input_flags.namespace)
-        if action in ("status", "tags"):
-            found = target.with_controller_settings(found)
+        found = target.with_controller_settings(target.find(name, context, input_flags.namespace))
         return found if action == "status" else target.with_revisions(found, baseline, printer)
 
     with diagnostics.handle_errors(output_flags) as printer:

@@ -53,12 +53,12 @@ def list_reasons(server):
     return [one["reason"] for one in events if one["regarding"]["kind"] == "Configuration"]
 
 
-def reject(verb, plural, code, times=1_000):
+def reject(verb, plural, code, times=1_000, **fields):
     remaining = iter(range(times))
 
     def fault(*request):
         if request == (verb, plural) and next(remaining, None) is not None:
-            return web.json_response(build_status(code, "denied by policy"), status=code)
+            return web.json_response(build_status(code, "denied by policy") | fields, status=code)
         return None
 
     return fault
@@ -132,6 +132,17 @@ async def test_a_rejected_child_is_reported_until_it_is_accepted(cluster):
         await eventually("the cause is reported", lambda: "denied by policy" in get_message(server))
         server.faults.clear()
         await eventually("Ready", lambda: is_ready(server.get(KSERVICE, "hello")))
+
+
+async def test_a_terminating_namespace_causes_no_warning(cluster):
+    server = cluster.server
+    details = {"causes": [{"reason": "NamespaceTerminating", "field": "metadata.namespace"}]}
+    server.faults.append(reject("create", "deployments", 403, times=2, details=details))
+    server.put(kservice())
+    async with cluster.run():
+        await eventually("Ready", lambda: is_ready(server.get(KSERVICE, "hello")))
+    assert server.refused("create", "deployments") == 2
+    assert "WriteRefused" not in list_reasons(server)
 
 
 async def test_a_revision_is_announced_only_once_it_is_created(cluster):

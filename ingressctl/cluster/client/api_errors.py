@@ -7,8 +7,12 @@ from collections.abc import Mapping
 import aiohttp
 import orjson
 
+from ingressctl.core.route_format import list_items
+
 UNAUTHORIZED, FORBIDDEN, NOT_FOUND, CONFLICT, GONE = 401, 403, 404, 409, 410
 TOO_MANY_REQUESTS = 429
+NAMESPACE_TERMINATING = "NamespaceTerminating"
+"""The cause with which the API server refuses a new object in a namespace that is being deleted."""
 
 TRANSIENT_STATUSES = frozenset({TOO_MANY_REQUESTS, 500, 502, 503, 504})
 """Statuses worth retrying: the server is overloaded, starting, or registering new CRDs."""
@@ -44,10 +48,12 @@ def parse_response(
     except orjson.JSONDecodeError:
         body = {}
     fields = body if isinstance(body, dict) else {}
+    causes = list_items(fields.get("details"), "causes")
+    is_terminating = any(cause.get("reason") == NAMESPACE_TERMINATING for cause in causes)
     return ApiStatusError(
         status,
         str(fields.get("message") or phrase or f"status {status}"),
-        reason=str(fields.get("reason") or ""),
+        reason=NAMESPACE_TERMINATING if is_terminating else str(fields.get("reason") or ""),
         retry_after=_parse_retry_after(headers.get("Retry-After", "")),
     )
 

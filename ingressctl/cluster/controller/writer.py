@@ -355,6 +355,8 @@ class PlanWriter:
                 StaleWriteError if apply.version or apply.method != "apply" else ApiStatusError
             )
             raise error_type(error.status, error.message, reason="Stale")
+        if error.reason == api_errors.NAMESPACE_TERMINATING:  # the owner is about to be deleted
+            raise StaleWriteError(error.status, error.message, reason="Stale")
         result.reject(apply.ref, error.message)
 
     async def refresh(self, ref: Ref, api_version: str) -> None:

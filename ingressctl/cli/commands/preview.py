@@ -128,33 +128,7 @@ def _preview(
         printer.print_lines(("", f"## Environment {markdown.format_code(context.environment)}", ""))
     elif context.environment:
         printer.print_lines([f"Environment {context.environment}"])
-    findings = diagnostics.prepare_findings(
-        (
-            *context.findings,
-            *context.overlay.duplicates,
-            *result.rejections,
-            *result.findings,
-            *mode_settings.find(result.overlay, result.simulation, context.settings),
-            *url_traces.find_failures(
-                result.simulation,
-                context.settings,
-                result.findings,
-                {section.ref for section in result.sections},
-            ),
-            *traffic.failures,
-            *report.iter_findings(traffic.changes),
-            *unchecked.find(context, result.simulation.snapshot, traffic.changes, exit_flags),
-        ),
-        context,
-        exit_flags,
-    )
-    findings = tuple(
-        finding
-        for finding in findings
-        if show_all
-        or not _is_about_defaults(finding, context)
-        or finding_report.has_level((finding,), exit_flags.fail_on)
-    )
+    findings = _collect_findings(context, result, traffic, exit_flags, show_all=show_all)
     has_changes = any(True for _ in result.iter_changes())
     is_human = output_format == "human"
     if output_format in _ROUTE_DIFFS:
@@ -193,6 +167,36 @@ def _preview(
         has_changes=has_changes,
         findings=findings,
         exit_flags=exit_flags,
+    )
+
+
+def _collect_findings(
+    context: command_context.CommandContext,
+    result: Preview,
+    traffic: report.TrafficReport,
+    exit_flags: options.ExitFlags,
+    *,
+    show_all: bool,
+) -> tuple[Finding, ...]:
+    """Return the findings about the input, its routes and the change in traffic."""
+    shown = {section.ref for section in result.sections}
+    found = (
+        *context.findings,
+        *context.overlay.duplicates,
+        *result.rejections,
+        *result.findings,
+        *mode_settings.find(result.overlay, result.simulation, context.settings),
+        *url_traces.find_failures(result.simulation, context.settings, result.findings, shown),
+        *traffic.failures,
+        *report.iter_findings(traffic.changes),
+        *unchecked.find(context, result.simulation.snapshot, traffic.changes, exit_flags),
+    )
+    return tuple(
+        finding
+        for finding in diagnostics.prepare_findings(found, context, exit_flags)
+        if show_all
+        or not _is_about_defaults(finding, context)
+        or finding_report.has_level((finding,), exit_flags.fail_on)
     )
 
 

@@ -165,6 +165,16 @@ def test_a_long_child_name_is_a_distinct_dns_label(parent, suffix):
     assert first[-1].isalnum()
 
 
+@pytest.mark.parametrize("length", [5, 57, 58, 63])
+def test_the_last_generation_is_read_from_shortened_revision_names_too(length):
+    parent = "a" * length
+    own = [names.build_revision_name(parent, generation) for generation in (1, 12, 3)]
+    others = [names.build_revision_name(parent[:-1] + "b", 40), f"{parent}-blue", f"{parent}-²", ""]
+    assert max(map(len, own)) <= 63
+    assert names.find_last_generation(parent, own + others) == 12
+    assert names.find_last_generation(parent, others) == 0
+
+
 def test_envoy_keeps_its_routes_while_the_next_class_is_not_ready():
     world = edit(simulate(kingress(ingress_class="kourier")), kingress())
     world.probes = PodProber(print)

@@ -12,6 +12,7 @@ CONTOUR_PROBE_DOMAIN = "net-contour.invalid"
 
 _PREFIX_LENGTH = LABEL_LIMIT - 32
 """The characters of a name that remain beside an MD5 digest."""
+_GENERATION = re.compile(r"-([0-9]{1,19})$")
 
 
 def build_child_name(parent: str, suffix: str) -> str:
@@ -22,6 +23,24 @@ def build_child_name(parent: str, suffix: str) -> str:
         return parent[: _PREFIX_LENGTH - len(suffix)] + _digest(parent) + suffix
     name = parent[:_PREFIX_LENGTH] + _digest(parent + suffix) + suffix
     return re.sub(r"[^a-zA-Z0-9]+$", "", name[:LABEL_LIMIT])
+
+
+def build_revision_name(configuration: str, generation: int = 1) -> str:
+    """Return the name that Knative generates for a revision, such as ``NAME-00001``."""
+    return build_child_name(configuration, f"-{generation:05d}")
+
+
+def find_last_generation(configuration: str, revisions: Iterable[str]) -> int:
+    """Return the highest generation among a Configuration's generated revision names, or 0."""
+    found = ((name, _GENERATION.search(name)) for name in revisions)
+    return max(
+        (
+            int(number[1])
+            for name, number in found
+            if number and name == build_child_name(configuration, number[0])
+        ),
+        default=0,
+    )
 
 
 def expand_hosts(hosts: Iterable[str], cluster_domain: str) -> tuple[str, ...]:

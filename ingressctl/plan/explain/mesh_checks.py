@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from ingressctl.api.knative import names
 from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.core.finding_codes import codes
 from ingressctl.core.kinds import DEPLOYMENT, KNATIVE_SERVICE, SERVICE
@@ -48,7 +49,7 @@ def _check_revisions(context: CheckContext) -> Iterator[Finding]:
     callers = {_find_caller(entry, context) for entry in entries - {gateways.MESH}} or {""}
     for ref, obj in context.list_objects(KNATIVE_SERVICE):
         latest = (obj.get("status") or {}).get("latestCreatedRevisionName")
-        revision = Ref(*SERVICE, ref.namespace, latest or f"{ref.name}-00001")
+        revision = Ref(*SERVICE, ref.namespace, latest or names.build_revision_name(ref.name))
         for caller in sorted(callers | _list_hop_callers(ref, context)):
             yield from mesh_path.check_activator_hops(revision, caller, context.reader)
 

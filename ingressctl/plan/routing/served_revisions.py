@@ -10,6 +10,7 @@ from collections.abc import Iterator, Mapping
 from dataclasses import replace
 from datetime import datetime
 
+from ingressctl.api.knative import names
 from ingressctl.api.kserve import inferenceservices
 from ingressctl.api.refs import Raw, Ref, controller_ref, ref_of
 from ingressctl.core.kinds import KNATIVE_CONFIGURATION, KNATIVE_REVISION, KNATIVE_SERVICE
@@ -98,7 +99,7 @@ def list_created(previous: Snapshot | None, current: Snapshot) -> list[str]:
 def _get_latest(service: Raw) -> str:
     """Return the latest revision. A simulated Service has no status until its first change."""
     name = (service.get("status") or {}).get("latestReadyRevisionName")
-    return str(name or f"{ref_of(service).name}-00001")
+    return str(name or names.build_revision_name(ref_of(service).name))
 
 
 def list_canaries_without_stable(snapshot: Snapshot) -> Iterator[tuple[Ref, str]]:

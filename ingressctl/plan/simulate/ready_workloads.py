@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 from ingressctl.api.formats.mappings import get_mapping
+from ingressctl.api.knative import names
 from ingressctl.api.knative.admission import defaulting
 from ingressctl.api.kserve.configmaps import ConfigError
 from ingressctl.api.refs import Raw, annotations_of, controller_ref, labels_of, ref_of
@@ -33,14 +34,13 @@ def start_revision(obj: Raw, reader: Reader) -> Raw:
     # An export may lack the Knative Service, but its owner's status names the same revision.
     owner = reader.get(controller_ref(obj) or ref_of(obj)) or {}
     components = get_mapping(owner.get("status"), "components").values()
-    names = (
+    known = (
         *(status.get(key) for key in ("latestCreatedRevisionName", "latestReadyRevisionName")),
         *(item.get("latestCreatedRevision") for item in components),
     )
-    numbers = (str(item).removeprefix(f"{name}-") for item in names)
-    last = max((int(text) for text in numbers if text.isdecimal()), default=0)
+    last = names.find_last_generation(name, map(str, known))
     revision = ref_of(get_spec(obj).get("template") or {}).name
-    revision = revision or f"{name}-{last + 1:05d}"
+    revision = revision or names.build_revision_name(name, last + 1)
     ready = {
         "conditions": [{"type": kind, "status": "True"} for kind in _KNATIVE_CONDITIONS],
         "latestCreatedRevisionName": revision,

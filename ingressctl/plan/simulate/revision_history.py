@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from ingressctl.api.knative import names
 from ingressctl.api.refs import Raw, kind_of, ref_of
 from ingressctl.plan.manifests import overlay
 from ingressctl.reconcile.resources import kinds
@@ -21,7 +22,7 @@ def assume_stable_revision(obj: Raw) -> Raw:
     """Give each component that already has a canary a first, fully rolled out revision."""
     fields = ("latestCreatedRevision", "latestReadyRevision", "latestRolledoutRevision")
     components = {
-        name: dict.fromkeys(fields, f"{ref_of(obj).name}-{name}-00001")
+        name: dict.fromkeys(fields, names.build_revision_name(f"{ref_of(obj).name}-{name}"))
         for name in list_canaries(obj)
     }
     return {**obj, "status": {"components": components}} if components else obj

@@ -13,6 +13,7 @@ from functools import partial
 
 from ingressctl.api.knative import ingresses
 from ingressctl.api.knative.admission import defaulting
+from ingressctl.api.knative.names import build_revision_name, find_last_generation
 from ingressctl.api.refs import Raw, Ref, controller_ref, owner_of, ref_of
 from ingressctl.core import model
 from ingressctl.core.kinds import KNATIVE_CONFIGURATION
@@ -105,13 +106,11 @@ def _predict_latest_revision(obj: Raw) -> str:
 
     A canary splits traffic between the latest and a pinned revision, so the two must differ.
     """
-    spec, prefix = get_spec(obj), f"{ref_of(obj).name}-"
+    spec, service = get_spec(obj), ref_of(obj).name
     if name := ((spec.get("template") or {}).get("metadata") or {}).get("name"):
         return str(name)
     pinned = (str(entry.get("revisionName") or "") for entry in spec.get("traffic") or ())
-    numbers = (text.removeprefix(prefix) for text in pinned if text.startswith(prefix))
-    before = max((int(number) for number in numbers if number.isdecimal()), default=0)
-    return f"{prefix}{before + 1:05d}"
+    return build_revision_name(service, find_last_generation(service, pinned) + 1)
 
 
 class _RuleConverter:

@@ -25,7 +25,7 @@ def choose_name(state: Reconciliation, revisions: Sequence[Raw]) -> str:
         for revision in revisions
         if labeler.get_configuration_generation(revision) == generation
     )
-    generated = names.build_child_name(state.name, f"-{generation:05d}")
+    generated = names.build_revision_name(state.name, generation)
     return templates.get_revision_name(state.obj) or next(existing, generated)
 
 

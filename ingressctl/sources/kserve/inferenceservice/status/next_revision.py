@@ -11,6 +11,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import Any
 
+from ingressctl.api.knative import names
 from ingressctl.api.refs import Raw, Ref
 from ingressctl.core.drift import workloads
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
@@ -36,9 +37,8 @@ def predict_status(scope: ServiceScope, component: str, desired: Raw) -> dict[st
     if stored is None:
         revision = _predict_from_component_status(name, desired, component_status)
     elif not workloads.has_desired_template(stored, desired):
-        revision = format_revision_name(
-            name, _find_highest_number(name, knative_status, component_status) + 1
-        )
+        known = _iter_revision_names(knative_status, component_status)
+        revision = names.build_revision_name(name, names.find_last_generation(name, known) + 1)
     elif desired["spec"]["traffic"] == (stored.get("spec") or {}).get("traffic"):
         return None
     else:
@@ -57,24 +57,10 @@ def _predict_from_component_status(
     name: str, desired: Raw, component_status: Mapping[str, Any]
 ) -> str:
     """Return the newest known revision, or the next one if the traffic block pins it."""
-    newest = format_revision_name(name, _find_highest_number(name, {}, component_status))
+    last = names.find_last_generation(name, _iter_revision_names({}, component_status))
+    newest = names.build_revision_name(name, last)
     pinned = {target.get("revisionName") for target in desired["spec"]["traffic"]}
-    return (
-        format_revision_name(name, _find_highest_number(name, {}, component_status) + 1)
-        if newest in pinned
-        else newest
-    )
-
-
-def _find_highest_number(
-    name: str, knative_status: Mapping[str, Any], component_status: Mapping[str, Any]
-) -> int:
-    """Return the highest revision number in either status, or 0."""
-    numbers = (
-        text.removeprefix(f"{name}-")
-        for text in _iter_revision_names(knative_status, component_status)
-    )
-    return max((int(text) for text in numbers if text.isdecimal()), default=0)
+    return names.build_revision_name(name, last + 1) if newest in pinned else newest
 
 
 def _iter_revision_names(
@@ -89,11 +75,6 @@ def _iter_revision_names(
         *(component_status.get("traffic") or ()),
     ):
         yield str(target.get("revisionName") or "")
-
-
-def format_revision_name(service: str, number: int) -> str:
-    """Return a revision name such as ``NAME-00001``."""
-    return f"{service}-{number:05d}"
 
 
 def build_ready_status(revision: str, desired: Raw) -> dict[str, Any]:

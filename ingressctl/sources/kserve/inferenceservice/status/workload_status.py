@@ -11,6 +11,7 @@ from collections.abc import Container, Mapping
 from typing import Any
 from urllib.parse import urlsplit
 
+from ingressctl.api.knative.names import build_revision_name
 from ingressctl.api.kserve.inferenceservices import Canary
 from ingressctl.api.refs import Raw, Ref, controller_of, uid_of
 from ingressctl.api.switches import Switch
@@ -199,7 +200,7 @@ def _predict_first_status(
         if readiness.is_ready(component, scope.draft.conditions):
             _update(scope, component, {**address, **scope.get_component_status(component)})
         return None
-    revision = next_revision.format_revision_name(desired["metadata"]["name"], 1)
+    revision = build_revision_name(desired["metadata"]["name"])
     return {**address, **next_revision.build_ready_status(revision, desired)}
 
 

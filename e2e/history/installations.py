@@ -21,16 +21,9 @@ _PATHS = (
     """--set-json 'configuration.ingress.pathTemplate="/serving/{{ .Namespace }}/{{ .Name }}"'"""
 )
 _CONTOUR = (
-    "--set 'providers={contour}',provider=contour,gateway.enabled=false,tls.enabled=false"
-    " --set configuration.ingress.ingressClassName=contour-external"
-    " --set configuration.ingress.localGatewayService=envoy.contour-internal.svc.cluster.local"
+    network_layers.CONTOUR_FLAGS
+    + " --set configuration.ingress.localGatewayService=envoy.contour-internal.svc.cluster.local"
 )
-_CONTOUR_CLASS = """
-apiVersion: networking.k8s.io/v1
-kind: IngressClass
-metadata: {name: contour-external}
-spec: {controller: projectcontour.io/ingress-controller}
-"""
 
 
 @dataclass(frozen=True, slots=True)
@@ -74,14 +67,6 @@ class Installation:
         return {"Authorization": f"Bearer {scenarios.get_token(bed)[0]}"} if self.has_login else {}
 
 
-def _install_contour(bed: Bed) -> None:
-    layer = network_layers.CONTOUR
-    assert layer.install_gateways
-    layer.add_crds(bed)
-    layer.install_gateways(bed)
-    bed.apply(_CONTOUR_CLASS)
-
-
 ISTIO = Installation(
     "istio", scenarios.MESH_PAGE, f"{_HOP} {_PATHS}", istio_mesh.install, has_sidecars=True
 )
@@ -101,7 +86,11 @@ KUBEFLOW = Installation(
     has_login=True,
 )
 CONTOUR = Installation(
-    "contour", terminal.SCALE_TO_ZERO, f"{_CONTOUR} {_HOP}", _install_contour, has_paths=False
+    "contour",
+    terminal.SCALE_TO_ZERO,
+    f"{_CONTOUR} {_HOP}",
+    network_layers.add_contour,
+    has_paths=False,
 )
 ENVOY = Installation(
     "envoy",

@@ -17,6 +17,17 @@ from e2e.bed import crds, gateways, go_modules, helm
 from e2e.bed.bed import Bed
 
 DOMAIN = "example.com"
+CONTOUR_FLAGS = (
+    "--set 'providers={contour}',provider=contour,gateway.enabled=false,tls.enabled=false"
+    " --set configuration.ingress.ingressClassName=contour-external"
+)
+"""Helm's flags for a release behind the gateways of `add_contour`."""
+_CONTOUR_CLASS = """
+apiVersion: networking.k8s.io/v1
+kind: IngressClass
+metadata: {name: contour-external}
+spec: {controller: projectcontour.io/ingress-controller}
+"""
 
 
 @dataclass(frozen=True, slots=True)
@@ -142,3 +153,10 @@ ENVOY_BY_DEFAULT = (ENVOY, *(pytest.param(item, marks=pytest.mark.full) for item
 """All layers as test parameters, of which `make e2e` runs only the built-in gateway."""
 CONFORMANCE = (*ENVOY_BY_DEFAULT, pytest.param(ENVOY_GATEWAY, marks=pytest.mark.full))
 """The layers on which Knative's conformance suites run."""
+
+
+def add_contour(bed: Bed) -> None:
+    """Install Contour with an IngressClass, which Standard mode needs, and without the chart."""
+    CONTOUR.add_crds(bed)
+    _install_contour(bed)
+    bed.apply(_CONTOUR_CLASS)

@@ -50,7 +50,7 @@ class RequestLog:
 
 def _is_forwarded(entry: Entry) -> bool:
     """Return whether the request went on to Envoy's own local listener."""
-    return "@" in (entry.get("backend") or "") and bool(entry.get("upstream"))
+    return "@" in (entry.get("cluster") or "") and bool(entry.get("upstream"))
 
 
 def _describe_own_route(route: str, status: object) -> str:
@@ -69,7 +69,7 @@ def format_request(outer: Entry, inner: Entry) -> str:
     result = f"{owner.name}, rule {rule}"
     if not owner.name:
         result = f"{_describe_own_route(rule, outer.get('status'))} {outer.get('host')}"
-    for upstream in names.parse_upstreams([inner.get("backend") or ""]):
+    for upstream in names.parse_upstreams([inner.get("cluster") or ""]):
         target = upstream.target
         result += f" -> {target.name if isinstance(target, Service) else target.host}"
     request = f"{outer.get('method')} {outer.get('path')}"

@@ -59,6 +59,7 @@ async def test_usage_is_logged_and_counted_for_responses_and_streams(tmp_path, m
             (404, None, None, None, None, None),
             (200, None, None, None, None, None),
         ]
+        assert "a-predictor" in read_log()[4]["cluster"]
         assert read_log()[0]["first_byte_ms"] >= 100
         assert "[error]" not in host.envoy.log.read_text()
 

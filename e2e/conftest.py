@@ -20,6 +20,12 @@ from e2e.node.node import Node
 from e2e.pods.images import kserve_home
 from e2e.pods.runtime import PodRuntime
 
+# Without this, a failed assertion in a shared scenario shows no values.
+pytest.register_assert_rewrite(
+    *("e2e.history", "e2e.load", "e2e.replay", "e2e.worlds"),
+    *("e2e.gateway_pod", "e2e.public_gateway", "e2e.rollout_gates", "e2e.second_hop"),
+)
+
 LOGS = Path(__file__).resolve().parents[1] / "build" / "e2e"
 """Logs are kept here, one directory per module, until `make clean`."""
 

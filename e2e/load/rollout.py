@@ -160,15 +160,18 @@ class Rollout:
         self.report.took[name] = round(time.monotonic() - began, 1)
 
     def _wait(self, what: str, is_reached: Callable[[ServiceSnapshot], bool]) -> None:
-        """Wait until the condition holds, the service is ready and nothing is changing."""
-        seen: tuple[dict[str, str], float] = ({}, 0.0)
+        """Wait until the condition holds, the service is ready and nothing is changing.
+
+        A restart counts as a change, because the killed controller may have left a write undone.
+        """
+        seen: tuple[object, float] = (None, 0.0)
 
         def is_settled() -> bool:
             nonlocal seen
             snapshot = self._take_snapshot()
-            versions, now = snapshot.versions(), time.monotonic()
-            if versions != seen[0]:
-                seen = (versions, now)
+            state, now = (snapshot.versions(), self._supervisor.starts), time.monotonic()
+            if state != seen[0]:
+                seen = (state, now)
             return now - seen[1] > QUIET_SECONDS and _is_ready(snapshot) and is_reached(snapshot)
 
         try:

@@ -28,10 +28,10 @@ SETTINGS = Settings(
 )
 
 
-def configure(**changes):
-    """Return a configuration that leaves the KIngresses to another network layer."""
-    sources = controller_selection.select_sources("", SETTINGS, knative=True)
-    config = build_config("istio", settings=SETTINGS, sources=sources, knative=True)
+def configure(settings=SETTINGS, **changes):
+    """Return a configuration that by default leaves the KIngresses to another network layer."""
+    sources = controller_selection.select_sources("", settings, knative=True)
+    config = build_config("istio", settings=settings, sources=sources, knative=True)
     return replace(config, **changes)
 
 
@@ -73,6 +73,8 @@ class Cluster:
 
     server: ApiServer
     kubeconfig: Path
+    starting: str = ""
+    """The revision whose pod does not become ready."""
     load_balancer = {"domainInternal": "gateway.test"}  # noqa: RUF012
 
     @contextlib.asynccontextmanager
@@ -112,6 +114,8 @@ class Cluster:
     def _run_pods(self, deployment):
         namespace = deployment["metadata"]["namespace"]
         labels = deployment["spec"]["template"]["metadata"]["labels"]
+        if labels.get(keys.REVISION) == self.starting:
+            return
         counts = dict.fromkeys(("replicas", "readyReplicas", "availableReplicas"), 1)
         self._report("Deployment", deployment, "Progressing", counts)
         if (revision := labels.get(keys.REVISION)) and not self.server.get(

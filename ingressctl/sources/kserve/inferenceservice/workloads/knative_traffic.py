@@ -69,13 +69,17 @@ def find_pending_revision(component: Mapping[str, Any]) -> str:
 def keep_rollback(desired: Raw, stored: Raw, rolled_out: str) -> Raw:
     """Keep the traffic of a rollback until a revision of the desired template can take it.
 
-    A new revision has no name yet when its template is written, so `find_pending_revision` cannot
-    protect that write.
+    `find_pending_revision` protects only a partial share for a revision that already has a name,
+    so not the write of a new template, nor a promotion.
     """
     status, traffic = get_mapping(stored, "status"), list_items(stored.get("spec"), "traffic")
-    is_rolled_back = status.get("latestReadyRevisionName") not in (None, rolled_out) and any(
-        one.get("latestRevision") and not one.get("percent") for one in traffic
+    ready = status.get("latestReadyRevisionName")
+    shares = (
+        one.get("percent")
+        for one in traffic
+        if one.get("latestRevision") or one.get("revisionName") == ready
     )
+    is_rolled_back = bool(traffic) and ready not in (None, rolled_out) and not any(shares)
     latest = desired["spec"]["traffic"][0]
     if not (is_rolled_back and latest["latestRevision"] and latest["percent"]):
         return desired

@@ -18,7 +18,7 @@ from ingressctl.core.control_annotations import is_paused
 from ingressctl.core.drift import managed_fields
 from ingressctl.core.finding_codes import codes
 from ingressctl.core.kinds import COLLECTOR, CONFIG_MAP, SCALED_OBJECT, Resource
-from ingressctl.core.results.outcome import FREEZE, Event, Finding, Outcome
+from ingressctl.core.results.outcome import FREEZE, PRUNE_PUBLIC, Event, Finding, Outcome
 from ingressctl.core.serving import resources
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Reader
@@ -36,6 +36,7 @@ def _list_kinds(*items: Resource) -> tuple[Kind, ...]:
     return tuple(item.identity for item in items)
 
 
+_DOMAIN_MAPPING = resources.DOMAIN_MAPPING.identity
 _WORKLOADS = (
     *_list_kinds(resources.SERVICE, resources.DEPLOYMENT, resources.HPA, resources.KSERVICE),
     CONFIG_MAP,
@@ -65,7 +66,7 @@ _FAMILIES: Mapping[Kind, _Family] = {
             resources.KINGRESS, resources.CERTIFICATE, resources.SERVICE, resources.ENDPOINTS
         ),
     ),
-    resources.DOMAIN_MAPPING.identity: _Family(keys.DOMAIN_MAPPING_UID, ()),
+    _DOMAIN_MAPPING: _Family(keys.DOMAIN_MAPPING_UID, ()),
 }
 _OWNER_UID_LABELS = {
     resources.CONFIGURATION.identity: keys.SERVICE_UID,
@@ -87,7 +88,8 @@ def is_restored(obj: Raw) -> bool:
 def wait_for_owner(obj: Raw, reader: Reader) -> Outcome | None:
     """Return the outcome for a restored Knative object whose owner is missing, otherwise None.
 
-    The owner has the protection and the traffic split, so the object is not served without it.
+    The owner has the protection and the traffic split, so the object is not served without it. The
+    restored routes of a DomainMapping are removed, because the garbage collector never finds them.
     """
     ref = ref_of(obj)
     if obj.get("status") or not (uid_of(obj) and ref.group.endswith(_KNATIVE_GROUPS)):
@@ -99,18 +101,18 @@ def wait_for_owner(obj: Raw, reader: Reader) -> Outcome | None:
     label = _FAMILIES[missing.group_kind].label
     finding = Finding.of(codes.OWNER_NOT_RESTORED, ref, owner=str(missing), label=label)
     message = f"{findings.format_message(finding)}; {findings.format_help(finding)}"
-    return Outcome(
-        objects=(),
-        keep=FREEZE,
-        findings=(finding,),
-        events=(Event("Warning", "OwnerNotRestored", message),),
-    )
+    events = (Event("Warning", "OwnerNotRestored", message),)
+    if missing.group_kind == _DOMAIN_MAPPING:
+        return Outcome(keep=PRUNE_PUBLIC, findings=(finding,), events=events, is_fallback=True)
+    return Outcome(objects=(), keep=FREEZE, findings=(finding,), events=events)
 
 
 def _list_labeled_owners(obj: Raw, settings: Settings) -> Iterator[Ref]:
     """Yield the owners at any level that the labels name, if ingressctl manages their children."""
     ref, labels = ref_of(obj), labels_of(obj)
-    if ref.group_kind == resources.DOMAIN_MAPPING.identity or keys.DOMAIN_MAPPING_UID in labels:
+    if ref.group_kind == _DOMAIN_MAPPING or keys.DOMAIN_MAPPING_UID in labels:
+        if ref.group_kind == ingresses.KIND and settings.replaces_serving:
+            yield Ref(*_DOMAIN_MAPPING, ref.namespace, ref.name)
         return  # its labels name the target
     kinds: list[Kind] = []
     if "workloads" in settings.write and not settings.beside_kserve:

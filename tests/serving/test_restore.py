@@ -5,7 +5,7 @@ from datetime import UTC, datetime
 
 import pytest
 
-from ingressctl.api.knative import keys
+from ingressctl.api.knative import ingresses, keys
 from ingressctl.api.kserve import rollouts
 from ingressctl.api.refs import controller_ref, labels_of, ref_of
 from ingressctl.core.finding_codes import codes
@@ -13,9 +13,10 @@ from ingressctl.core.snapshot import Snapshot
 from ingressctl.plan.simulate import engine
 from tests import tiers
 from tests.apiserver.backups import Backup, stop_clock
-from tests.apiserver.replica import eventually
+from tests.apiserver.replica import eventually, running_replica
 from tests.controller.rollouts import GATED, reach
 from tests.controller.steps import SERVICE, list_kind
+from tests.kingress.builders import build
 from tests.serving.canaries import (
     ABANDONED,
     CANARY,
@@ -30,7 +31,15 @@ from tests.serving.canaries import (
     read_split,
     wait_for_split,
 )
-from tests.serving.cluster import KINGRESS, KSERVICE, SETTINGS, is_ready, kservice
+from tests.serving.cluster import (
+    KINGRESS,
+    KSERVICE,
+    SETTINGS,
+    config_map,
+    configure,
+    is_ready,
+    kservice,
+)
 
 pytestmark = pytest.mark.asyncio
 
@@ -193,6 +202,34 @@ async def test_children_are_not_served_without_their_owner(cluster):
         assert codes.OWNER_NOT_RESTORED in list_codes(simulate(server))
         await backup.restore()
         await wait_for_split(server, SPLIT)
+
+
+async def test_a_domain_is_not_served_without_its_mapping(cluster):
+    server, domain = cluster.server, "shop.test"
+    ref = {"apiVersion": "v1", "kind": "Service", "name": "web"}
+    server.put(
+        config_map("config-network", {"autocreate-cluster-domain-claims": "true"}),
+        build("v1", "Service", "web", "team-a", spec={"ports": [{"port": 80}]}),
+        build("serving.knative.dev/v1beta1", "DomainMapping", domain, "team-a", spec={"ref": ref}),
+    )
+
+    settings = replace(SETTINGS, ingress_classes=frozenset({ingresses.expand_class("istio")}))
+    config = configure(settings, options=CONFIG.options)
+
+    def is_served():
+        return domain in str([obj["spec"] for obj in list_kind(server, "VirtualService")])
+
+    async with running_replica(cluster.kubeconfig, config):
+        await eventually("served", is_served)
+    backup = save(server)
+    await backup.restore([obj for obj in backup.objects if obj["kind"] != "DomainMapping"])
+    assert is_served()
+    async with running_replica(cluster.kubeconfig, config):
+        await eventually("removed", lambda: not is_served())
+        await eventually("warned", lambda: "OwnerNotRestored" in list_warnings(server))
+        await backup.restore([obj for obj in backup.objects if obj["kind"] == "DomainMapping"])
+        await eventually("served again", is_served)
+        await eventually("adopted", lambda: controller_ref(server.get(KINGRESS, domain)))
 
 
 async def test_the_name_of_a_missing_pinned_revision_is_not_reused(cluster):

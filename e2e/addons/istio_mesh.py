@@ -105,6 +105,9 @@ def _build_istiod_values() -> dict[str, Any]:
             "PILOT_DISABLE_MX_ALPN": "true",
             "ENABLE_NATIVE_SIDECARS": "true",  # detected from the kubelet's version otherwise
         },
+        # An Envoy that gets new clusters while it starts can wait forever for their endpoints.
+        # Istio's default lets the kubelet restart it only after ten minutes.
+        "global": {"proxy": {"startupProbe": {"failureThreshold": 90}}},
         "telemetry": {"enabled": False},
         "meshConfig": {
             "accessLogFile": "/dev/stdout",

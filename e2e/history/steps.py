@@ -31,6 +31,11 @@ class State:
         """The versions that get traffic."""
         return {f"v{self.stable}", f"v{self.latest if self.percent else self.stable}"}
 
+    @property
+    def template(self) -> tuple[int, bool]:
+        """What a Knative revision is made from. KServe copies the visibility label to the pods."""
+        return self.latest, self.is_private
+
     def allows(self, step: str) -> bool:
         """Return whether a step changes anything in this state."""
         return bool(self.percent) or step not in ("move", "promote")

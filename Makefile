@@ -25,7 +25,7 @@ help:
 	@echo "make image  build the image for amd64 and arm64 (needs Docker Buildx)"
 
 .PHONY: help test test-slow e2e e2e-full e2e-node e2e-conformance e2e-traffic e2e-rest e2e-knative e2e-llama soak e2e-shell node-shell mesh-shell check bench demo docs readme chart lock clean
-.PHONY: llama-files check-workflows record-interfaces dist image site
+.PHONY: e2e-history-istio e2e-history-others llama-files check-workflows record-interfaces dist image site
 
 # Repositories are tested with both programs. Without micromamba, those on the PATH are used.
 BUILDERS := $(abspath $(VENV)/builders)
@@ -46,8 +46,8 @@ PROGRAMS = build
 
 # Many tests mostly wait, so several groups run at a time, each in its own network namespace. The
 # longest start first.
-e2e: GROUPS = --jobs=2 e2e-rest e2e-node e2e-traffic
-e2e-full: GROUPS = --jobs=3 e2e-rest e2e-conformance e2e-traffic e2e-node
+e2e: GROUPS = --jobs=2 e2e-rest e2e-node e2e-traffic e2e-history-istio e2e-history-others
+e2e-full: GROUPS = --jobs=3 e2e-traffic e2e-history-others e2e-history-istio e2e-rest e2e-node e2e-conformance
 e2e-full: llama-files
 e2e e2e-full: $(STAMP)
 	$(BIN)/python -m e2e.bed $(PROGRAMS)
@@ -62,12 +62,19 @@ endif
 
 E2E = $(BIN)/python -m e2e.pods.private $(BIN)/python -m pytest -rsfE -m '$(MARKERS)'
 NODE_TESTS = $(wildcard e2e/test_node_*.py)
+HISTORY_TESTS = $(wildcard e2e/test_history*.py)
 CONFORMANCE_TESTS = $(wildcard e2e/test_*_conformance*.py)
 TRAFFIC_TESTS = $(filter-out $(CONFORMANCE_TESTS),$(wildcard $(patsubst %,e2e/test_%*.py,load router progressive inference chaos pods worlds knative install istio_mesh kubeflow envoy_gateway)))
 KNATIVE_TESTS = $(wildcard $(patsubst %,e2e/test_%*.py,ingress_conformance knative serving activator scale_to_zero install_scale))
 
 e2e-node:
 	$(E2E) $(NODE_TESTS)
+
+e2e-history-istio:
+	$(E2E) $(HISTORY_TESTS) -k 'istio or kubeflow'
+
+e2e-history-others:
+	$(E2E) $(HISTORY_TESTS) -k 'not (istio or kubeflow)'
 
 e2e-conformance:
 	$(E2E) $(CONFORMANCE_TESTS)
@@ -76,7 +83,7 @@ e2e-traffic:
 	$(E2E) $(TRAFFIC_TESTS)
 
 e2e-rest:
-	$(E2E) e2e $(addprefix --ignore=,$(NODE_TESTS) $(CONFORMANCE_TESTS) $(TRAFFIC_TESTS))
+	$(E2E) e2e $(addprefix --ignore=,$(NODE_TESTS) $(HISTORY_TESTS) $(CONFORMANCE_TESTS) $(TRAFFIC_TESTS))
 
 e2e-knative: $(STAMP)
 	$(BIN)/python -m e2e.bed $(PROGRAMS)

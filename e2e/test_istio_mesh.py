@@ -153,7 +153,7 @@ def test_a_domain_outside_the_gateways_hosts_is_not_ready(bed, shell):
     shell.run(f"{wait}=False")
     assert "HostNotOnGateway" in bed.kubectl("get", "domainmappings")
     patch = [{"op": "add", "path": "/spec/servers/0/hosts/-", "value": domain}]
-    gateway = ("gateways.networking.istio.io", "ingressctl", "-n", istio_mesh.NAMESPACE)
+    gateway = ("gateways.networking.istio.io/ingressctl-ingressctl", "-n", istio_mesh.NAMESPACE)
     bed.kubectl("patch", *gateway, "--type=json", "-p", json.dumps(patch))
     shell.run(wait)
     assert fetch(domain)[0] == 200

@@ -46,10 +46,15 @@ def check_permissions(pod: Mapping[str, Any], *, log: Path) -> None:
 def wait_for_release(bed: Bed, *, seconds: float = 120) -> None:
     """Wait until the release has rolled out, then up to `seconds` for its previous pods to exit."""
     manifests.wait_for_deployments(bed, charts.NAMESPACE)
-    terminating = "-o=jsonpath={.items[*].metadata.deletionTimestamp}"
+
+    def list_terminating() -> set[str]:
+        names = "-o=jsonpath={.items[?(@.metadata.deletionTimestamp)].metadata.name}"
+        return set(bed.kubectl("get", "pods", "-n", charts.NAMESPACE, names).split())
+
+    previous = list_terminating()  # not those of a rollout that another thread starts later
     poll.until(
         "the previous pods have exited",
-        lambda: not bed.kubectl("get", "pods", "-n", charts.NAMESPACE, terminating),
+        lambda: not previous or previous.isdisjoint(list_terminating()),
         seconds=seconds,
         interval=poll.KUBECTL_INTERVAL,
     )

@@ -10,6 +10,7 @@ from collections.abc import Iterable, Mapping
 from typing import Any
 
 from ingressctl.api.refs import Raw
+from ingressctl.core.status import conditions
 
 FULL = 100
 REVISION_FIELDS = (
@@ -55,7 +56,13 @@ def _track_rollout(stored: Status, knative: Status, traffic: Iterable[Raw]) -> d
 
 
 def _is_rollback(target: Raw, knative: Status, traffic: Iterable[Raw]) -> bool:
-    """Return whether the newest revision gets all traffic, split over several targets."""
+    """Return whether the newest revision gets all traffic, split over several targets.
+
+    A new canary looks the same if the Route reports its split before the Configuration reports its
+    revision.
+    """
+    if conditions.get_status(knative, "ConfigurationsReady") not in ("True", ""):
+        return False
     ready = target["revisionName"]
     if ready != knative.get("latestCreatedRevisionName") or (target.get("percent") or 0) >= FULL:
         return False
@@ -64,5 +71,4 @@ def _is_rollback(target: Raw, knative: Status, traffic: Iterable[Raw]) -> bool:
 
 
 def _is_ready(knative: Status) -> bool:
-    conditions = knative.get("conditions") or ()
-    return any(item.get("type") == "Ready" and item.get("status") == "True" for item in conditions)
+    return conditions.get_status(knative, "Ready") == "True"

@@ -5,6 +5,8 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
+import pytest
+
 from ingressctl.sources.kserve.inferenceservice.status import revisions
 from ingressctl.sources.kserve.inferenceservice.workloads import knative_traffic
 
@@ -71,17 +73,22 @@ def test_percent_on_the_very_first_rollout_has_no_effect() -> None:
     assert knative.component["traffic"][0]["percent"] == 100
 
 
-def test_no_rollback_while_a_newer_revision_is_pending() -> None:
+@pytest.mark.parametrize(
+    ("created", "configured", "stable"),
+    [("r3", "True", "r2"), ("r2", "Unknown", "r2"), ("r2", "False", "r2"), ("r2", "True", "r1")],
+)
+def test_no_rollback_while_a_newer_revision_is_pending(created, configured, stable) -> None:
     stored = {"latestRolledoutRevision": "r2", "previousRolledoutRevision": "r1"}
     status = {
-        "latestCreatedRevisionName": "r3",
+        "conditions": [{"type": "ConfigurationsReady", "status": configured}],
+        "latestCreatedRevisionName": created,
         "latestReadyRevisionName": "r2",
         "traffic": [
             {"latestRevision": True, "revisionName": "r2", "percent": 10},
             {"revisionName": "r2", "percent": 90, "tag": "prev"},
         ],
     }
-    assert revisions.track(stored, status)["latestRolledoutRevision"] == "r2"
+    assert revisions.track(stored, status)["latestRolledoutRevision"] == stable
 
 
 def test_url_and_address_stay_while_the_service_is_not_ready() -> None:

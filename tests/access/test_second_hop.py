@@ -14,7 +14,7 @@ from ingressctl.core.model import External
 from ingressctl.core.second_hop import envoy_hop, hop_usage
 from ingressctl.core.serving.resources import ENDPOINT_SLICE
 from ingressctl.core.snapshot import Reader, Snapshot
-from ingressctl.core.status import conditions, stored_routes
+from ingressctl.core.status import conditions, route_record, stored_routes
 from ingressctl.core.table import Request
 from ingressctl.plan.routing import proxy_routes
 from ingressctl.plan.simulate import engine
@@ -104,6 +104,30 @@ def test_envoy_serves_a_former_host_until_the_gateways_have_left(provider, monke
     assert step.output.routes
     assert plan.requeue_after == hop_usage.LINGER_SECONDS - 45
     assert not reconcile(cluster, opened, NOW + timedelta(seconds=61))[0].output.routes
+
+
+def test_envoy_serves_a_private_target_until_its_mapping_has_left(monkeypatch):
+    """On Gateway API, a mapping leads straight to the predictor's KIngress."""
+
+    def build(annotations):
+        private = {"networking.knative.dev/visibility": "cluster-local"}
+        return builders.service(annotations=annotations, mode="Knative", labels=private)
+
+    cluster = Cluster("gateway_api", monkeypatch, secondHop=HOP)
+    mapping = builders.mapping("shop.test", "serving.kserve.io/v1beta1", "InferenceService", "iris")
+    cluster.apply(build(KEYS), mapping)
+    mapped, target = (
+        cluster.snapshot.get(Ref(*ingresses.KIND, NAMESPACE, name))
+        for name in ("shop.test", "iris-predictor")
+    )
+    assert route_record.read(mapped)
+    cluster.apply(build({}))
+    assert not cluster.list_routes()
+
+    cluster.snapshot = cluster.snapshot.overlay([target])
+    assert not reconcile(cluster, target)[0].output.routes
+    cluster.snapshot = cluster.snapshot.overlay([mapped])
+    assert reconcile(cluster, target)[0].output.routes
 
 
 @pytest.mark.parametrize(("annotations", "is_forwarded"), [(KEYS, True), (LIMIT, False)], ids=str)

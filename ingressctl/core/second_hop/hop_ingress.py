@@ -10,7 +10,7 @@ import hashlib
 from collections.abc import Iterator
 from datetime import datetime
 
-from ingressctl.api.knative import ingresses
+from ingressctl.api.knative import ingresses, keys
 from ingressctl.api.knative.ingresses import HASH_HEADER, HeaderMatch, KIngress, Path, Split
 from ingressctl.api.kserve import inferencegraphs, inferenceservices
 from ingressctl.api.refs import Raw, Ref
@@ -53,7 +53,11 @@ def split(
         return Forwarding(ingress, ingress)
     if hop_usage.select(obj, access, provider, reader) is None:
         linger = hop_usage.compute_linger(obj, hop, reader, now)
-        is_served = linger or _has_parent_at_hop(ingress, hop, reader)
+        is_served = (
+            linger
+            or _has_parent_at_hop(ingress, hop, reader)
+            or (hop_usage.is_served(obj, hop) and _is_mapped_at_hop(ingress, hop, reader))
+        )
         routes = (_build_inner(ingress, hop, reader),) if is_served else ()
         return Forwarding(ingress, ingress, routes, requeue_after=linger or None)
     services = {ingresses.EXTERNAL: hop.public}
@@ -85,6 +89,19 @@ def _has_parent_at_hop(ingress: KIngress, hop: EnvoyHop, reader: Reader) -> bool
         if label in ingress.labels
     )
     return any(hop_usage.is_served(parent, hop) for parent in parents if parent)
+
+
+def _is_mapped_at_hop(ingress: KIngress, hop: EnvoyHop, reader: Reader) -> bool:
+    """Return whether a DomainMapping takes the hop, and so reaches this KIngress inside Envoy."""
+    hosts = {host for rule in ingress.rules for host in rule.hosts}
+    selector = {keys.DOMAIN_MAPPING_NAMESPACE: ingress.namespace}
+    return any(
+        path.rewrite_host in hosts
+        for mapping in reader.list(ingresses.KIND, ingress.namespace, selector)
+        if hop_usage.is_served(mapping, hop)
+        for rule in ingresses.parse_rules(mapping)
+        for path in rule.paths
+    )
 
 
 def _forward_rule(rule: ingresses.Rule, service: Ref | None) -> ingresses.Rule:

@@ -14,7 +14,6 @@ from ingressctl.sources.knative.domain_mapping.reference import Backend, get_tar
 
 UID_LABEL = keys.DOMAIN_MAPPING_UID
 
-_NAMESPACE_LABEL = "serving.knative.dev/domainMappingNamespace"
 _PORT = 80
 
 
@@ -32,7 +31,7 @@ def build_spec(mapping: Raw, backend: Backend, reader: Reader, tls: Tls = NO_TLS
 
 def build_labels(mapping: Raw, reader: Reader) -> dict[str, str]:
     """Return the labels of the KIngress, with that of the InferenceService or graph it leads to."""
-    own = {UID_LABEL: uid_of(mapping), _NAMESPACE_LABEL: ref_of(mapping).namespace}
+    own = {UID_LABEL: uid_of(mapping), keys.DOMAIN_MAPPING_NAMESPACE: ref_of(mapping).namespace}
     if reader.is_enabled(Switch.LABEL_ROUTES):
         target = get_target(mapping)
         inherited = route_labels.select(labels_of(reader.get(target) or {}))

@@ -9,6 +9,7 @@ from typing import Any
 
 import pytest
 
+from tests.apiserver import builders
 from tests.apiserver.threaded import CUT, HOLD, ThreadedApiServer
 from tests.cli.cli_runner import CommandResult, run
 from tests.unit.plan.describe import owner_chains
@@ -295,6 +296,21 @@ def test_missing_knative_ends_the_wait(api: ThreadedApiServer, tmp_path: Path) -
     api.manifests += [isvc, owner_chains.RUNTIME]
     done = wait(api, tmp_path, "isvc/m", timeout="0")
     assert "will not become ready: ServerlessModeRejected" in done.err
+
+
+@pytest.mark.parametrize(
+    ("reason", "is_terminal"), [("AccessPolicyNotSupported", True), ("Deploying", False)]
+)
+def test_keys_that_no_gateway_enforces_end_the_wait(api, tmp_path, reason, is_terminal):
+    isvc = owner_chains.service(**ready("False"))
+    isvc["status"]["conditions"] = [{"type": "Ready", "status": "False", "reason": reason}]
+    isvc["metadata"]["annotations"]["ingressctl.dev/api-keys"] = "keys"
+    keys = build_object("v1", "Secret", "keys", data={"alice": "dGhlLWtleS1vZi1hbGljZQ=="})
+    available = ready("True", kind="Available")
+    pods = build_object("apps/v1", "Deployment", "m-predictor", owner=isvc, status=available)
+    api.manifests += [isvc, keys, pods, owner_chains.RUNTIME, builders.config()]
+    done = wait(api, tmp_path, "isvc/m", timeout="0")
+    assert (done.code, "will not become ready" in done.err) == (3, is_terminal), done.err
 
 
 def test_services_created_during_the_wait_are_seen(api: ThreadedApiServer, tmp_path: Path) -> None:

@@ -61,6 +61,12 @@ TERMINAL_CODES = admission_review.REJECTION_CODES | {
 }
 """Finding codes that do not resolve without user action."""
 
+_CONFIRMING_REASONS = {
+    codes.KNATIVE_REJECTS_COMPONENT: "WriteRefused",
+    codes.ACCESS_NOT_ENFORCEABLE: "AccessPolicyNotSupported",
+}
+"""Findings that are terminal only if the status agrees, since the settings may be unreadable."""
+
 FAILED_MODELS = frozenset(("InvalidSpec", "BlockedByFailedLoad"))
 """The `modelStatus.transitionStatus` values of a model that cannot load."""
 
@@ -197,9 +203,13 @@ def _read_condition(description: Description, expected: WaitCondition) -> ReadyS
 def _find_terminal_causes(description: Description, settings: Settings) -> Iterator[RootCause]:
     """Yield the terminal failures, most severe first."""
     for finding in description.findings:
-        if finding.code in TERMINAL_CODES or (
-            finding.code == codes.OBJECT_NOT_OWNED
-            and _is_lasting_conflict(finding.refs[0], description)
+        if (
+            finding.code in TERMINAL_CODES
+            or _CONFIRMING_REASONS.get(finding.code) == description.node.state.reason
+            or (
+                finding.code == codes.OBJECT_NOT_OWNED
+                and _is_lasting_conflict(finding.refs[0], description)
+            )
         ):
             yield RootCause.from_finding(finding, description.ref)
     for error in (

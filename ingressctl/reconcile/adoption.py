@@ -94,6 +94,8 @@ def wait_for_owner(obj: Raw, reader: Reader) -> Outcome | None:
     ref = ref_of(obj)
     if obj.get("status") or not (uid_of(obj) and ref.group.endswith(_KNATIVE_GROUPS)):
         return None
+    if is_terminating(obj):  # its reconciler must remove the finalizer that was restored with it
+        return None
     owners = _list_labeled_owners(obj, reader.settings) if is_restored(obj) else ()
     missing = next((owner for owner in owners if not reader.exists(owner)), None)
     if missing is None:

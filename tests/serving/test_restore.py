@@ -43,6 +43,11 @@ from tests.serving.cluster import (
 
 pytestmark = pytest.mark.asyncio
 
+ISTIO_CLASS = ingresses.expand_class("istio")
+WITH_ISTIO = configure(
+    replace(SETTINGS, ingress_classes=frozenset({ISTIO_CLASS})), options=CONFIG.options
+)
+
 
 async def back_up_canary(cluster, percent=10):
     """Return the backup of a service with a stable revision, an abandoned canary and a new one."""
@@ -213,23 +218,41 @@ async def test_a_domain_is_not_served_without_its_mapping(cluster):
         build("serving.knative.dev/v1beta1", "DomainMapping", domain, "team-a", spec={"ref": ref}),
     )
 
-    settings = replace(SETTINGS, ingress_classes=frozenset({ingresses.expand_class("istio")}))
-    config = configure(settings, options=CONFIG.options)
-
     def is_served():
         return domain in str([obj["spec"] for obj in list_kind(server, "VirtualService")])
 
-    async with running_replica(cluster.kubeconfig, config):
+    async with running_replica(cluster.kubeconfig, WITH_ISTIO):
         await eventually("served", is_served)
     backup = save(server)
     await backup.restore([obj for obj in backup.objects if obj["kind"] != "DomainMapping"])
     assert is_served()
-    async with running_replica(cluster.kubeconfig, config):
+    async with running_replica(cluster.kubeconfig, WITH_ISTIO):
         await eventually("removed", lambda: not is_served())
         await eventually("warned", lambda: "OwnerNotRestored" in list_warnings(server))
         await backup.restore([obj for obj in backup.objects if obj["kind"] == "DomainMapping"])
         await eventually("served again", is_served)
         await eventually("adopted", lambda: controller_ref(server.get(KINGRESS, domain)))
+
+
+async def test_a_kingress_without_its_owner_can_be_deleted(cluster):
+    server, finalizers = cluster.server, [ingresses.FINALIZER]
+    labels = {keys.DOMAIN_MAPPING_UID: "gone", "velero.io/restore-name": "nightly-1"}
+    annotations = {"networking.knative.dev/ingress.class": ISTIO_CLASS}
+    meta = {"labels": labels, "annotations": annotations, "finalizers": finalizers}
+    server.put(
+        build(
+            "networking.internal.knative.dev/v1alpha1",
+            "Ingress",
+            "shop.test",
+            "team-a",
+            meta=meta,
+            spec={},
+        )
+    )
+    async with running_replica(cluster.kubeconfig, WITH_ISTIO):
+        await eventually("warned", lambda: "OwnerNotRestored" in list_warnings(server))
+        server.delete(KINGRESS, "shop.test")
+        await eventually("deleted", lambda: not server.get(KINGRESS, "shop.test"))
 
 
 async def test_the_name_of_a_missing_pinned_revision_is_not_reused(cluster):

@@ -13,6 +13,7 @@ from ingressctl.api.kserve import configmaps, llm_services
 from ingressctl.api.refs import Raw, Ref, annotations_of, labels_of, ref_of
 from ingressctl.core import presence
 from ingressctl.core.kinds import LLM_CONFIG
+from ingressctl.core.route_format import list_items
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.values import Value
 from ingressctl.sources.kserve.llm_service import presets, spec
@@ -114,12 +115,11 @@ def _find_preset(preset: str, obj: Raw, reader: Reader) -> Raw | None:
     """KServe pins the names of presets in the status, and a distribution may prefix them."""
     status = get_mapping(obj, "status")
     pinned = get_mapping(status, "annotations").get(f"serving.kserve.io/{preset}")
-    applied = status.get("appliedConfigs")
-    used = (one.get("name") for one in applied or () if isinstance(one, dict))
+    used = (one.get("name") for one in list_items(status, "appliedConfigs"))
     candidates = (
         *(() if preset == presets.ROUTE else (pinned,)),
         presets.PREFIX + preset,
-        *(used if isinstance(applied, list) else ()),
+        *used,
     )
     matching = (one for one in candidates if isinstance(one, str) and one.endswith(preset))
     return next(filter(None, (_find_config(one, ref_of(obj), reader) for one in matching)), None)

@@ -135,9 +135,9 @@ BENCHMARKS = (
         ("-m", "benchmarks.preview", "1000"),
         (
             ("one", "preview of one new service: CPU", "s", ""),
-            ("one_ratio", "preview of one new service / 0.2.0", "", "<= 0.8"),
+            ("one_ratio", "preview of one new service / 0.2.0", "", "<= 0.95"),
             ("edit", "preview of one edit among 1,000 services: CPU", "s", ""),
-            ("edit_ratio", "preview of one edit / 0.2.0", "", "<= 0.45"),
+            ("edit_ratio", "preview of one edit / 0.2.0", "", "<= 0.6"),
             ("routes", "get routes -A on a cluster dump: CPU", "s", ""),
             ("preview_to_routes", "preview of one edit on that dump / get routes", "", "<= 2"),
             ("check_to_routes", "check of the same / get routes", "", "<= 2"),

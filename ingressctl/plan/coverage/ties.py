@@ -69,7 +69,7 @@ _PRODUCTS = {
     "nginx": r"ingress-nginx|nginx-ingress",
     "traefik": r"traefik",
 }
-"""How each gateway product appears in the names of charts, repositories and ConfigMaps."""
+"""A pattern for each gateway product, matched against chart, repository and ConfigMap names."""
 _SERVING_PRODUCT = r"kserve|knative|ingressctl|llm-?d\b|inference-?pool|rhods|opendatahub"
 _MESH_NAMESPACE = "istio-system"
 

@@ -15,7 +15,9 @@ from dataclasses import replace
 from ingressctl.api.kserve.inferenceservices import KIND as INFERENCE_SERVICE
 from ingressctl.api.records import Record
 from ingressctl.api.refs import Ref, controller_ref, is_terminating, kind_of, ref_of
+from ingressctl.core.access import checks as access_checks
 from ingressctl.core.finding_codes import codes
+from ingressctl.core.results.outcome import Finding
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Snapshot
 from ingressctl.plan.describe import ready_state, rollout_state
@@ -63,7 +65,7 @@ TERMINAL_CODES = admission_review.REJECTION_CODES | {
 
 _CONFIRMING_REASONS = {
     codes.KNATIVE_REJECTS_COMPONENT: "WriteRefused",
-    codes.ACCESS_NOT_ENFORCEABLE: "AccessPolicyNotSupported",
+    codes.ACCESS_NOT_ENFORCEABLE: access_checks.REASONS[codes.ACCESS_NOT_ENFORCEABLE],
 }
 """Findings that are terminal only if the status agrees, since the settings may be unreadable."""
 
@@ -203,14 +205,7 @@ def _read_condition(description: Description, expected: WaitCondition) -> ReadyS
 def _find_terminal_causes(description: Description, settings: Settings) -> Iterator[RootCause]:
     """Yield the terminal failures, most severe first."""
     for finding in description.findings:
-        if (
-            finding.code in TERMINAL_CODES
-            or _CONFIRMING_REASONS.get(finding.code) == description.node.state.reason
-            or (
-                finding.code == codes.OBJECT_NOT_OWNED
-                and _is_lasting_conflict(finding.refs[0], description)
-            )
-        ):
+        if _is_terminal_finding(finding, description):
             yield RootCause.from_finding(finding, description.ref)
     for error in (
         description.step.errors
@@ -236,6 +231,14 @@ def _find_terminal_causes(description: Description, settings: Settings) -> Itera
         for node in _walk_unready(description.node, canaries)
         if _is_terminal(node, description)
     )
+
+
+def _is_terminal_finding(finding: Finding, description: Description) -> bool:
+    if finding.code == codes.OBJECT_NOT_OWNED:
+        return _is_lasting_conflict(finding.refs[0], description)
+    if finding.code in _CONFIRMING_REASONS:
+        return description.node.state.reason == _CONFIRMING_REASONS[finding.code]
+    return finding.code in TERMINAL_CODES
 
 
 def _find_missing_crds(description: Description, settings: Settings) -> Iterator[RootCause]:

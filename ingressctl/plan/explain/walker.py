@@ -44,7 +44,7 @@ class Edge(Value, frozen=True):
 
 
 class Step(Value, frozen=True):
-    """What one gateway does with a request."""
+    """The result of matching a request against one gateway's route table."""
 
     table: Table
     request: Request

@@ -20,6 +20,7 @@ from google.protobuf import any_pb2
 
 from ingressctl.providers.envoy import names
 from ingressctl.providers.envoy.access import verifiers
+from ingressctl.providers.envoy.routing.dependencies import AwaitedTables
 from ingressctl.proxy.xds.resource_store import (
     Nack,
     PendingResponse,
@@ -251,7 +252,7 @@ class DeltaSession:
         """Send routing updates, and the removals once the updates are acknowledged."""
         for kind in ROUTING_TYPES:
             yield from self._build_updates(kind, only)
-        if self._list_updated(names.ROUTES, only):  # their verifier's table is not in this round
+        if self._list_updated(names.ROUTES, only):  # they wait for a table outside this round
             self._routing_of_round.clear()
         elif not self._has_in_flight(ROUTING_TYPES):
             for kind in ROUTING_TYPES:
@@ -371,7 +372,7 @@ class DeltaSession:
         subscription = self._subscriptions[kind]
         updated = self._list_updated(kind, only)
         if kind == names.ROUTES:
-            updated = self._drop_tables_without_verifier(updated)
+            updated = self._drop_premature_tables(updated)
         batchable = [name for name in updated if name not in subscription.unbatched]
         for batch in batched(batchable, BATCH_SIZE):
             yield self._build_response(kind, batch, ())
@@ -383,18 +384,26 @@ class DeltaSession:
             yield self._build_response(kind, (), ())
         subscription.needs_response = False
 
-    def _drop_tables_without_verifier(self, tables: list[str]) -> list[str]:
-        """Hold back the route tables that call a verifier which Envoy has yet to load."""
-        awaited = set(filter(verifiers.is_verifier, self._warming_scopes if tables else ()))
-        if not awaited:
+    def _drop_premature_tables(self, tables: list[str]) -> list[str]:
+        """Hold back the route tables that send requests to one which Envoy has yet to load.
+
+        A new table does not wait for its next hop: it has no requests to lose, and two could wait
+        for each other.
+        """
+        if not (tables and self._warming_scopes):
             return tables
         resources = self._store.resources
-        return [
-            name
-            for name in tables
-            if verifiers.is_verifier(name)
-            or awaited.isdisjoint(verifiers.list_called(resources[names.ROUTES, name]))
-        ]
+        awaited = AwaitedTables(
+            name for name in self._warming_scopes if (names.ROUTES, name) in resources
+        )
+
+        def is_premature(name: str) -> bool:
+            table = resources[names.ROUTES, name]
+            if not verifiers.is_verifier(name) and awaited.has_verifier_of(table):
+                return True
+            return name not in self._warming_scopes and awaited.has_next_hop_of(table)
+
+        return [name for name in tables if not is_premature(name)]
 
     def _build_missing_endpoints(self) -> Iterator[discovery_pb2.DeltaDiscoveryResponse]:
         """Answer for clusters that were removed before Envoy asked for their endpoints.

@@ -3,6 +3,7 @@
 import random
 
 import pytest
+from envoy.config.route.v3 import route_pb2
 
 from ingressctl.providers.envoy import names
 from ingressctl.proxy.xds.session import DeltaSession
@@ -118,3 +119,51 @@ def test_a_table_waits_for_its_verifier_also_during_a_burst():
     dialogue.ask(names.ROUTES, verifier)
     assert dialogue.settle() == [(names.ROUTES, [verifier], []), (names.ROUTES, ["a"], [])]
     assert dialogue.session.idle
+
+
+def forward_to(host, *, is_split=False):
+    rewrite = {"host_rewrite_literal": host}
+    action = {"weighted_clusters": {"clusters": [rewrite]}} if is_split else rewrite
+    table = route_pb2.RouteConfiguration(virtual_hosts=[{"routes": [{"route": action}]}])
+    return table.SerializeToString()
+
+
+def add_local_host(dialogue, host, next_hop=""):
+    name = f"local/{host}"
+    dialogue.change((names.SCOPE, name), (names.ROUTES, name), body=forward_to(next_hop))
+    return name
+
+
+@pytest.mark.parametrize("is_split", [False, True])
+def test_a_table_waits_for_the_new_host_that_it_forwards_to(is_split):
+    dialogue = started()
+    new = add_local_host(dialogue, "new")
+    dialogue.change((names.ROUTES, "a"), body=forward_to("new", is_split=is_split))
+    assert dialogue.settle() == [(names.SCOPE, [new], [])]
+    dialogue.ask(names.ROUTES, new)
+    assert dialogue.settle() == [(names.ROUTES, [new], []), (names.ROUTES, ["a"], [])]
+    assert dialogue.session.idle
+
+
+def test_a_table_does_not_wait_for_another_new_host():
+    dialogue = started()
+    new = add_local_host(dialogue, "new")
+    dialogue.change((names.ROUTES, "a"), body=forward_to("old"))
+    assert dialogue.settle() == [(names.SCOPE, [new], []), (names.ROUTES, ["a"], [])]
+
+
+def test_a_table_stops_waiting_for_a_host_that_is_removed():
+    dialogue = started()
+    new = add_local_host(dialogue, "new")
+    dialogue.change((names.ROUTES, "a"), body=forward_to("new"))
+    dialogue.settle()
+    dialogue.change((names.SCOPE, new), (names.ROUTES, new), body=None)
+    assert dialogue.settle() == [(names.ROUTES, ["a"], []), (names.SCOPE, [], [new])]
+
+
+def test_new_hosts_that_forward_to_each_other_are_sent():
+    dialogue = started()
+    new = [add_local_host(dialogue, "one", "two"), add_local_host(dialogue, "two", "one")]
+    dialogue.settle()
+    dialogue.ask(names.ROUTES, *new)
+    assert dialogue.settle() == [(names.ROUTES, new, [])]

@@ -15,7 +15,7 @@ from typing import TYPE_CHECKING, Any
 
 import orjson
 
-from ingressctl.api.formats.mappings import get_mapping
+from ingressctl.api.formats.mappings import get_mapping, list_items
 from ingressctl.api.refs import Kind, Raw, Ref, is_alias, kind_of, ref_of
 from ingressctl.core import naming
 from ingressctl.core.kinds import SERVICE
@@ -55,12 +55,6 @@ def parse_service(address: str, namespace: str) -> Ref:
 def has_service_reference(value: Any, name: str) -> bool:
     """Return whether any nested string is the Service name or a host starting with it."""
     return any(text.partition(".")[0] == name for text, _ in _iter_strings(value, None))
-
-
-def list_items(parent: object, field: str) -> list[Raw]:
-    """Return the mappings in a list field. Users may have edited a stored object."""
-    items = parent.get(field) if isinstance(parent, Mapping) else None
-    return [item for item in items if isinstance(item, Mapping)] if isinstance(items, list) else []
 
 
 def omit_hosts(parent: Raw, field: str, removed: Set[str]) -> Raw:

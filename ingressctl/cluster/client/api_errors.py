@@ -7,7 +7,7 @@ from collections.abc import Mapping
 import aiohttp
 import orjson
 
-from ingressctl.core.route_format import list_items
+from ingressctl.api.formats.mappings import list_items
 
 UNAUTHORIZED, FORBIDDEN, NOT_FOUND, CONFLICT, GONE = 401, 403, 404, 409, 410
 TOO_MANY_REQUESTS = 429

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from datetime import datetime
 
+from ingressctl.api.formats.mappings import list_items
 from ingressctl.api.model_host import lists_models
 from ingressctl.api.refs import Raw, Ref, owner_of
 from ingressctl.core.access import policy
@@ -13,7 +14,7 @@ from ingressctl.core.kingress import lookups
 from ingressctl.core.model import Access, Route
 from ingressctl.core.passes import tenancy
 from ingressctl.core.provider import Readiness
-from ingressctl.core.route_format import get_format, list_items
+from ingressctl.core.route_format import get_format
 from ingressctl.core.second_hop import envoy_hop, hop_routes
 from ingressctl.core.second_hop.envoy_hop import EnvoyHop
 from ingressctl.core.serving.resources import ENDPOINT_SLICE

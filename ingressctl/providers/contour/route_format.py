@@ -6,12 +6,12 @@ from collections.abc import Iterator
 from datetime import datetime
 from itertools import filterfalse
 
-from ingressctl.api.formats.mappings import get_mapping
+from ingressctl.api.formats.mappings import get_mapping, list_items
 from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.api.switches import Switch
 from ingressctl.core import naming
 from ingressctl.core.kinds import SERVICE
-from ingressctl.core.route_format import Backend, RouteFormat, list_items
+from ingressctl.core.route_format import Backend, RouteFormat
 from ingressctl.core.routing.stages import Stage
 from ingressctl.core.snapshot import Reader
 from ingressctl.providers.contour import forwarding, status, warming

@@ -16,9 +16,8 @@ from __future__ import annotations
 from collections.abc import Hashable, Iterable
 from datetime import datetime
 
-from ingressctl.api.formats.mappings import get_mapping
+from ingressctl.api.formats.mappings import get_mapping, list_items
 from ingressctl.api.refs import Raw
-from ingressctl.core.route_format import list_items
 from ingressctl.core.routing import stages
 from ingressctl.core.routing.stages import Stage
 from ingressctl.providers.contour import http_proxy

@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
+from ingressctl.api.formats.mappings import list_items
 from ingressctl.api.refs import Raw
-from ingressctl.core.route_format import list_items
 from ingressctl.core.routing import stages
 
 _NEVER = {"type": "RegularExpression", "name": stages.INACTIVE_HEADER, "value": stages.NO_VALUE}

@@ -5,12 +5,12 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 
 from ingressctl.api.formats import request_metrics
+from ingressctl.api.formats.mappings import list_items
 from ingressctl.api.gateway_features import ENVOY_GATEWAY
 from ingressctl.api.kserve.configmaps import ConfigError
 from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.core.backend_metrics import SHARED, USE_QUERY, Measurement
 from ingressctl.core.model import Service
-from ingressctl.core.route_format import list_items
 from ingressctl.core.snapshot import Reader
 from ingressctl.providers.gateway_api import implementations
 from ingressctl.providers.gateway_api.envoy_gateway import cluster_metrics

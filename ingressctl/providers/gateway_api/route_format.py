@@ -6,11 +6,11 @@ from collections.abc import Iterator, Set
 from datetime import datetime
 from itertools import filterfalse
 
-from ingressctl.api.formats.mappings import get_mapping
+from ingressctl.api.formats.mappings import get_mapping, list_items
 from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.core.kinds import SERVICE
 from ingressctl.core.model import VARIANT_HEADER
-from ingressctl.core.route_format import Backend, RouteFormat, list_items, omit_hosts
+from ingressctl.core.route_format import Backend, RouteFormat, omit_hosts
 from ingressctl.core.routing.stages import Stage
 from ingressctl.core.snapshot import Reader
 from ingressctl.providers.gateway_api.envoy_gateway import rule_positions

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Set
 
-from ingressctl.api.formats.mappings import get_mapping
+from ingressctl.api.formats.mappings import get_mapping, list_items
 from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.core.kinds import SERVICE
-from ingressctl.core.route_format import Backend, RouteFormat, list_items, omit_hosts
+from ingressctl.core.route_format import Backend, RouteFormat, omit_hosts
 
 
 class IngressFormat(RouteFormat):

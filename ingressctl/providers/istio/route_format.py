@@ -4,17 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Set
 
-from ingressctl.api.formats.mappings import get_mapping
+from ingressctl.api.formats.mappings import get_mapping, list_items
 from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.core.model import VARIANT_HEADER, Pairs
-from ingressctl.core.route_format import (
-    HOSTNAME,
-    Backend,
-    RouteFormat,
-    list_items,
-    omit_hosts,
-    parse_service,
-)
+from ingressctl.core.route_format import HOSTNAME, Backend, RouteFormat, omit_hosts, parse_service
 
 
 class VirtualServiceFormat(RouteFormat):

@@ -9,14 +9,14 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 
-from ingressctl.api.formats.mappings import get_mapping
+from ingressctl.api.formats.mappings import get_mapping, list_items
 from ingressctl.api.knative import ingresses, keys, names
 from ingressctl.api.kserve import inferencegraphs, inferenceservices
 from ingressctl.api.refs import Raw, Ref, controller_of, group_of, is_alias, kind_of, ref_of
 from ingressctl.core.control_annotations import is_paused
 from ingressctl.core.kinds import DEPLOYMENT, KNATIVE_SERVICE, SERVICE
 from ingressctl.core.kingress import adapter, classes, routes
-from ingressctl.core.route_format import Backend, list_items, parse_service
+from ingressctl.core.route_format import Backend, parse_service
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.cluster_local import has_any_local_label
 from ingressctl.core.status import stored_routes

@@ -8,9 +8,9 @@ from __future__ import annotations
 
 from collections.abc import Callable, Sequence
 
+from ingressctl.api.formats.mappings import list_items
 from ingressctl.api.refs import Raw, ref_of
 from ingressctl.core.model import Rule, Service
-from ingressctl.core.route_format import list_items
 from ingressctl.providers.gateway_api.inactive_rules import is_inactive
 
 _MARKER = {

@@ -22,12 +22,11 @@ import itertools
 from collections.abc import Hashable, Sequence
 from datetime import datetime
 
-from ingressctl.api.formats.mappings import get_mapping
+from ingressctl.api.formats.mappings import get_mapping, list_items
 from ingressctl.api.gateway_features import ENVOY_GATEWAY
 from ingressctl.api.knative.ingresses import HASH_HEADER
 from ingressctl.api.refs import Raw
 from ingressctl.api.switches import Switch
-from ingressctl.core.route_format import list_items
 from ingressctl.core.routing import stages
 from ingressctl.core.routing.stages import Stage
 from ingressctl.core.snapshot import Reader

@@ -8,14 +8,13 @@ from __future__ import annotations
 
 from datetime import datetime
 
-from ingressctl.api.formats.mappings import get_mapping
+from ingressctl.api.formats.mappings import get_mapping, list_items
 from ingressctl.api.knative import ingresses, keys, ports
 from ingressctl.api.refs import Owner, Raw, Ref, labels_of, owner_of
 from ingressctl.core import naming
 from ingressctl.core.kinds import DESTINATION_RULE, VIRTUAL_SERVICE
 from ingressctl.core.kingress import adapter as adapters
 from ingressctl.core.results.outcome import Outcome
-from ingressctl.core.route_format import list_items
 from ingressctl.core.routing import knative_hosts
 from ingressctl.core.serving import resources
 from ingressctl.core.snapshot import Kind, Reader

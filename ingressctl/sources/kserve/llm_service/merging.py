@@ -8,12 +8,11 @@ from typing import Any
 
 from ingressctl.api.admission import FieldError
 from ingressctl.api.formats.gotemplate import Value as TemplateValue
-from ingressctl.api.formats.mappings import get_mapping
+from ingressctl.api.formats.mappings import get_mapping, list_items
 from ingressctl.api.kserve import configmaps, llm_services
 from ingressctl.api.refs import Raw, Ref, annotations_of, labels_of, ref_of
 from ingressctl.core import presence
 from ingressctl.core.kinds import LLM_CONFIG
-from ingressctl.core.route_format import list_items
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.values import Value
 from ingressctl.sources.kserve.llm_service import presets, spec

@@ -10,7 +10,7 @@ from collections.abc import Mapping
 from typing import Any
 
 from ingressctl.api import dns
-from ingressctl.api.formats.mappings import get_mapping
+from ingressctl.api.formats.mappings import get_mapping, list_items
 from ingressctl.api.kserve.inferenceservices import PREVIOUS_TAG, TAG_ANNOTATION, InferenceService
 from ingressctl.api.refs import Raw
 from ingressctl.api.switches import Switch
@@ -18,7 +18,6 @@ from ingressctl.core import naming
 from ingressctl.core.drift import workloads
 from ingressctl.core.finding_codes import codes
 from ingressctl.core.results.outcome import Finding
-from ingressctl.core.route_format import list_items
 from ingressctl.core.routing import knative_hosts
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.status import conditions

@@ -280,9 +280,10 @@ async def test_an_old_revision_starts_no_pod(cluster):
     assert server.get("Deployment", name)["metadata"]["generation"] == 1
 
 
-def simulate(server):
+def simulate(server, *manifests):
     settings = replace(SETTINGS, assume="ready")
-    return engine.run(Snapshot.of(server.objects.everything()), settings, now=datetime.now(UTC))
+    snapshot = Snapshot.of((*server.objects.everything(), *manifests))
+    return engine.run(snapshot, settings, now=datetime.now(UTC))
 
 
 def list_codes(simulation):
@@ -295,4 +296,16 @@ async def test_a_simulation_predicts_the_adoption(cluster):
     result = simulate(server)
     assert codes.OBJECT_NOT_OWNED not in list_codes(result)
     assert get_templates(result.snapshot) == get_templates(backup.objects)
+    assert read_split(result.snapshot.get(ref_of(server.get(KINGRESS, NAME)))) == SPLIT
+
+
+async def test_a_simulation_predicts_the_adoption_by_a_new_manifest(cluster):
+    server, backup = cluster.server, await back_up_canary(cluster)
+    (owner,) = (obj for obj in backup.objects if obj["kind"] == "InferenceService")
+    await backup.restore([obj for obj in backup.objects if obj is not owner])
+    metadata = {key: owner["metadata"][key] for key in ("name", "namespace", "annotations")}
+    manifest = {key: owner[key] for key in ("apiVersion", "kind", "spec")} | {"metadata": metadata}
+    result = simulate(server, manifest)
+    assert not [error for step in result.steps for error in step.errors]
+    assert controller_ref(result.snapshot.get(ref_of(server.get(KSERVICE, NAME)))) == ref_of(owner)
     assert read_split(result.snapshot.get(ref_of(server.get(KINGRESS, NAME)))) == SPLIT

@@ -33,7 +33,7 @@ def adopt_orphans(
         adopted: dict[Ref, Raw] = {}
         adopters = []
         reader = Reader(snapshot, settings, providers=providers)
-        for owner in filter(uid_of, pending):
+        for owner in pending:
             reconcile = sources[kind_of(owner)]
             result = pipeline.reconcile_one(
                 owner, reconcile, snapshot, settings, now=now, providers=providers

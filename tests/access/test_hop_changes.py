@@ -40,6 +40,22 @@ def test_keys_that_arrive_while_a_split_changes_move_the_routes_to_the_hop(provi
 
 
 @each_provider
+def test_keys_that_arrive_before_a_kingress_is_warm_delete_no_host(provider, monkeypatch):
+    cluster = Cluster(provider, monkeypatch, secondHop=HOP)
+    cluster.apply(service := builders.knative_service(annotations={}))
+    (ingress,) = cluster.snapshot.list(ingresses.KIND)
+    stored = cluster.snapshot.get(ref_of(service))
+    protected = {**stored, "metadata": {**stored["metadata"], "annotations": builders.KEYS}}
+    cluster.snapshot = cluster.snapshot.overlay([protected])
+    go_live(cluster)
+    edited = {**ingress, "metadata": {**ingress["metadata"], "generation": 7}}
+    step, plan = reconcile(cluster, edited, assume="observed")
+    assert not plan.deletes
+    assert step.closing
+    assert step.closing <= set(map(ref_of, step.output.objects))
+
+
+@each_provider
 def test_a_knative_mode_graph_is_not_ready_while_the_hop_has_no_pod(provider, monkeypatch):
     cluster = Cluster(provider, monkeypatch, secondHop=HOP)
     cluster.apply(graph := builders.graph("chain", mode="Knative"))

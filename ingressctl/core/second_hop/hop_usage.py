@@ -6,7 +6,7 @@ from datetime import datetime
 
 from ingressctl.api.formats.mappings import list_items
 from ingressctl.api.model_host import lists_models
-from ingressctl.api.refs import Raw, Ref, owner_of
+from ingressctl.api.refs import Owner, Raw, Ref, owner_of
 from ingressctl.core.access import policy
 from ingressctl.core.drift import managed_fields
 from ingressctl.core.installed import find_traits
@@ -69,10 +69,10 @@ def list_forwarded(obj: Raw, reader: Reader) -> set[Ref]:
     return {one.service for one in backends if envoy_hop.is_hop(one.service, reader)}
 
 
-def is_bypassed(obj: Raw, hop: EnvoyHop, reader: Reader) -> bool:
-    """Return whether one of the object's stored routes serves a public host without the hop."""
+def is_bypassed(owner: Owner, hop: EnvoyHop, reader: Reader) -> bool:
+    """Return whether one of the owner's stored routes serves a public host without the hop."""
     domain = reader.settings.cluster_domain
-    stored = stored_routes.list_objects(owner_of(obj), reader)
+    stored = stored_routes.list_objects(owner, reader)
     formats = ((one, get_format(one, reader.providers)) for one in stored)
     return any(
         route_format.is_exposed(one, domain) and not route_format.forwards_only_to(one, hop.public)

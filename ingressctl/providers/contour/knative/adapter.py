@@ -11,7 +11,7 @@ from ingressctl.api.switches import Switch
 from ingressctl.core import naming
 from ingressctl.core.finding_codes import codes
 from ingressctl.core.kinds import HTTP_PROXY
-from ingressctl.core.kingress import children
+from ingressctl.core.kingress import children, routes
 from ingressctl.core.kingress.adapter import (
     Access,
     HasPassed,
@@ -23,6 +23,7 @@ from ingressctl.core.kingress.adapter import (
 )
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.results.shared_objects import SharedChanges
+from ingressctl.core.second_hop import envoy_hop, hop_usage
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.status import conditions
 from ingressctl.providers.contour import config, forwarding, status
@@ -59,6 +60,7 @@ class ContourAdapter:
         is_warm = (
             current
             or labels.is_endpoint_probe(ingress)
+            or _moves_to_hop(ingress, reader)
             or (
                 has_passed(ENDPOINTS_KEY, ingress.hash) and not _is_stuck(ingress, settings, reader)
             )
@@ -84,6 +86,17 @@ class ContourAdapter:
     def finalize(self, ingress: KIngress, *, reader: Reader) -> SharedChanges:
         """Return no changes, because the KIngress owns all its objects."""
         return SharedChanges()
+
+
+def _moves_to_hop(ingress: KIngress, reader: Reader) -> bool:
+    """Such a change cannot wait for the child, because open hosts would be deleted meanwhile."""
+    hop = envoy_hop.load(reader)
+    splits = (split for rule in ingress.rules for path in rule.paths for split in path.splits)
+    return (
+        hop is not None
+        and hop.public in map(routes.get_service_ref, splits)
+        and hop_usage.is_bypassed(ingress.owner, hop, reader)
+    )
 
 
 def _is_stuck(ingress: KIngress, settings: ContourConfig, reader: Reader) -> bool:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from urllib.parse import urlsplit, urlunsplit
 
-from ingressctl.api.refs import Ref
+from ingressctl.api.refs import Ref, owner_of
 from ingressctl.api.switches import Switch
 from ingressctl.core import naming
 from ingressctl.core.finding_codes import codes
@@ -107,7 +107,7 @@ def _must_move_to_hop(context: RoutingContext) -> bool:
     """A stored route that bypasses the hop of a protected service would be deleted."""
     obj, reader = context.service.raw, context.reader
     hop = hop_usage.select_declared(obj, context.provider, reader)
-    return hop is not None and hop_usage.is_bypassed(obj, hop, reader)
+    return hop is not None and hop_usage.is_bypassed(owner_of(obj), hop, reader)
 
 
 def _has_serving_revisions(context: RoutingContext) -> bool:

@@ -113,7 +113,9 @@ def _list_labeled_owners(obj: Raw, settings: Settings) -> Iterator[Ref]:
     """Yield the owners at any level that the labels name, if ingressctl manages their children."""
     ref, labels = ref_of(obj), labels_of(obj)
     if ref.group_kind == _DOMAIN_MAPPING or keys.DOMAIN_MAPPING_UID in labels:
-        if ref.group_kind == ingresses.KIND and settings.replaces_serving:
+        # A KIngress's own child, such as Contour's, inherits the labels but not the name.
+        is_ownerless = not obj["metadata"].get("ownerReferences")
+        if ref.group_kind == ingresses.KIND and is_ownerless and settings.replaces_serving:
             yield Ref(*_DOMAIN_MAPPING, ref.namespace, ref.name)
         return  # its labels name the target
     kinds: list[Kind] = []

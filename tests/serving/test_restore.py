@@ -7,12 +7,13 @@ import pytest
 
 from ingressctl.api.knative import ingresses, keys
 from ingressctl.api.kserve import rollouts
-from ingressctl.api.refs import controller_ref, labels_of, ref_of
+from ingressctl.api.refs import controller_ref, labels_of, owner_of, ref_of
 from ingressctl.core.finding_codes import codes
-from ingressctl.core.snapshot import Snapshot
+from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.plan.simulate import engine
+from ingressctl.reconcile import adoption
 from tests import tiers
-from tests.apiserver.backups import Backup, stop_clock
+from tests.apiserver.backups import LABELS, Backup, stop_clock
 from tests.apiserver.replica import eventually, running_replica
 from tests.controller.rollouts import GATED, reach
 from tests.controller.steps import SERVICE, list_kind
@@ -253,6 +254,14 @@ async def test_a_kingress_without_its_owner_can_be_deleted(cluster):
         await eventually("warned", lambda: "OwnerNotRestored" in list_warnings(server))
         server.delete(KINGRESS, "shop.test")
         await eventually("deleted", lambda: not server.get(KINGRESS, "shop.test"))
+
+
+async def test_the_child_of_a_restored_kingress_needs_no_mapping_of_its_name():
+    labels = {**LABELS, keys.DOMAIN_MAPPING_UID: "1"}
+    parent = build(ingresses.API_VERSION, "Ingress", "shop.test", "team-a", meta={"uid": "2"})
+    meta = {"uid": "3", "labels": labels, "ownerReferences": [owner_of(parent).reference()]}
+    child = build(ingresses.API_VERSION, "Ingress", "shop.test--ep", "team-a", meta=meta)
+    assert adoption.wait_for_owner(child, Reader(Snapshot.of((parent, child)), SETTINGS)) is None
 
 
 async def test_the_name_of_a_missing_pinned_revision_is_not_reused(cluster):

@@ -261,7 +261,8 @@ async def test_the_child_of_a_restored_kingress_needs_no_mapping_of_its_name():
     parent = build(ingresses.API_VERSION, "Ingress", "shop.test", "team-a", meta={"uid": "2"})
     meta = {"uid": "3", "labels": labels, "ownerReferences": [owner_of(parent).reference()]}
     child = build(ingresses.API_VERSION, "Ingress", "shop.test--ep", "team-a", meta=meta)
-    assert adoption.wait_for_owner(child, Reader(Snapshot.of((parent, child)), SETTINGS)) is None
+    reader = Reader(Snapshot.of((parent, child)), SETTINGS, providers={})
+    assert adoption.wait_for_owner(child, reader) is None
 
 
 async def test_the_name_of_a_missing_pinned_revision_is_not_reused(cluster):

@@ -30,6 +30,8 @@ class _Family(NamedTuple):
     label: str
     kinds: tuple[Kind, ...]
     has_routes: bool = False
+    other_labels: tuple[str, ...] = ()
+    """The labels that some providers use instead."""
 
 
 def _list_kinds(*items: Resource) -> tuple[Kind, ...]:
@@ -46,7 +48,9 @@ _WORKLOADS = (
 _FAMILIES: Mapping[Kind, _Family] = {
     inferenceservices.KIND: _Family(route_labels.SERVICE_LABEL, _WORKLOADS, has_routes=True),
     inferencegraphs.KIND: _Family(route_labels.GRAPH_LABEL, _WORKLOADS, has_routes=True),
-    ingresses.KIND: _Family(ingresses.INGRESS_LABEL, (), has_routes=True),
+    ingresses.KIND: _Family(
+        ingresses.INGRESS_LABEL, (), has_routes=True, other_labels=(ingresses.CONTOUR_PARENT_LABEL,)
+    ),
     resources.KSERVICE.identity: _Family(
         keys.SERVICE, _list_kinds(resources.CONFIGURATION, resources.ROUTE)
     ),
@@ -166,7 +170,7 @@ class _Search:
     ) -> None:
         self._owner, self._family, self._blocked = owner, family, blocked
         self._route_kinds, self._reader = route_kinds, reader
-        self._selector = {family.label: owner.name}
+        self._labels = (family.label, *family.other_labels)
         services = self._list(resources.SERVICE.identity) if route_kinds else ()
         self._backends = {ref_of(obj).name for obj in services}
 
@@ -185,7 +189,7 @@ class _Search:
         """A user's object can have the label, and another operator's can have had an owner."""
         ref = ref_of(obj)
         is_needed, is_linked = ref in self._blocked, self._is_linked(obj)
-        if self._family.label in labels_of(obj) and not is_linked:
+        if not (is_linked or labels_of(obj).keys().isdisjoint(self._labels)):
             return False
         if managed_fields.has_manager(obj, managed_fields.get_manager_name(self._owner.kind)):
             return is_needed or is_linked
@@ -195,14 +199,15 @@ class _Search:
 
     def _is_linked(self, obj: Raw) -> bool:
         """Return whether the label names the owner, or the object routes to its Services."""
-        if name := labels_of(obj).get(self._family.label):
+        if name := next(filter(None, map(labels_of(obj).get, self._labels)), ""):
             return name == self._owner.name or self._family.label == keys.DOMAIN_MAPPING_UID
         is_route = kind_of(obj) in self._route_kinds
         named = _list_service_names(obj.get("spec"), self._owner.namespace) if is_route else ()
         return not self._backends.isdisjoint(named)
 
-    def _list(self, kind: Kind) -> tuple[Raw, ...]:
-        return self._reader.list(kind, self._owner.namespace, self._selector)
+    def _list(self, kind: Kind) -> Iterator[Raw]:
+        for label in self._labels:
+            yield from self._reader.list(kind, self._owner.namespace, {label: self._owner.name})
 
 
 def _list_service_names(value: object, namespace: str) -> Iterator[str]:

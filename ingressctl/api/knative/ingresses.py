@@ -20,6 +20,7 @@ API_VERSION = "networking.internal.knative.dev/v1alpha1"
 CLASS_ANNOTATION = "networking.knative.dev/ingress.class"
 CLASS_SUFFIX = ".ingress.networking.knative.dev"
 INGRESS_LABEL = "networking.internal.knative.dev/ingress"
+CONTOUR_PARENT_LABEL = "contour.networking.knative.dev/parent"
 FINALIZER = "ingresses.networking.internal.knative.dev"
 """The finalizer of Knative's adapters. Sharing it lets either side finish a deletion."""
 

@@ -105,10 +105,21 @@ class History:
         """No request has to succeed until the service is Ready again, but it stays protected."""
         backup = velero.back_up(self._bed, self._namespace)
         self.load.begin("delete", replace(self._state, is_deleted=True))
-        self._shell.run(f"kubectl delete namespace {self._namespace}")
+        self._delete_namespace()
         self.load.begin("restore", self._state)
         self._service.installation.add_namespace(self._bed, self._namespace)
         velero.restore(self._bed, backup)
+
+    def _delete_namespace(self) -> None:
+        """Kubernetes looks again after half of the pods' grace period, or at an update."""
+        name = self._namespace
+        self._shell.run(
+            f"kubectl delete namespace {name} --wait=false\n"
+            f"kubectl wait pod --all -n {name} --for=delete --timeout=5m\n"
+            f"until kubectl wait namespace/{name} --for=delete --timeout=8s; do\n"
+            f"  kubectl annotate namespace {name} --overwrite checked=$SECONDS || true\n"
+            "done"
+        )
 
     def _write(self, state: State) -> str:
         path = self._shell.folder / f"{self._namespace}.json"

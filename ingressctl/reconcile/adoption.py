@@ -10,7 +10,7 @@ from collections.abc import Collection, Iterator, Mapping
 from typing import NamedTuple
 
 from ingressctl.api import backups
-from ingressctl.api.knative import ingresses, keys
+from ingressctl.api.knative import ingresses, keys, names
 from ingressctl.api.kserve import inferencegraphs, inferenceservices, route_labels
 from ingressctl.api.refs import Kind, Raw, Ref, is_terminating, kind_of, labels_of, ref_of, uid_of
 from ingressctl.core import findings
@@ -143,6 +143,8 @@ def find_orphans(
     family = _FAMILIES.get(ref.group_kind)
     if family is None or not _may_have_orphans(owner, blocked, reader.settings):
         return ()
+    if ref.group_kind == ingresses.KIND:  # no label links this child, and it has public hosts
+        blocked = (*blocked, ref._replace(name=names.build_endpoint_probe_name(ref.name)))
     search = _Search(ref, family, blocked, route_kinds if family.has_routes else (), reader)
     return tuple(filter(search.is_child, search.list_ownerless()))
 

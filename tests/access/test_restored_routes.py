@@ -36,3 +36,13 @@ def test_routes_that_are_no_longer_desired_are_adopted(provider, monkeypatch):
     reader = Reader(snapshot, cluster.settings, providers=PROVIDERS)
     assert own
     assert set(map(ref_of, adoption.find_orphans(restore(ingress), (), KINDS, reader))) == own
+
+
+def test_contours_probe_child_is_adopted_although_it_is_not_desired(monkeypatch):
+    cluster = Cluster("contour", monkeypatch)
+    cluster.apply(builders.knative_service(annotations={}))
+    (ingress,) = map(restore, cluster.snapshot.list(ingresses.KIND))
+    child = {**ingress, "metadata": {**ingress["metadata"], "name": "app--ep"}}
+    snapshot = cluster.snapshot.overlay((ingress, child))
+    reader = Reader(snapshot, cluster.settings, providers=PROVIDERS)
+    assert list(map(ref_of, adoption.find_orphans(ingress, (), KINDS, reader))) == [ref_of(child)]

@@ -57,3 +57,8 @@ def _has_valid_top_level_domain(host: str) -> bool:
 
 def _digest(text: str) -> str:
     return hashlib.md5(text.encode(), usedforsecurity=False).hexdigest()
+
+
+def build_endpoint_probe_name(ingress: str) -> str:
+    """Return the name of the child KIngress that loads a KIngress's backends into Contour."""
+    return build_child_name(f"{ingress}--", "ep")

@@ -35,9 +35,7 @@ class _Backend:
 
 def get_ref(ingress: KIngress) -> Ref:
     """Return the reference to the KIngress's child."""
-    return Ref(
-        *ingresses.KIND, ingress.namespace, names.build_child_name(f"{ingress.name}--", "ep")
-    )
+    return Ref(*ingresses.KIND, ingress.namespace, names.build_endpoint_probe_name(ingress.name))
 
 
 def build(

@@ -2,12 +2,11 @@
 
 from __future__ import annotations
 
-from ingressctl.api.knative.ingresses import CONTOUR_PARENT_LABEL, KIngress
+from ingressctl.api.knative.ingresses import KIngress
 
 _PREFIX = "contour.networking.knative.dev"
 
 GENERATION = f"{_PREFIX}/generation"
-PARENT = CONTOUR_PARENT_LABEL
 DOMAIN_HASH = f"{_PREFIX}/domainHash"
 
 ENDPOINT_PROBE = f"{_PREFIX}/endpointsProbe"

@@ -8,7 +8,7 @@ from typing import Any, NamedTuple
 
 from ingressctl.api.formats.mappings import omit_empty
 from ingressctl.api.knative import names
-from ingressctl.api.knative.ingresses import KIngress, Path, Rule
+from ingressctl.api.knative.ingresses import CONTOUR_PARENT_LABEL, KIngress, Path, Rule
 from ingressctl.api.kserve import route_labels
 from ingressctl.api.refs import Raw, labels_of, ref_of
 from ingressctl.api.switches import Switch
@@ -88,7 +88,7 @@ def _build_proxy(
     marks = {
         **inherited,
         labels.GENERATION: str(ingress.generation),
-        labels.PARENT: ingress.name,
+        CONTOUR_PARENT_LABEL: ingress.name,
         labels.DOMAIN_HASH: hashlib.sha1(host.name.encode(), usedforsecurity=False).hexdigest(),
         CLASS_ANNOTATION: ingress_class,
     }

@@ -1,4 +1,4 @@
-"""What the CLI computes without a controller: previews, checks and request traces. No I/O.
+"""Compute previews, checks and request traces for the CLI, without a controller or I/O.
 
 `repository` and `manifests` turn files into objects and overlay them on a snapshot. `simulate` runs
 admission and the controller's own `reconcile` pipeline on it until nothing changes. `preview`

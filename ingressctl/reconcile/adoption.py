@@ -143,7 +143,7 @@ def find_orphans(
     family = _FAMILIES.get(ref.group_kind)
     if family is None or not _may_have_orphans(owner, blocked, reader.settings):
         return ()
-    if ref.group_kind == ingresses.KIND:  # no label links this child, and it has public hosts
+    if ref.group_kind == ingresses.KIND:  # Contour's probe child has no label for its parent
         blocked = (*blocked, ref._replace(name=names.build_endpoint_probe_name(ref.name)))
     search = _Search(ref, family, blocked, route_kinds if family.has_routes else (), reader)
     return tuple(filter(search.is_child, search.list_ownerless()))

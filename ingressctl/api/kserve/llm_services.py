@@ -1,4 +1,4 @@
-"""What the code outside their source needs to know about LLMInferenceServices."""
+"""Definitions for LLMInferenceServices that other packages share."""
 
 from __future__ import annotations
 

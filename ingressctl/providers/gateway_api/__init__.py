@@ -2,8 +2,8 @@
 
 `emit` writes one HTTPRoute per host group, and `downgrade` adapts its rules to what the Gateway's
 implementation supports. `status` derives readiness from the conditions that the Gateway reports.
-`read` orders rules by Gateway API's precedence, for the listeners that `route_attachment` finds to
-accept the route. `knative` builds net-gateway-api's objects for a KIngress.
+`read` orders rules by Gateway API's precedence, and `route_attachment` finds the listeners that
+accept a route. `knative` builds net-gateway-api's objects for a KIngress.
 """
 
 from ingressctl.providers.gateway_api.provider import GatewayAPI

@@ -19,7 +19,7 @@ INT32_MAX = 2**31 - 1
 
 
 class Problem(NamedTuple):
-    """What is wrong with a value, or with its `field`. `text` continues "PATH, which"."""
+    """A schema violation in a value or its `field`. Messages put `text` after "PATH, which"."""
 
     text: str
     remedy: str

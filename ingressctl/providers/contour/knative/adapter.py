@@ -89,7 +89,10 @@ class ContourAdapter:
 
 
 def _moves_to_hop(ingress: KIngress, reader: Reader) -> bool:
-    """Such a change cannot wait for the child, because open hosts would be deleted meanwhile."""
+    """Return whether public hosts are moving to the second hop.
+
+    This cannot wait for the child KIngress, because unprotected HTTPProxies are deleted meanwhile.
+    """
     hop = envoy_hop.load(reader)
     splits = (split for rule in ingress.rules for path in rule.paths for split in path.splits)
     return (

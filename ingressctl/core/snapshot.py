@@ -74,6 +74,7 @@ class Snapshot:
         "memo",
         "previous",
         "probes",
+        "settle",
     )
 
     def __init__(self, objects: Mapping[Ref, Raw], index: ObjectIndex | None = None) -> None:
@@ -93,6 +94,8 @@ class Snapshot:
         """The controller's resolved image tags, or None if tags are left as they are."""
         self.get_proxied: Callable[[Raw], tuple[Route, ...]] | None = None
         """Return the routes that the controller's proxies serve for an owner, if it has any."""
+        self.settle = 0.0
+        """The controller's settle time in seconds. A simulation waits for nothing."""
         self._claims: tuple[Settings, tuple[Claimant, ...], Claims] | None = None
 
     @classmethod

@@ -92,6 +92,7 @@ class XdsCluster:
 
     def __init__(self, server, kubeconfig, settings=SETTINGS):
         self.server, self.kubeconfig, self.settings = server, kubeconfig, settings
+        self.settle_seconds = 0
         self.replica = None
         self._replicas = []
         self._numbers = count()
@@ -113,7 +114,7 @@ class XdsCluster:
         replica = Replica(self.settings, **ports)
         self._replicas.append(replica)
         given = build_config("envoy", settings=self.settings, knative=True, lease_namespace="ns")
-        options = replace(given.options, settle=0, guard=GuardOptions(minimum=2))
+        options = replace(given.options, settle=self.settle_seconds, guard=GuardOptions(minimum=2))
         given = replace(given, options=options, identity=f"replica-{next(self._numbers)}")
         await replica.stack.enter_async_context(
             running_replica(self.kubeconfig, given, replica.fleet)

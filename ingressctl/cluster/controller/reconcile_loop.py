@@ -141,6 +141,7 @@ class Controller:
             hosts=self._list_served_hosts,
         )
         self.cache.store.get_proxied = self._publisher.get_routes
+        self.cache.store.settle = options.settle
         self._configured_kinds = frozenset(
             kind for kind in sources if source_registry.reads_main_config(kind, settings)
         )

@@ -21,6 +21,7 @@ from ingressctl.core.source.write_policy import WritePolicy
 from ingressctl.core.status import route_record
 from ingressctl.core.values import replace
 from ingressctl.reconcile import registry as provider_registry
+from ingressctl.reconcile.served import former_hosts
 from ingressctl.reconcile.served.state import Routes, Served
 from ingressctl.sources import registry
 
@@ -39,13 +40,27 @@ def merge(
     )
     provider = reader.providers.get(outcome.provider)
     is_proxied = policy.translates_routes or (provider is not None and not provider.kinds)
-    served = Served(obj, source, outcome, kinds, outcome.routes if is_proxied else ())
-    if not is_proxied:
+    served = Served(obj, source, outcome, kinds)
+    if not policy.translates_routes:
+        served = _add_former_hosts(served, reader, now)
+    if is_proxied:
+        served = replace(served, proxied=served.outcome.routes)
+    else:
         served = _add_hop_routes(served, reader, now)
     if not (keep.retains_any and _has_xds_provider(policy, reader)):
         return served
     new, kept = keep.select(_read_served(obj, source, reader), served.proxied)
     return replace(served, proxied=(*new, *kept), retained=frozenset(one.ref for one in kept))
+
+
+def _add_former_hosts(served: Served, reader: Reader, now: datetime | None) -> Served:
+    grace = former_hosts.compute_grace(served.obj, reader, now)
+    if not grace:
+        return served
+    routes = former_hosts.add_recorded(served.obj, served.outcome.routes, reader)
+    if routes == served.outcome.routes:
+        return served
+    return served.with_outcome(routes=routes).with_recheck(grace)
 
 
 def _add_hop_routes(served: Served, reader: Reader, now: datetime | None) -> Served:
@@ -55,12 +70,12 @@ def _add_hop_routes(served: Served, reader: Reader, now: datetime | None) -> Ser
     if hop is None:
         return served
     # A canary waits whenever the record has routes at the hop, even if the owner has left it.
-    warmup = _find_warmup(obj, reader, now) if hop_usage.is_served(obj, hop) else None
-    served = replace(served, recheck_after=warmup)
+    if hop_usage.is_served(obj, hop):
+        served = served.with_recheck(_find_warmup(obj, reader, now))
     if hop_usage.select_declared(obj, outcome.provider, reader):
         served = replace(served, hop=hop)
     elif now and (linger := hop_usage.compute_linger(obj, hop, reader, now)):
-        served = replace(served, recheck_after=min(linger, warmup or linger))
+        served = served.with_recheck(linger)
     else:
         return served
     return replace(served, proxied=hop_routes.build_inner(outcome.routes, hop))

@@ -82,6 +82,11 @@ class Served(Value, frozen=True):
         """Return a copy with other fields in the outcome."""
         return replace(self, outcome=replace(self.outcome, **changes))
 
+    def with_recheck(self, seconds: float | None) -> Served:
+        """Return a copy that is decided again after `seconds` at the latest."""
+        delays = filter(None, (self.recheck_after, seconds))
+        return replace(self, recheck_after=min(delays, default=None))
+
     def map_routes(self, change: Callable[[Route], Route]) -> Served:
         """Change every route, and drop those that lose all their hosts."""
         changed = self.with_outcome(routes=_map(self.outcome.routes, change))

@@ -23,6 +23,7 @@ from e2e.load.snapshots import ServiceSnapshot
 from e2e.load.streams import Streams
 from e2e.load.supervisor import ControllerSupervisor
 from e2e.load.traffic import Traffic
+from ingressctl.core.status import route_record
 from ingressctl.reconcile.writes import progress
 
 SECONDS = 120
@@ -242,7 +243,8 @@ class Rollout:
 
     def _is_renamed(self, snapshot: ServiceSnapshot) -> bool:
         """Return whether the status and routes mention only the new domain."""
-        text = str([snapshot.status, *_list_route_specs(snapshot)])
+        recorded = route_record.read(snapshot.service)
+        text = str([snapshot.status, recorded, *_list_route_specs(snapshot)])
         return self._new in text and self._old not in text
 
 

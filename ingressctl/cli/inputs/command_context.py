@@ -82,7 +82,7 @@ class CommandContext(Record):
     """Whether the base has a folder that could not be read, so that it only appears empty."""
     files: LoadedManifests = msgspec.field(default_factory=LoadedManifests)
     base_files: LoadedManifests | None = None
-    """What was read from the input, and from a baseline that is a commit or a directory."""
+    """The manifests of the baseline, if it is a commit or a directory."""
     base_origins: Mapping[Ref, Origin] = msgspec.field(default_factory=dict)
     prunes: bool = False
 

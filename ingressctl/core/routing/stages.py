@@ -1,4 +1,4 @@
-"""What providers share to change a route object in several writes.
+"""Shared functions for providers that update a route object in several writes.
 
 Some gateways hand Envoy its routes and its clusters separately, so a request fails if its route
 arrives before its cluster or outlasts it. An inactive rule, which no request matches, loads a

@@ -31,7 +31,7 @@ _ROUTE_REFS = f"{http_route.PATH}.http.refs"
 
 @dataclass(slots=True)
 class Prediction:
-    """What KServe writes. After an `error`, it leaves the objects that it has not reached."""
+    """The objects and status that KServe writes. An `error` leaves later objects unchanged."""
 
     objects: dict[Ref, Raw] = field(default_factory=dict)
     status: Raw = field(default_factory=dict)

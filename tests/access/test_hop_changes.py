@@ -11,12 +11,12 @@ from ingressctl.core.drift import managed_fields
 from ingressctl.core.kinds import DEPLOYMENT, KNATIVE_SERVICE
 from ingressctl.core.serving.resources import ENDPOINT_SLICE
 from ingressctl.core.snapshot import Snapshot
-from ingressctl.core.status import conditions
+from ingressctl.core.status import conditions, route_record
 from tests.access import builders
 from tests.access.builders import NOW
 from tests.access.hop_steps import go_live, reconcile
 from tests.kingress.builders import build
-from tests.properties.exposure_cluster import FORWARDING, HOP, Cluster
+from tests.properties.exposure_cluster import FORWARDING, HOP, Cluster, configure
 
 each_provider = pytest.mark.parametrize("provider", FORWARDING)
 
@@ -153,3 +153,29 @@ def test_a_ready_service_publishes_its_public_url_once_the_route_has_settled(hop
     _, plan = reconcile(cluster, public, NOW + timedelta(seconds=6))
     assert plan.status["url"] == step.status["url"]
     assert conditions.get_status(plan.status, "Ready") == "True"
+
+
+@each_provider
+@pytest.mark.parametrize(("age", "is_kept"), [(-1, True), (1, True), (6, False), (-600, False)])
+def test_the_hop_serves_a_replaced_host_for_the_settle_time(provider, age, is_kept, monkeypatch):
+    cluster = Cluster(provider, monkeypatch, secondHop=HOP)
+    cluster.apply(service := builders.service())
+    old = cluster.snapshot.get(ref_of(service))["status"]["url"].removeprefix("http://")
+    renamed = configure(provider, secondHop=HOP, ingressDomain="new.test")
+    cluster.snapshot = cluster.snapshot.overlay(renamed)
+    step, _ = reconcile(cluster, service)
+    assert step.status["url"].endswith(".new.test")
+
+    stored = cluster.snapshot.get(ref_of(service))
+    record = route_record.build_update(stored, step.output.routes)
+    entry = {"manager": "any", "subresource": "status", "time": "2026-01-01T00:00:00Z"}
+    metadata = {**stored["metadata"], "managedFields": [entry]}
+    status = route_record.with_text(step.status, record)
+    published = {**stored, "metadata": metadata, "status": status}
+    cluster.snapshot = cluster.snapshot.overlay([published, *step.output.objects])
+    cluster.snapshot.settle = 5
+    step, plan = reconcile(cluster, service, NOW + timedelta(seconds=age))
+    inner = {host.name for route in step.output.routes for host in route.hosts()}
+    assert (old in inner) == is_kept
+    assert (old in str(step.output.objects)) == is_kept
+    assert not is_kept or plan.requeue_after <= 6 - age

@@ -5,6 +5,7 @@ from __future__ import annotations
 from datetime import datetime
 
 from ingressctl.api.formats.mappings import list_items
+from ingressctl.api.formats.timestamps import compute_remaining
 from ingressctl.api.model_host import lists_models
 from ingressctl.api.refs import Owner, Raw, Ref, owner_of
 from ingressctl.core.access import policy
@@ -102,9 +103,8 @@ def compute_warmup(obj: Raw, deployment: Raw, reader: Reader, now: datetime) -> 
         return 0.0
     found = list_items(deployment.get("status"), "conditions")
     times = filter(None, (one.get("lastUpdateTime") for one in found))
-    ages = ((now - datetime.fromisoformat(time)).total_seconds() for time in times)
-    # The age is negative if the control plane's clock is ahead of ours.
-    return max((WARMUP_SECONDS - age for age in ages if abs(age) < WARMUP_SECONDS), default=0.0)
+    starts = map(datetime.fromisoformat, times)
+    return max((compute_remaining(WARMUP_SECONDS, one, now) for one in starts), default=0.0)
 
 
 def check_readiness(obj: Raw, route: Route, provider: str, reader: Reader) -> Readiness:

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from datetime import datetime
 
+from ingressctl.api.formats.timestamps import compute_remaining
 from ingressctl.api.refs import Raw
 from ingressctl.core.drift import managed_fields
 from ingressctl.core.model import Host, HostGroup
@@ -25,9 +26,7 @@ def compute_grace(obj: Raw, reader: Reader, now: datetime | None) -> float:
     if written is None:
         return 0.0
     grace = reader.snapshot.settle + 1  # managedFields times are truncated to seconds
-    age = (now - written).total_seconds()
-    # The age is negative if the control plane's clock is ahead of ours.
-    return grace - age if abs(age) < grace else 0.0
+    return compute_remaining(grace, written, now)
 
 
 def add_recorded(obj: Raw, routes: Routes, reader: Reader) -> Routes:

@@ -131,6 +131,7 @@ REFUSED: dict[str, tuple[str, Callable[[], list[Raw]]]] = {
         "spec.requestHeaders[0]",
         lambda: with_patterns(*("[ -\uffff]" * 100 + str(n) for n in range(8))),
     ),
+    "many empty rules": ("spec.rules", lambda: [put(KINGRESS, ("spec", "rules"), PADDING)]),
     "many hosts with many paths": ("spec.rules[0]", lambda: [build_kingress(65)]),
     "many hosts with long paths": ("spec.rules[0]", lambda: [build_kingress(17, 1, "a" * 8000)]),
     "2,000 steps": (

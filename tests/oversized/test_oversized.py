@@ -5,15 +5,21 @@ benchmarks/oversized.py measures what they cost. INGRESSCTL_FUZZ_SEED selects ot
 
 import json
 import os
+from dataclasses import replace
 
 import pytest
 
 from ingressctl.api import limits
-from ingressctl.api.refs import ref_of
+from ingressctl.api.knative import ingresses
+from ingressctl.api.refs import Ref, ref_of
 from ingressctl.core import findings
+from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.core.status import conditions
 from ingressctl.reconcile.admission import registration
+from ingressctl.reconcile.registry import load_providers
 from ingressctl.sources import registry
+from ingressctl.sources.knative.backends import BackendSearch
+from ingressctl.sources.knative.ingress import hosts
 from tests import tiers
 from tests.oversized import combinations, generator, readers
 from tests.oversized.generator import SEEDS, put
@@ -158,6 +164,23 @@ def test_each_limit_is_exact(limit, build):
 def test_a_route_within_the_limits_has_a_kingress_within_them():
     steps = readers.reconcile(combinations.build_tags_with({}), PROVIDER).steps
     assert [step.errors for step in steps if step.ref.kind == "Ingress"] == [()]
+
+
+@pytest.mark.parametrize(("count", "is_claimed"), [(2, True), (65, False)])
+def test_an_oversized_kingress_claims_no_host(count, is_claimed):
+    obj = combinations.build_kingress(count)
+    reader = Reader(Snapshot.of([obj]), readers.SETTINGS, providers={})
+    assert bool(hosts.list_claims(obj, reader)) == is_claimed
+
+
+@pytest.mark.parametrize("is_ours", [True, False])
+def test_an_oversized_kingress_leads_to_backends_only_in_a_foreign_class(is_ours):
+    obj = combinations.build_kingress(65)
+    classes = frozenset({ingresses.get_class(obj)} if is_ours else ())
+    settings = replace(readers.SETTINGS, ingress_classes=classes)
+    search = BackendSearch(obj, Reader(Snapshot.of([obj]), settings, providers=load_providers()))
+    search.run(())
+    assert (Ref("", "Service", "team-a", "backend") in search.reached) != is_ours
 
 
 def test_a_status_does_not_quote_a_long_value_in_full():

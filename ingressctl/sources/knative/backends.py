@@ -9,6 +9,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 
+from ingressctl.api import limits
 from ingressctl.api.formats.mappings import get_mapping, list_items
 from ingressctl.api.knative import ingresses, keys, names
 from ingressctl.api.kserve import inferencegraphs, inferenceservices
@@ -56,15 +57,22 @@ class BackendSearch:
 
     def run(self, retained: Iterable[Backend]) -> None:
         """Follow the spec, and the backends of routes that predate it."""
-        rules = (
-            ingresses.parse_rules(self._origin) if self._ref.group_kind == ingresses.KIND else ()
-        )
+        rules = self._list_rules()
         is_private = bool(rules) and all(rule.is_local for rule in rules)
         public = (*_iter_backends(one for one in rules if not one.is_local), *retained)
         self._is_public = not is_private
         self._follow((*public, *_iter_revisions(self._origin)))
         self._is_public = False
         self._follow(_iter_backends(rule for rule in rules if rule.is_local))
+
+    def _list_rules(self) -> tuple[ingresses.Rule, ...]:
+        """An oversized spec leads nowhere, unless another controller serves it."""
+        if self._ref.group_kind != ingresses.KIND:
+            return ()
+        is_refused = limits.find_violation(self._origin) and adapter.find_provider(
+            ingresses.get_class(self._origin), self._reader
+        )
+        return () if is_refused else ingresses.parse_rules(self._origin)
 
     def _follow(self, backends: Iterable[Backend]) -> None:
         self._pending += backends

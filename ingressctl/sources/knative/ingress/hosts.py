@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator
 
+from ingressctl.api import limits
 from ingressctl.api.knative import ingresses, names
 from ingressctl.api.knative.ingresses import CLUSTER_LOCAL, EXTERNAL, KIngress, Rule
 from ingressctl.api.kserve import configmaps
@@ -64,7 +65,8 @@ def list_claims(obj: Raw, reader: Reader) -> tuple[Claim, ...]:
     def add(keys: Iterable[str], *, holds: bool, serves: bool) -> None:
         claims.update((key, Claim(owner.ref, key, holds, owner.created, serves)) for key in keys)
 
-    rules = () if reason == problems.INVALID_SPEC and not serves else ingresses.parse_rules(obj)
+    is_refused = not serves and (reason == problems.INVALID_SPEC or limits.find_violation(obj))
+    rules = () if is_refused else ingresses.parse_rules(obj)
     for rule in rules:
         for host in rule.hosts or _ANY_HOST:
             if _is_permitted(host, rule, owner.ref.namespace, reader):

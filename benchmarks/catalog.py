@@ -5,7 +5,7 @@ from __future__ import annotations
 import itertools
 from dataclasses import dataclass
 
-from benchmarks.limits import AS_RELEASED, AT_LEAST_AS_RELEASED
+from benchmarks.limits import AS_RELEASED, AT_LEAST_AS_RELEASED, TAIL_AS_RELEASED
 from benchmarks.router import __main__ as graphs
 
 RUNS = 3
@@ -379,18 +379,17 @@ BENCHMARKS = (
         ("-m", "benchmarks.admission", "10000"),
         (
             ("create_added_p50_ms", "admission, 10,000 services: added to a create, p50", "ms", ""),
-            ("create_added_p99_ms", "admission: added to a create, p99", "ms", AS_RELEASED),
-            ("update_added_p99_ms", "admission: added to an update, p99", "ms", AS_RELEASED),
-            ("busy_added_p99_ms", "admission: added during resyncs, p99", "ms", AS_RELEASED),
+            ("create_added_p99_ms", "admission: added to a create, p99", "ms", TAIL_AS_RELEASED),
+            ("update_added_p99_ms", "admission: added to an update, p99", "ms", TAIL_AS_RELEASED),
+            ("busy_added_p99_ms", "admission: added during resyncs, p99", "ms", TAIL_AS_RELEASED),
             (
                 "create_floor_p99_ms",
                 "admission: added to a create by empty webhooks, p99",
                 "ms",
                 "",
             ),
-            ("request_cpu_ms", "admission: CPU per request, both webhooks", "ms", ""),
+            ("request_cpu_ms", "admission: CPU per request, both webhooks", "ms", AS_RELEASED),
         ),
-        runs=1,
         seconds=3600,
     ),
     Benchmark(

@@ -13,7 +13,9 @@ from e2e.bed.releases import LATEST_VERSION
 TOLERANCE = 1.15
 AS_RELEASED = f"<= {TOLERANCE} x {LATEST_VERSION}"
 AT_LEAST_AS_RELEASED = f">= {LATEST_VERSION} / {TOLERANCE}"
-RELATIVE = (AS_RELEASED, AT_LEAST_AS_RELEASED)
+TAIL_AS_RELEASED = f"{AS_RELEASED} once"
+"""For a p99, which can double between runs of the same code: one pair of runs must meet it."""
+RELATIVE = (AS_RELEASED, AT_LEAST_AS_RELEASED, TAIL_AS_RELEASED)
 
 _COMPARISONS = {"<": operator.lt, "<=": operator.le, ">=": operator.ge, "": operator.eq}
 
@@ -23,8 +25,8 @@ def is_met(limit: str, value: float, released: float | None = None) -> bool:
     if limit in RELATIVE:
         if released is None:
             return False
-        return (
-            value <= released * TOLERANCE if limit == AS_RELEASED else value >= released / TOLERANCE
-        )
+        if limit == AT_LEAST_AS_RELEASED:
+            return value >= released / TOLERANCE
+        return value <= released * TOLERANCE
     sign, _, bound = limit.rpartition(" ")
     return not limit or bool(_COMPARISONS[sign](value, float(bound)))

@@ -48,3 +48,16 @@ def test_a_regression_against_the_release_fails_the_command(monkeypatch, capsys)
     assert capsys.readouterr().out.startswith("CPython 3.")
     with pytest.raises(SystemExit, match="missed: resync: reconcile of a service"):
         run_with(1.2)
+
+
+@pytest.mark.parametrize(
+    ("limit", "values", "released", "expected"),
+    [
+        (limits.AS_RELEASED, [20, 11, 20], [10, 10, 10], False),
+        (limits.TAIL_AS_RELEASED, [20, 11, 20], [10, 10, 10], True),
+        (limits.TAIL_AS_RELEASED, [12, 24, 12], [10, 20, 10], False),
+        (limits.TAIL_AS_RELEASED, [1, 1, 1], [], False),
+    ],
+)
+def test_a_tail_latency_misses_only_in_every_pair_of_runs(limit, values, released, expected):
+    assert bench.ResultRow("p99", values, "ms", limit, released).is_met == expected

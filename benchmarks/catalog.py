@@ -408,7 +408,6 @@ BENCHMARKS = (
                 (f"{reader}_mb", f"most expensive object, {reader}: added memory", "MB", "<= 100"),
             )
         ),
-        runs=1,
         seconds=3600,
     ),
     Benchmark(

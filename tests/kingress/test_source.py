@@ -87,8 +87,13 @@ def test_an_invalid_spec_names_the_field_and_keeps_the_routes(bad, text, compat)
     assert after.list(VIRTUAL_SERVICE) == served.list(VIRTUAL_SERVICE)
 
 
-def test_a_kingress_that_becomes_private_is_unpublished_even_if_it_is_invalid():
-    private = kingress("web", local_rule(splits=[split(percent=5), split(percent=5)]))
+@pytest.mark.parametrize(
+    "splits",
+    [[split(percent=5)] * 2, [split(percent="all")], [split(percent=5)] * 3000],
+    ids=["wrong sum", "malformed", "oversized"],
+)
+def test_a_kingress_that_becomes_private_is_unpublished_even_if_it_is_invalid(splits):
+    private = kingress("web", local_rule(splits=splits))
     assert list_public_hosts(simulate(*edit(simulate(kingress()), private))) == set()
 
 

@@ -236,6 +236,16 @@ def parse_rules(obj: Raw) -> tuple[Rule, ...]:
         return ()
 
 
+def has_only_local_rules(obj: Raw) -> bool:
+    """Return whether all rules are cluster-local. The spec may be malformed or oversized."""
+    match obj.get("spec"):
+        case {"rules": list(rules)} if rules:
+            return all(
+                isinstance(rule, dict) and rule.get("visibility") == CLUSTER_LOCAL for rule in rules
+            )
+    return False
+
+
 def compute_hash(spec: Spec, ref: Ref) -> str:
     """Return Knative's digest of a spec: SHA-256 of its Go JSON, namespace and name."""
     text = msgspec.json.encode(spec, order="deterministic").replace(b'{"hosts":[],', b"{")

@@ -73,15 +73,16 @@ class _Reconciler:
 
     def run(self) -> Outcome:
         is_deleted = is_terminating(self._obj)
+        if ingresses.has_only_local_rules(self._obj):
+            self._base = replace(self._base, keep=replace(self._base.keep, remove_public=True))
+        if not is_deleted and (exceeded := limits.find_violation(self._obj)):
+            return self._reject([problems.report_invalid(self._ref, *exceeded)])
         try:
             ingress = ingresses.parse(self._obj)
         except ingresses.IngressTypeError as error:
             if is_deleted:
                 return replace(self._base, finalizers=Finalizers(remove=(FINALIZER,)))
-            cause = limits.find_violation(self._obj) or (error.path, error.problem)
-            return self._reject([problems.report_invalid(self._ref, *cause)])
-        if ingress.rules and all(rule.is_local for rule in ingress.rules):
-            self._base = replace(self._base, keep=replace(self._base.keep, remove_public=True))
+            return self._reject([problems.report_invalid(self._ref, error.path, error.problem)])
         try:
             return self._finalize(ingress) if is_deleted else self._serve(ingress)
         except TranslationError as error:
@@ -97,8 +98,7 @@ class _Reconciler:
         return replace(self._base, shared=shared, finalizers=Finalizers(remove=(FINALIZER,)))
 
     def _serve(self, ingress: KIngress) -> Outcome:
-        exceeded = limits.find_violation(self._obj)
-        violations = [exceeded] if exceeded else ingress_validation.validate(ingress)
+        violations = ingress_validation.validate(ingress)
         if invalid := [problems.report_invalid(self._ref, *item) for item in violations]:
             return self._reject(invalid)
         ingress, moved = hosts.hide_local_hosts(ingress, self._reads)

@@ -11,10 +11,10 @@ def format_timestamp(when: datetime) -> str:
 
 
 def compute_remaining(seconds: float, start: datetime, now: datetime) -> float:
-    """Return how much is left of a period whose start the control plane recorded.
+    """Return the remaining seconds of a delay that began at a timestamp from the control plane.
 
-    The control plane's clock may be ahead of ours. A start that lies a whole period or more in the
-    future is ignored, so that a wrong clock cannot cause a long wait.
+    The result tolerates clock skew. It is 0 if `start` is `seconds` or more in the future, so that
+    a wrong clock cannot cause a long wait.
     """
     age = (now - start).total_seconds()
     return seconds - age if abs(age) < seconds else 0.0

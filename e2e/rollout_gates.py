@@ -15,7 +15,7 @@ from e2e.addons import chart, manifests, monitoring
 from e2e.bed import poll
 from e2e.bed.bed import Bed
 from e2e.load.loop import BackgroundLoop
-from e2e.load.traffic import ANY_HOST, Traffic
+from e2e.load.traffic import ANY_HOST, TIMEOUT_SECONDS, Traffic
 from e2e.mesh.scenarios import build_model
 from e2e.terminal import Terminal
 from ingressctl.api.kserve import rollouts
@@ -37,7 +37,7 @@ class Rollout:
         self.bed, self.shell, self.name, self.mode = bed, shell, name, mode
         self.annotations = {rollouts.PLAN_ANNOTATION: yaml.safe_dump(PLAN)}
         host = f"{name}-default.example.com"
-        versions = ("v1", "good", "slow")
+        versions = ("v1", "good", "slow", "hanging")
         self.traffic = Traffic(
             manifests.LOAD_BALANCER, host, versions, rate=20, backend_host=ANY_HOST
         )
@@ -76,9 +76,9 @@ class Rollout:
         assert result
         return result
 
-    def read_status(self) -> list[dict[str, Any]]:
+    def read_status(self, window: str = "8s") -> list[dict[str, Any]]:
         """Return the variants that `canary status` reports."""
-        flags = f"-n default -ojson --window 8s --prometheus-url {monitoring.URL}"
+        flags = f"-n default -ojson --window {window} --prometheus-url {monitoring.URL}"
         output = self.shell.run(f"ingressctl canary {self.name} status {flags}")
         return list(json.loads(output)["variants"])
 
@@ -116,3 +116,20 @@ class Scenarios:
             assert "IC7203" not in {one["code"] for one in shell.check()}
         assert not [one for one in rollout.traffic.failures if '"broken"' not in one.text]
         chart.check_controllers(bed)
+
+    @second_hop.each_mode
+    def test_a_hanging_canary_is_rolled_back(self, bed: Bed, shell: Terminal, mode: str) -> None:
+        """The canary never answers half of its requests, and their clients give up."""
+        rollout = Rollout(bed, shell, f"hang-{mode.lower()}", mode)
+        with rollout.serve():
+            rollout.traffic.timeout = 2
+            result = rollout.run("hanging", HANG_EVERY="2")
+            assert (result.phase, result.step) == ("RolledBack", 1), result
+            assert "gate error-rate: " in result.message
+            assert "is above 0.01" in result.message
+            rollout.traffic.timeout = TIMEOUT_SECONDS
+
+            result = rollout.run("good")
+            assert result.phase == "Succeeded", result
+            (serving,) = (one for one in rollout.read_status("10m") if one["desired"])
+            assert serving["errorRate"] == 0

@@ -34,7 +34,7 @@ class Failure(NamedTuple):
 class Traffic:
     """Sends requests for `host` to the gateway at `address` between `start` and `stop`.
 
-    `host`, `headers` and `versions` (the versions allowed to respond) may be changed while it runs.
+    `host`, `headers`, `timeout` and `versions` (those allowed to respond) may change while it runs.
     `backend_host` is the Host header that the backend must receive, if the gateway rewrites it.
     """
 
@@ -52,6 +52,7 @@ class Traffic:
         self.host = host
         self.versions = frozenset(versions)
         self.headers = dict(headers or {})
+        self.timeout = TIMEOUT_SECONDS
         self.sent = 0
         self.failures: list[Failure] = []
         self._answered: list[str] = []
@@ -66,7 +67,6 @@ class Traffic:
         """Start sending requests."""
         self._session = aiohttp.ClientSession(
             connector=aiohttp.TCPConnector(limit=0, force_close=not self._keep_alive),
-            timeout=aiohttp.ClientTimeout(total=TIMEOUT_SECONDS),
         )
         self._sending = asyncio.create_task(self._send())
 
@@ -112,7 +112,10 @@ class Traffic:
     async def _post(self, host: str) -> tuple[int, str]:
         url = f"http://{self._address}{PATH}"
         async with self._session.post(
-            url, data=BODY, headers={"Host": host, **self.headers}
+            url,
+            data=BODY,
+            headers={"Host": host, **self.headers},
+            timeout=aiohttp.ClientTimeout(self.timeout),
         ) as response:
             return response.status, await response.text()
 

@@ -4,7 +4,7 @@ One port serves HTTP/1.1, WebSockets, server-sent events, cleartext HTTP/2 and g
 connection's first bytes. After SIGTERM it fails its readiness probe but keeps serving until DRAIN
 seconds have passed and no request is in flight. It is configured by the environment variables PORT,
 GRPC_PORT (an identical second port), DRAIN, READY_AFTER, and the STATUS and DELAY of HTTP/1.1 echo
-responses.
+responses. With HANG_EVERY=N, every Nth POST gets no response.
 """
 
 from __future__ import annotations
@@ -41,6 +41,8 @@ class Echo:
         self._drain = float(os.environ.get("DRAIN", "1"))
         self._status = int(os.environ.get("STATUS", "200"))
         self._delay = float(os.environ.get("DELAY", "0"))
+        self._hang_every = int(os.environ.get("HANG_EVERY", "0"))
+        self._posts = 0
         self._failing = False
         self._busy = 0
         self._calls: set[asyncio.Transport] = set()
@@ -79,6 +81,9 @@ class Echo:
             "/events": _handle_events,
             "/v1/chat/completions": self._handle_chat,
         }
+        self._posts += request.method == "POST"
+        if self._hang_every and request.method == "POST" and self._posts % self._hang_every == 0:
+            return _wait_for_disconnect
         return special.get(request.path, self._handle_echo)
 
     async def _handle_ready(self, request: web.Request) -> web.Response:
@@ -133,6 +138,12 @@ class Echo:
             status=self._status,
             headers=headers,
         )
+
+
+async def _wait_for_disconnect(request: web.Request) -> web.Response:
+    while request.transport is not None and not request.transport.is_closing():
+        await asyncio.sleep(0.1)
+    return web.Response(status=500)
 
 
 async def _handle_events(request: web.Request) -> web.StreamResponse:

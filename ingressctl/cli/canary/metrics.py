@@ -3,8 +3,10 @@
 from __future__ import annotations
 
 import asyncio
+import math
 from collections.abc import Mapping
 from dataclasses import dataclass, field
+from datetime import UTC, datetime
 from typing import TYPE_CHECKING, Annotated
 
 import typer
@@ -96,9 +98,13 @@ def _query_prometheus(flags: MetricsFlags, target: Target, description: Descript
 
     found = backend_series.locate(description, target.context.settings, target.context.providers)
     series = {name: one.series for name, one in found.items()}
-    usage = asyncio.run(request_counts.query_usage(flags.prometheus, series, flags.seconds))
+    seconds = flags.seconds
+    if target.context.on_cluster and (start := backend_series.find_start(description)):
+        elapsed = (datetime.now(UTC) - start).total_seconds()
+        seconds = min(seconds, max(1, math.floor(elapsed)))
+    usage = asyncio.run(request_counts.query_usage(flags.prometheus, series, seconds))
     problem = next((one for one in found.values() if one.problem), None)
     if problem is None or any(one.requests for one in usage.values()):
-        return Observation(flags.seconds, usage)
+        return Observation(seconds, usage)
     remedy = f"; {problem.remedy}" if problem == backend_metrics.SHARED else ""
-    return Observation(flags.seconds, usage, note=problem.problem + remedy)
+    return Observation(seconds, usage, note=problem.problem + remedy)

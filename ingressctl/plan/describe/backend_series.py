@@ -3,19 +3,24 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
+from contextlib import suppress
+from datetime import UTC, datetime
 
 from ingressctl.api.formats import request_metrics
+from ingressctl.api.formats.mappings import get_mapping
+from ingressctl.api.refs import Ref
 from ingressctl.core import backend_metrics
 from ingressctl.core.backend_metrics import Measurement
-from ingressctl.core.kinds import KNATIVE_SERVICE
+from ingressctl.core.kinds import DEPLOYMENT, KNATIVE_SERVICE
 from ingressctl.core.model import Service
 from ingressctl.core.provider import Provider
 from ingressctl.core.second_hop import envoy_hop
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Reader
+from ingressctl.core.status import conditions
 from ingressctl.core.values import replace
 from ingressctl.plan.describe.inspector import Description
-from ingressctl.plan.describe.traffic_splits import TrafficSplit
+from ingressctl.plan.describe.traffic_splits import REVISION, TrafficSplit
 
 
 def locate(
@@ -39,6 +44,31 @@ def locate(
             )
             found[name] = replace(routed, series=tuple(dict.fromkeys(series)))
     return found
+
+
+def find_start(description: Description) -> datetime | None:
+    """Return the time from which the series count only the current models, if it is known.
+
+    A new model keeps its predecessor's Service, and on Envoy Gateway its position in the route.
+    """
+    times = [description.rollout.serving_since] if description.rollout else []
+    for split in description.splits:
+        namespace = split.owner.namespace
+        times += (_find_model_start(namespace, one.backend, description) for one in split.shares)
+    return max(filter(None, times), default=None)
+
+
+def _find_model_start(namespace: str, backend: str, description: Description) -> datetime | None:
+    """Return when a revision became ready, or a Deployment last replaced a pod for a new spec."""
+    for kind, condition, field in (
+        (REVISION, "Ready", "lastTransitionTime"),
+        (DEPLOYMENT, "Progressing", "lastUpdateTime"),
+    ):
+        status = get_mapping(description.snapshot.get(Ref(*kind, namespace, backend)), "status")
+        with suppress(ValueError):
+            text = str(conditions.get_condition(status, condition).get(field))
+            return datetime.fromisoformat(text).astimezone(UTC)
+    return None
 
 
 def _locate_routed(

@@ -54,6 +54,11 @@ def test_queries_measure_only_the_backend(tmp_path, provider, canary, other):
         request_metrics.build_error_rate(series, 60): 250,
         request_metrics.build_latency(series, 60, 75): 300,
     }
+    check(tmp_path, [*build_input(canary, 3, 1, fast=2), *build_input(other, 1, 50, 51)], expected)
+
+
+def check(tmp_path, inputs, expected):
+    """Assert the value of each query in thousandths, two minutes into series of 10 s steps."""
     checks = [
         {
             "expr": f"round(1000 * ({query}))",
@@ -62,9 +67,48 @@ def test_queries_measure_only_the_backend(tmp_path, provider, canary, other):
         }
         for query, value in expected.items()
     ]
-    inputs = [*build_input(canary, 3, 1, fast=2), *build_input(other, 1, 50, fast=51)]
     case = {"interval": "10s", "input_series": inputs, "promql_expr_test": checks}
     (tmp_path / "test.yaml").write_text(yaml.safe_dump({"tests": [case]}))
     command = ["promtool", "test", "rules", tmp_path / "test.yaml"]
     done = subprocess.run(command, capture_output=True, text=True, check=False)
     assert done.returncode == 0, done.stdout + done.stderr
+
+
+def build_counters(**values):
+    name = 'envoy_cluster_name="a"'
+    labels = {"xx": f'{name},envoy_response_code_class="2"'}
+    return [
+        {"series": f"envoy_cluster_upstream_rq_{key}{{{labels.get(key, name)}}}", "values": text}
+        for key, text in values.items()
+    ]
+
+
+COUNTERS = {
+    "half of the requests hang": ({"total": "0+20x20", "xx": "0+10x20", "active": "0x20"}, 500),
+    "every request hangs": ({"total": "0+20x20", "active": "5x20"}, 1000),
+    "streams stay open": ({"total": "0+10x20", "xx": "0+10x20", "active": "0+10x20"}, 0),
+    "slow responses pile up": ({"total": "0+10x20", "xx": "0+1x20", "active": "0+9x20"}, 0),
+    "retries succeed": ({"total": "0+12x20", "xx": "0+10x20", "retry": "0+2x20"}, 0),
+    "the first response is late": ({"total": "0x8 90+10x9", "xx": "_x9 90+10x9"}, 0),
+    "an earlier model hung": ({"total": "0+50x4 210+10x15", "xx": "0x4 10+10x15"}, 0),
+    "Envoy restarted": ({"total": "900+10x8 5+10x9", "xx": "400+10x8 5+10x9"}, 0),
+}
+
+
+@pytest.mark.parametrize("name", COUNTERS)
+def test_only_requests_that_end_without_a_response_are_errors(tmp_path, name):
+    values, rate = COUNTERS[name]
+    query = request_metrics.build_error_rate([request_metrics.select_envoy_cluster("a")], 60)
+    check(tmp_path, build_counters(**values), {f"round({query}, 0.1)": rate})
+
+
+def test_abandoned_requests_are_slower_than_every_bucket(tmp_path):
+    inputs = [*build_input(list_envoy_series("a"), 10, 0, 10), *build_counters(total="0+20x20")]
+    query = request_metrics.build_latency([request_metrics.select_envoy_cluster("a")], 60, 75)
+    check(tmp_path, inputs, {query: 500})
+
+
+def test_istio_reports_abandoned_requests_with_the_code_0(tmp_path):
+    series = [one.replace("503", "0") for one in list_istio_series("a")]
+    query = request_metrics.build_error_rate([request_metrics.select_istio_service("ns", "a")], 60)
+    check(tmp_path, build_input(series, 1, 1, 1), {query: 500})

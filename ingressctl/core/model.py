@@ -315,11 +315,13 @@ class Jwt(Value, frozen=True):
     """Further issuers whose tokens are accepted instead. `Access.jwts` lists all of them."""
 
 
-class RateLimit(Value, frozen=True):
+class RateLimit(Value, frozen=True, omit_defaults=True):
     """A number of requests per second, minute or hour."""
 
     requests: int
     seconds: int
+    is_shared: bool = False
+    """Whether the gateway's pods divide the limit. Otherwise each of them allows all of it."""
 
 
 class Access(Value, frozen=True):

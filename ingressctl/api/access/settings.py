@@ -39,7 +39,7 @@ _UNITS = {"s": 1, "m": 60, "min": 60, "h": 3600, **PERIODS}
 _JWT_FORMAT = (
     "expected a JSON object with issuer, audiences, and jwksUri or jwksSecret, or a list of them"
 )
-_RATE = re.compile(r"([1-9][0-9]{0,6}) ?/ ?([a-z]+)")
+_RATE = re.compile(r"([1-9][0-9]{0,6}) ?/ ?([a-z]+)( +shared)?")
 
 
 class SettingError(ValueError):
@@ -88,13 +88,21 @@ class JwtConfig(ClosedModel):
         return self
 
 
+class Rate(NamedTuple):
+    """A number of requests per period, for each gateway pod or shared between them."""
+
+    requests: int
+    seconds: int
+    is_shared: bool
+
+
 class AccessSettings(NamedTuple):
-    """An object's parsed annotations. A limit is a number of requests and a period in seconds."""
+    """An object's parsed annotations."""
 
     api_keys: str | None
     jwt: tuple[JwtConfig, ...] | None
-    limit: tuple[int, int] | None
-    client_limit: tuple[int, int] | None
+    limit: Rate | None
+    client_limit: Rate | None
     in_cluster: bool | None
 
 
@@ -166,14 +174,14 @@ def _parse_issuer(value: object, position: str) -> JwtConfig:
         raise ValueError(f"{field}{pydantic_errors.get_message(detail)} ({_JWT_FORMAT})") from None
 
 
-def _parse_rate(text: str) -> tuple[int, int]:
+def _parse_rate(text: str) -> Rate:
     match = _RATE.fullmatch(text)
     if match is None or match[2] not in _UNITS or int(match[1]) > MAX_REQUESTS:
         raise ValueError(
             f"{text[:100]!r} is not a rate; use 1 to {MAX_REQUESTS} requests per second, minute "
-            "or hour, such as 600/minute"
+            "or hour, such as 600/minute, or 600/minute shared for all gateway pods together"
         )
-    return int(match[1]), _UNITS[match[2]]
+    return Rate(int(match[1]), _UNITS[match[2]], is_shared=bool(match[3]))
 
 
 def _parse_boolean(text: str) -> bool:

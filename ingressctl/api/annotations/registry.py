@@ -86,7 +86,7 @@ ANNOTATIONS = (
         kinds=(*ROUTED, *LLM_SERVICE),
         parse=partial(access.parse_value, access.RATE_LIMIT),
         example="100/second",
-        description="Limit the request rate on each gateway pod",
+        description="Limit the request rate on each gateway pod, or with `shared` on all together",
         page="guides/authentication.md#rate-limits",
         access="limit",
     ),

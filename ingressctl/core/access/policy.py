@@ -93,7 +93,7 @@ def describe(access: Access) -> str:
         name for name, is_set in (("API key", access.api_keys), ("JWT", access.jwt)) if is_set
     )
     limits = (
-        f"{limit.requests}/{periods[limit.seconds]}{scope}"
+        f"{limit.requests}/{periods[limit.seconds]}{' shared' if limit.is_shared else ''}{scope}"
         for limit, scope in ((access.limit, ""), (access.client_limit, " per client"))
         if limit
     )

@@ -52,6 +52,16 @@ class GatewayOptions(Record):
 
     access_log: bool = False
 
+    response_metrics: bool = False
+    """Whether the responses to clients are counted by route and status code."""
+
+    max_replicas: int = 0
+    """The most pods that the proxies' local cluster can have. 0 means that they have no local
+    cluster, so each applies a shared rate limit in full."""
+
+    has_shared_limits: bool = False
+    """Whether the listeners have the filters for shared rate limits."""
+
     https_port: int = 0
     internal_https_port: int = 0
 

@@ -16,7 +16,7 @@ from ingressctl.api.refs import Ref
 from ingressctl.core.model import Route, Target
 from ingressctl.core.snapshot import Snapshot
 from ingressctl.providers.envoy import host_bindings, names
-from ingressctl.providers.envoy.access import enforcement
+from ingressctl.providers.envoy.access import enforcement, rate_limits
 from ingressctl.providers.envoy.access.keyring import Keyring
 from ingressctl.providers.envoy.access.verifier_set import VerifierSet
 from ingressctl.providers.envoy.host_bindings import HostBinding, HostKey
@@ -138,6 +138,7 @@ class SnapshotBuilder:
             self.certificates.set_route_secret(host_key, self._find_route_secret(host_key, hosts))
             self.certificates.set_served(host_key, is_served=bool(hosts))
             self._listeners.set_models(host_key, has_models=_has_models(hosts))
+            self._listeners.set_shared_limits(host_key, has_any=_has_shared_limits(hosts))
         for upstream in affected:
             changes.update(self._sync_upstream(upstream))
         changes.update(self._sync_local_listener(touched, affected))
@@ -396,6 +397,11 @@ def _serialize(resource: Message) -> bytes:
 
 def _has_models(hosts: Hosts) -> bool:
     return any(bindings[0].group.dispatch for _, bindings in hosts)
+
+
+def _has_shared_limits(hosts: Hosts) -> bool:
+    policies = (binding.route.access for _, bindings in hosts for binding in bindings)
+    return any(map(rate_limits.has_shared_limit, policies))
 
 
 def _is_local(host_key: HostKey) -> bool:

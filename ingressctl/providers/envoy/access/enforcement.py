@@ -19,23 +19,20 @@ from ingressctl.providers.envoy import names
 from ingressctl.providers.envoy.access import authentication, key_servers, rate_limits
 from ingressctl.providers.envoy.access.keyring import Keyring
 from ingressctl.providers.envoy.host_bindings import HostBinding
+from ingressctl.providers.envoy.options import GatewayOptions
 from ingressctl.providers.envoy.security import authorization
 
 _METADATA = "ingressctl.access"
 _ANONYMOUS = authentication.build_per_route(None)
 
 
-def build_filters(listener: str) -> dict[str, Message]:
-    """Return a listener's filters by name. A gateway hop was checked where it entered.
-
-    The client's limit comes first, so that its refused requests cost the other clients nothing.
-    """
+def build_filters(listener: str, options: GatewayOptions) -> dict[str, Message]:
+    """Return a listener's filters by name. A gateway hop was checked where it entered."""
     if listener == names.LOCAL:
         return {}
-    limits = (names.CLIENT_LIMIT_FILTER, names.SERVICE_LIMIT_FILTER)
     return {
         names.AUTHN_FILTER: authentication.build_listener_filter(),
-        **{name: rate_limits.build_listener_filter(name) for name in limits},
+        **rate_limits.build_listener_filters(options),
     }
 
 
@@ -81,7 +78,9 @@ def protect(
     access: Access,
     host: components.VirtualHost,
     bindings: Sequence[HostBinding],
+    *,
     keyring: Keyring,
+    options: GatewayOptions,
 ) -> Iterator[components.Route]:
     """Apply a policy to some routes of a host.
 
@@ -101,7 +100,7 @@ def protect(
         if route.match.prefix.startswith(f"{ACME_PATH}/"):
             yield _authenticate(_build_challenge_route(route), _ANONYMOUS)
         route.metadata.filter_metadata[_METADATA]["policy"] = description
-        rate_limits.set_limits(route, access)
+        rate_limits.set_limits(route, access, options)
         if access.requires_credentials:  # each filter removes only the header that it accepted
             route.request_headers_to_remove.extend(policy.KEY_HEADERS)
         yield _authenticate(route, settings)

@@ -1,4 +1,4 @@
-"""Request limits and access logging for listeners that accept client connections."""
+"""Request limits, access logs and response metrics for listeners that accept client connections."""
 
 from __future__ import annotations
 
@@ -6,11 +6,13 @@ from collections.abc import Mapping
 from datetime import timedelta
 
 from envoy.config.accesslog.v3 import accesslog_pb2
+from envoy.extensions.access_loggers.stats.v3 import stats_pb2
 from envoy.extensions.access_loggers.stream.v3 import stream_pb2
 from envoy.extensions.filters.network.http_connection_manager.v3 import (
     http_connection_manager_pb2 as hcm,
 )
 
+from ingressctl.api.knative.ingresses import HASH_HEADER
 from ingressctl.providers.envoy.options import GatewayOptions
 from ingressctl.providers.envoy.upstream import backpressure
 
@@ -60,4 +62,23 @@ def build_access_log(
     stdout.log_format.json_format.update({**_LOG_FIELDS, **(extra or {}), "listener": listener})
     log = accesslog_pb2.AccessLog(name="envoy.access_loggers.stdout")
     log.typed_config.Pack(stdout, deterministic=True)
+    return log
+
+
+def build_response_counter() -> accesslog_pb2.AccessLog:
+    """Build a logger that counts what clients get, by route and status code.
+
+    The statistics of a cluster lack the gateway's own responses, such as 401 and 429, and the
+    requests whose client left first, which have the code 0 here. Knative's probes are left out.
+    """
+    tags = [
+        {"name": "route", "value_format": "%ROUTE_NAME%"},
+        {"name": "code", "value_format": "%RESPONSE_CODE%"},
+    ]
+    counter = {"stat": {"name": "responses", "tags": tags}, "value_fixed": {"value": 1}}
+    log = accesslog_pb2.AccessLog(name="envoy.access_loggers.stats")
+    header = log.filter.header_filter.header
+    header.name, header.present_match = HASH_HEADER, False
+    config = stats_pb2.Config(stat_prefix="gateway", counters=[counter])
+    log.typed_config.Pack(config, deterministic=True)
     return log

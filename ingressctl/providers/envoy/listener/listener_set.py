@@ -33,6 +33,7 @@ class ListenerSet:
         self._options = options
         self._is_stale = True
         self._model_hosts: set[HostKey] = set()
+        self._sharing_hosts: set[HostKey] = set()
         self._plain: dict[str, listener_pb2.Listener] = {}
         self._selection: Selection = {}
         self._server_names: dict[str, list[HostKey]] = {}
@@ -53,6 +54,16 @@ class ListenerSet:
         if has_models != (host_key in self._model_hosts):
             self._model_hosts ^= {host_key}
             self._is_stale = True
+
+    def set_shared_limits(self, host_key: HostKey, *, has_any: bool) -> None:
+        """Record whether a host needs the filters for shared rate limits.
+
+        They are added on demand, because a proxy from an older chart has no local cluster and
+        would reject a listener that has them.
+        """
+        if has_any != (host_key in self._sharing_hosts):
+            self._sharing_hosts ^= {host_key}
+            self._is_stale |= len(self._sharing_hosts) == int(has_any)  # the first or the last
 
     def build_updates(self) -> Iterator[Update]:
         """Yield the resources that may have changed since the last call."""
@@ -85,6 +96,8 @@ class ListenerSet:
         address, options = self._address, self._options
         if self._model_hosts:
             options = replace(options, has_model_host=True)
+        if self._sharing_hosts and options.max_replicas:
+            options = replace(options, has_shared_limits=True)
         yield names.PUBLIC, listeners.build_public_listener(self._port, address, options)
         if options.internal_port:
             yield names.LOCAL, listeners.internal(address, options)

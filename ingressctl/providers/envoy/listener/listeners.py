@@ -145,6 +145,8 @@ def _build_chain(
     else:
         downstream.apply_limits(http, options)
         enforcement.add_challenge(http)
+        if options.response_metrics:
+            http.access_log.append(downstream.build_response_counter())
     has_models = options.has_model_host and name == names.PUBLIC
     if options.access_log:
         extra = telemetry.LOG_FIELDS if has_models else {}
@@ -224,7 +226,7 @@ def _build_http_filters(listener: str, options: GatewayOptions) -> list[manager.
         filters[names.CORS_FILTER] = cors_pb2.Cors()
     if options.get_authorization(is_public=listener == names.PUBLIC):
         filters[names.AUTHZ_FILTER] = authorization.build_discovery()
-    for name, config in enforcement.build_filters(listener).items():
+    for name, config in enforcement.build_filters(listener, options).items():
         filters[name] = config
         if has_models and name == names.AUTHN_FILTER:  # so that a 429 is counted for its client
             filters[names.MEMBER_FILTER] = model_scripts.build_filter(names.MEMBER_FILTER)

@@ -82,7 +82,9 @@ def build_route_configuration(
             if access or authorizer:
                 routes = authorization.add_probe_responses(routes)
             if access:
-                routes = enforcement.protect(routes, access, host, bindings, keyring)
+                routes = enforcement.protect(
+                    routes, access, host, bindings, keyring=keyring, options=options
+                )
             host.routes.extend(authorization.add_exemptions(routes) if authorizer else routes)
         if authorizer:
             authorization.describe_host(host, bindings[0])

@@ -121,6 +121,10 @@ class CertificateSelector:
         yield from self._replaced
         yield from (item for item in current if item[0] not in gateway)
 
+    def list_results(self) -> tuple[LoadResult, ...]:
+        """Return the state of every Secret in use."""
+        return tuple(self._secrets.values())
+
     def restore(self, stored: Iterable[tuple[Ref, Certificate]]) -> None:
         """Load the certificates that a previous process served, unless their Secret is unused."""
         for ref, certificate in stored:

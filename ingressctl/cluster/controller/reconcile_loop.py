@@ -28,6 +28,7 @@ from ingressctl.cluster.controller.restore_gate import RestoreGate
 from ingressctl.cluster.controller.rollout_driver import RolloutDriver
 from ingressctl.cluster.controller.route_publisher import BACKEND_KINDS, RoutePublisher, RouteSink
 from ingressctl.cluster.controller.secret_loader import SecretLoader, SecretUser
+from ingressctl.cluster.controller.service_reporter import ServiceReporter
 from ingressctl.cluster.controller.status_delay import StatusDelay
 from ingressctl.cluster.controller.writer import (
     NotLeaderError,
@@ -197,6 +198,7 @@ class Controller:
             allowed_registries=options.allowed_registries,
         )
         yield self._prober
+        yield ServiceReporter(self.metrics.services, self.cache)
         if options.self_signed_secret:
             yield SelfSignedIssuer(
                 client,
@@ -496,5 +498,7 @@ def _is_ready(status: Mapping[str, object], result: ReconcileResult) -> bool | N
     """Return None for a stopped service, whose missing routes must not raise an alert."""
     if conditions.get_status(status, "Stopped") == "True":
         return None
+    if conditions.get_status(status, "PredictorReady") == "False":
+        return False  # the routes of a service with a canary stay, although they lead nowhere
     kind = result.outcome.ready_condition
     return not kind or conditions.get_status(status, kind) == "True"

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import Counter as TallyCounter
-from collections.abc import Iterable, Mapping
+from collections.abc import Callable, Iterable, Mapping
 from typing import NamedTuple
 
 from prometheus_client import CollectorRegistry, Counter, Gauge, Histogram, generate_latest
@@ -13,6 +13,7 @@ from prometheus_client.registry import Collector
 
 from ingressctl.api.refs import Ref
 from ingressctl.cluster.telemetry.rollout_metrics import RolloutCollector
+from ingressctl.cluster.telemetry.service_metrics import ServiceCollector
 from ingressctl.cluster.workqueue import WorkQueue
 from ingressctl.core import findings
 from ingressctl.core.model import Route, Service
@@ -97,6 +98,11 @@ class Metrics:
         self.list_failing = self._add_gauge(
             "ingressctl_list_failing", "1 if listing the kind fails.", ("group", "kind")
         )
+        self.namespace_unreadable = self._add_gauge(
+            "ingressctl_namespace_unreadable",
+            "1 for each kind that cannot be listed in a tenant's namespace.",
+            ("namespace", "group", "kind"),
+        )
         self.held_services = self._add_gauge(
             "ingressctl_mass_change_held_services",
             "Services that would lose hosts by a change that awaits approval.",
@@ -106,6 +112,8 @@ class Metrics:
         self.registry.register(self.routes)
         self.rollouts = RolloutCollector()
         self.registry.register(self.rollouts)
+        self.services = ServiceCollector()
+        self.registry.register(self.services)
 
     def register_controller(self, controller: str, workers: int) -> None:
         """Set a controller's worker count and initialize its counters to 0."""
@@ -117,6 +125,15 @@ class Metrics:
     def register_queue(self, queue: WorkQueue, controllers: tuple[str, ...]) -> None:
         """Export the state of the work queue on every scrape."""
         self.registry.register(_QueueCollector(queue, controllers))
+
+    def register_xds_server(self, is_serving: Callable[[], bool]) -> None:
+        """Export the state of the xDS server on every scrape."""
+        text = "1 if this replica sends configuration to the built-in gateway."
+        self._add_gauge("ingressctl_xds_serving", text, ()).set_function(is_serving)
+
+    def register_certificates(self, list_expiries: Callable[[], Mapping[Ref, float]]) -> None:
+        """Export the expiry of the built-in gateway's certificates on every scrape."""
+        self.registry.register(_CertificateCollector(list_expiries))
 
     def render(self) -> bytes:
         """Return all metrics in the Prometheus text format."""
@@ -166,6 +183,24 @@ class _QueueCollector(Collector):
         )
 
 
+class _CertificateCollector(Collector):
+    """Collects the expiry of each TLS Secret in use."""
+
+    def __init__(self, list_expiries: Callable[[], Mapping[Ref, float]]) -> None:
+        self._list_expiries = list_expiries
+
+    def collect(self) -> Iterable[Metric]:
+        """Yield the metric family."""
+        family = GaugeMetricFamily(
+            "ingressctl_gateway_certificate_expiry_timestamp_seconds",
+            "Expiry of a certificate of the built-in gateway; 0 if it is missing or unusable.",
+            labels=("namespace", "secret"),
+        )
+        for ref, expiry in self._list_expiries().items():
+            family.add_metric((ref.namespace, ref.name), expiry)
+        yield family
+
+
 def _build_gauge_family(name: str, text: str, label: str, values: Mapping[str, float]) -> Metric:
     family = GaugeMetricFamily(name, text, labels=(label,))
     for key, value in values.items():
@@ -210,6 +245,7 @@ class _RouteCollector(Collector):
     def collect(self) -> Iterable[Metric]:
         """Yield the metric families, sorted by name."""
         yield self._collect_findings()
+        yield self._collect_object_findings()
         yield self._collect_readiness()
         yield self._collect_weights()
 
@@ -224,6 +260,22 @@ class _RouteCollector(Collector):
         )
         for labels, number in sorted(counts.items()):
             family.add_metric(labels, number)
+        return family
+
+    def _collect_object_findings(self) -> Metric:
+        family = GaugeMetricFamily(
+            "ingressctl_object_findings",
+            "The errors and warnings of an object.",
+            labels=("namespace", "name", "kind", "code", "level", "title"),
+        )
+        for ref, sample in tuple(self._samples.items()):
+            counts = TallyCounter(
+                (finding.code, findings.get_level(finding), findings.get_definition(finding).title)
+                for finding in sample.findings
+                if findings.is_warning_or_error(finding)
+            )
+            for labels, number in counts.items():
+                family.add_metric((ref.namespace, ref.name, ref.kind, *labels), number)
         return family
 
     def _collect_readiness(self) -> Metric:

@@ -81,7 +81,7 @@ def find(
         shares = tuple(_list_ingress_shares(node.obj, snapshot))
         return (TrafficSplit(node.ref, shares),) if shares else ()
     knative_splits = tuple(
-        TrafficSplit(item.ref, _list_revision_shares(item.obj, snapshot))
+        TrafficSplit(item.ref, list_revision_shares(item.obj, snapshot))
         for item in node.walk()
         if item.obj is not None
         and (
@@ -209,7 +209,7 @@ def _list_status_shares(service: InferenceService, progress: Progress | None) ->
         yield _build_share(entry, desired, entry.get("percent") or 0, ready_state.UNREPORTED)
 
 
-def _list_revision_shares(obj: Raw, snapshot: Snapshot) -> tuple[Share, ...]:
+def list_revision_shares(obj: Raw, snapshot: Snapshot) -> tuple[Share, ...]:
     """Return the traffic targets, and the newest revision if it is not ready to become one."""
     shares = tuple(_list_knative_shares(obj, snapshot))
     newest = {"revisionName": (obj.get("status") or {}).get("latestCreatedRevisionName")}

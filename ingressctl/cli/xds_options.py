@@ -119,6 +119,15 @@ class XdsFlags:
             "JWT keys (repeatable). * means all.",
         ),
     ] = field(default_factory=list)
+    gateway_secret_namespaces_from: Annotated[
+        str,
+        typer.Option(
+            "--gateway-secret-namespaces-from",
+            metavar="CONFIGMAP",
+            help="ConfigMap in --config-namespace whose key `namespaces` lists more namespaces "
+            "like --gateway-tls-namespace. Changes to it need no restart.",
+        ),
+    ] = ""
     gateway_service: Annotated[
         str,
         typer.Option(
@@ -275,6 +284,23 @@ class XdsFlags:
             help="Make the built-in gateway log each request to stdout as JSON.",
         ),
     ] = DEFAULTS.access_log
+    gateway_response_metrics: Annotated[
+        bool,
+        typer.Option(
+            "--gateway-response-metrics",
+            help="Make the built-in gateway count its responses by route and status code.",
+        ),
+    ] = DEFAULTS.response_metrics
+    gateway_max_replicas: Annotated[
+        int,
+        typer.Option(
+            "--gateway-max-replicas",
+            metavar="N",
+            min=0,
+            help="The most pods that divide a shared rate limit. Their bootstrap must name a "
+            "local cluster. With 0, each pod applies the whole limit.",
+        ),
+    ] = DEFAULTS.max_replicas
     gateway_authz_address: Annotated[
         str,
         typer.Option(
@@ -346,10 +372,15 @@ def apply_flags(plan: ManagerConfig, flags: XdsFlags) -> ManagerConfig:
         raise CommandError.of("--second-hop needs the provider envoy", "add it to --providers")
     if settings.has_llm_services and PROVIDER not in plan.providers:
         raise CommandError.of("--llm-services needs the provider envoy", "add it to --providers")
-    namespaces = tuple(flags.gateway_tls_namespace) if PROVIDER in plan.providers else ()
-    if "*" in namespaces:
-        namespaces = ("",)
-    return replace(plan, settings=settings, secret_namespaces=namespaces)
+    if PROVIDER not in plan.providers:
+        return replace(plan, settings=settings, secret_namespaces=())
+    namespaces = tuple(flags.gateway_tls_namespace)
+    return replace(
+        plan,
+        settings=settings,
+        secret_namespaces=("",) if "*" in namespaces else namespaces,
+        secret_namespaces_config_map=flags.gateway_secret_namespaces_from,
+    )
 
 
 def build_server(plan: ManagerConfig, flags: XdsFlags) -> RouteServer | None:
@@ -396,6 +427,8 @@ def build_options(flags: XdsFlags) -> GatewayOptions:
         stream_idle_timeout_seconds=flags.gateway_stream_idle_timeout_seconds,
         upstream_idle_timeout_seconds=flags.gateway_upstream_idle_timeout_seconds,
         access_log=flags.gateway_access_log,
+        response_metrics=flags.gateway_response_metrics,
+        max_replicas=flags.gateway_max_replicas,
         trusted_hops=flags.gateway_trusted_hops or (1 if cidrs else 0),
         trusted_cidrs=cidrs,
         https_port=flags.gateway_https_port,

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from dataclasses import replace
 from pathlib import Path
 from urllib.parse import urlsplit
 
@@ -103,19 +102,6 @@ async def test_proxies_are_not_answered_from_a_list_that_is_forbidden(
         assert listener.at_first is None
         server.forbidden.clear()
         assert all((await eventually("answered", lambda: listener.at_first)).values())
-
-
-async def test_a_forbidden_namespace_stops_no_write_in_others_and_loses_no_route(
-    server: ApiServer, kubeconfig: Path
-) -> None:
-    listener, given = Listener(), replace(envoy(), namespaces=("team-a", "team-b"))
-    server.closed.add("team-b")
-    server.put(builders.service("iris"))
-    async with fake_controllers.run(server), running_replica(kubeconfig, given, listener):
-        await wait_until_ready(server)
-        assert listener.at_first is None, "its models may run on: proxies keep their routes"
-        server.closed.clear()
-        await eventually("answered", lambda: listener.at_first)
 
 
 async def test_recreated_service_inherits_no_routes(server: ApiServer, kubeconfig: Path) -> None:

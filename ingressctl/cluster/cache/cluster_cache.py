@@ -80,6 +80,8 @@ class ClusterCache:
         self._states: dict[tuple[Kind, str], InformerState] = {}
         self.incomplete: frozenset[KindScope] = frozenset()
         """Kinds and namespaces for which the store may have missing or stale objects."""
+        self.isolated: frozenset[KindScope] = frozenset()
+        """The part of `incomplete` that concerns only a tenant, whose objects are not cached."""
         self._served: set[Kind] = set()
         self._not_served: set[Kind] = set()
         """Kinds that were found not to be served. They stay absent during an API outage."""
@@ -102,8 +104,8 @@ class ClusterCache:
 
     @property
     def has_synced(self) -> bool:
-        """Whether every kind has been listed, or is known to be absent or forbidden."""
-        return all(state in ("live", "absent", "forbidden") for state in self._states.values())
+        """Whether every kind has been listed, or is known to be absent or unreadable."""
+        return not any(state in _UNSYNCED_STATES for state in self._states.values())
 
     @property
     def unsynced_kinds(self) -> tuple[str, ...]:
@@ -117,14 +119,33 @@ class ClusterCache:
         return self._states
 
     def has_complete_lists(self, kinds: Container[Kind]) -> bool:
-        """Return whether these kinds are completely listed in every watched namespace."""
-        return not any(scope[:2] in kinds for scope in self.incomplete)
+        """Return whether these kinds are completely listed in all but isolated namespaces."""
+        return not any(scope[:2] in kinds for scope in self.incomplete - self.isolated)
+
+    def is_server_healthy(self) -> bool:
+        """Return whether the API server answers the watches outside the tenants' namespaces."""
+        informers = (informer for group in self._informers.values() for informer in group)
+        return not any(one.state in _UNSYNCED_STATES for one in informers if not one.is_tenant)
+
+    def list_gaps(self, namespace: str) -> frozenset[KindScope]:
+        """Return the incomplete lists that matter to the objects of a namespace."""
+        if not self.isolated:
+            return self.incomplete
+        return self.incomplete - {scope for scope in self.isolated if scope[2] != namespace}
 
     def register(self, informer: Informer) -> None:
         """Register an informer that must sync before the cache counts as synced."""
         key = (informer.resource.identity, informer.namespace)
         self._states[key] = self._informers.setdefault(key, {})[informer] = informer.state
         self._update_incomplete()
+
+    def unregister(self, informer: Informer) -> None:
+        """Remove the objects of a stopped informer, the only one for its kind and namespace."""
+        key = (informer.resource.identity, informer.namespace)
+        del self._states[key], self._informers[key]
+        self._update_incomplete()
+        for ref in self.known(informer.resource, informer.namespace):
+            self.remove(ref, "")
 
     async def start(self) -> None:
         """Enqueue all objects and start enqueuing changes. Call after the initial sync."""
@@ -277,8 +298,13 @@ class ClusterCache:
         self.incomplete = frozenset(
             (*kind, namespace or None)
             for (kind, namespace), state in self._states.items()
-            if state in ("forbidden", "failing", "starting")
+            if state in ("forbidden", "failing", "starting", "isolated")
             or (state == "absent" and kind in self._served)
+        )
+        self.isolated = frozenset(
+            (*kind, namespace)
+            for (kind, namespace), state in self._states.items()
+            if state == "isolated"
         )
 
     def _reconfigure(self) -> None:

@@ -2,13 +2,15 @@
 
 An informer recovers by itself from dropped or stalled streams, expired resourceVersions,
 throttling, missing CRDs and missing permissions. Cached objects are kept in the meantime.
+The exception is a tenant's namespace, which is isolated rather than allowed to hold up the others.
 """
 
 from __future__ import annotations
 
 import asyncio
 import contextlib
-from collections.abc import AsyncIterator
+import time
+from collections.abc import AsyncIterator, Callable
 from typing import Literal, Protocol
 
 from ingressctl.api.records import Record
@@ -27,9 +29,10 @@ from ingressctl.core.kinds import Resource
 from ingressctl.core.store import serialization
 from ingressctl.core.store.serialization import ObjectScanner, StoreItem
 
-InformerState = Literal["starting", "live", "absent", "forbidden", "failing"]
+InformerState = Literal["starting", "live", "absent", "forbidden", "failing", "isolated"]
 """`live` has a complete list and `absent` is not served.
 
+`isolated` is a tenant's namespace that cannot be listed, and whose objects have left the cache.
 In the other states the list is missing or stale.
 """
 
@@ -72,12 +75,15 @@ class InformerTiming(Record):
     first_retry: float = 0.2
     max_retry: float = 30.0
     catch_up_timeout: float = 10.0
+    isolation_delay: float = 45.0
+    """How long the errors in a tenant's namespace may be transient."""
 
 
 class Informer:
     """Lists and watches `resource` in `namespace`, or in all namespaces if it is empty.
 
     If `label` is set, only objects that match this label selector are selected.
+    `is_server_healthy` is given only for a tenant's namespace, and allows its isolation.
     """
 
     def __init__(
@@ -88,6 +94,8 @@ class Informer:
         handler: InformerHandler,
         timing: InformerTiming,
         label: str = "",
+        *,
+        is_server_healthy: Callable[[], bool] | None = None,
     ) -> None:
         self.resource = resource
         self.namespace = namespace
@@ -96,6 +104,8 @@ class Informer:
         self._handler = handler
         self._timing = timing
         self._label = label
+        self._is_server_healthy = is_server_healthy
+        self._failing_since: float | None = None
         self._selector_query = {"labelSelector": label} if label else {}
         self._backoff = Backoff(timing.first_retry, timing.max_retry)
         self.served_versions: frozenset[str] = frozenset()
@@ -106,6 +116,11 @@ class Informer:
         self._interrupt: asyncio.Timeout | None = None
         self._fresh = asyncio.Event()
         self._packer = ObjectScanner(resource.api_version(resource.versions[0]), resource.kind)
+
+    @property
+    def is_tenant(self) -> bool:
+        """Whether the namespace holds only a tenant's objects."""
+        return self._is_server_healthy is not None
 
     @property
     def synced_version(self) -> int:
@@ -128,7 +143,7 @@ class Informer:
         except ApiStatusError as error:
             delay = self._handle_error(error)
         except TransportError as failure:
-            self._set_state("failing", str(failure))
+            self._fail("failing", str(failure))
             delay = self._backoff.next()
         else:
             return 0.0
@@ -140,7 +155,7 @@ class Informer:
         """After a failed list: the kind is not served, or is empty and marked as incomplete."""
         if self.state in ("forbidden", "failing"):
             return not self._handler.known(self.resource, self.namespace, self._label)
-        return self.state == "absent"
+        return self.state in ("absent", "isolated")
 
     @property
     def is_fresh(self) -> bool:
@@ -157,6 +172,10 @@ class Informer:
         if self._interrupt is not None and not self._interrupt.expired():
             self._interrupt.reschedule(0.0)
         await self._fresh.wait()
+
+    def release_waiters(self) -> None:
+        """End a pending `catch_up`, because the informer was stopped and its objects removed."""
+        self._fresh.set()
 
     @contextlib.asynccontextmanager
     async def _allow_interrupt(self) -> AsyncIterator[None]:
@@ -188,6 +207,7 @@ class Informer:
         for ref in self._handler.known(self.resource, self.namespace, self._label):
             if ref not in listed:
                 self._handler.remove(ref, as_of)
+        self._failing_since = None
         self._set_state("live", "")
 
     async def _discover_version(self) -> str:
@@ -227,8 +247,39 @@ class Informer:
         if error.status == api_errors.GONE:
             return self._backoff.next()
         state: InformerState = "forbidden" if error.status == api_errors.FORBIDDEN else "failing"
-        self._set_state(state, error.message)
+        self._fail(state, error.message)
         return self._backoff.next(error.retry_after)
+
+    def _fail(self, state: InformerState, message: str) -> None:
+        """Enter a state of failure, or isolate a tenant's namespace."""
+        if self._is_server_healthy is None or not self._is_server_healthy():
+            self._failing_since = None  # an outage of the API server is not the namespace's fault
+        elif self._failing_since is None:
+            self._failing_since = time.monotonic()
+        if not self._should_isolate(state):
+            self._set_state(state, message)
+            return
+        # Report the gap first, so that no reconcile mistakes the eviction for a deletion.
+        self._set_state("isolated", message)
+        for ref in self._handler.known(self.resource, self.namespace, self._label):
+            self._handler.remove(ref, "")
+
+    def _should_isolate(self, state: InformerState) -> bool:
+        """Return whether to go on without the namespace after this failure."""
+        if not self.is_tenant:
+            return False
+        if self.state == "isolated":
+            return True
+        since = self._failing_since
+        is_lasting = since is not None and time.monotonic() - since >= self._timing.isolation_delay
+        # The start of the process waits for the first list, and a new leader for a fresh one.
+        is_awaited = not (self._list_version and self.is_fresh)
+        if state == "forbidden":
+            # A stale Secret could keep a revoked key valid. But a starting API server may deny
+            # requests for a moment, so a running controller does not act on the first denial.
+            return is_awaited or is_lasting
+        # After other errors, the cached objects serve for as long as they hold up nothing.
+        return is_awaited and is_lasting
 
     def _set_state(self, state: InformerState, message: str) -> None:
         before, self.state = self.state, state

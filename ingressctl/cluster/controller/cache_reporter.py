@@ -18,6 +18,7 @@ from ingressctl.reconcile.resources import cache_filter
 LOG = logging.getLogger("ingressctl.run")
 
 _ROUTE_SERVER_KINDS = ("Service", "EndpointSlice", "Secret", "ConfigMap")
+_FAILED_STATES = ("forbidden", "failing", "isolated")
 
 
 class CacheReporter:
@@ -39,21 +40,38 @@ class CacheReporter:
 
     def kind(self, resource: Resource, namespace: str, state: InformerState, message: str) -> None:
         """Log an informer's new state and update its metrics."""
-        states = self._states.setdefault(resource, {})
-        states[namespace] = state
-        found, labels = set(states.values()), (resource.group, resource.kind)
-        self._metrics.list_complete.labels(*labels).set(found == {"live"})
-        self._metrics.list_failing.labels(*labels).set(bool(found & {"forbidden", "failing"}))
+        self._states.setdefault(resource, {})[namespace] = state
+        self._update_metrics(resource, namespace)
         keys = {"group": resource.group, "resource": resource.plural, "namespace": namespace}
         if state == "forbidden":
             LOG.error(
                 "access to resource is forbidden; grant get, list and watch",
                 extra={"keys": {**keys, "error": message}},
             )
+        elif state == "isolated":
+            LOG.error(
+                "namespace is gone or unreadable; its models fail closed and the others are served",
+                extra={"keys": {**keys, "error": message}},
+            )
         elif state == "failing":
             LOG.warning("list failed; retrying", extra={"keys": {**keys, "error": message}})
         else:
             LOG.info("listed" if state == "live" else "resource not served", extra={"keys": keys})
+
+    def forget(self, resource: Resource, namespace: str) -> None:
+        """Drop the state of an informer that was stopped."""
+        self._states.setdefault(resource, {}).pop(namespace, None)
+        self._update_metrics(resource, namespace)
+
+    def _update_metrics(self, resource: Resource, namespace: str) -> None:
+        states, labels = self._states[resource], (resource.group, resource.kind)
+        found = set(states.values())
+        self._metrics.list_complete.labels(*labels).set(found <= {"live"})
+        self._metrics.list_failing.labels(*labels).set(not found.isdisjoint(_FAILED_STATES))
+        if states.get(namespace) == "isolated":
+            self._metrics.namespace_unreadable.labels(namespace, *labels).set(1)
+        else:
+            self._metrics.namespace_unreadable.remove(namespace, *labels)
 
     def unreadable(self, ref: Ref, text: str) -> None:
         """Log that an object became unreadable, or readable again if `text` is empty."""

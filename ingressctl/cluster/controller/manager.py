@@ -10,14 +10,17 @@ import asyncio
 import contextlib
 import gc
 import logging
+import math
 import os
 import signal
 import socket
+import time
 import uuid
 from collections.abc import Callable, Coroutine, Iterator, Sequence
 from functools import cache, partial
 from typing import TYPE_CHECKING, Any
 
+from ingressctl.api.refs import Ref
 from ingressctl.cluster.cache.informers import Informer
 from ingressctl.cluster.client.connection import KubeOptions
 from ingressctl.cluster.client.rest import RequestObserver, RestClient
@@ -25,22 +28,26 @@ from ingressctl.cluster.controller.cache_reporter import CacheReporter
 from ingressctl.cluster.controller.last_valid_store import GatewayState, LastValidStore
 from ingressctl.cluster.controller.leader_election import LeaderElector
 from ingressctl.cluster.controller.manager_config import (
+    CertificateHolder,
     ManagerConfig,
     RouteServer,
     build_admission_config,
     build_options,
+    list_shared_namespaces,
     list_watches,
     needs_kserve_config,
     resolve_settings,
 )
 from ingressctl.cluster.controller.reconcile_loop import Controller
+from ingressctl.cluster.controller.secret_watches import SecretWatches
 from ingressctl.cluster.telemetry.events import EventRecorder
 from ingressctl.cluster.telemetry.health import HealthServer
 from ingressctl.cluster.telemetry.metrics import Metrics
 from ingressctl.cluster.webhook.metrics import WebhookMetrics
 from ingressctl.cluster.webhook.service import AdmissionService
 from ingressctl.cluster.webhook.thread import AdmissionThread
-from ingressctl.reconcile.resources import cache_filter, rbac
+from ingressctl.core.kinds import CONFIG_MAP, SECRET, Resource
+from ingressctl.reconcile.resources import cache_filter, kinds, rbac
 
 if TYPE_CHECKING:
     from ingressctl.cluster.pki.rotation import CertificateRotator
@@ -57,6 +64,13 @@ CPU time at startup.
 
 SHUTDOWN_GRACE_SECONDS = 0.5
 """Time that in-flight writes get to finish before the Lease is released."""
+
+XDS_READINESS_SECONDS = 5.0
+"""How long the start of the xDS server may delay the readiness of a replica that serves webhooks.
+
+The API server calls only ready pods. The short wait keeps an ordinary rolling update from removing
+the last replica that serves the proxies.
+"""
 
 
 async def run(
@@ -131,10 +145,15 @@ class _Manager:
             route_sink=route_server,
         )
         self._last_valid = self._create_last_valid_store()
-        self._informers = tuple(self._create_informers())
+        self._informers = tuple(self._create_informer(*watch) for watch in list_watches(config))
+        self._secret_watches = self._create_secret_watches()
         self._admission = self._create_admission(create_client)
-        self._started = False
+        self._started_at = math.inf
         self._catch_up_task: asyncio.Task[None] | None = None
+        if route_server is not None:
+            metrics.register_xds_server(lambda: not route_server.unready)
+        if isinstance(route_server, CertificateHolder):
+            metrics.register_certificates(route_server.list_certificate_expiries)
 
     async def run(self) -> None:
         """Run all components until a signal arrives, then shut them down in order."""
@@ -173,6 +192,8 @@ class _Manager:
 
     def _create_components(self) -> Iterator[Coroutine[Any, Any, None]]:
         yield from map(self._run_informer, self._informers)
+        if self._secret_watches is not None:
+            yield self._secret_watches.run(self._stop)
         yield self._recorder.run()
         yield self._run_controller()
         if self._route_server is not None:
@@ -192,6 +213,8 @@ class _Manager:
     async def _run_controller(self) -> None:
         """Run the controller once the cache has synced and the ConfigMap exists."""
         cluster_cache = self._controller.cache
+        if self._secret_watches is not None:
+            await self._secret_watches.started.wait()
         while not cluster_cache.has_synced:
             await asyncio.sleep(0.02)
         if self._last_valid is not None:
@@ -206,7 +229,7 @@ class _Manager:
             await asyncio.sleep(0.2)
         gc.collect(1)  # a full collection would delay the Lease renewal
         gc.freeze()
-        self._started = True
+        self._started_at = time.monotonic()
         if self._route_server is not None:
             self._route_server.start(cluster_cache.store, self._controller.requeue)
         await self._controller.run()
@@ -259,19 +282,34 @@ class _Manager:
     def _is_election_enabled(self) -> bool:
         return self._config.elect and not self._config.options.dry_run
 
-    def _create_informers(self) -> Iterator[Informer]:
-        """Create and register an informer for each watched kind and namespace."""
-        for resource, namespace, label in list_watches(self._config):
-            informer = Informer(
-                self._client,
-                resource,
-                namespace,
-                self._controller.cache,
-                self._config.timing,
-                label,
-            )
-            self._controller.cache.register(informer)
-            yield informer
+    def _create_informer(self, resource: Resource, namespace: str, label: str = "") -> Informer:
+        """Create an informer, and register it with the cache."""
+        cluster_cache = self._controller.cache
+        is_shared = namespace in list_shared_namespaces(self._config, self._namespace)
+        informer = Informer(
+            self._client,
+            resource,
+            namespace,
+            cluster_cache,
+            self._config.timing,
+            label,
+            is_server_healthy=None if is_shared else cluster_cache.is_server_healthy,
+        )
+        cluster_cache.register(informer)
+        return informer
+
+    def _create_secret_watches(self) -> SecretWatches | None:
+        name, secrets = self._config.secret_namespaces_config_map, kinds.BY_IDENTITY[SECRET]
+        watched = {one.namespace for one in self._informers if one.resource.identity == SECRET}
+        if not name or "" in watched:
+            return None
+        return SecretWatches(
+            Ref(*CONFIG_MAP, self._config.settings.config_namespace, name),
+            self._controller.cache,
+            watched=watched,
+            create_informer=partial(self._create_informer, secrets),
+            on_stop=lambda informer: self._cache_reporter.forget(secrets, informer.namespace),
+        )
 
     def _may_write(self) -> bool:
         if self._config.options.dry_run:
@@ -296,9 +334,11 @@ class _Manager:
         """Refresh every cache before the first write: stale data would undo the previous
         leader's work, and could publish a service that has become private."""
         async with asyncio.TaskGroup() as group:
-            lists = [group.create_task(informer.catch_up()) for informer in self._informers]
+            added = self._secret_watches.informers if self._secret_watches else ()
+            informers = (*self._informers, *added)
+            lists = [group.create_task(informer.catch_up()) for informer in informers]
             while (await asyncio.wait(lists, timeout=self._config.timing.catch_up_timeout))[1]:
-                stale = {one.resource.plural for one in self._informers if not one.is_fresh}
+                stale = {one.resource.plural for one in informers if not one.is_fresh}
                 LOG.warning(
                     "the new leader does not write until these resources have been listed",
                     extra={"keys": {"resources": sorted(stale)}},
@@ -314,11 +354,14 @@ class _Manager:
     def _list_unready_reasons(self) -> Sequence[str]:
         proxies = self._route_server.unready if self._route_server is not None else ""
         webhooks = self._admission.service.unready if self._admission is not None else ""
+        is_overdue = time.monotonic() - self._started_at > XDS_READINESS_SECONDS
+        if self._admission is not None and is_overdue:
+            proxies = ""
         return [reason for reason in (self._describe_startup_wait(), proxies, webhooks) if reason]
 
     def _describe_startup_wait(self) -> str:
         """Return the reason why reconciling has not started, or "" once it has."""
-        if self._started:
+        if self._started_at < math.inf:
             return ""
         if not self._controller.cache.has_synced:
             return f"caches not synced: {', '.join(self._controller.cache.unsynced_kinds)}"

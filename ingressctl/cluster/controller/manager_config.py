@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from dataclasses import replace
-from typing import Protocol
+from typing import Protocol, runtime_checkable
 
 import msgspec
 
@@ -55,6 +55,15 @@ class RouteServer(RouteSink, Protocol):
         ...
 
 
+@runtime_checkable
+class CertificateHolder(Protocol):
+    """A route server that also sends certificates to its proxies."""
+
+    def list_certificate_expiries(self) -> Mapping[Ref, float]:
+        """Return the expiry of each TLS Secret in use as a Unix time. Any thread may call this."""
+        ...
+
+
 class ManagerConfig(Record):
     """The manager's configuration.
 
@@ -80,6 +89,8 @@ class ManagerConfig(Record):
     request_seconds: float = 30.0
     secret_namespaces: tuple[str, ...] = ()
     """The namespaces whose Secrets are watched for the built-in gateway's certificates."""
+    secret_namespaces_config_map: str = ""
+    """The ConfigMap in the configuration's namespace that lists further ones."""
     webhook: WebhookOptions | None = None
 
     @property
@@ -152,6 +163,18 @@ def list_watches(config: ManagerConfig) -> Iterator[tuple[Resource, str, str]]:
     return ((*key, selector) for key, several in selectors.items() for selector in several)
 
 
+def list_shared_namespaces(config: ManagerConfig, own: str) -> frozenset[str]:
+    """Return the watched namespaces that all tenants depend on; "" is a cluster-wide watch."""
+    settings = config.settings
+    services = (
+        settings.activator_service,
+        settings.gateway_service,
+        settings.gateway_internal_service,
+    )
+    of_services = (service.partition("/")[0] for service in services)
+    return frozenset({"", own, settings.config_namespace, settings.knative_namespace, *of_services})
+
+
 def build_admission_config(
     config: ManagerConfig, options: WebhookOptions, namespace: str
 ) -> AdmissionConfig:
@@ -172,6 +195,7 @@ def build_admission_config(
         mutates_pods=config.mutates_pods,
         own_namespace=namespace,
         namespaces=config.namespaces,
+        shared_namespaces=list_shared_namespaces(config, namespace),
         watches=[
             (resource, scope)
             for resource, scope, _ in list_watches(config)

@@ -439,7 +439,7 @@ class Controller:
     def _build_apply_context(self, result: ReconcileResult) -> planner.ApplyContext:
         return planner.ApplyContext(
             settle=self._options.settle,
-            incomplete=self.cache.incomplete,
+            incomplete=self.cache.list_gaps(result.ref.namespace),
             unacknowledged=self._publisher.find_unacknowledged(result),
             held=self._publisher.find_draining(result),
             probed=self._prober.get_result(result.ref),

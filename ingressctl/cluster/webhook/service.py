@@ -40,6 +40,8 @@ class AdmissionConfig(Record, kw_only=True):
     own_namespace: str
     namespaces: tuple[str, ...]
     """The namespaces whose objects are reviewed; empty means all."""
+    shared_namespaces: frozenset[str] = frozenset({""})
+    """The watched namespaces that must be readable. The others are tenants'."""
     watches: Sequence[tuple[Resource, str]]
     """The resources to cache, each with its namespace."""
     timing: InformerTiming
@@ -106,7 +108,15 @@ class AdmissionService:
         cache, never = self._cache, asyncio.Event()
         async with asyncio.TaskGroup() as group:
             for resource, namespace in self._config.watches:
-                informer = Informer(client, resource, namespace, cache, self._config.timing)
+                is_shared = namespace in self._config.shared_namespaces
+                informer = Informer(
+                    client,
+                    resource,
+                    namespace,
+                    cache,
+                    self._config.timing,
+                    is_server_healthy=None if is_shared else cache.is_server_healthy,
+                )
                 cache.register(informer)
                 group.create_task(informer.run(never))
             while not cache.has_synced:

@@ -7,7 +7,7 @@ from collections.abc import Container, Iterable, Iterator, Sequence
 from dataclasses import replace
 from typing import get_args
 
-from ingressctl.api.refs import MAPPINGS, Raw, kind_of, labels_of, ref_of
+from ingressctl.api.refs import MAPPINGS, Raw, annotations_of, kind_of, labels_of, ref_of
 from ingressctl.core.kinds import DEPLOYMENT
 from ingressctl.core.settings import Part, Settings
 from ingressctl.core.snapshot import Snapshot
@@ -16,9 +16,12 @@ from ingressctl.core.source.permissions import Feature
 from ingressctl.plan.manifests.values import get_list, get_mapping
 from ingressctl.reconcile.resources import rbac
 
+SECRET_NAMESPACES = "ingressctl.dev/secret-namespaces"
+"""The annotation of a controller's Deployment that repeats the chart's list of such namespaces."""
+
 _OPERATIONAL_FLAGS = re.compile(
     r"log-|health-|metrics-|leader-|lease-|mass-change-|prometheus-|resync-|watch-|webhook-|workers"
-    r"|xds-|gateway-access-log"
+    r"|xds-|gateway-access-log|gateway-response-metrics|gateway-max-replicas"
 )
 """The flags that cannot change where a request goes."""
 
@@ -93,15 +96,20 @@ def parse(deployment: Raw) -> InstalledController:
     pod = get_mapping(deployment, "spec", "template", "spec")
     flags = _Flags(map(str, _find_container(deployment).get("args", ())))
     providers = flags.split("providers", flags.get("provider"))
+    listed = annotations_of(deployment).get(SECRET_NAMESPACES, "").split()
+    secret_namespaces = (*flags.split("gateway-tls-namespace"), *listed)
+    features = set(_list_features(flags, providers))
+    if secret_namespaces:
+        features.add(rbac.GATEWAY_TLS)
     return InstalledController(
         ref,
         service_account=pod.get("serviceAccountName") or "default",
-        features=frozenset(_list_features(flags, providers)),
+        features=frozenset(features),
         providers=providers,
         provider=flags.get("provider"),
         config_namespace=flags.get("config-namespace", ref.namespace),
         namespaces=flags.split("namespace"),
-        tls_namespaces=flags.split("gateway-tls-namespace"),
+        tls_namespaces=secret_namespaces,
         reads_cluster_scoped=not (flags.has("namespace") and flags.has("no-cluster-scoped")),
         beside_kserve=bool(flags.get("beside")),
         controllers=tuple(map(str.lower, flags.split("controllers"))),
@@ -132,7 +140,13 @@ def list_routing_changes(before: Raw, after: Raw) -> list[str]:
     flags = [_Flags(map(str, container.get("args", ()))) for container in (old, new)]
     names = flags[0].list_differences(flags[1])
     image = ["image"] if old.get("image") != new.get("image") else []
-    return [*image, *(f"--{name}" for name in names if not _OPERATIONAL_FLAGS.match(name))]
+    listed = {annotations_of(obj).get(SECRET_NAMESPACES, "") for obj in (before, after)}
+    secrets = ["gateway.secretNamespaces"] if len(listed) > 1 else []
+    return [
+        *image,
+        *secrets,
+        *(f"--{name}" for name in names if not _OPERATIONAL_FLAGS.match(name)),
+    ]
 
 
 def _list_features(flags: _Flags, providers: Iterable[str]) -> Iterator[Feature]:
@@ -154,5 +168,3 @@ def _list_features(flags: _Flags, providers: Iterable[str]) -> Iterator[Feature]
     )
     if flags.has("webhook-configuration"):
         yield rbac.ISSUES_WEBHOOK_CERTIFICATES
-    if flags.has("gateway-tls-namespace"):
-        yield rbac.GATEWAY_TLS

@@ -137,6 +137,14 @@ class EnvoyFleet:
         """Call `report` with all TLS Secrets in use whenever they change."""
         self._resources.certificates.on_use = report
 
+    def list_certificate_expiries(self) -> Mapping[Ref, float]:
+        """Return the expiry of each TLS Secret in use as a Unix time, or 0 if it serves nothing."""
+        return {
+            secret: certificate.not_after.timestamp() if certificate else 0.0
+            for secret, certificate, error in self._resources.certificates.list_results()
+            if certificate or error
+        }
+
     def set_certificates(self, data: Mapping[str, bytes], host: str) -> None:
         """Switch to the certificates and CAs in `data`; `host` is the TLS server name."""
         self._credentials.renew(data, host)

@@ -62,7 +62,7 @@ def list_messages(*arguments):
     findings = json.loads(run("check", *arguments, "--assume", "ready", "-o", "json").out)[
         "findings"
     ]
-    return [item["message"] for item in findings if item["code"].startswith("IC580")]
+    return [item["message"] for item in findings if item["code"].startswith("IC58")]
 
 
 @pytest.mark.parametrize("provider", GATEWAYS)
@@ -110,6 +110,16 @@ def test_an_expired_certificate_is_reported_before_any_service_exists(check, pro
     expired = CA.issue_secret("kserve", "tls", "*.example.com", days=-2)
     (message,) = check([*GATEWAYS[provider], expired], provider)
     assert "its certificate expired on 20" in message
+
+
+@pytest.mark.parametrize("is_managed", [False, True])
+def test_a_certificate_is_reported_two_weeks_before_it_expires(check, is_managed):
+    spec = {"secretName": "tls", "dnsNames": ["*.example.com"]}
+    issuer = [obj("cert-manager.io/v1", "Certificate", "models", "kserve", spec=spec)] * is_managed
+    for days, count in ((13, 1), (15, 0)):
+        secret = CA.issue_secret("kserve", "tls", "*.example.com", days=days)
+        messages = check([*GATEWAYS["envoy"], *issuer, secret], "envoy")
+        assert ["its certificate expires on 20" in text for text in messages] == [True] * count
 
 
 def test_a_secret_annotation_with_a_namespace_is_reported(check):

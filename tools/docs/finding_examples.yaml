@@ -1258,6 +1258,12 @@ IC5804:
     permit: ReferenceGrant
     namespace: other
 
+IC5880:
+  test: tests/cli/test_certificates.py::test_a_certificate_is_reported_two_weeks_before_it_expires[False]
+  subject: Secret kserve/tls
+  args:
+    date: '2027-01-11'
+
 IC5901:
   test: tests/repros/test_repros.py::test_answer[destination-rules-merge]
   subject: DestinationRule payments/b-tls

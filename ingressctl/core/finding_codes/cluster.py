@@ -124,7 +124,8 @@ DEFINITIONS = (
         "error",
         "controller lacks a permission",
         "ServiceAccount {account} may not {verbs} {target}",
-        "run helm upgrade to restore the chart's roles, or grant the permission",
+        "run helm upgrade to restore the chart's roles; if the namespace was deleted, first remove "
+        "it from the values namespaces and gateway.secretNamespaces",
     ),
     FindingDefinition(
         codes.CONFIG_NOT_FOUND,
@@ -295,6 +296,13 @@ DEFINITIONS = (
         "reference to another namespace not permitted",
         "{text}",
         "create a {permit} in namespace {namespace}, or add the existing one to the input",
+    ),
+    FindingDefinition(
+        codes.CERTIFICATE_EXPIRES_SOON,
+        "warning",
+        "certificate expires soon",
+        "its certificate expires on {date}, and clients will then refuse to connect",
+        "renew it and update the Secret, or find out why cert-manager has not renewed it",
     ),
     FindingDefinition(
         codes.KNATIVE_SERVING_IS_RUNNING,

@@ -7,6 +7,8 @@ the Secret. If the snapshot has neither, the certificate is assumed to cover its
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping
+from contextlib import suppress
+from datetime import timedelta
 from functools import cached_property
 
 from ingressctl.api import dns
@@ -36,6 +38,9 @@ from ingressctl.plan.checks import tls_listeners
 from ingressctl.plan.checks.tls_listeners import TlsListener
 
 CERT_MANAGER_CERTIFICATE: Kind = ("cert-manager.io", "Certificate")
+
+EXPIRY_WARNING = timedelta(days=14)
+"""The chart's alert IngressctlCertificateExpiring has the same threshold."""
 
 
 def check(context: CheckContext) -> Iterator[Finding]:
@@ -124,9 +129,11 @@ class _Coverage:
 
     def _read_names(self, ref: Ref) -> tuple[str, ...] | None:
         """Return the names in a certificate, or None if they are unknown."""
-        if ref in self._requested_names:
-            return self._requested_names[ref]
         secret = self._context.snapshot.get(ref)
+        if ref in self._requested_names:
+            with suppress(certificates.CertificateError):  # cert-manager may yet have to issue it
+                self._check_expiry(ref, certificates.parse_secret(secret or {}))
+            return self._requested_names[ref]
         if secret is None:
             if SECRET in self._context.settings.listed:
                 self.secret_findings.append(
@@ -138,11 +145,16 @@ class _Coverage:
         except certificates.CertificateError as error:
             self.secret_findings.append(Finding.of(codes.UNUSABLE_TLS_SECRET, ref, text=str(error)))
             return None
-        now = self._context.simulation.now
-        if now and certificate.not_after < now:
-            text = f"its certificate expired on {certificate.not_after:%Y-%m-%d}"
-            self.secret_findings.append(Finding.of(codes.UNUSABLE_TLS_SECRET, ref, text=text))
+        self._check_expiry(ref, certificate)
         return certificate.dns_names
+
+    def _check_expiry(self, ref: Ref, certificate: certificates.Certificate) -> None:
+        now, date = self._context.simulation.now, f"{certificate.not_after:%Y-%m-%d}"
+        if now and certificate.not_after < now:
+            text = f"its certificate expired on {date}"
+            self.secret_findings.append(Finding.of(codes.UNUSABLE_TLS_SECRET, ref, text=text))
+        elif now and certificate.not_after < now + EXPIRY_WARNING:
+            self.secret_findings.append(Finding.of(codes.CERTIFICATE_EXPIRES_SOON, ref, date=date))
 
     @cached_property
     def _requested_names(self) -> Mapping[Ref, tuple[str, ...]]:

@@ -161,11 +161,9 @@ def test_describe_finds_the_failing_pod_and_names_missing_permissions(
         "ImagePullBackOff: container kserve-container: no such image"
     )
     assert "Managed by:  kubectl, kubectl-patch (status)" in done.stdout
-    assert (
-        "no permission to list httproutes.gateway.networking.k8s.io in all namespaces "
-        "(using only namespace team)" in done.stderr
-    )
-    assert "no permission to list configmaps in namespace kserve (skipped)" in done.stderr
+    (denial,) = (line for line in done.stderr.splitlines() if "permission" in line)
+    assert "no permission to list configmaps, " in denial
+    assert "using only namespace team" in denial
     assert "Traceback" not in done.stderr
 
 
@@ -198,7 +196,9 @@ def test_wait_ends_when_the_status_becomes_ready(
     service(bed, name, "Unknown", "Starting")
     log = tmp_path / "log"
     config = request.getfixturevalue(who)
-    running = begin("wait", f"isvc/{name}", "--timeout", f"{SECONDS}s", config=config, log=log)
+    running = begin(
+        "wait", f"isvc/{name}", "--timeout", f"{SECONDS}s", "--debug", config=config, log=log
+    )
     service(bed, name, "True", "")
     out, _ = running.communicate(timeout=SECONDS)
     assert running.returncode == 0, log.read_text()

@@ -140,7 +140,7 @@ def test_namespace_scoped_user_gets_routes_and_permission_notices(
     load(api)
     api.only_in = "default"
     config = api.kubeconfig(tmp_path / "config", namespace="default")
-    done = run("get", "routes", "--kubeconfig", config)
+    done = run("get", "routes", "--kubeconfig", config, "--debug")
     assert done.code == 0
     assert "rec-canary-v2-predictor:80" in done.out
     assert (

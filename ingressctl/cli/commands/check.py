@@ -18,7 +18,7 @@ from ingressctl.core.results.outcome import Finding
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Snapshot
 from ingressctl.core.source.installation import Installation
-from ingressctl.plan.checks import finding_report, runner
+from ingressctl.plan.checks import finding_report, runner, unreadable
 from ingressctl.plan.checks.finding_report import Comparison
 from ingressctl.plan.describe import cluster_state
 from ingressctl.plan.installation import controllers
@@ -219,6 +219,9 @@ def _run_checks(
     found = [*runner.collect_findings(simulation, base=raw, settings=settings, installed=installed)]
     found += url_traces.find_failures(simulation, settings, found)
     if installed:
+        found = unreadable.withdraw(
+            found, simulation, base=raw, settings=settings, forbidden=installed.forbidden
+        )
         context = runner.build_context(simulation, base=raw, settings=settings)
         found += cluster_state.check(context, installed)
     return tuple(sorted(dict.fromkeys(found), key=runner.get_sort_key))

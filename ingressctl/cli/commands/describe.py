@@ -13,13 +13,11 @@ from ingressctl.cli.inputs import cluster_reader, command_context
 from ingressctl.cli.inputs.command_context import CommandContext
 from ingressctl.cli.output import console, describe_format
 from ingressctl.cli.output.console import Printer
-from ingressctl.core.kinds import POD, Resource
+from ingressctl.core.kinds import POD
 from ingressctl.core.results.outcome import Finding
 from ingressctl.plan.describe import inspector, probe_failures
 from ingressctl.plan.describe.inspector import Description
 from ingressctl.plan.routing import effective_state
-
-_EVENTS = Resource("events.k8s.io", "Event", "events", ("v1",))
 
 
 @options.command
@@ -99,7 +97,8 @@ def _add_probe_failure(
         return description
     if not probe_failures.describe_probe(description.snapshot.get(cause.ref) or {}):
         return description
-    query = ListRequest(_EVENTS, (cause.ref.namespace,), f"reason={probe_failures.EVENT_REASON}")
+    selector = f"reason={probe_failures.EVENT_REASON}"
+    query = ListRequest(cluster_reader.EVENTS, (cause.ref.namespace,), selector)
     events = cluster_reader.list_objects((query,), base).objects
     if not (failure := probe_failures.find_last_failure(cause.ref, events)):
         return description

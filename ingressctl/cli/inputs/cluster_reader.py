@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 from dataclasses import replace
 from itertools import repeat
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, get_args
 
 from ingressctl.api.formats import durations
 from ingressctl.api.knative import keys
@@ -14,12 +14,15 @@ from ingressctl.api.refs import Raw
 from ingressctl.api.schemas import shapes, statuses
 from ingressctl.cli import options
 from ingressctl.cli.exit_status import CommandError
+from ingressctl.cli.inputs import denials
 from ingressctl.cli.output.console import Printer
-from ingressctl.core.kinds import CONFIG_MAP, SECRET
+from ingressctl.core.kinds import CONFIG_MAP, DEPLOYMENT, ENDPOINT_SLICE, SECRET, Resource
 from ingressctl.core.results.outcome import Origin
 from ingressctl.core.serving import resources as serving
-from ingressctl.core.settings import Settings
+from ingressctl.core.settings import Part, Settings
 from ingressctl.core.snapshot import Kind, Snapshot
+from ingressctl.core.source.permissions import KNATIVE
+from ingressctl.plan.installation import controllers
 from ingressctl.plan.manifests.loader import Diagnostic
 from ingressctl.plan.manifests.overlay import Overlay
 from ingressctl.reconcile.resources import kind_names, kinds
@@ -27,8 +30,11 @@ from ingressctl.sources import registry
 
 if TYPE_CHECKING:
     from ingressctl.cluster.client.connection import KubeOptions
-    from ingressctl.cluster.client.lister import AccessDenial, ListRequest, ListResult
+    from ingressctl.cluster.client.lister import ListRequest, ListResult
 
+USUAL_NAMESPACE = "ingressctl"
+"""The namespace into which the manual installs the chart."""
+EVENTS = Resource("events.k8s.io", "Event", "events", ("v1",))
 HPA = "HorizontalPodAutoscaler"
 WORKLOAD_KINDS = frozenset({HPA, "OpenTelemetryCollector"})
 SKIPPED_KINDS = WORKLOAD_KINDS | frozenset({"EndpointSlice", "Secret"})
@@ -91,7 +97,9 @@ def read(
 
     queries = (*build_queries(settings), *(build_descendant_queries() if with_descendants else ()))
     result = list_objects(queries, base, namespace)
-    report_forbidden(result.refused, printer, are_required=settings.replaces_serving)
+    if any(item.resource.identity == DEPLOYMENT for item in result.refused):
+        result = _add_installation(result, base, settings)
+    denials.report(result.refused, printer, are_required=settings.replaces_serving)
     snapshot = Snapshot.of(skip_malformed(zip(result.objects, repeat(Origin("cluster"))), printer))
     return BaseSnapshot(
         snapshot,
@@ -103,6 +111,30 @@ def read(
         )
         - {item.resource.identity for item in result.refused},
     )
+
+
+def _add_installation(
+    result: ListResult, base: options.BaselineFlags, settings: Settings
+) -> ListResult:
+    """Look for ingressctl's Deployments where the chart's reader role shows them to a tenant."""
+    from ingressctl.cluster.client.lister import ListRequest
+
+    namespaces = tuple(dict.fromkeys((USUAL_NAMESPACE, settings.config_namespace)))
+    selector = "app.kubernetes.io/name=ingressctl"
+    query = ListRequest(kinds.BY_IDENTITY[DEPLOYMENT], namespaces, label_selector=selector)
+    deployments = list_objects((query,), base).objects
+    refused = result.refused
+    # The ConfigMaps that the controller does not read are no loss.
+    if found := controllers.find(Snapshot.of(filter_readable(deployments))):
+        used = {"", *(controller.config_namespace for controller in found)}
+        if any(KNATIVE in controller.features for controller in found):
+            used.add(settings.knative_namespace)
+        refused = tuple(
+            item
+            for item in refused
+            if item.resource.identity != CONFIG_MAP or item.namespace in used
+        )
+    return replace(result, objects=(*result.objects, *deployments), refused=refused)
 
 
 def extend(baseline: BaseSnapshot, result: ListResult, printer: Printer) -> BaseSnapshot:
@@ -155,38 +187,6 @@ def mark_unread(overlaid: Overlay, settings: Settings) -> Overlay:
         text = f"{known[0]}{more}: not used for routing, so not compared with the cluster"
         notices += (Diagnostic(text, "", Origin("inputs")),)
     return replace(overlaid, unread=unread, notices=notices)
-
-
-def report_forbidden(
-    denied: Iterable[AccessDenial], printer: Printer, *, are_required: bool = False
-) -> None:
-    """Report each missing permission and its effect.
-
-    An omitted kind can make the result wrong, so it is a warning that -q does not hide. That is
-    not so for the kinds of optional features, unless `are_required` is set.
-    """
-    for item in denied:
-        if item.resource.identity in kind_names.DETAIL_KINDS and not are_required:
-            continue
-        name = kind_names.format_plural(item.resource)
-        where = f"in namespace {item.namespace}" if item.namespace else "in all namespaces"
-        fallback = _describe_fallback(item)
-        text = f"no permission to {item.verb} {name} {where} ({fallback}): {item.reason}"
-        remedy = f"request {item.verb} permission on {name} {where}"
-        is_optional = item.resource.identity in registry.OPTIONAL and not are_required
-        is_optional |= item.resource in (*kinds.MESH_POLICIES, kinds.LLM_CONFIGS)
-        if item.fallback_namespace or item.verb == "watch" or is_optional:
-            printer.print_notices([Diagnostic(text, remedy, Origin("cluster"))])
-        else:
-            printer.warn(f"{printer.paint_stderr('yellow', 'warning:')} cluster: {text} ({remedy})")
-
-
-def _describe_fallback(item: AccessDenial) -> str:
-    if item.verb == "watch":
-        return "polling instead"
-    return (
-        f"using only namespace {item.fallback_namespace}" if item.fallback_namespace else "skipped"
-    )
 
 
 def filter_readable(objects: Iterable[Raw]) -> Iterator[Raw]:
@@ -252,3 +252,11 @@ def build_descendant_queries() -> tuple[ListRequest, ...]:
         ListRequest(resource, (CURRENT_NAMESPACE,))
         for resource in (*autoscalers, *kind_names.DESCENDANT_RESOURCES)
     )
+
+
+def list_readable_resources() -> Iterator[Resource]:
+    """Yield what any command may list, except Secrets. The chart's reader role grants these."""
+    settings = Settings(write=frozenset(get_args(Part)))
+    queries = (*build_queries(settings), *build_descendant_queries())
+    yield from (query.resource for query in queries)
+    yield from (EVENTS, kinds.LEASES, kinds.BY_IDENTITY[ENDPOINT_SLICE])

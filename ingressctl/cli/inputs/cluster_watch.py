@@ -7,7 +7,7 @@ from collections.abc import Callable
 from ingressctl.api.refs import Ref, ref_of
 from ingressctl.cli import options
 from ingressctl.cli.exit_status import CommandError
-from ingressctl.cli.inputs import cluster_reader
+from ingressctl.cli.inputs import cluster_reader, denials
 from ingressctl.cli.inputs.command_context import CommandContext
 from ingressctl.cli.output.console import Printer
 from ingressctl.core.kinds import (
@@ -58,9 +58,9 @@ def watch(
     reported: set[str] = set()
 
     def handle_update(update: watcher.WatchSnapshot) -> bool:
-        denials = [item for item in update.refused if str(item) not in reported]
-        cluster_reader.report_forbidden(denials, printer)
-        reported.update(map(str, denials))
+        refused = [item for item in update.refused if str(item) not in reported]
+        denials.report(refused, printer)
+        reported.update(map(str, refused))
         forbidden = {item.resource.identity for item in update.refused if item.verb == "list"}
         present = {ref_of(obj): obj for obj in cluster_reader.filter_readable(update.objects)}
         before = context.overlay.snapshot

@@ -22,6 +22,7 @@ from ingressctl.cli.inputs import (
     cluster_domain,
     cluster_reader,
     config_location,
+    denials,
     git_base,
     input_files,
     installation_reader,
@@ -376,7 +377,7 @@ def add_cluster_objects(
 
     queries = (ListRequest(item, (namespace,) if namespace else ()) for item in resources)
     result = cluster_reader.list_objects(queries, base, context.namespace)
-    cluster_reader.report_forbidden(result.refused, printer, are_required=True)
+    denials.report(result.refused, printer, are_required=True)
     known = BaseSnapshot(context.overlay.base, absent=context.settings.absent)
     extended = cluster_reader.extend(known, result, printer)
     return replace(
@@ -630,7 +631,7 @@ def check_config_map(
     remedy = "pass it with -f, or set --config-namespace"
     notice = f"inputs: {state}; using KServe's defaults ({remedy})"
     if is_forbidden:  # the real configuration exists, so the defaults are probably wrong
-        printer.info(f"notice: {notice}")
+        printer.print_denial(notice)
     else:
         printer.assume("KServe's defaults", notice)
 

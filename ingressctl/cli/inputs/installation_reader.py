@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 
 from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.cli import options
-from ingressctl.cli.inputs import cluster_reader
+from ingressctl.cli.inputs import cluster_reader, denials
 from ingressctl.cli.inputs.cluster_reader import BaseSnapshot
 from ingressctl.cli.output.console import Printer
 from ingressctl.core.kinds import CONFIG_MAP, DEPLOYMENT, ENDPOINT_SLICE, Resource
@@ -47,7 +47,7 @@ def use_controller_config(
     notice = f"using the installed controller's configuration in namespace {namespace}"
     printer.assume("the controller's configuration", notice)
     result = _list((kinds.BY_IDENTITY[CONFIG_MAP],), base, namespace)
-    cluster_reader.report_forbidden(result.refused, printer)
+    denials.report(result.refused, printer)
     unused = map(ref_of, baseline.snapshot.list(CONFIG_MAP, settings.config_namespace))
     forbidden = baseline.forbidden | {item.resource.identity for item in result.refused}
     snapshot = baseline.snapshot.overlay(result.objects, without=unused)
@@ -90,7 +90,9 @@ def read(
             unchecked["Knative's own controller"] = "no permission to list its leases"
     endpoints = _list_webhook_endpoints(webhooks or (), base)
     has_config = CONFIG_MAP not in forbidden
-    return Installation(found, denied, webhooks, has_config, unchecked, leases, endpoints)
+    return Installation(
+        found, denied, webhooks, has_config, unchecked, leases, endpoints, forbidden
+    )
 
 
 def _find_denied(

@@ -69,7 +69,7 @@ def add_to_baseline(
     result = cluster_reader.list_objects(requests, flags)
     if result.refused:
         namespaces = ", ".join(sorted({denial.namespace for denial in result.refused}))
-        printer.info(f"notice: no permission to read the TLS Secrets in {namespaces}")
+        printer.print_denial(f"no permission to read the TLS Secrets in {namespaces}")
     return replace(
         baseline,
         snapshot=baseline.snapshot.overlay((*secrets, *result.objects)),

@@ -73,6 +73,7 @@ class Printer:
         self.paint_stderr = Colorizer(should_colorize(output_flags.color, sys.stderr))
         self._printed: set[str] | None = None
         self._deferred: list[str] | None = None
+        self._summarized_level = 0
         self._assumptions: dict[str, str] | None = None
 
     @contextmanager
@@ -146,6 +147,20 @@ class Printer:
     def warn(self, text: str) -> None:
         """Print a line to stderr, even with -q."""
         sys.stderr.write(f"{sanitize(text)}\n")
+
+    def print_denial(
+        self, text: str, *, is_warning: bool = False, is_summary: bool = False
+    ) -> None:
+        """Report a missing permission, unless a summary of at least the same level was printed."""
+        level = 2 if is_warning else 1
+        if level <= self._summarized_level:
+            return
+        if is_summary:
+            self._summarized_level = level
+        if is_warning:
+            self.warn(f"{self.paint_stderr('yellow', 'warning:')} {text}")
+        else:
+            self.info(f"{self.paint_stderr('cyan', 'notice:')} {text}")
 
     def print_notices(self, notes: Iterable[Diagnostic]) -> None:
         """Print notices about the inputs unless -q is set."""

@@ -41,6 +41,10 @@ def format_lines(description: Description, *, now: datetime, origin: str = "") -
     yield format_headline(description)
     if description.cause is not None and description.cause.help:
         yield f"{INDENT}help: {description.cause.help}"
+    if description.outage and description.cause is not None:
+        yield f"{INDENT}also: {description.outage}"
+    elif description.outage:
+        yield f"{INDENT}help: ingressctl check"
     yield from _format_unready_owner(description)
     yield ""
     yield from _format_summary(description, now, origin)
@@ -66,6 +70,8 @@ def format_headline(description: Description) -> str:
             else description.cause.text
         )
         return f"{description.ref} is not ready: {detail or 'no reason reported'}"
+    if description.outage:
+        return f"{description.ref} may not be serving: {description.outage}"
     if description.node.state.status == "True":
         failure = load_failures.find_load_failure(description.obj)
         but = f", but its latest model is not: {failure.text}" if failure else ""
@@ -236,6 +242,7 @@ def to_json(description: Description, *, origin: str = "") -> dict[str, Any]:
             "message": cause.message,
             "help": cause.help,
         },
+        **({"outage": description.outage} if description.outage else {}),
         "paused": description.paused or None,
         "origin": origin,
         "writtenBy": [

@@ -8,7 +8,7 @@ from typing import NamedTuple
 import msgspec
 
 from ingressctl.api.records import Record
-from ingressctl.api.refs import Raw, Ref
+from ingressctl.api.refs import Kind, Raw, Ref
 from ingressctl.core.source.permissions import Feature
 
 
@@ -69,6 +69,8 @@ class Installation(Record):
     """The Leases in Knative's namespace, which are read only if ingressctl is to replace it."""
     webhook_endpoints: tuple[Raw, ...] | None = None
     """The EndpointSlices in the webhooks' namespaces, or None if they were not read."""
+    forbidden: frozenset[Kind] = frozenset()
+    """The kinds that the user may not read."""
 
 
 def get_service_ref(webhook: Raw) -> Ref | None:

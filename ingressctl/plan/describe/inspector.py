@@ -26,8 +26,9 @@ from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.core.status import route_record, route_status
 from ingressctl.core.table import Table
-from ingressctl.plan.checks import activator, runner
+from ingressctl.plan.checks import activator, runner, unreadable
 from ingressctl.plan.describe import (
+    installation_outages,
     load_failures,
     owner_chain,
     pending_edits,
@@ -53,8 +54,6 @@ from ingressctl.reconcile.admission import admission_review
 from ingressctl.reconcile.guard import approval
 from ingressctl.reconcile.pipeline import ReconcileResult
 from ingressctl.reconcile.resources import kind_names
-from ingressctl.reconcile.writes.safe_pruning import list_read_scopes
-from ingressctl.sources.kserve.inferenceservice.podspec import runtime_selection
 
 STATUS = "status"
 DOMAIN_NOT_CLAIMED = "DomainAlreadyClaimed"
@@ -128,6 +127,8 @@ class Description(Record):
     scales: tuple[RevisionScale, ...] = ()
     pending_workloads: tuple[Ref, ...] = ()
     """The workloads that lack an edit of the spec."""
+    outage: str = ""
+    """The outage of the controller or the gateway that the stored status does not reflect."""
 
     @property
     def ref(self) -> Ref:
@@ -203,7 +204,7 @@ def describe(
     )
     node = owner_chain.build_tree(obj, shown, missing=missing)
     reported = _collect_findings(node, root, simulation, snapshot, settings)
-    if result and _has_forbidden_runtimes(result, forbidden):
+    if result and unreadable.lacks_runtime(result, forbidden):
         reported = tuple(item for item in reported if item.code != codes.NO_USABLE_RUNTIME)
     reader = Reader(shown, settings, providers=providers)
     if is_live and (recorded := route_record.read(root)):
@@ -249,6 +250,9 @@ def describe(
         progress,
         revision_scales.find(node, shown),
         tuple(pending),
+        installation_outages.find(node.ref.namespace, snapshot, uses_gateway=bool(extra_tables))
+        if is_live
+        else "",
     )
 
 
@@ -290,12 +294,6 @@ def _find_template_mistakes(
     return admission_review.review(
         manifest, old=None, snapshot=snapshot, settings=settings
     ).warnings
-
-
-def _has_forbidden_runtimes(result: ReconcileResult, forbidden: frozenset[Kind]) -> bool:
-    """Return whether the reconcile looked up runtimes that the user may not read."""
-    unreadable = forbidden & {runtime_selection.NAMESPACED, runtime_selection.CLUSTER}
-    return any(space[:2] in unreadable for space in list_read_scopes(result))
 
 
 def _is_shared(ref: Ref, node: OwnerNode) -> bool:

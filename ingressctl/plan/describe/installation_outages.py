@@ -1,0 +1,41 @@
+"""Find the outages of ingressctl's own pods, during which a stored status proves nothing."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from ingressctl.api.formats.mappings import get_mapping
+from ingressctl.api.refs import Raw, ref_of, uid_of
+from ingressctl.core.kinds import DEPLOYMENT
+from ingressctl.core.snapshot import Snapshot
+from ingressctl.core.source.permissions import WRITES
+from ingressctl.plan.installation import controllers
+
+
+def find(namespace: str, snapshot: Snapshot, *, uses_gateway: bool) -> str:
+    """Describe the outage that affects the services of a namespace, or return ""."""
+    return "; ".join(_list_outages(namespace, snapshot, uses_gateway=uses_gateway))
+
+
+def _list_outages(namespace: str, snapshot: Snapshot, *, uses_gateway: bool) -> Iterator[str]:
+    for controller in controllers.find(snapshot):
+        is_watching = not controller.namespaces or namespace in controller.namespaces
+        if not is_watching or WRITES not in controller.features:
+            continue
+        labels = controllers.build_labels("gateway")
+        for gateway in snapshot.list(DEPLOYMENT, controller.ref.namespace, labels):
+            if uses_gateway and _is_down(gateway):
+                yield f"the gateway ({ref_of(gateway)}) has no ready pod, so requests fail"
+        if _is_down(snapshot.get(controller.ref) or {}):
+            effect = "the gateway does not learn of new pods" if uses_gateway else "edits wait"
+            yield (
+                f"the controller ({controller.ref}) has no ready pod, so the status is not "
+                f"updated and {effect}"
+            )
+
+
+def _is_down(deployment: Raw) -> bool:
+    """A Deployment from a file has no UID, and no status to judge it by."""
+    return bool(uid_of(deployment)) and not get_mapping(deployment, "status").get(
+        "availableReplicas"
+    )

@@ -82,6 +82,7 @@ class ChartEnvoy:
             ("/etc/ingressctl/certificates", str(self.folder)),
             ("/tmp/admin.sock", str(self.folder / "admin.sock")),
             (f"address: {HOST}", "address: 127.0.0.1"),
+            (f"ingressctl-gateway-peers.{charts.NAMESPACE}.svc", "127.0.0.1"),
             ("port_value: 18000", f"port_value: {self._xds}"),
             ("port_value: 8081", f"port_value: {self.health}"),
             ("$(POD_NAMESPACE).$(POD_NAME)", "gateway-0"),

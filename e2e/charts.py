@@ -66,11 +66,17 @@ SETS: Mapping[str, Mapping[str, Any]] = {
         "nodeSelector": {"kubernetes.io/os": "linux"},
         "tolerations": [{"operator": "Exists"}],
         "priorityClassName": "system-cluster-critical",
+        "commonLabels": {"example.com/owner": "platform"},
+        "readerRole": {"groups": ["team-a"]},
         "podLabels": {"team": "serving"},
         "podAnnotations": {"example.com/note": "x"},
         "serviceAccount": {"name": "router", "annotations": {"example.com/role": "x"}},
         "networkPolicy": {"metricsFrom": [{"namespaceSelector": {}}]},
-        "gateway": {"enabled": True, "service": {"annotations": {"example.com/kind": "x"}}},
+        "gateway": {
+            "enabled": True,
+            "service": {"annotations": {"example.com/kind": "x"}},
+            "autoscaling": {"enabled": True},
+        },
     },
 }
 

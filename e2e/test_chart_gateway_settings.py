@@ -4,16 +4,20 @@ from __future__ import annotations
 
 import asyncio
 import json
+import re
 import shutil
 
 import aiohttp
 import pytest
 import yaml
+from aiohttp import web
 
 from e2e import charts
 from e2e.bed import helm
 from e2e.chart_polling import until
 from e2e.gateway_pod import build_rig
+from ingressctl.cli import plugins
+from ingressctl.core.model import Service
 from tests.envoy.backends import HOST, TokenStream, infer, route_to, serve
 
 RELEASED_KEYS = ("enabled", "image", "address", "replicas", "resources", "service")
@@ -137,6 +141,28 @@ def test_the_limits_per_backend_follow_the_memory_limit(gateway, uploads, reques
     args = get_pod(render(**gateway), "ingressctl")["containers"][0]["args"]
     assert f"--gateway-max-backend-uploads={uploads}" in args
     assert f"--gateway-max-backend-requests={requests}" in args
+
+
+async def test_minimal_metrics_keep_what_the_chart_and_the_gates_read():
+    statuses = iter((200, 404, 500))
+
+    async def respond(_):
+        return web.Response(status=next(statuses))
+
+    async with build_rig(minimalMetrics=True) as rig, serve(respond) as address:
+        await route_to(rig, address)
+        await until(lambda: has_readiness(rig, 200))
+        for _ in range(3):
+            await rig.get("/", HOST)
+        url = f"http://127.0.0.1:{rig.gateway.envoy.health_port}/stats/prometheus"
+        async with rig.client.get(url) as response:
+            lines = (await response.text()).splitlines()
+    kept = [line.partition("{")[0] for line in lines if 'envoy_cluster_name="ns/' in line]
+    (series,) = plugins.load_providers()["envoy"].meter.locate(Service("ns", "m"), (), None).series
+    queries = [repr(series), *(path.read_text() for path in (helm.CHART / "files").iterdir())]
+    assert set(re.findall(r"envoy_cluster_upstream\w+", "".join(queries))) <= set(kept)
+    assert len(kept) <= 60
+    assert any(line.startswith("envoy_http_downstream_rq_active") for line in lines)
 
 
 def test_only_the_configured_peers_may_read_the_metrics():

@@ -16,12 +16,21 @@ from e2e.mesh.scenarios import build_model, fetch
 
 PARTS = (beds.CONTROLLERS,)
 PAGE = terminal.ROOT / "docs" / "operations" / "monitoring.md"
-VARIABLES = {"$namespace": "default", "$__rate_interval": "1m"}
+VARIABLES = {"$namespace": "default", "$service": ".+", "$__rate_interval": "1m"}
 UNPROVOKED = {
+    "IngressctlGatewayNotConfigured",
     "IngressctlListFailing",
     "IngressctlMassChangeHeld",
     "IngressctlWebhookCertificateExpiring",
 }
+ON_THE_NODE = {
+    "IngressctlCanaryNotServing",
+    "IngressctlCertificateExpired",
+    "IngressctlCertificateExpiring",
+    "IngressctlGatewayDown",
+    "IngressctlNamespaceUnreadable",
+}
+"""The alerts that test_node_incidents.py provokes. A starting canary may make one pending here."""
 pytestmark = pytest.mark.full
 
 
@@ -58,7 +67,7 @@ def list_dashboard_queries(shell):
     shell.run(terminal.read_block("Dashboard", "sh", PAGE))
     dashboard = json.loads((shell.folder / "dashboard.json").read_text())
     queries = [one["expr"] for panel in dashboard["panels"] for one in panel.get("targets", ())]
-    _, namespaces = dashboard["templating"]["list"]
+    _, namespaces, _ = dashboard["templating"]["list"]
     selector, label = re.fullmatch(r"label_values\((.*), (\w+)\)", namespaces["query"]).groups()
     for name, value in VARIABLES.items():
         queries = [one.replace(name, value) for one in queries]
@@ -73,8 +82,21 @@ def test_a_healthy_release_with_a_stopped_service_raises_no_alert(bed, shell):
     assert fetch("healthy-default.example.com")[0] == 200
     poll.until("no alert is active", lambda: not list_alerts(period="3s"), seconds=30, interval=1)
     for name in UNPROVOKED:
-        measured, _ = re.split(r" [<>] ", list_rules(bed)[name])
+        measured, _ = re.split(r" (?:[<>]|==) ", list_rules(bed)[name])
         assert monitoring.query(measured), name
+
+
+def test_an_upgrade_cannot_remove_the_activator_of_a_live_service(bed, shell):
+    upgrade = "helm upgrade ingressctl templates/chart -n ingressctl --dry-run=server"
+    upgrade += " -f templates/chart/values/standalone.yaml"
+    refusal = shell.run(f"! {upgrade} 2>&1")
+    assert "would remove the activator" in refusal
+    assert "Service/default/healthy-predictor. Set knativeServing.enabled=true" in refusal
+    shell.run(f"{upgrade} --set 'allowRemoval={{activator}}'")
+
+    shell.run(terminal.read_commands("Change a setting")[0])
+    command = terminal.read_block("Change a setting", "sh").strip()
+    assert "name: ingressctl-activator" in shell.run(f"{command} --dry-run=server")
 
 
 def test_faults_raise_their_alerts_and_every_panel_has_data(bed, shell):
@@ -111,7 +133,9 @@ def test_faults_raise_their_alerts_and_every_panel_has_data(bed, shell):
     wait_for_alerts(
         "IngressctlNoLeader", "IngressctlControllerDown", "IngressctlActivatorDisconnected"
     )
-    assert list_alerts(period="1h") == list_rules(bed).keys() - UNPROVOKED
+    assert (
+        list_alerts(period="1h") - ON_THE_NODE == list_rules(bed).keys() - UNPROVOKED - ON_THE_NODE
+    )
 
 
 def _start_from_zero(bed, shell):

@@ -84,6 +84,10 @@ def test_the_tenant_policy_closes_the_first_model_and_limits_the_team(node, shel
     assert shell.check() == []
     as_team = f"--as=member --as-group={TEAM}"
     shell.run(f"kubectl replace --dry-run=server -f <(kubectl get -n {TEAM} isvc -oyaml) {as_team}")
+    for command in ("check", "describe isvc/iris", "get routes"):
+        lines = shell.run(f"ingressctl {command} -n {TEAM} {as_team} 2>&1").splitlines()
+        assert not [line for line in lines if line.startswith(("error", "warning"))], lines
+        assert sum(line.startswith("notice: cluster:") for line in lines) == 1, lines
     assert shell.run(f"kubectl auth can-i get secrets -n ingressctl {as_team} || true") == "no\n"
 
 

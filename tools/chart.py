@@ -5,6 +5,8 @@ from pathlib import Path
 import yaml
 
 from ingressctl.cli import plugins
+from ingressctl.cli.inputs import cluster_reader
+from ingressctl.core.source import permissions
 from ingressctl.reconcile.admission import registration
 from ingressctl.reconcile.resources import rbac
 from ingressctl.sources import registry
@@ -25,7 +27,23 @@ WEBHOOK_HEADER = """\
 def render_rbac_table() -> str:
     """Return the roles, with the features that need each rule."""
     data = rbac.to_chart_data(rbac.list_roles(plugins.load_providers().values()))
+    data["reader"] = {
+        "namespaced": _build_reader_rules(is_namespaced=True),
+        "clusterScoped": _build_reader_rules(is_namespaced=False),
+    }
     return RBAC_HEADER + yaml.safe_dump(data, sort_keys=False, default_flow_style=None, width=100)
+
+
+def _build_reader_rules(*, is_namespaced: bool) -> list[dict[str, list[str]]]:
+    """Return the rules for what the CLI lists and watches, with one rule for each API group."""
+    plurals: dict[str, list[str]] = {}
+    for resource in cluster_reader.list_readable_resources():
+        if resource.namespaced == is_namespaced:
+            plurals.setdefault(resource.group, []).append(resource.plural)
+    return [
+        {"apiGroups": [group], "resources": sorted(set(names)), "verbs": list(permissions.READ)}
+        for group, names in sorted(plurals.items())
+    ]
 
 
 def render_webhook_table() -> str:

@@ -9,7 +9,9 @@ from __future__ import annotations
 import asyncio
 import contextlib
 import json
+import tempfile
 from collections.abc import Iterator, Mapping
+from pathlib import Path
 from typing import Any
 
 from e2e.addons import manifests
@@ -34,11 +36,15 @@ def add_crds(bed: Bed) -> None:
 
 
 @contextlib.contextmanager
-def run(bed: Bed, address: str = ADDRESS) -> Iterator[None]:
-    """Scrape the current pods and evaluate the rules every second, listening at `address`."""
-    folder = bed.folder / "prometheus"
-    folder.mkdir()
+def run(bed: Bed, address: str = ADDRESS, *, alert_delay: str = "") -> Iterator[None]:
+    """Scrape the current pods and evaluate the rules every second, listening at `address`.
+
+    `alert_delay` replaces the time for which each alert is pending.
+    """
+    folder = Path(tempfile.mkdtemp(prefix="prometheus-", dir=bed.folder))
     groups = [group for obj in _list(bed, "prometheusrules") for group in obj["spec"]["groups"]]
+    for rule in (rule for group in groups for rule in group["rules"]) if alert_delay else ():
+        rule["for"] = alert_delay
     (folder / "rules.json").write_text(json.dumps({"groups": groups}))
     jobs = [*_list_service_jobs(bed), *_list_pod_jobs(bed)]
     config = {

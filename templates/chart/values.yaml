@@ -188,6 +188,16 @@ knativeServing:
     # -- With an empty allowFrom, also allow sources that are not pods, such as host-network gateways,
     # Cilium's gateway and cloud load balancers. Null does so for the gateway_api provider.
     allowAllSources: null
+    # -- PriorityClass for activator pods. Empty uses the top-level value, as do the next four.
+    priorityClassName: ""
+    # -- Node selector for activator pods.
+    nodeSelector: {}
+    # -- Tolerations for activator pods.
+    tolerations: []
+    # -- Affinity for activator pods.
+    affinity: {}
+    # -- Topology spread constraints for activator pods.
+    topologySpreadConstraints: []
     # -- Additional labels for activator pods.
     podLabels: {}
     # -- Additional annotations for activator pods.
@@ -261,6 +271,8 @@ image:
   repository: ingressctl
   # -- Image tag. Defaults to the chart's appVersion.
   tag: ""
+  # -- Image digest, such as sha256:0123... If set, it decides which image runs, whatever the tag.
+  digest: ""
   # -- Image pull policy: Always, IfNotPresent or Never.
   pullPolicy: IfNotPresent
 
@@ -303,8 +315,43 @@ nodeSelector: {}
 # -- Tolerations for controller, gateway and activator pods.
 tolerations: []
 
-# -- PriorityClass for controller and activator pods.
+# -- PriorityClass for controller, gateway and activator pods.
 priorityClassName: ""
+
+# -- Affinity for controller, gateway and activator pods. Unless it has podAntiAffinity, the pods of
+# each workload prefer different nodes.
+affinity: {}
+
+# -- Topology spread constraints for controller, gateway and activator pods. One without a
+# labelSelector selects its own workload. Empty spreads over zones and nodes where possible.
+topologySpreadConstraints: []
+
+# Scheduling of the controller's pods alone.
+controller:
+  # -- PriorityClass for controller pods. Empty uses the top-level value, as do the next four.
+  priorityClassName: ""
+  # -- Node selector for controller pods.
+  nodeSelector: {}
+  # -- Tolerations for controller pods.
+  tolerations: []
+  # -- Affinity for controller pods.
+  affinity: {}
+  # -- Topology spread constraints for controller pods.
+  topologySpreadConstraints: []
+
+# -- Labels for every object and pod of the release. They cannot replace the chart's own.
+commonLabels: {}
+
+# -- Components that an upgrade may remove although services still need them: activator, gateway,
+# gatewayResource or webhook. See docs/install/helm.md.
+allowRemoval: []
+
+readerRole:
+  # -- Create a ClusterRole with what the CLI reads, except Secrets. See docs/reference/rbac.md.
+  create: true
+  # -- Groups that may read what all tenants share, such as runtimes and the configuration, and
+  # whether the controller is running. They get no access to any tenant's objects.
+  groups: []
 
 # -- Additional labels for controller pods.
 podLabels: {}
@@ -339,15 +386,23 @@ serviceMonitor:
   interval: 30s
   # -- Labels that Prometheus uses to select the ServiceMonitor.
   labels: {}
+  # -- Relabelings of the targets. The alerts and the dashboard need `namespace`, `job` and `pod`.
+  relabelings: []
+  # -- Relabelings of the scraped series.
+  metricRelabelings: []
 
 podMonitor:
-  # -- Create a PodMonitor for the built-in gateway, whose metrics rollout gates read. Its CRD must
-  # be installed.
+  # -- Create a PodMonitor for the built-in gateway, whose metrics rollout gates, alerts and the
+  # dashboard read. Its CRD must be installed.
   enabled: false
   # -- Scrape interval.
   interval: 30s
   # -- Labels that Prometheus uses to select the PodMonitor.
   labels: {}
+  # -- Relabelings of the targets. The alerts and the dashboard need `namespace`, `job` and `pod`.
+  relabelings: []
+  # -- Relabelings of the scraped series.
+  metricRelabelings: []
 
 # Alerts and a dashboard for the monitors' metrics. See docs/operations/monitoring.md.
 prometheusRule:
@@ -381,12 +436,23 @@ gateway:
     # -- NetworkPolicy peers (`from`) that may call it, such as the namespace of your gateway's pods.
     # Empty allows all sources, which can then forge a client's address.
     allowFrom: []
-  # -- Envoy image.
+  # -- Envoy image. To pin it, append a digest: NAME:TAG@sha256:0123...
   image: docker.io/envoyproxy/envoy:distroless-v1.40.0
   # -- Listen address: "::" for IPv4 and IPv6, or "0.0.0.0" on nodes without IPv6.
   address: "::"
-  # -- Number of gateway replicas.
+  # -- Number of gateway replicas, unless autoscaling is enabled.
   replicas: 2
+  autoscaling:
+    # -- Create a HorizontalPodAutoscaler. Rate limits grow with the pods unless they are `shared`.
+    enabled: false
+    # -- Minimum number of gateway replicas.
+    minReplicas: 2
+    # -- Maximum number of gateway replicas.
+    maxReplicas: 10
+    # -- Average CPU usage to aim for, as a percentage of the request in `resources`.
+    targetCPUUtilizationPercentage: 80
+    # -- The autoscaler's `behavior`, such as a longer window before it scales down.
+    behavior: {}
   # -- Resource requests and limits for the Envoy container.
   resources:
     requests: {cpu: 100m, memory: 128Mi}
@@ -408,6 +474,16 @@ gateway:
     loadBalancerClass: ""
     # -- Client networks that the load balancer admits. Empty allows all.
     loadBalancerSourceRanges: []
+  # -- PriorityClass for gateway pods. Empty uses the top-level value, as do the next four.
+  priorityClassName: ""
+  # -- Node selector for gateway pods.
+  nodeSelector: {}
+  # -- Tolerations for gateway pods.
+  tolerations: []
+  # -- Affinity for gateway pods.
+  affinity: {}
+  # -- Topology spread constraints for gateway pods.
+  topologySpreadConstraints: []
   # -- Additional labels for gateway pods.
   podLabels: {}
   # -- Additional annotations for gateway pods.
@@ -424,8 +500,11 @@ gateway:
   workers: 2
   # -- Log each request to stdout as JSON.
   accessLog: true
+  # -- Keep only the statistics of each backend that gates, alerts and the dashboard use: at most 60
+  # series instead of 175. See docs/reference/metrics.md.
+  minimalMetrics: false
   # -- Namespaces whose services may name a Secret with API keys or JWT keys, or ["*"] for all. The
-  # controller can read every Secret in them.
+  # controller can read every Secret in them. Adding or removing a name restarts no pod.
   secretNamespaces: []
   externalAuthorization:
     # -- HOST:PORT of a service that must approve each request to the public listeners.

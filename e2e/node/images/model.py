@@ -1,7 +1,8 @@
 """A model server that starts quickly. GET greets, and POST echoes the request.
 
-VERSION is reported in each echo, and CRASH makes it exit at once. A request waits for the seconds
-in its Delay header. On SIGTERM it finishes the requests that it has accepted.
+VERSION is reported in each echo, STATUS is that of every response, and CRASH makes it exit at once.
+A request waits for the seconds in its Delay header. On SIGTERM it finishes the requests that it has
+accepted.
 """
 
 from __future__ import annotations
@@ -39,7 +40,7 @@ class Handler(BaseHTTPRequestHandler):
         """Log no requests."""
 
     def _respond(self, text: str) -> None:
-        self.send_response(200)
+        self.send_response(int(os.environ.get("STATUS", "200")))
         self.send_header("Content-Length", str(len(text.encode())))
         self.end_headers()
         self.wfile.write(text.encode())

@@ -1,14 +1,85 @@
 # The alerts of the PrometheusRule. Each has a section in docs/operations/monitoring.md.
 #
-# CONTROLLER and ACTIVATOR stand for the labels that select this release's pods. `needs` lists
-# features as in rights.yaml, or `webhook`. Prometheus renames a metric's own `namespace` to
-# `exported_namespace`. Alerts keep the release's `namespace`, by which Alertmanager routes them.
+# templates/metrics/_queries.tpl replaces the words in capitals, and defines the features that
+# `needs` may list. Prometheus renames a metric's own `namespace` to `exported_namespace`. Alerts keep
+# the release's `namespace`, by which Alertmanager routes them.
+#
+# An alert is critical if clients' requests fail, or are about to.
+- alert: IngressctlGatewayDown
+  needs: [gateway-metrics]
+  severity: critical
+  for: 1m
+  expr: absent(up{GATEWAY} == 1)
+  summary: No gateway pod answers, so all requests fail.
+  description: "`ingressctl check` shows whether a pod is ready in the namespace NAMESPACE."
+
+- alert: IngressctlRequestsFailing
+  needs: [responses]
+  severity: critical
+  for: 2m
+  expr: >-
+    sum by (exported_namespace, name) (FAILURES) / sum by (exported_namespace, name) (RESPONSES) > 0.05
+  summary: More than 5% of a service's requests get a 5xx response, or none.
+  description: >-
+    {{ $value | humanizePercentage }} of the requests to {{ $labels.exported_namespace }}/{{ $labels.name }}
+    fail. `ingressctl describe` shows whether its pods are ready.
+
+- alert: IngressctlCertificateExpired
+  needs: [gateway]
+  severity: critical
+  for: 2m
+  expr: >-
+    min by (namespace, exported_namespace, secret)
+    (ingressctl_gateway_certificate_expiry_timestamp_seconds{CONTROLLER}) - time() < 0
+  summary: A certificate of the gateway has expired or is missing, so HTTPS requests fail.
+  description: Renew the Secret {{ $labels.exported_namespace }}/{{ $labels.secret }}.
+
+- alert: IngressctlCertificateExpiring
+  needs: [gateway]
+  severity: warning
+  for: 10m
+  expr: >-
+    min by (namespace, exported_namespace, secret)
+    (ingressctl_gateway_certificate_expiry_timestamp_seconds{CONTROLLER}) - time() >= 0 < 1209600
+  summary: A certificate of the gateway expires within 14 days.
+  description: >-
+    Renew the Secret {{ $labels.exported_namespace }}/{{ $labels.secret }}, which expires in
+    {{ $value | humanizeDuration }}.
+
+- alert: IngressctlGatewayNotConfigured
+  needs: [gateway, routes]
+  severity: critical
+  for: 5m
+  expr: max by (namespace) (ingressctl_xds_serving{CONTROLLER}) == 0
+  summary: No controller configures the gateway, so requests fail once a pod is replaced.
+  description: Run `ingressctl check` to see the invalid setting or the missing permission.
+
+- alert: IngressctlNamespaceUnreadable
+  severity: warning
+  for: 5m
+  expr: max by (namespace, exported_namespace) (ingressctl_namespace_unreadable{CONTROLLER}) > 0
+  summary: The controller cannot read a team's namespace, so that team's models fail closed.
+  description: >-
+    The namespace {{ $labels.exported_namespace }} is gone or lacks the chart's Role.
+    `ingressctl check` names the permission.
+
+- alert: IngressctlCanaryNotServing
+  severity: warning
+  for: 15m
+  expr: >-
+    max by (namespace, exported_namespace, name, variant) (ingressctl_service_served_weight{CONTROLLER}) == 0
+    and max by (namespace, exported_namespace, name, variant) (ingressctl_service_desired_weight{CONTROLLER}) > 0
+  summary: A canary should get traffic, but gets none.
+  description: >-
+    `ingressctl canary {{ $labels.name }} status -n {{ $labels.exported_namespace }}`
+    shows why {{ $labels.variant }} is not ready.
+
 - alert: IngressctlNoLeader
   needs: [leader, writes]
   severity: critical
   for: 5m
   expr: absent(leader_election_master_status{CONTROLLER} == 1)
-  summary: No controller replica is the leader, so routes and workloads are not updated.
+  summary: No controller replica is the leader, so changes are not applied and requests may fail.
   description: Check the controller's pods and their logs in the namespace NAMESPACE.
 
 - alert: IngressctlControllerDown
@@ -21,7 +92,9 @@
 - alert: IngressctlListFailing
   severity: warning
   for: 10m
-  expr: max by (namespace, group, kind) (ingressctl_list_failing{CONTROLLER}) > 0
+  expr: >-
+    max by (namespace, group, kind) (ingressctl_list_failing{CONTROLLER}
+    unless ignoring (exported_namespace) ingressctl_namespace_unreadable{CONTROLLER}) > 0
   summary: The controller cannot list a resource, so it deletes nothing that depends on it.
   description: The controller's log says why {{ $labels.kind }} cannot be listed.
 
@@ -81,7 +154,7 @@
 
 - alert: IngressctlActivatorRequestsFailing
   needs: [serving, writes]
-  severity: warning
+  severity: critical
   for: 5m
   expr: >-
     sum by (namespace, exported_namespace, revision, result)

@@ -21,6 +21,10 @@ webhook:
 podMonitor: {enabled: false, interval: 30s, labels: {}}
 prometheusRule: {enabled: false, labels: {}, alertLabels: {}, disabled: [], runbookUrl: docs/operations/monitoring.md}
 grafanaDashboard: {enabled: false, namespace: "", labels: {}}
+controller: {priorityClassName: ""}
+commonLabels: {}
+allowRemoval: []
+readerRole: {create: true, groups: []}
 mesh: {mode: "", allowFrom: []}
 knative: {ingressClasses: []}
 knativeServing:
@@ -47,6 +51,7 @@ gatewayResource: {create: false, namespace: "", className: "", proxyNamespace: e
 gateway:
   service: {httpsPort: 443}
   secondHop: {enabled: false, allowFrom: []}
+  autoscaling: {enabled: false, minReplicas: 2, maxReplicas: 10, targetCPUUtilizationPercentage: 80}
   workers: 2
   accessLog: true
   secretNamespaces: []

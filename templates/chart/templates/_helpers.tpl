@@ -30,6 +30,7 @@
 
 {{- define "ingressctl.image" -}}
 {{- printf "%s:%s" .Values.image.repository (.Values.image.tag | default .Chart.AppVersion) -}}
+{{- with .Values.image.digest }}@{{ . }}{{ end -}}
 {{- end -}}
 
 {{/*
@@ -57,7 +58,23 @@ app.kubernetes.io/instance: {{ .root.Release.Name }}
 app.kubernetes.io/component: {{ .component }}
 {{- end -}}
 
+{{/* The chart's own labels, and those of commonLabels that do not collide with them. */}}
 {{- define "ingressctl.labels" -}}
+{{- $own := include "ingressctl.ownLabels" . -}}
+{{ $own }}
+{{- range $key, $value := .root.Values.commonLabels }}
+{{- if not (hasKey (fromYaml $own) $key) }}
+{{ quote $key }}: {{ quote $value }}
+{{- end }}
+{{- end }}
+{{- end -}}
+
+{{/* The labels of an object that has `extra` labels in the values, which win. */}}
+{{- define "ingressctl.labelsWith" -}}
+{{- mergeOverwrite (include "ingressctl.labels" . | fromYaml) (.extra | default dict) | toYaml -}}
+{{- end -}}
+
+{{- define "ingressctl.ownLabels" -}}
 {{ include "ingressctl.selector" . }}
 app.kubernetes.io/version: {{ .root.Chart.AppVersion | quote }}
 app.kubernetes.io/part-of: {{ .root.Chart.Name }}
@@ -161,17 +178,6 @@ httpGet: {path: /healthz, port: health}
 periodSeconds: 2
 timeoutSeconds: 2
 failureThreshold: 150
-{{- end -}}
-
-{{/* Spread the pods of each ReplicaSet across nodes where possible. */}}
-{{- define "ingressctl.spread" -}}
-- maxSkew: 1
-  topologyKey: kubernetes.io/hostname
-  whenUnsatisfiable: ScheduleAnyway
-  labelSelector:
-    matchLabels:
-      {{- include "ingressctl.selector" . | nindent 6 }}
-  matchLabelKeys: [pod-template-hash]
 {{- end -}}
 
 {{/* "true" if the `object` that a lookup returned exists and belongs to something else. */}}

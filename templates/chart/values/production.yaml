@@ -1,5 +1,5 @@
-# Settings for production. Copy this file, edit it, and pass it after standalone.yaml or
-# scale-to-zero.yaml. See docs/getting-started/production.md.
+# Settings for production. Copy this file, edit it, and add it to the values of your installation.
+# See docs/getting-started/production.md.
 configuration:
   ingress:
     ingressDomain: models.example.org
@@ -18,6 +18,11 @@ gateway:
   replicas: 3
   # The namespaces in which services may have API keys. Each must exist.
   secretNamespaces: [team-a]
+  minimalMetrics: true
+
+# The groups whose members use the CLI.
+readerRole:
+  groups: [team-a]
 
 # These need the Prometheus Operator. Use the labels that your Prometheus selects.
 serviceMonitor: {enabled: true, labels: {release: prometheus}}

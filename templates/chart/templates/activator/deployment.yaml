@@ -29,9 +29,6 @@ spec:
         - name: {{ . }}
         {{- end }}
       {{- end }}
-      {{- with .Values.priorityClassName }}
-      priorityClassName: {{ . }}
-      {{- end }}
       securityContext:
         {{- include "ingressctl.podSecurity" . | nindent 8 }}
       initContainers:
@@ -109,14 +106,11 @@ spec:
       - {name: run, emptyDir: {}}
       - {name: tmp, emptyDir: {}}
       {{- include "ingressctl.items" .Values.knativeServing.activator.extraVolumes | nindent 6 }}
-      topologySpreadConstraints:
-        {{- include "ingressctl.spread" $component | nindent 8 }}
-      {{- with .Values.nodeSelector }}
-      nodeSelector:
-        {{- toYaml . | nindent 8 }}
-      {{- end }}
-      {{- with .Values.tolerations }}
-      tolerations:
-        {{- toYaml . | nindent 8 }}
-      {{- end }}
+      {{- $scheduling := dict
+        "priorityClassName" .Values.knativeServing.activator.priorityClassName
+        "nodeSelector" .Values.knativeServing.activator.nodeSelector
+        "tolerations" .Values.knativeServing.activator.tolerations
+        "affinity" .Values.knativeServing.activator.affinity
+        "topologySpreadConstraints" .Values.knativeServing.activator.topologySpreadConstraints }}
+      {{- include "ingressctl.scheduling" (dict "root" . "component" "activator" "own" $scheduling) | nindent 6 }}
 {{- end }}

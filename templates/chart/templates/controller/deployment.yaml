@@ -9,6 +9,10 @@ metadata:
     {{- include "ingressctl.labels" $mine | nindent 4 }}
   annotations:
     ingressctl.dev/keeps-image-names: "true" # see ingressctl.modelImage
+    ingressctl.dev/components: {{ include "ingressctl.components" . | quote }} # see ingressctl.check.removals
+    {{- with include "ingressctl.gateway.listedNamespaces" . }}
+    ingressctl.dev/secret-namespaces: {{ quote . }} # for `ingressctl check`
+    {{- end }}
 spec:
   replicas: {{ .Values.replicas }}
   selector:
@@ -31,9 +35,6 @@ spec:
         {{- range . }}
         - name: {{ . }}
         {{- end }}
-      {{- end }}
-      {{- with .Values.priorityClassName }}
-      priorityClassName: {{ . }}
       {{- end }}
       securityContext:
         {{- include "ingressctl.podSecurity" . | nindent 8 }}
@@ -174,13 +175,10 @@ spec:
       {{- include "ingressctl.webhook.volumes" . | nindent 6 }}
       {{- end }}
       {{- include "ingressctl.items" .Values.extraVolumes | nindent 6 }}
-      topologySpreadConstraints:
-        {{- include "ingressctl.spread" $mine | nindent 8 }}
-      {{- with .Values.nodeSelector }}
-      nodeSelector:
-        {{- toYaml . | nindent 8 }}
-      {{- end }}
-      {{- with .Values.tolerations }}
-      tolerations:
-        {{- toYaml . | nindent 8 }}
-      {{- end }}
+      {{- $scheduling := dict
+        "priorityClassName" .Values.controller.priorityClassName
+        "nodeSelector" .Values.controller.nodeSelector
+        "tolerations" .Values.controller.tolerations
+        "affinity" .Values.controller.affinity
+        "topologySpreadConstraints" .Values.controller.topologySpreadConstraints }}
+      {{- include "ingressctl.scheduling" (dict "root" . "component" "controller" "own" $scheduling) | nindent 6 }}

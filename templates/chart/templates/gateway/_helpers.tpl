@@ -61,6 +61,16 @@ for gRPC. Its first has no protocol in its name, so that a sidecar passes on eit
 {{- end -}}
 {{- end -}}
 
+{{/* Those of them that the controller reads from a ConfigMap instead of its flags. */}}
+{{- define "ingressctl.gateway.listedNamespaces" -}}
+{{- $all := include "ingressctl.gateway.tlsNamespaces" . | splitList " " | compact -}}
+{{- without $all "*" .Release.Namespace | join " " -}}
+{{- end -}}
+
+{{- define "ingressctl.gateway.maxReplicas" -}}
+{{- .Values.gateway.autoscaling.enabled | ternary .Values.gateway.autoscaling.maxReplicas .Values.gateway.replicas -}}
+{{- end -}}
+
 {{/* Controller flags for the gateway settings that are delivered over xDS. */}}
 {{- define "ingressctl.gateway.controllerArgs" -}}
 {{- include "ingressctl.applyDefaults" . -}}
@@ -81,6 +91,14 @@ for gRPC. Its first has no protocol in its name, so that a sidecar passes on eit
 {{- end }}
 {{- if and .Values.gateway.enabled .Values.gateway.accessLog }}
 - --gateway-access-log
+{{- end }}
+{{- if .Values.gateway.enabled }}
+{{- /* A rolling update adds a quarter. */}}
+- --gateway-max-replicas={{ include "ingressctl.gateway.maxReplicas" . | mulf 1.25 | ceil | int }}
+- --gateway-secret-namespaces-from={{ include "ingressctl.outsideName" . }}-secret-namespaces
+{{- if or .Values.podMonitor.enabled .Values.grafanaDashboard.enabled }}
+- --gateway-response-metrics
+{{- end }}
 {{- end }}
 {{- with .Values.gateway.externalAuthorization.address }}
 - {{ printf "--gateway-authz-address=%s" . | quote }}
@@ -103,7 +121,9 @@ for gRPC. Its first has no protocol in its name, so that a sidecar passes on eit
 - --gateway-internal-https-port=8444
 {{- end }}
 {{- range include "ingressctl.gateway.tlsNamespaces" . | splitList " " | compact }}
+{{- if has . (list "*" $.Release.Namespace) }}
 - --gateway-tls-namespace={{ . }}
+{{- end }}
 {{- end }}
 {{- if .Values.gateway.secondHop.enabled }}
 - --second-hop

@@ -2,6 +2,7 @@
 {{- if .Values.gateway.enabled }}
 {{- $mine := dict "root" . "component" "gateway" }}
 {{- $host := printf "%s.%s.svc" (include "ingressctl.xdsService" .) .Release.Namespace }}
+{{- $peers := printf "%s-gateway-peers.%s.svc" (include "ingressctl.fullname" .) .Release.Namespace }}
 apiVersion: v1
 kind: ConfigMap
 metadata:
@@ -40,12 +41,26 @@ data:
       {{- include "ingressctl.gateway.overloadManager" . | nindent 6 }}
     cluster_manager:
       enable_deferred_cluster_creation: true
+      local_cluster_name: peers
       # Reports active requests, which the controller asks for only while a backend drains.
       load_stats_config:
         api_type: GRPC
         transport_api_version: V3
         grpc_services: [{envoy_grpc: {cluster_name: xds}}]
     deferred_stat_options: {enable_deferred_creation_stats: true}
+    {{- if .Values.gateway.minimalMetrics }}
+    stats_config:
+      stats_matcher:
+        inclusion_list:
+          patterns:
+          # Every name that does not start with `cluster.`
+          - safe_regex: {regex: '([^c]|c[^l]|cluster[^.]).*'}
+          - prefix: cluster.xds.
+          # Shared rate limits read the local cluster's membership_total.
+          - safe_regex: {regex: 'cluster\.[^.]+\.membership_(healthy|total)'}
+          - safe_regex: {regex: 'cluster\.[^.]+\.upstream_cx_(active|connect_fail)'}
+          - safe_regex: {regex: 'cluster\.[^.]+\.upstream_rq_([0-9]xx|active|(active|pending)_overflow|retry|time|timeout|total)'}
+    {{- end }}
     {{- if has "kourier" .Values.knative.ingressClasses }}
     # Collect statistics only when scraped. With thousands of hosts, doing so every five seconds
     # delays route changes.
@@ -103,6 +118,15 @@ data:
                 sds_config:
                   resource_api_version: V3
                   path_config_source: {path: /etc/ingressctl/bootstrap/authority.yaml}
+      # Only its size is used. Envoy never connects to it, and starts without waiting for DNS.
+      - name: peers
+        type: STRICT_DNS
+        wait_for_warm_on_init: false
+        load_assignment:
+          cluster_name: peers
+          endpoints:
+          - lb_endpoints:
+            - endpoint: {address: {socket_address: {address: {{ $peers }}, port_value: 8081}}}
       - name: admin
         type: STATIC
         load_assignment:

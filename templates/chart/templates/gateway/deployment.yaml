@@ -9,7 +9,14 @@ metadata:
   labels:
     {{- include "ingressctl.labels" $mine | nindent 4 }}
 spec:
+  {{- if not .Values.gateway.autoscaling.enabled }}
   replicas: {{ .Values.gateway.replicas }}
+  {{- else }}
+  {{- /* Helm would reset a field that leaves the manifest, and so scale a running gateway to one pod. */}}
+  {{- with lookup "apps/v1" "Deployment" .Release.Namespace (printf "%s-gateway" (include "ingressctl.fullname" .)) }}
+  replicas: {{ .spec.replicas }}
+  {{- end }}
+  {{- end }}
   selector:
     matchLabels:
       {{- include "ingressctl.selector" $mine | nindent 6 }}
@@ -135,14 +142,11 @@ spec:
       - name: tmp
         emptyDir: {}
       {{- include "ingressctl.items" .Values.gateway.extraVolumes | nindent 6 }}
-      topologySpreadConstraints:
-        {{- include "ingressctl.spread" $mine | nindent 8 }}
-      {{- with .Values.nodeSelector }}
-      nodeSelector:
-        {{- toYaml . | nindent 8 }}
-      {{- end }}
-      {{- with .Values.tolerations }}
-      tolerations:
-        {{- toYaml . | nindent 8 }}
-      {{- end }}
+      {{- $scheduling := dict
+        "priorityClassName" .Values.gateway.priorityClassName
+        "nodeSelector" .Values.gateway.nodeSelector
+        "tolerations" .Values.gateway.tolerations
+        "affinity" .Values.gateway.affinity
+        "topologySpreadConstraints" .Values.gateway.topologySpreadConstraints }}
+      {{- include "ingressctl.scheduling" (dict "root" . "component" "gateway" "own" $scheduling) | nindent 6 }}
 {{- end }}

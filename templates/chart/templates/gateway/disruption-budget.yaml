@@ -1,5 +1,5 @@
 {{- include "ingressctl.applyDefaults" . }}
-{{- if and .Values.gateway.enabled .Values.podDisruptionBudget.enabled (gt (int .Values.gateway.replicas) 1) }}
+{{- if and .Values.gateway.enabled .Values.podDisruptionBudget.enabled (gt (int (include "ingressctl.gateway.maxReplicas" .)) 1) }}
 {{- $mine := dict "root" . "component" "gateway" }}
 apiVersion: policy/v1
 kind: PodDisruptionBudget

@@ -8,10 +8,7 @@ metadata:
   name: {{ include "ingressctl.fullname" . }}-gateway
   namespace: {{ .Release.Namespace }}
   labels:
-    {{- include "ingressctl.labels" $mine | nindent 4 }}
-    {{- with .Values.podMonitor.labels }}
-    {{- toYaml . | nindent 4 }}
-    {{- end }}
+    {{- include "ingressctl.labelsWith" (dict "root" . "component" "gateway" "extra" .Values.podMonitor.labels) | nindent 4 }}
 spec:
   selector:
     matchLabels:
@@ -22,4 +19,12 @@ spec:
     # Most of the statistics that Envoy has for each backend never leave zero.
     params: {usedonly: ["true"]}
     interval: {{ .Values.podMonitor.interval }}
+    {{- with .Values.podMonitor.relabelings }}
+    relabelings:
+      {{- toYaml . | nindent 6 }}
+    {{- end }}
+    {{- with .Values.podMonitor.metricRelabelings }}
+    metricRelabelings:
+      {{- toYaml . | nindent 6 }}
+    {{- end }}
 {{- end }}

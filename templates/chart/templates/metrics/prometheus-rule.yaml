@@ -4,10 +4,8 @@
 {{- fail "prometheusRule.enabled: the alerts select the targets of the chart's ServiceMonitor; set serviceMonitor.enabled=true" }}
 {{- end }}
 {{- $namespace := .Release.Namespace }}
-{{- $controller := printf `namespace="%s", job="%s-metrics"` $namespace (include "ingressctl.fullname" .) }}
-{{- $activator := printf `namespace="%s", job="%s"` $namespace (include "ingressctl.activator.name" .) }}
-{{- $features := include "ingressctl.features" . | splitList " " }}
-{{- if include "ingressctl.webhook.enabled" . }}{{ $features = append $features "webhook" }}{{ end }}
+{{- $features := include "ingressctl.metrics.features" . | splitList " " }}
+{{- $scope := dict "root" . "namespaces" "[^/]+" "names" "[^/]+" "window" "2m" }}
 {{- $alerts := .Files.Get "files/alerts.yaml" | fromYamlArray }}
 {{- $names := list }}
 {{- range $alerts }}{{ $names = append $names .alert }}{{ end }}
@@ -22,10 +20,7 @@ metadata:
   name: {{ include "ingressctl.fullname" . }}
   namespace: {{ $namespace }}
   labels:
-    {{- include "ingressctl.labels" (dict "root" . "component" "controller") | nindent 4 }}
-    {{- with .Values.prometheusRule.labels }}
-    {{- toYaml . | nindent 4 }}
-    {{- end }}
+    {{- include "ingressctl.labelsWith" (dict "root" . "component" "controller" "extra" .Values.prometheusRule.labels) | nindent 4 }}
 spec:
   groups:
   - name: ingressctl
@@ -33,7 +28,7 @@ spec:
     {{- range $alerts }}
     {{- if and (include "ingressctl.covers" (dict "on" $features "wanted" .needs)) (not (has .alert $.Values.prometheusRule.disabled)) }}
     - alert: {{ .alert }}
-      expr: {{ .expr | replace "CONTROLLER" $controller | replace "ACTIVATOR" $activator | quote }}
+      expr: {{ include "ingressctl.metrics.expand" (set $scope "expr" .expr) | quote }}
       {{- with .for }}
       for: {{ . }}
       {{- end }}

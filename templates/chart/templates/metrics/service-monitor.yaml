@@ -10,10 +10,7 @@ metadata:
   name: {{ include (eq $component "activator" | ternary "ingressctl.activator.name" "ingressctl.fullname") . }}
   namespace: {{ .Release.Namespace }}
   labels:
-    {{- include "ingressctl.labels" $mine | nindent 4 }}
-    {{- with .Values.serviceMonitor.labels }}
-    {{- toYaml . | nindent 4 }}
-    {{- end }}
+    {{- include "ingressctl.labelsWith" (dict "root" . "component" $component "extra" .Values.serviceMonitor.labels) | nindent 4 }}
 spec:
   selector:
     matchLabels:
@@ -22,6 +19,14 @@ spec:
   - port: metrics
     path: /metrics
     interval: {{ .Values.serviceMonitor.interval }}
+    {{- with .Values.serviceMonitor.relabelings }}
+    relabelings:
+      {{- toYaml . | nindent 6 }}
+    {{- end }}
+    {{- with .Values.serviceMonitor.metricRelabelings }}
+    metricRelabelings:
+      {{- toYaml . | nindent 6 }}
+    {{- end }}
 {{- end }}
 {{- end }}
 {{- end }}

@@ -1,4 +1,4 @@
-{{/* A role with its binding; cluster-wide where `namespace` is empty. It is the controller's unless `component` and `account` are set. */}}
+{{/* A role with its binding; cluster-wide where `namespace` is empty. It is the controller's unless `component`, and `account` or `groups`, are set. */}}
 {{- define "ingressctl.role" -}}
 {{- $kind := ternary "Role" "ClusterRole" (ne .namespace "") -}}
 {{- $labels := include "ingressctl.labels" (dict "root" .root "component" (.component | default "controller")) -}}
@@ -29,7 +29,11 @@ roleRef:
   kind: {{ $kind }}
   name: {{ .name }}
 subjects:
+{{- range .groups }}
+- {apiGroup: rbac.authorization.k8s.io, kind: Group, name: {{ quote . }}}
+{{- else }}
 - kind: ServiceAccount
   name: {{ .account | default (include "ingressctl.serviceAccountName" .root) }}
   namespace: {{ .root.Release.Namespace }}
+{{- end }}
 {{ end -}}

@@ -1,0 +1,113 @@
+"""Prometheus evaluates the chart's queries for gateways and outages that no cluster test has."""
+
+import json
+import subprocess
+
+import pytest
+import yaml
+
+from e2e import charts
+from e2e.bed import helm
+
+CONTROLLER = 'namespace="ingressctl",job="ingressctl-metrics"'
+GATEWAY = 'namespace="ingressctl",job="ingressctl/ingressctl-gateway"'
+SERVICE = f'ingressctl_service_ready{{{CONTROLLER},exported_namespace="a",name="iris"}}'
+MONITORING = {
+    name: {"enabled": True}
+    for name in ("serviceMonitor", "podMonitor", "prometheusRule", "grafanaDashboard")
+}
+RESPONSES = {
+    "standalone": f'envoy_gateway_responses{{{GATEWAY},route="g/Kind/a/NAME#rule",code="CODE"}}',
+    "istio": 'istio_requests_total{reporter="source",destination_service_namespace="a",'
+    'destination_service_name="NAME",response_code="CODE"}',
+    "envoy-gateway": 'envoy_cluster_upstream_rq{envoy_cluster_name="httproute/a/NAME/rule/0",'
+    'envoy_response_code="CODE"}',
+}
+
+
+@pytest.fixture(autouse=True, scope="module")
+def _require_helm():
+    charts.require_helm()
+
+
+def render(setup):
+    return charts.render({**helm.load_values(setup), **MONITORING})
+
+
+def list_panels(objects, service=".+"):
+    config_map = charts.find_object(objects, "ConfigMap", "ingressctl-ingressctl-dashboard")
+    (text,) = config_map["data"].values()
+    for name, value in {"$namespace": ".+", "$service": service, "$__rate_interval": "1m"}.items():
+        text = text.replace(name, value)
+    return {panel["title"]: panel for panel in json.loads(text)["panels"] if "targets" in panel}
+
+
+def evaluate(tmp_path, series, expected):
+    """Assert each query's samples, given by labels, after five minutes of these series."""
+    inputs = [{"series": name, "values": values} for name, values in series.items()]
+    checks = [
+        {
+            "expr": query,
+            "eval_time": "5m",
+            "exp_samples": [{"labels": key, "value": value} for key, value in samples.items()],
+        }
+        for query, samples in expected.items()
+    ]
+    case = {"interval": "10s", "input_series": inputs, "promql_expr_test": checks}
+    (tmp_path / "test.yaml").write_text(yaml.safe_dump({"tests": [case]}))
+    command = ["promtool", "test", "rules", tmp_path / "test.yaml"]
+    done = subprocess.run(command, capture_output=True, text=True, check=False)
+    assert done.returncode == 0, done.stdout + done.stderr
+
+
+@pytest.mark.parametrize("setup", RESPONSES)
+def test_failing_requests_raise_an_alert_and_refused_ones_do_not(tmp_path, setup):
+    objects = render(setup)
+    (group,) = charts.find_object(objects, "PrometheusRule", "ingressctl")["spec"]["groups"]
+    (alert,) = (one for one in group["rules"] if one["alert"] == "IngressctlRequestsFailing")
+    responses = [
+        ("iris", "200"),
+        ("iris", "500"),
+        ("rose-predictor", "401"),
+        ("rose-predictor", "429"),
+    ]
+    responses += [("iris-v2-predictor", "0")]
+    if setup != "standalone":
+        responses += [("shop", "500")]  # not a model
+    series = {
+        RESPONSES[setup].replace("NAME", name).replace("CODE", code): "0+10x40"
+        for name, code in responses
+    }
+    (codes,) = list_panels(objects, "rose")["Responses by status code"]["targets"]
+    expected = {
+        alert["expr"]: {
+            '{exported_namespace="a",name="iris"}': 0.5,
+            '{exported_namespace="a",name="iris-v2-predictor"}': 1,
+        },
+        f"round({codes['expr']})": {'{code="401"}': 1, '{code="429"}': 1},
+    }
+    evaluate(tmp_path, {SERVICE: "1x40", **series}, expected)
+
+
+@pytest.mark.parametrize("setup", RESPONSES)
+def test_without_data_no_panel_shows_health(tmp_path, setup):
+    expected = {}
+    for panel in list_panels(render(setup)).values():
+        defaults = panel["fieldConfig"]["defaults"]
+        assert defaults.get("noValue", "No data") == "No data"
+        for target in panel["targets"]:
+            is_count = target["expr"].endswith("or vector(0)")
+            expected[target["expr"]] = {"{}": 0} if is_count else {}
+            if is_count:
+                colors = [
+                    one["color"] for one in defaults["thresholds"]["steps"] if not one["value"]
+                ]
+                assert colors == ["red"]
+    evaluate(tmp_path, {f"up{{{CONTROLLER}}}": "0x40"}, expected)
+
+
+def test_the_table_of_unready_services_says_none_only_if_all_are_ready(tmp_path):
+    (target,) = list_panels(render("standalone"))["Services that are not ready"]["targets"]
+    evaluate(tmp_path, {SERVICE: "1x40"}, {target["expr"]: {'{name="None"}': 1}})
+    unready = {'{exported_namespace="a",name="iris"}': 0}
+    evaluate(tmp_path, {SERVICE: "0x40"}, {target["expr"]: unready})

@@ -38,6 +38,7 @@ def add_hop(bed: Bed, shell: Terminal) -> None:
     """Add the hop to a running release, and require that an open service's routes stay."""
     deploy(shell, "open", "Standard", predictor={"model": build_model("one")})
     before = _list_route_versions(bed)
+    shell.add_values("Add the hop", PAGE)
     script, _ = terminal.read_commands("Add the hop", PAGE)
     shell.run(re.sub(r"^helm upgrade .*", rf"\g<0> {_FLAGS}", script, flags=re.MULTILINE))
     chart.wait_for_release(bed)

@@ -11,9 +11,12 @@ import sys
 from pathlib import Path
 from typing import Any
 
+import yaml
+
 from e2e.bed import go_build, programs
 from e2e.bed.bed import Bed
 from e2e.node.node import Node
+from ingressctl.api.formats.merge_patch import apply_merge_patch
 
 ROOT = Path(__file__).resolve().parents[1]
 INSTALLATION = tuple(
@@ -110,6 +113,14 @@ class Terminal:
         )
         assert result.returncode == 0, f"{script}\n{result.stdout}{result.stderr}"
         return result.stdout
+
+    def add_values(self, heading: str, page: Path) -> None:
+        """Save the release's values file, and merge a section's values into it."""
+        self.run(read_commands("Change a setting")[0])
+        path = self.folder / "serving" / "values.yaml"
+        added = yaml.safe_load(read_block(heading, "yaml", page))
+        merged = apply_merge_patch(yaml.safe_load(path.read_text("utf-8")), added)
+        path.write_text(yaml.safe_dump(merged), "utf-8")
 
     def check(self, *flags: str) -> list[dict[str, Any]]:
         """Return the findings of `ingressctl check`."""

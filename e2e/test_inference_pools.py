@@ -237,6 +237,7 @@ def test_the_openai_client_streams_through_the_model_host(lab, poet):
     address = manifests.expose(bed, istio_mesh.NAMESPACE, istio_mesh.GATEWAY)
     lab.shell.run(INSTALL)
     chart.wait_for_release(bed)
+    lab.shell.add_values("Publish at the model host", PAGE)
     script, _ = read_commands("Publish at the model host", PAGE)
     lab.shell.run(script.rstrip() + " --set gateway.replicas=1,gateway.workers=1")
     chart.wait_for_release(bed)

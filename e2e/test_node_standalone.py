@@ -165,6 +165,7 @@ def test_a_key_is_rotated_under_load(node, shell, iris):
                 statuses[predict(connection, keys[client])] += 1
         return statuses
 
+    shell.add_values("API keys", terminal.AUTHENTICATION)
     script, _ = terminal.read_commands("API keys", terminal.AUTHENTICATION)
     old = shell.run(f"{script}\necho $KEY").splitlines()[-1]
     keys, is_done = {"alice": old, "bob": "key-of-bob"}, threading.Event()

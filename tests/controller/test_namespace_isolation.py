@@ -1,5 +1,6 @@
 """A namespace that is gone or unreadable affects only its own models."""
 
+import asyncio
 from dataclasses import replace
 
 import aiohttp
@@ -7,6 +8,9 @@ import pytest
 from aiohttp import web
 
 from ingressctl.cli import xds_options
+from ingressctl.cluster.activator.revision_cache import RevisionCache
+from ingressctl.cluster.client.connection import KubeOptions
+from ingressctl.cluster.client.rest import RestClient
 from ingressctl.cluster.controller import manager
 from ingressctl.cluster.webhook.options import WebhookOptions
 from ingressctl.cluster.webhook.service import AdmissionService
@@ -147,3 +151,15 @@ async def test_admission_does_not_wait_for_xds(
         await wait_until_stable(lambda: server.work)
         assert (await fetch(health, "/readyz"))[0] == status
         assert "ingressctl_xds_serving 0.0" in (await fetch(metrics, "/metrics"))[1]
+
+
+async def test_an_activator_starts_without_a_forbidden_namespace(server, kubeconfig):
+    cache = RevisionCache("10.0.0.1", "knative-serving", TEAMS)
+    server.closed.add("team-b")
+    async with RestClient(KubeOptions(kubeconfig=str(kubeconfig)), seconds=5) as client:
+        task = asyncio.create_task(cache.run(client))
+        try:
+            await eventually("it is ready", lambda: cache.is_synced)
+        finally:
+            task.cancel()
+            await asyncio.gather(task, return_exceptions=True)

@@ -5,6 +5,7 @@ from __future__ import annotations
 import asyncio
 import logging
 from collections.abc import Callable, Sequence
+from functools import partial
 from typing import Generic, TypeVar
 
 from ingressctl.api.knative import keys
@@ -119,9 +120,10 @@ class RevisionCache:
 
     @property
     def is_synced(self) -> bool:
-        """Whether every kind has been listed once."""
+        """Whether every kind has been listed once, in all namespaces that can be read."""
         if not self._is_synced:
-            self._is_synced = {informer.state for informer in self._informers} == {"live"}
+            states = {informer.state for informer in self._informers}
+            self._is_synced = states - {"isolated"} == {"live"}
         return self._is_synced
 
     def get(self, key: RevisionKey) -> RevisionState | None:
@@ -143,17 +145,17 @@ class RevisionCache:
 
     async def run(self, client: RestClient) -> None:
         """Watch until cancelled."""
-        self._informers = [
-            Informer(client, _CONFIG_MAP, self._config_key.namespace, self._configs, _TIMING)
-        ]
+        config = Informer(client, _CONFIG_MAP, self._config_key.namespace, self._configs, _TIMING)
+        self._informers = [config]
         for namespace in self._namespaces:
+            # One team's namespace may be isolated, but a cluster-wide watch may not.
+            is_healthy = (lambda: config.state == "live") if namespace else None
+            create = partial(Informer, client, is_server_healthy=is_healthy)
             self._informers += [
-                Informer(client, resources.REVISION, namespace, self._specs, _TIMING),
-                Informer(
-                    client, resources.ENDPOINT_SLICE, namespace, self._slices, _TIMING, _PRIVATE
-                ),
-                Informer(client, resources.SERVICE, namespace, self._services, _TIMING, _PRIVATE),
-                Informer(client, resources.ENDPOINTS, namespace, self._positions, _TIMING, _PUBLIC),
+                create(resources.REVISION, namespace, self._specs, _TIMING),
+                create(resources.ENDPOINT_SLICE, namespace, self._slices, _TIMING, _PRIVATE),
+                create(resources.SERVICE, namespace, self._services, _TIMING, _PRIVATE),
+                create(resources.ENDPOINTS, namespace, self._positions, _TIMING, _PUBLIC),
             ]
         async with asyncio.TaskGroup() as tasks:
             for informer in self._informers:

@@ -8,6 +8,8 @@ from __future__ import annotations
 
 import bisect
 from collections.abc import Callable, Container, Iterable, Iterator, Mapping, Sequence
+from dataclasses import replace
+from functools import lru_cache
 from typing import TYPE_CHECKING, Any, NamedTuple, TypeVar
 
 from ingressctl.api.formats.budget import Budget
@@ -346,6 +348,13 @@ class Reader:
         """Return whether the object's children are assumed ready regardless of status."""
         return self.settings.assume == "ready" or ref in self.settings.fresh
 
+    def assuming_ready(self) -> Reader:
+        """Return a reader that assumes every object ready, and shares this reader's lookups."""
+        reader = self._fork()
+        reader.lookups = self.lookups
+        reader.settings = _assume_ready(self.settings)
+        return reader
+
     def over(self, objects: Iterable[Raw]) -> Reader:
         """Return a reader with `objects` overlaid that shares this reader's lookups."""
         reader = self._fork()
@@ -362,6 +371,11 @@ class Reader:
         reader._front, reader._derivations = self._front, self._derivations
         reader.budget = self.budget
         return reader
+
+
+@lru_cache(maxsize=4)
+def _assume_ready(settings: Settings) -> Settings:
+    return replace(settings, assume="ready")
 
 
 def _merge_objects(found: tuple[Raw, ...], front: tuple[Raw, ...]) -> tuple[Raw, ...]:

@@ -58,6 +58,21 @@ DEFINITIONS = (
         "add a public domain to ConfigMap config-domain",
     ),
     FindingDefinition(
+        codes.KNATIVE_CANNOT_ROUTE,
+        "error",
+        "Knative cannot create a route",
+        "Knative cannot create the route of {name}, so it does not answer: {text}",
+        "correct the name, annotation or Knative ConfigMap that the message names",
+    ),
+    FindingDefinition(
+        codes.TAG_SHARES_HOST,
+        "warning",
+        "tag without a host of its own",
+        "tag {tag} gets the host {host}, which {other} has too, so the tag cannot be selected by "
+        "its host",
+        "use {{{{.Name}}}} in domain-template and {{{{.Tag}}}} in tag-template of config-network",
+    ),
+    FindingDefinition(
         codes.HOST_CONFLICT,
         "error",
         "host conflict",

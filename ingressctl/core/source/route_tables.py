@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from ingressctl.core.provider import list_route_kinds
+from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.checks import CheckContext
 from ingressctl.core.table import Table
 
@@ -10,8 +11,12 @@ from ingressctl.core.table import Table
 def load(name: str, context: CheckContext) -> Table:
     """Return a provider's table, parsing its objects once for all checks."""
     if name not in context.tables:
-        provider = context.reader.providers[name]
-        kinds = list_route_kinds(provider)
-        objects = [obj for kind in kinds for obj in context.snapshot.list(kind)]
-        context.tables[name] = provider.read(objects, reads=context.reader)
+        context.tables[name] = read(name, context.reader)
     return context.tables[name]
+
+
+def read(name: str, reader: Reader) -> Table:
+    """Parse a provider's objects into its table."""
+    provider = reader.providers[name]
+    objects = [obj for kind in list_route_kinds(provider) for obj in reader.snapshot.list(kind)]
+    return provider.read(objects, reads=reader)

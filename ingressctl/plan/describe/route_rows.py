@@ -29,8 +29,8 @@ from ingressctl.core.table import (
 )
 from ingressctl.plan.describe import ready_state
 from ingressctl.plan.describe.tag_routes import TagRoute
+from ingressctl.plan.routing import host_tables
 from ingressctl.plan.routing.gateway_topology import MESH
-from ingressctl.plan.routing.host_tables import HostTables
 
 NONE = "<none>"
 UNKNOWN = "<unknown>"
@@ -69,8 +69,8 @@ class RouteRow(Record):
 
 def build_tables(reader: Reader, extra_tables: tuple[Table, ...] = ()) -> tuple[Table, ...]:
     """Return all route tables of the snapshot."""
-    tables = HostTables(reader, extra_tables)
-    return (*tables.build_all(), *tables.build_standalone_knative())
+    predicted = host_tables.build_standalone_knative(reader)
+    return (*extra_tables, *host_tables.read_all(reader), *predicted)
 
 
 def list_rows(

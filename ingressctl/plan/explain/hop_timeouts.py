@@ -6,18 +6,23 @@ from collections.abc import Iterable, Iterator
 from itertools import pairwise
 
 from ingressctl.api.formats.durations import parse_seconds
-from ingressctl.api.refs import Ref
+from ingressctl.api.formats.mappings import get_mapping
+from ingressctl.api.knative import serving_config
+from ingressctl.api.knative.admission import defaulting
+from ingressctl.api.kserve.configmaps import ConfigError
+from ingressctl.api.refs import Raw, Ref, controller_ref
 from ingressctl.core.finding_codes import codes
+from ingressctl.core.kinds import KNATIVE_REVISION, KNATIVE_SERVICE
+from ingressctl.core.kingress.adapter import read_config
 from ingressctl.core.model import Service, WeightedBackend
 from ingressctl.core.provider import get_traits
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader
+from ingressctl.core.source.checks import get_spec
 from ingressctl.core.table import TableRule
+from ingressctl.plan.checks import knative_services
 from ingressctl.plan.explain.model import HopTimeout, Leaf
 from ingressctl.reconcile import registry
-
-REVISION_SECONDS = 300
-"""Knative's default for spec.template.spec.timeoutSeconds (config-defaults)."""
 
 
 def get_rule_timeout(provider: str, entry: str, rule: TableRule) -> HopTimeout:
@@ -33,18 +38,39 @@ def get_rule_timeout(provider: str, entry: str, rule: TableRule) -> HopTimeout:
     return HopTimeout(entry, text + origin, duration)
 
 
-def get_revision_timeout(
-    split: WeightedBackend, service: Ref | None, reader: Reader
-) -> HopTimeout | None:
-    """Return a Knative revision's queue-proxy timeout, or None for other backends."""
+def get_revision_timeout(split: WeightedBackend, route: Ref, reader: Reader) -> HopTimeout | None:
+    """Return the first timeout of a Knative revision's queue-proxy, or None for other backends."""
     if split.role not in ("revision", "tag") or not isinstance(split.target, Service):
         return None
-    name = Ref("serving.knative.dev", "Revision", split.target.namespace, split.target.name)
-    revision = reader.get(name)
-    template = {} if service is None else ((reader.get(service) or {}).get("spec") or {})
-    spec = (revision or template.get("template") or {}).get("spec") or {}
-    duration = int(spec.get("timeoutSeconds") or REVISION_SECONDS)
-    return HopTimeout(f"revision {split.target.name}", f"{duration}s", float(duration))
+    spec = _find_revision_spec(split.target, route, reader)
+    total, start = defaulting.resolve_timeouts(spec, _load_defaults(reader))
+    where = f"revision {split.target.name}"
+    if 0 < start < total:
+        return HopTimeout(where, f"{start}s without a response, {total}s in total", float(start))
+    return HopTimeout(where, f"{total}s", float(total))
+
+
+def _find_revision_spec(revision: Service, route: Ref, reader: Reader) -> Raw:
+    """Return the spec of a stored Revision, or else the template of its Knative Service."""
+    if stored := reader.get(Ref(*KNATIVE_REVISION, revision.namespace, revision.name)):
+        return get_mapping(stored, "spec")
+    # A Knative Service, its Route and its KIngress have the same name.
+    ingress = controller_ref(reader.get(route) or {}) or route
+    service = reader.get(
+        Ref(*KNATIVE_SERVICE, route.namespace, ingress.name.removesuffix("-ingress"))
+    )
+    service = service or knative_services.find_revision_owner(
+        revision.namespace, revision.name, reader.snapshot
+    )
+    return get_mapping(get_mapping(get_spec(service or {}), "template"), "spec")
+
+
+def _load_defaults(reader: Reader) -> serving_config.Defaults:
+    """Return config-defaults. Knative's webhook refuses an invalid one, which a check reports."""
+    try:
+        return serving_config.parse_defaults(read_config(serving_config.DEFAULTS, reader))
+    except ConfigError:
+        return serving_config.parse_defaults({})
 
 
 def check_order(leaf: Leaf) -> Iterator[Finding]:

@@ -16,7 +16,7 @@ from ingressctl.api.inference_pools import Pool
 from ingressctl.api.refs import Ref
 from ingressctl.core import values
 from ingressctl.core.finding_codes import codes
-from ingressctl.core.kinds import KNATIVE_SERVICE, SERVICE
+from ingressctl.core.kinds import SERVICE
 from ingressctl.core.model import Access, Service, WeightedBackend
 from ingressctl.core.provider import Provider
 from ingressctl.core.results.outcome import Finding
@@ -109,6 +109,8 @@ class Tracer:
         answer = Explanation(request, tuple(attempts), tuple(trace.findings), private)
         if not answer.missed:
             return answer
+        failures = self.tables.knative.iter_findings()
+        trace.record(item for item in failures if item.refs[0].name in request.bare_host)
         trace.record(item.to_finding() for table in tables for item in table.unknown)
         trace.record(no_route_hints.check_internal_domain(request, topology.reader))
         return replace(answer, findings=tuple(trace.findings))
@@ -209,10 +211,9 @@ class _Trace:
             return self._describe_pool(branch, pool, source)
         if not isinstance(target, Service):
             return branch
-        owner = Ref(*KNATIVE_SERVICE, source.namespace, source.name.removesuffix("-ingress"))
         return replace(
             branch,
-            limit=hop_timeouts.get_revision_timeout(branch.split, owner, reader),
+            limit=hop_timeouts.get_revision_timeout(branch.split, source, reader),
             uses_activator=activator_path.is_in_path(
                 target.namespace, target.name, reader.snapshot
             ),

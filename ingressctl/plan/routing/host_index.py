@@ -46,29 +46,6 @@ class HostIndex:
         return found
 
 
-class NameIndex:
-    """Objects whose hosts contain their name, as Knative's do, indexed by that name."""
-
-    __slots__ = ("_by_name", "_lengths", "_objects")
-
-    def __init__(self, objects: Iterable[Raw]) -> None:
-        self._objects = tuple(objects)
-        self._by_name: dict[str, list[int]] = {}
-        for position, obj in enumerate(self._objects):
-            self._by_name.setdefault(ref_of(obj).name, []).append(position)
-        self._lengths = {len(name) for name in self._by_name}
-
-    def find(self, host: str) -> list[Raw]:
-        """Return the objects whose name occurs in a host, in their original order."""
-        parts = {
-            host[start : start + length]
-            for length in self._lengths
-            for start in range(len(host) - length + 1)
-        }
-        positions = (position for part in parts for position in self._by_name.get(part, ()))
-        return [self._objects[position] for position in sorted(positions)]
-
-
 def list_host_patterns(obj: Raw, ref: Ref, cluster_domain: str) -> Iterator[str]:
     """Yield an object's host patterns, including their short in-cluster forms."""
     names = _HOSTS.get((ref.group, ref.kind), _list_any_host)(obj.get("spec") or {})

@@ -1,8 +1,4 @@
-"""Choose between a stored KIngress and the model of the Knative Service that it belongs to.
-
-The KIngress is what gateways really serve, so it wins. The model remains for Services that have no
-KIngress yet, and for predicting how Knative would rewrite one.
-"""
+"""Read the routes of the KIngresses in a snapshot, and move KIngresses to another provider."""
 
 from __future__ import annotations
 
@@ -12,7 +8,7 @@ from datetime import UTC, datetime
 
 from ingressctl.api.knative import ingresses, names
 from ingressctl.api.refs import Raw, Ref, annotations_of, is_alias, owner_of, ref_of
-from ingressctl.core.kinds import KNATIVE_INGRESS, KNATIVE_SERVICE
+from ingressctl.core.kinds import KNATIVE_INGRESS
 from ingressctl.core.kingress import adapter as adapters
 from ingressctl.core.kingress import routes
 from ingressctl.core.provider import Provider, ProviderOutput
@@ -30,20 +26,13 @@ _ANY_TIME = datetime.fromtimestamp(0, UTC)
 
 
 def find_provider(source: Ref, reader: Reader, followed: Container[Ref] | None = None) -> str:
-    """Return the provider of a Knative Service's or DomainMapping's KIngress, or "" to model it.
+    """Return the provider of a Knative Service's or DomainMapping's KIngress, or "" if it has none.
 
     `followed` limits the KIngresses that count.
     """
     ref = Ref(*KNATIVE_INGRESS, source.namespace, source.name)
     obj = reader.get(ref) if followed is None or ref in followed else None
     return "" if obj is None else adapters.find_provider(ingresses.get_class(obj), reader)
-
-
-def is_modelled(ingress: Ref, reader: Reader, followed: Container[Ref] | None) -> bool:
-    """Return whether the model of its Knative Service is used in place of a KIngress."""
-    if followed is None or ingress.group_kind != KNATIVE_INGRESS or ingress in followed:
-        return False
-    return reader.exists(Ref(*KNATIVE_SERVICE, ingress.namespace, ingress.name))
 
 
 def emit_proxy_routes(

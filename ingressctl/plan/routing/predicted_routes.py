@@ -1,71 +1,139 @@
-"""Predict the routes of Knative Services whose network layer is not Istio.
+"""Add the routes that Knative would create to a snapshot that lacks them.
 
-Each layer writes other objects, but all of them serve the same hosts and splits. So the table names
-the Knative Service itself as the source of its rules.
+Manifests have no KIngresses, and those of a cluster are outdated once a change edits their Service
+or Knative's ConfigMaps. `sources.knative.prediction` supplies the objects in both cases, so that
+the route tables are the same as after a simulation of all of Serving.
 """
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator
-from contextlib import suppress
+from collections.abc import Container, Iterable, Iterator, Mapping
 
 from ingressctl.api.knative import ingresses
-from ingressctl.api.kserve.configmaps import ConfigError
-from ingressctl.api.refs import Raw, Ref, ref_of
-from ingressctl.core import model, naming
-from ingressctl.core.kinds import KNATIVE_INGRESS, KNATIVE_SERVICE
-from ingressctl.core.kingress import classes
+from ingressctl.api.kserve import configmaps
+from ingressctl.api.records import Record
+from ingressctl.api.refs import Raw, Ref, controller_ref, kind_of, owner_of, ref_of
+from ingressctl.core.access import policy
+from ingressctl.core.finding_codes import codes
+from ingressctl.core.kinds import CONFIG_MAP, KNATIVE_INGRESS, KNATIVE_SERVICE
+from ingressctl.core.results.outcome import Finding
+from ingressctl.core.second_hop import envoy_hop
 from ingressctl.core.snapshot import Reader
-from ingressctl.core.table import Table, TableMatch, TableRule, VirtualHost
-from ingressctl.plan.routing import gateway_topology
-from ingressctl.sources.knative import domain_mappings, gateways, traffic
+from ingressctl.sources.knative import prediction, traffic
+from ingressctl.sources.knative.prediction import Prediction
+from ingressctl.sources.kserve.common import configuration
 
 PROVIDER = "knative"
-_CONTOUR = ingresses.expand_class("contour")
+"""The provider that is shown for a predicted route, which no object defines yet."""
 
 
-def find_class(source: Raw, reader: Reader) -> str:
-    """Return the ingress class of an object that has no KIngress yet, or "" if it is Istio's."""
+class Completion(Record):
+    """A reader that includes the predicted objects, and the prediction for each source."""
+
+    reader: Reader
+    predictions: Mapping[Ref, Prediction]
+
+    def map_sources(self) -> dict[Ref, Ref]:
+        """Map each predicted route object to its Knative Service or DomainMapping."""
+        return {ref_of(obj): ref for ref, one in self.predictions.items() for obj in one.routing}
+
+    def iter_findings(self) -> Iterator[Finding]:
+        """Report the predictions that failed, on the object that the user wrote."""
+        for ref, item in self.predictions.items():
+            subject = controller_ref(self.reader.get(ref) or {}) or ref
+            if item.failure:
+                yield Finding.of(
+                    codes.KNATIVE_CANNOT_ROUTE, subject, name=ref.name, text=item.failure
+                )
+            elif item.unknown:
+                yield Finding.of(codes.ROUTES_UNKNOWN, subject, text=item.unknown).lower_if(True)
+            yield from (one for one in item.findings if one.code == codes.LOCAL_TAG_EXPOSED)
+
+
+def list_sources(reader: Reader) -> list[Raw]:
+    """Return the Knative Services and DomainMappings."""
+    return [obj for kind in prediction.KINDS for obj in reader.list(kind)]
+
+
+def list_proxied_sources(reader: Reader) -> list[Raw]:
+    """Return the sources whose ingress class belongs to a provider without route objects."""
+    names = ((obj, prediction.find_provider(obj, reader)) for obj in list_sources(reader))
+    return [obj for obj, name in names if name and not reader.providers[name].kinds]
+
+
+def complete(
+    reader: Reader,
+    sources: Iterable[Raw] | None = None,
+    followed: Container[Ref] | None = None,
+) -> Completion:
+    """Predict the routes of `sources`, by default all, unless the snapshot has their current ones.
+
+    If `followed` is given, only those stored KIngresses count as current.
+    """
+    predictions: dict[Ref, Prediction] = {}
+    added: list[Raw] = []
+    replaced: list[Ref] = []
+    for source in list_sources(reader) if sources is None else sources:
+        if not _needs_prediction(source, reader, followed):
+            continue
+        item = prediction.predict(source, reader)
+        predictions[ref_of(source)] = item
+        if item.ingress is None:  # Knative keeps a stored KIngress that it cannot update
+            continue
+        replaced += map(ref_of, reader.owned(owner_of(item.ingress)))
+        added += (item.ingress, *item.routing)
+        added += (obj for obj in item.related if not reader.exists(ref_of(obj)))
+    if not added:
+        return Completion(reader, predictions)
+    snapshot = reader.snapshot.overlay((), without=replaced) if replaced else reader.snapshot
+    completed = Reader(snapshot.overlay(added), reader.settings, providers=reader.providers)
+    return Completion(completed, predictions)
+
+
+def is_routed_by_proxy(source: Raw, reader: Reader) -> bool:
+    """Return whether ingressctl's Envoy routes to a Service's revisions without a KIngress."""
     try:
-        name = classes.find_configured(source, reader)
-    except ConfigError:
-        return ""
-    if name not in (_CONTOUR, gateways.GATEWAY_API_CLASS):
-        return ""
-    return "" if reader.exists(Ref(*KNATIVE_INGRESS, *ref_of(source)[2:])) else name
+        configured = configuration.load_ingress(reader).provider.get("Knative", "")
+    except configmaps.ConfigError:
+        configured = ""
+    if (reader.settings.provider or configured) == envoy_hop.ENVOY:
+        return True
+    # Only a proxy's table can show the policy.
+    is_service = kind_of(source) == KNATIVE_SERVICE
+    return is_service and bool(envoy_hop.load(reader) and policy.read_declared(source))
 
 
-def build_tables(sources: Iterable[Raw], reader: Reader) -> tuple[Table, ...]:
-    """Return a table for those Knative Services and DomainMappings that Istio does not serve."""
-    hosts = tuple(host for source in sources for host in _list_hosts(source, reader))
-    return (Table(PROVIDER, hosts),) if hosts else ()
+def _needs_prediction(source: Raw, reader: Reader, followed: Container[Ref] | None) -> bool:
+    if traffic.is_known_to_be_unserved(source, reader) or is_routed_by_proxy(source, reader):
+        return False
+    ref = prediction.get_ingress_ref(source)
+    if not reader.exists(ref):
+        return followed is not None or not _has_stored_routes(ref, reader)
+    if followed is not None:
+        return ref not in followed and kind_of(source) == KNATIVE_SERVICE
+    return _is_outdated(source, ref, reader)
 
 
-def _list_hosts(source: Raw, reader: Reader) -> Iterator[VirtualHost]:
-    ref, route = ref_of(source), None
-    if not (name := find_class(source, reader)):
-        return
-    build = (
-        traffic.build_route if ref.group_kind == KNATIVE_SERVICE else domain_mappings.build_route
+def _has_stored_routes(ingress: Ref, reader: Reader) -> bool:
+    """A user who may not list KIngresses can still read their route objects."""
+    gateway_routes = Ref("networking.istio.io", "VirtualService", *ingress[2:])
+    metadata = {"name": ingress.name, "namespace": ingress.namespace}
+    stub = {"apiVersion": f"{ingresses.KIND[0]}/v1alpha1", "kind": KNATIVE_INGRESS[1]}
+    return reader.exists(gateway_routes._replace(name=f"{ingress.name}-ingress")) or bool(
+        reader.owned(owner_of({**stub, "metadata": metadata}))
     )
-    with suppress(naming.InvalidNameError, ConfigError):
-        route = build(source, reader=reader)
-    known = (
-        gateway_topology.find_contour_classes(reader)
-        if name == _CONTOUR
-        else gateways.find_for_class(name, reader)
-    )
-    for group in route.groups if route else ():
-        is_public = any(host.reach == "public" for host in group.hosts)
-        entries = known.public if is_public else known.local or known.public
-        if entries:
-            yield VirtualHost(
-                tuple(entry for entry, _ in entries),
-                tuple(host.name for host in group.hosts),
-                tuple(_convert_rule(rule, ref) for rule in group.rules),
-            )
 
 
-def _convert_rule(rule: model.Rule, source: Ref) -> TableRule:
-    matches = tuple(TableMatch(match) for match in rule.matches)
-    return TableRule(source, rule.name, matches, rule.splits, rule.filters, retries=0)
+def _is_outdated(source: Raw, ingress: Ref, reader: Reader) -> bool:
+    """Return whether the simulated change makes Knative rewrite a stored KIngress."""
+    previous, settings = reader.snapshot.previous, reader.settings
+    if previous is None or previous.get(ingress) != reader.get(ingress):
+        return False
+    if settings.replaces_serving and not settings.is_predicted(source):
+        return False
+    old, namespace = previous.get(ref_of(source)), settings.knative_namespace
+    has_same_config = previous.list(CONFIG_MAP, namespace) == reader.list(CONFIG_MAP, namespace)
+    if old is None or (old == source and has_same_config):
+        return False
+    before = Reader(previous, settings, providers=reader.providers)
+    return prediction.predict(old, before) != prediction.predict(source, reader)

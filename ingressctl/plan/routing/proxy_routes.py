@@ -15,21 +15,18 @@ from ingressctl.api.model_host import lists_models
 from ingressctl.api.records import Record
 from ingressctl.api.refs import Ref, ref_of
 from ingressctl.core import naming, values
-from ingressctl.core.access import policy
 from ingressctl.core.finding_codes import codes
-from ingressctl.core.kinds import KNATIVE_SERVICE, LLM_INFERENCE_SERVICE
-from ingressctl.core.kingress import adapter, classes
+from ingressctl.core.kinds import KNATIVE_INGRESS, KNATIVE_SERVICE, LLM_INFERENCE_SERVICE
 from ingressctl.core.model import Route
 from ingressctl.core.provider import Provider, ProviderOutput, TableBuilder
 from ingressctl.core.results.outcome import Finding, ReconcileFailure
-from ingressctl.core.second_hop import envoy_hop
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.core.status import route_record
 from ingressctl.core.table import Table
 from ingressctl.plan.checks import inputs
 from ingressctl.plan.manifests.overlay import Overlay
-from ingressctl.plan.routing import knative_ingresses
+from ingressctl.plan.routing import knative_ingresses, predicted_routes
 from ingressctl.plan.simulate import dry_run, engine
 from ingressctl.providers.envoy.knative import gateways
 from ingressctl.reconcile import pipeline
@@ -155,7 +152,7 @@ def build_tables(
 ) -> tuple[Table, ...]:
     """Return the route tables of providers that create no Kubernetes objects.
 
-    `followed` limits the KIngresses that replace the model of their Knative Service. `recorded`
+    `followed` limits the KIngresses that are taken as they are stored. `recorded`
     supplies the routes of owners that the simulation did not reconcile.
     """
     reader = Reader(simulation.snapshot, settings, providers=providers)
@@ -173,14 +170,17 @@ def build_tables(
         for ref, routes in (recorded or {}).items()
         if xds and ref not in steps
     )
-    of_ingresses = knative_ingresses.emit_proxy_routes(reader, steps)
+    sources = predicted_routes.list_proxied_sources(reader)
+    knative = predicted_routes.complete(reader, sources, followed)
+    predicted = {ref_of(item.ingress) for item in knative.predictions.values() if item.ingress}
+    of_ingresses = knative_ingresses.emit_proxy_routes(knative.reader, steps.keys() - predicted)
     by_provider: dict[str, dict[Ref, ProviderOutput]] = {
-        name: {} for name in xds if _serves_predicted_routes(name, reader)
+        name: {} for name in xds if _routes_without_ingress(reader)
     }
     for name, ref, output in (*stored, *reconciled, *of_ingresses):
         if output.routes:
             outputs = by_provider.setdefault(name, {})
-            if not knative_ingresses.is_modelled(ref, reader, followed):
+            if not _is_superseded(ref, reader, followed):
                 outputs[ref] = output
     return tuple(
         _build_table(providers[name], outputs, reader, followed)
@@ -202,17 +202,21 @@ def _reconcile_foreign(
     }
 
 
-def _serves_predicted_routes(provider: str, reader: Reader) -> bool:
-    """Return whether config-network gives the provider a Knative Service without a KIngress."""
-    services = reader.snapshot.list(KNATIVE_SERVICE)
-    if all(knative_ingresses.find_provider(ref_of(obj), reader) for obj in services):
+def _routes_without_ingress(reader: Reader) -> bool:
+    """Return whether the proxy serves a Knative Service that has no KIngress."""
+    return any(
+        predicted_routes.is_routed_by_proxy(obj, reader)
+        and not knative_ingresses.find_provider(ref_of(obj), reader)
+        for obj in reader.snapshot.list(KNATIVE_SERVICE)
+    )
+
+
+def _is_superseded(ref: Ref, reader: Reader, followed: Container[Ref] | None) -> bool:
+    """Return whether the proxy's routes for a Knative Service replace its outdated KIngress."""
+    if followed is None or ref.group_kind != KNATIVE_INGRESS or ref in followed:
         return False
-    if envoy_hop.load(reader) and any(map(policy.read_declared, services)):
-        return True  # only a proxy's table can show the policy
-    try:
-        return adapter.find_provider(classes.find_configured({}, reader), reader) == provider
-    except configmaps.ConfigError:
-        return False
+    service = reader.get(Ref(*KNATIVE_SERVICE, ref.namespace, ref.name))
+    return service is not None and predicted_routes.is_routed_by_proxy(service, reader)
 
 
 def _build_table(
@@ -234,7 +238,7 @@ def _emit_knative_routes(
     errors: list[tuple[Ref, ReconcileFailure]],
     followed: Container[Ref] | None = None,
 ) -> Iterator[tuple[Ref, ProviderOutput]]:
-    """Yield the routes of every Knative Service that has a revision and no KIngress.
+    """Yield the routes of the Knative Services that the proxy serves without a KIngress.
 
     The provider that --provider selects also routes those whose KIngress another gateway serves.
     """
@@ -242,6 +246,8 @@ def _emit_knative_routes(
         reader.snapshot, reader.settings, providers=reader.providers, claimants=pipeline.CLAIMANTS
     )
     for obj in reader.snapshot.list(KNATIVE_SERVICE):
+        if not predicted_routes.is_routed_by_proxy(obj, reader):
+            continue
         other = knative_ingresses.find_provider(ref_of(obj), reader, followed)
         if other == provider.name or (other and reader.settings.provider != provider.name):
             continue

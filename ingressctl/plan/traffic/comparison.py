@@ -11,10 +11,10 @@ from collections.abc import Iterator
 from dataclasses import replace
 from typing import Literal
 
-from ingressctl.api.refs import is_alias
+from ingressctl.api.refs import controller_ref, is_alias
 from ingressctl.core import values
 from ingressctl.core.access import policy
-from ingressctl.core.kinds import LLM_INFERENCE_SERVICE
+from ingressctl.core.kinds import KNATIVE_INGRESS, LLM_INFERENCE_SERVICE
 from ingressctl.core.model import PathMatch
 from ingressctl.core.table import Request, TableMatch, TableRule, VirtualHost, host_matches
 from ingressctl.plan.describe.route_rows import HOST_HEADERS
@@ -173,7 +173,8 @@ class _Comparison:
                 request.scheme,
                 port,
             )
-            if destination := state.resolve(sent, self.hosts):
+            destination = state.resolve(sent, self.hosts)
+            if destination and not _is_accidental(state, sent, destination):
                 answers[gateway] = destination
         return answers
 
@@ -225,6 +226,19 @@ class _Comparison:
             for item in self.after.find_virtual_hosts(request.host)
             for rule in item.rules
         )
+
+
+def _is_accidental(state: RoutingState, request: Request, found: Destination) -> bool:
+    """Return whether a local gateway answers a Knative host that is meant for the public ones.
+
+    net-istio matches cluster-local hosts by the prefix NAME.NAMESPACE, which public hosts share.
+    """
+    if state.is_public(request.entry) or ".svc" in request.host:
+        return False
+    owner = controller_ref(state.reader.snapshot.get(found.rule.source) or {})
+    tests = (header for match in found.rule.matches for header in match.match.headers)
+    is_prefix = any(one.kind == "prefix" and one.value != request.host for one in tests)
+    return is_prefix and owner is not None and owner.group_kind == KNATIVE_INGRESS
 
 
 def _is_called_directly(state: RoutingState, request: Request, routed: Destination) -> bool:

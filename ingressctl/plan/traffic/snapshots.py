@@ -7,27 +7,22 @@ a proxy. These are derived from the base's own specs, or they would all appear t
 from __future__ import annotations
 
 from collections.abc import Callable, Container, Iterator
-from contextlib import suppress
 from dataclasses import replace
 from datetime import datetime
 
-from ingressctl.api.kserve import configmaps
-from ingressctl.api.refs import Raw, Ref, controller_ref, ref_of
-from ingressctl.core import naming
+from ingressctl.api.refs import Raw, Ref, annotations_of, controller_ref, labels_of, ref_of
 from ingressctl.core.kinds import KNATIVE_INGRESS, KNATIVE_SERVICE
 from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.core.table import Table
-from ingressctl.plan.describe import route_rows
 from ingressctl.plan.manifests import overlay
 from ingressctl.plan.preview.builder import Preview
-from ingressctl.plan.routing import host_tables, knative_ingresses, predicted_routes
+from ingressctl.plan.routing import host_tables, predicted_routes
 from ingressctl.plan.simulate import engine
 from ingressctl.plan.simulate.engine import Simulation
 from ingressctl.plan.traffic.routing_state import RoutingState
 from ingressctl.reconcile import pipeline
 from ingressctl.reconcile.admission import admission_review
 from ingressctl.reconcile.diff import workload_updates
-from ingressctl.sources.knative import traffic
 
 
 def read_state(
@@ -35,33 +30,10 @@ def read_state(
 ) -> RoutingState:
     """Read all route tables, including the routes that Knative would create.
 
-    `followed` limits the KIngresses that replace the model of their Knative Service.
+    Only the KIngresses in `followed` are taken as they are stored.
     """
-    if not proxy_tables and (routes := tuple(_emit_knative_routes(reader, followed))):
-        reader = Reader(
-            reader.snapshot.overlay(routes), reader.settings, providers=reader.providers
-        )
-    services = () if proxy_tables else reader.snapshot.list(KNATIVE_SERVICE)
-    components = (
-        obj
-        for obj in services
-        if predicted_routes.find_class(obj, reader) and not host_tables.is_only_entry(obj, reader)
-    )
-    predicted = predicted_routes.build_tables(components, reader)
-    return RoutingState((*predicted, *route_rows.build_tables(reader, proxy_tables)), reader)
-
-
-def _emit_knative_routes(reader: Reader, followed: Container[Ref] | None) -> Iterator[Raw]:
-    """Yield each Knative Service's VirtualService, replacing a stored one that would be stale."""
-    if provider := reader.providers.get("istio"):
-        for service in reader.snapshot.list(KNATIVE_SERVICE):
-            if knative_ingresses.find_provider(ref_of(service), reader, followed):
-                continue
-            if predicted_routes.find_class(service, reader):
-                continue
-            with suppress(naming.InvalidNameError, configmaps.ConfigError):
-                if route := traffic.build_route(service, reader=reader):
-                    yield from provider.emit((route,), reads=reader).objects
+    reader = predicted_routes.complete(reader, followed=followed).reader
+    return RoutingState((*proxy_tables, *host_tables.read_all(reader)), reader)
 
 
 def simulate_base(preview: Preview, reader: Reader, now: datetime) -> Simulation:
@@ -167,7 +139,8 @@ def apply_knative_changes(
         if is_serving and not is_predicted(stored) and previous.get("spec") != stored.get("spec"):
             continue
         if ref in old and ref in new and old[ref] != new[ref]:
-            metadata = {**obj["metadata"], "labels": new[ref]["metadata"].get("labels") or {}}
+            desired = {"labels": labels_of(new[ref]), "annotations": annotations_of(new[ref])}
+            metadata = {**obj["metadata"], **desired}
             obj = {**obj, "metadata": metadata, "spec": new[ref]["spec"]}
         if _get_traffic(previous) != _get_traffic(obj):
             obj = {**obj, "status": {**(obj.get("status") or {}), "traffic": []}}

@@ -12,9 +12,10 @@ from http import HTTPStatus
 from itertools import chain, islice, product
 from urllib.parse import urlsplit
 
-from ingressctl.api.kserve import inferenceservices
+from ingressctl.api.formats.mappings import get_mapping
+from ingressctl.api.kserve import inferencegraphs, inferenceservices
 from ingressctl.api.kserve.inferenceservices import CLUSTER_LOCAL
-from ingressctl.api.refs import Raw, Ref, kind_of, labels_of, ref_of
+from ingressctl.api.refs import Raw, Ref, controller_ref, kind_of, labels_of, ref_of
 from ingressctl.core import findings
 from ingressctl.core.finding_codes import codes
 from ingressctl.core.kinds import KNATIVE_SERVICE, SERVICE
@@ -39,7 +40,7 @@ from ingressctl.plan.explain.model import Explanation, Leaf, iter_leaves
 from ingressctl.plan.explain.pools import checks as pool_checks
 from ingressctl.plan.explain.pools import members
 from ingressctl.plan.explain.tracer import Tracer
-from ingressctl.plan.routing import proxy_routes
+from ingressctl.plan.routing import predicted_routes, proxy_routes, references
 from ingressctl.plan.routing.host_tables import HostTables
 from ingressctl.plan.simulate.engine import Simulation
 from ingressctl.plan.traffic import traced_urls
@@ -72,6 +73,7 @@ _CAUSES = frozenset(
         codes.NO_MATCHING_LISTENER,
         codes.SCHEME_DIFFERS_FROM_GATEWAY,
         codes.HOST_CONFLICT,
+        codes.KNATIVE_CANNOT_ROUTE,
         codes.BACKEND_PORT_NOT_FOUND,
         codes.BACKEND_NOT_IN_INPUT,
         codes.DOMAIN_NOT_CLAIMED,
@@ -121,16 +123,37 @@ def find_failures(
         for item in check(context)
         if only is None or any(map(include, map(context.get_owner, item.refs)))
     ]
-    if not urls:
-        return found
     reader, now = context.reader, simulation.now or datetime.now(UTC)
+    sources = _list_knative_sources({*(only or ()), *(url.subject for url in urls)}, context)
+    if not (urls or sources):
+        return found
     carried = proxy_routes.build_tables(simulation, settings, reader.providers)
-    tracer = Tracer(HostTables(reader, carried), now, has_credentials=True)
+    tables = HostTables(reader, carried, sources if only is not None else None)
+    tracer = Tracer(tables, now, has_credentials=True)
+    found += (item for item in tables.knative.iter_findings() if include(item.refs[0]))
     return found + [
         finding
         for subject, finding in _check_urls(urls, tracer, context, (*known, *found))
         if only is None or any(ref in only for ref in (subject, *finding.refs))
     ]
+
+
+def _list_knative_sources(subjects: Collection[Ref], context: CheckContext) -> list[Raw]:
+    """Return Knative's Services and DomainMappings, without the components of unrelated models."""
+    sources = predicted_routes.list_sources(context.reader)
+    named = references.list_names(context.snapshot) if sources else set()
+    has_graphs = any(ref.group_kind == inferencegraphs.KIND for ref in subjects)
+
+    def is_related(owner: Ref | None) -> bool:
+        if owner is None or has_graphs:
+            return True
+        return owner in subjects or owner.name in named or not _has_url(owner, context)
+
+    return [obj for obj in sources if is_related(controller_ref(obj))]
+
+
+def _has_url(ref: Ref, context: CheckContext) -> bool:
+    return bool(get_mapping(context.snapshot.get(ref) or {}, "status").get("url"))
 
 
 def _select_near(

@@ -3,7 +3,7 @@
 As Knative's network layer, `ingress` hands each KIngress to the adapter of its class and derives
 the status from the controller's probes. In place of Knative Serving, `service`, `configuration`,
 `revision`, `pod_autoscaler`, `metric`, `serverless_service`, `route` and `domain_mapping` reconcile
-one kind each. Where no KIngress exists, as in manifests, `traffic` and `domain_mappings` predict
-the routes to revisions, and `reconcile` gives those of a Knative Service to the envoy provider.
+one kind each. Where no KIngress exists, as in manifests, `prediction` runs the last two and the
+adapters to predict it, and `reconcile` gives the routes of a Knative Service to the envoy provider.
 `source` declares the Knative Service to the registry.
 """

@@ -14,9 +14,10 @@ from ingressctl.core.model import External, RewriteHost, Service, SetHeaders, We
 from ingressctl.core.provider import Traits
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.source import route_tables
-from ingressctl.core.source.checks import CheckContext
+from ingressctl.core.source.checks import CheckContext, get_spec
 from ingressctl.core.table import Request, TableRule, apply_filters, set_headers
 from ingressctl.sources.knative import domain_mappings, gateways
+from ingressctl.sources.knative.route import hosts
 
 _PROVIDERS = ("istio", "gateway_api")
 
@@ -35,7 +36,27 @@ def check(context: CheckContext) -> Iterator[Finding]:
     if context.snapshot.has_any(KNATIVE_SERVICE):
         local = dict(gateways.find(context.reader).local)
         yield from _check_local_gateway(context, local)
+        yield from _check_tag_hosts(context)
         yield from _check_forwarded_hosts(context, local)
+
+
+def _check_tag_hosts(context: CheckContext) -> Iterator[Finding]:
+    """Report the tags to which Knative's templates give a host that their Service already has."""
+    for ref, obj in context.list_objects(KNATIVE_SERVICE):
+        entries = get_spec(obj).get("traffic") or ()
+        tags = sorted({str(entry["tag"]) for entry in entries if entry.get("tag")})
+        try:
+            public = {
+                tag: hosts.resolve(obj, tag, context.reader).public for tag in tags and ["", *tags]
+            }
+        except (naming.InvalidNameError, configmaps.ConfigError):  # the prediction reports it
+            continue
+        holders: dict[str, str] = {}
+        for tag, host in public.items():
+            if host and (first := holders.setdefault(host, tag)) != tag:
+                other = f"tag {first}" if first else "the Service"
+                subject = context.get_owner(ref)
+                yield Finding.of(codes.TAG_SHARES_HOST, subject, tag=tag, host=host, other=other)
 
 
 def _list_gateway_targets(context: CheckContext) -> Iterable[tuple[Ref, Traits, External]]:
@@ -70,8 +91,8 @@ def _check_local_gateway(context: CheckContext, local: dict[str, str]) -> Iterat
     config = Ref(*CONFIG_MAP, context.settings.knative_namespace, "config-istio")
     if context.snapshot.get(config) is None:
         return
-    hosts = route_tables.load("istio", context).hosts
-    shared = {entry for host in hosts if local.keys() & host.entries for entry in host.entries}
+    served = route_tables.load("istio", context).hosts
+    shared = {entry for host in served if local.keys() & host.entries for entry in host.entries}
     for owner, traits, target in _list_gateway_targets(context):
         is_served = target.entry in {"", *local, *shared} or target.host in local.values()
         if traits.route_api == "VirtualService" and not is_served:

@@ -1,8 +1,8 @@
-"""Predict the routes of a Knative Service whose Route and KIngress are not in the snapshot.
+"""Resolve the traffic of a Knative Service, and route it where Envoy is used without a KIngress.
 
-The Route reconciler's builders run on stand-ins for the Service's children, so that `explain` and
-the envoy provider can reach a revision when ingressctl does not run Serving. An up-to-date
-status.traffic takes precedence over spec.traffic, and is the only place where rollouts appear.
+The Route reconciler's builders run on stand-ins for the Service's children, so that the envoy
+provider can reach a revision when ingressctl does not run Serving. An up-to-date status.traffic
+takes precedence over spec.traffic, and is the only place where rollouts appear.
 """
 
 from __future__ import annotations
@@ -55,7 +55,7 @@ def is_known_to_be_unserved(obj: Raw, reader: Reader) -> bool:
 
 
 def drop_annotations(obj: Raw) -> Raw:
-    """Predictions ignore HTTPS redirects, so an invalid annotation for them must not matter."""
+    """Envoy's own settings decide on HTTPS redirects, so Knative's annotation must not matter."""
     return {**obj, "metadata": {**obj["metadata"], "annotations": {}}}
 
 

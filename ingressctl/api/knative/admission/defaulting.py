@@ -38,6 +38,14 @@ def default_service_traffic(spec: Raw) -> list[Raw]:
     return list(node.data["traffic"])
 
 
+def resolve_timeouts(revision_spec: Raw, defaults: Defaults) -> tuple[int, int]:
+    """Return the seconds that a revision allows for a request, and for the start of a response."""
+    fields = ("timeoutSeconds", "responseStartTimeoutSeconds")
+    node = Node({key: revision_spec[key] for key in fields if type(revision_spec.get(key)) is int})
+    _default_timeouts(node, defaults)
+    return node.data[fields[0]], node.data.get(fields[1], 0)
+
+
 def keeps_revision_name(root: Node, old: Node) -> bool:
     """Return whether the templates of both versions name the same revision."""
     name, old_name = (

@@ -42,6 +42,7 @@ nav:
       - guides/gitops.md
       - guides/deployers.md
       - guides/explain.md
+      - guides/choose-gateways.md
       - guides/tls.md
       - guides/authentication.md
       - guides/language-models.md

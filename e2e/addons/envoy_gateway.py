@@ -95,11 +95,16 @@ def install(bed: Bed) -> None:
     bed.apply(_CLASS)
 
 
+def add_gateway(bed: Bed, name: str, service_type: str) -> None:
+    """Create a Gateway for all namespaces, whose proxies have a Service of the same name."""
+    bed.apply(_GATEWAY.format(name=name, namespace=NAMESPACE, class_name=CLASS, kind=service_type))
+
+
 def add_knative_gateways(bed: Bed) -> None:
     """Create a public and a local Gateway, and select them in Knative's config-gateway."""
     config = {}
     for name, key, kind in ((PUBLIC, "external", "LoadBalancer"), (LOCAL, "local", "ClusterIP")):
-        bed.apply(_GATEWAY.format(name=name, namespace=NAMESPACE, class_name=CLASS, kind=kind))
+        add_gateway(bed, name, kind)
         entry = {
             "class": CLASS,
             "gateway": f"{NAMESPACE}/{name}",

@@ -9,7 +9,7 @@ The base class serves the kinds that have none. It knows no schema, so it errs t
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Iterator, Mapping, Set
+from collections.abc import Iterable, Iterator, Mapping, Sequence, Set
 from datetime import datetime
 from typing import TYPE_CHECKING, Any
 
@@ -106,6 +106,13 @@ class RouteFormat:
     def stage(self, desired: Raw, stored: Raw, reader: Reader, now: datetime | None) -> Stage:
         """Return the next version on the way to the desired object, or without `now` the last."""
         return Stage(desired)
+
+    def move_to_gateways(self, obj: Raw, names: Sequence[str], local: str) -> Raw | None:
+        """Return the spec with `names` as its public gateways, or None if the kind has none.
+
+        The gateway `local` and the mesh are not public.
+        """
+        return None
 
     def remove_hosts(self, spec: Raw, removed: Set[str], remaining: str) -> Raw:
         """Return the spec without these hosts. `remaining` is a host that stays.

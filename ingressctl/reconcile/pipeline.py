@@ -129,7 +129,7 @@ class ReconcileResult(Value, frozen=True):
     @property
     def closing(self) -> frozenset[Ref]:
         """The objects in `exposing` that neither a pause nor the mass-change guard may hold."""
-        return self.exposing if self.served.is_restricted else frozenset()
+        return self.exposing if self.served.is_restricted else self.served.misplaced
 
     @property
     def errors(self) -> tuple[ReconcileFailure, ...]:
@@ -186,7 +186,7 @@ def reconcile_one(
         lookups=tuple(reader.lookups),
         policy=policy,
         served=served,
-        exposing=exposing,
+        exposing=exposing | served.misplaced,
         providers=providers,
         next_stage_after=next_stage,
     )

@@ -97,7 +97,7 @@ class ConfigModel(BaseModel):
 class IngressConfig(ConfigModel):
     """The `ingress` key. The last group of fields are ingressctl extensions.
 
-    `ingressGateways`: public Istio gateways; replaces `ingressGateway`.
+    `ingressGateways`: the public gateways that services can select; replaces `ingressGateway`.
     `pathTemplateHosts`: hosts for path-based routes; replaces `ingressDomain`.
     `httpRoutePathMatchType`: set to PathPrefix to avoid regular expressions.
     `gatewayImplementation`: the Gateway API implementation behind `kserveIngressGateway`.
@@ -162,6 +162,7 @@ class IngressConfig(ConfigModel):
 
 class _GatewayConfig(ConfigModel):
     kserveIngressGateway: StrictStr = ""
+    ingressGateways: Strings = ()
     gatewayImplementation: gateway_features.ImplementationName = ""
 
 
@@ -432,7 +433,8 @@ def find_gateway_implementation(text: str | None, gateway: str) -> str:
     if text is None or "gatewayimplementation" not in text.lower():
         return ""
     config = _load(_GatewayConfig, text, key="ingress")
-    return config.gatewayImplementation if config.kserveIngressGateway == gateway else ""
+    is_listed = gateway in (config.kserveIngressGateway, *config.ingressGateways)
+    return config.gatewayImplementation if is_listed else ""
 
 
 def _check_gateway_certificates(config: IngressConfig) -> None:

@@ -1,4 +1,4 @@
-"""Tenant policies: the hosts, model names and route annotations that a namespace may use."""
+"""Tenant policies: the hosts, gateways, model names and annotations that a namespace may use."""
 
 from __future__ import annotations
 
@@ -41,6 +41,7 @@ class TenantPolicy(ClosedModel):
     deniedAnnotations: tuple[StrictStr, ...] = ()
     requireAuthentication: StrictBool = False
     allowedModels: tuple[StrictStr, ...] | None = None
+    allowedGateways: tuple[StrictStr, ...] | None = None
 
     def is_for_namespace(self, namespace: str) -> bool:
         """Return whether the policy lists the namespace."""

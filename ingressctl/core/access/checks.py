@@ -23,6 +23,8 @@ REASONS = {
     codes.AUTHENTICATION_REQUIRED: "AuthenticationRequired",
     codes.KNATIVE_HOST_UNPROTECTED: "AccessPolicyNotEnforced",
     codes.FOREIGN_BACKEND_EXPOSED: "BackendNotPublic",
+    codes.GATEWAY_NOT_CONFIGURED: "GatewayNotConfigured",
+    codes.GATEWAY_CHOICE_REFUSED: "GatewayNotAllowed",
 }
 """The reason in the owner's condition, for each finding that makes the owner not Ready."""
 

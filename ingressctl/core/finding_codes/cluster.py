@@ -43,10 +43,10 @@ DEFINITIONS = (
     ),
     FindingDefinition(
         codes.GATEWAY_NOT_CONFIGURED,
-        "warning",
+        "error",
         "gateway not configured",
-        "annotation {annotation} selects {name}, which is not a configured gateway (available: "
-        "{offered})",
+        "the selected gateway {name} is not configured (available: {offered}), so there is no "
+        "public route",
         "add the gateway to ingress.ingressGateways, or select another one",
     ),
     FindingDefinition(
@@ -81,6 +81,21 @@ DEFINITIONS = (
         "Namespace {namespace} is not in the input; assuming it has the labels that gateway "
         "{gateway} selects",
         "add the Namespace to the input, or read from the cluster, to check its labels",
+    ),
+    FindingDefinition(
+        codes.GATEWAY_CHOICE_REFUSED,
+        "error",
+        "gateway cannot be selected",
+        "{text}, so there is no public route",
+        "{remedy}",
+    ),
+    FindingDefinition(
+        codes.KNATIVE_IGNORES_GATEWAY_CHOICE,
+        "warning",
+        "Knative serves a component at another gateway",
+        "Knative also serves {name} at {gateway}, which is not among the selected gateways",
+        "let ingressctl write the workloads (--write routes,workloads), or select the gateway "
+        "with a labelSelector in config-istio",
     ),
     FindingDefinition(
         codes.OBJECT_NOT_OWNED,

@@ -61,6 +61,14 @@ def is_local(labels: Mapping[str, str], *, reader: Reader) -> bool:
     return select_domain(labels, reader=reader) == f"svc.{reader.settings.cluster_domain}"
 
 
+def is_known_to_be_public(labels: Mapping[str, str], *, reader: Reader) -> bool:
+    """Like `not is_local`, but a controller does not assume a domain. Raises ConfigError."""
+    is_controller = reader.snapshot.probes is not None
+    if is_controller and _get_configmap("config-domain", reader) is None:
+        return False
+    return not is_local(labels, reader=reader)
+
+
 def render_tagged_name(name: str, tag: str, *, reader: Reader) -> str:
     """Render tag-template, or return `name` if there is no tag. Raises InvalidNameError."""
     if not tag:

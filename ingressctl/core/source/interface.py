@@ -21,6 +21,7 @@ from ingressctl.core.snapshot import Claimant, Reader, Snapshot
 from ingressctl.core.source.canary_edits import EditCanaries
 from ingressctl.core.source.checks import Check, SimulationView
 from ingressctl.core.source.columns import Column, ReadinessColumn
+from ingressctl.core.source.gateway_choice import GatewayChoice
 from ingressctl.core.source.model_host import Join
 from ingressctl.core.source.permissions import PolicyRule
 from ingressctl.core.source.pod_mutation import PodMutator
@@ -113,6 +114,8 @@ class Source(Record, kw_only=True):
     """Returns the authentication and rate limits for the object's routes."""
     select_gateways: Callable[[Raw, Reader], Gateways] | None = None
     """Returns what would publish the object, if not only its ingress class. Raises ConfigError."""
+    choose_gateways: Callable[[Raw, Reader], GatewayChoice | None] | None = None
+    """Returns the public gateways that the object is limited to, or None if it is not limited."""
     withdraw: Callable[[Raw, Reader], tuple[Patch, ...]] | None = None
     """Returns the patches that end public access through the object's stored children.
 

@@ -42,7 +42,7 @@ def iter_configured_secrets(snapshot: Snapshot, settings: Settings) -> Iterator[
     ingress = _load_ingress(snapshot, settings)
     for kind, names in (
         (ISTIO_GATEWAY, ingress.gateways),
-        (GATEWAY, [ingress.kserveIngressGateway]),
+        (GATEWAY, [ingress.kserveIngressGateway, *ingress.ingressGateways]),
     ):
         for namespace, _, name in (item.rpartition("/") for item in names):
             if gateway := snapshot.get(Ref(*kind, namespace, name)):

@@ -2,17 +2,18 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Set
+from collections.abc import Iterator, Sequence, Set
 from datetime import datetime
 from itertools import filterfalse
 
 from ingressctl.api.formats.mappings import get_mapping, list_items
 from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.core.kinds import SERVICE
-from ingressctl.core.model import VARIANT_HEADER
+from ingressctl.core.model import VARIANT_HEADER, GatewayRef
 from ingressctl.core.route_format import Backend, RouteFormat, omit_hosts
 from ingressctl.core.routing.stages import Stage
 from ingressctl.core.snapshot import Reader
+from ingressctl.providers.gateway_api import emit
 from ingressctl.providers.gateway_api.envoy_gateway import rule_positions
 from ingressctl.providers.gateway_api.inactive_rules import is_inactive
 
@@ -54,6 +55,19 @@ class HttpRouteFormat(RouteFormat):
     def remove_hosts(self, spec: Raw, removed: Set[str], remaining: str) -> Raw:
         """Remove the hosts from `hostnames`."""
         return omit_hosts(spec, "hostnames", removed)
+
+    def move_to_gateways(self, obj: Raw, names: Sequence[str], local: str) -> Raw:
+        """Replace the parents. A redirect names a listener, so it can only lose parents."""
+        spec, namespace = get_mapping(obj, "spec"), ref_of(obj).namespace
+        parents = list_items(spec, "parentRefs")
+        stored = [f"{one.get('namespace') or namespace}/{one.get('name')}" for one in parents]
+        if set(stored) == set(names):
+            return spec
+        kept = [one for one, name in zip(parents, stored, strict=True) if name in names]
+        if any("sectionName" in one or "port" in one for one in parents):
+            return {**spec, "parentRefs": kept}
+        added = (GatewayRef("gateway", name) for name in names if name not in stored)
+        return {**spec, "parentRefs": [*kept, *map(emit.build_parent_ref, added)]}
 
 
 def _list(parent: Raw, field: str) -> list[Raw]:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Set
+from collections.abc import Iterator, Sequence, Set
 
 from ingressctl.api.formats.mappings import get_mapping, list_items
 from ingressctl.api.refs import Raw, Ref, ref_of
@@ -49,6 +49,26 @@ class VirtualServiceFormat(RouteFormat):
             elif not matches:
                 rules.append(rule)
         return {**omit_hosts(spec, "hosts", removed), "http": rules}
+
+    def move_to_gateways(self, obj: Raw, names: Sequence[str], local: str) -> Raw:
+        """Replace the public gateways of the VirtualService and of each match."""
+
+        def move(parent: Raw) -> Raw:
+            listed = parent.get("gateways") or ()
+            kept = [name for name in listed if name in (local, "mesh")]
+            public = set(listed) - set(kept)
+            if not public or public == set(names):
+                return parent
+            return {**parent, "gateways": [*kept, *names]}
+
+        spec = get_mapping(obj, "spec")
+        rules = [
+            {**rule, "match": [move(match) for match in rule["match"]]}
+            if rule.get("match")
+            else rule
+            for rule in list_items(spec, "http")
+        ]
+        return {**move(spec), "http": rules}
 
     def _iter_rule_backends(
         self, rule: Raw, namespace: str, hosts: tuple[str, ...]

@@ -47,7 +47,7 @@ def restrict(served: Served, reader: Reader) -> Served:
     elif access and not access.requires_credentials:
         served = _report_unenforced_limit(served, access, reader)
     served = served.map_routes(lambda route: route.with_access(access))
-    outcome = _add_findings(served.outcome, found, has_url=obstacle is None)
+    outcome = add_findings(served.outcome, found, has_url=obstacle is None)
     return replace(served, outcome=outcome, access=access, is_withdrawn=obstacle is not None)
 
 
@@ -77,7 +77,7 @@ def _report_unenforced_limit(served: Served, access: Access, reader: Reader) -> 
     finding = (
         enforceability.check_provider(access, ref, outcome.provider, reader) if is_public else None
     )
-    for service in _list_public_knative_services(obj, outcome, reader):
+    for service in list_public_knative_services(obj, outcome, reader):
         finding = finding or _check_gateway_of(service, access, ref, reader)
     if finding is None:
         return served
@@ -92,14 +92,14 @@ def _check_public_hosts(
 ) -> tuple[Served, Finding | None, list[Finding]]:
     """Return the obstacle, and the findings for it if the owner has anything public to lose."""
     obj, outcome = served.obj, served.outcome
-    for service in _list_public_knative_services(obj, outcome, reader):
+    for service in list_public_knative_services(obj, outcome, reader):
         if obstacle := obstacle or _check_ingress_class(service, access, ref_of(obj), reader):
             outcome, finding = _hide_service(obj, service, outcome, obstacle, reader)
             return replace(served, outcome=outcome), obstacle, [finding]
     return served, obstacle, [obstacle] if obstacle and served.is_exposed else []
 
 
-def _list_public_knative_services(obj: Raw, outcome: Outcome, reader: Reader) -> Iterator[Raw]:
+def list_public_knative_services(obj: Raw, outcome: Outcome, reader: Reader) -> Iterator[Raw]:
     """Yield the owner's Knative Services that get their own public hosts from Knative."""
     services = {ref_of(stored): stored for stored in reader.owned(owner_of(obj))}
     services.update((child.ref, child.body) for child in outcome.children)
@@ -153,7 +153,8 @@ def _find_class(service: Raw, reader: Reader) -> str:
     )
 
 
-def _add_findings(outcome: Outcome, found: list[Finding], *, has_url: bool) -> Outcome:
+def add_findings(outcome: Outcome, found: list[Finding], *, has_url: bool) -> Outcome:
+    """Add the findings, and report the first one that makes the owner unready in its status."""
     outcome = replace(outcome, findings=(*outcome.findings, *found))
     first = next((finding for finding in found if finding.code in checks.REASONS), None)
     if first is None or outcome.status is None or not outcome.ready_condition:

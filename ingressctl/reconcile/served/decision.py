@@ -20,6 +20,7 @@ from ingressctl.reconcile.served import (
     access,
     domains,
     forwarding,
+    gateways,
     model_host,
     retention,
     tenancy,
@@ -36,6 +37,8 @@ RESTRICTIONS: tuple[Restriction, ...] = (
     domains.restrict,
     # A policy is an obstacle only for the public hosts that are left.
     access.restrict,
+    # It adds to what a policy has withdrawn.
+    gateways.restrict,
     # Only a service that still has a public host can publish models.
     model_host.restrict,
     # Last, because the others read the real rules of the provider's routes.

@@ -91,13 +91,17 @@ def _find_primary_host(served: list[list[str]], current: frozenset[str]) -> set[
 
 
 def _remove_hosts(route: Raw, removed: set[str], remaining: str, reader: Reader) -> Raw:
-    """Return an apply body. Server-side apply deletes the owned metadata that a body omits."""
+    spec = get_format(route, reader.providers).remove_hosts(route["spec"], removed, remaining)
+    return build_apply_body(route, spec)
+
+
+def build_apply_body(route: Raw, spec: Raw) -> Raw:
+    """Return a stored route with a new spec. An apply deletes the owned metadata that it omits."""
     stored = route["metadata"]
     metadata = {key: stored.get(key) for key in ("name", "namespace", "ownerReferences")}
     for field in managed_fields.MERGED:
         owned = managed_fields.get_owned_keys(route, field)
         if values := {key: text for key, text in (stored.get(field) or {}).items() if key in owned}:
             metadata[field] = values
-    spec = get_format(route, reader.providers).remove_hosts(route["spec"], removed, remaining)
     kind = {key: route[key] for key in ("apiVersion", "kind")}
     return {**kind, "metadata": metadata, "spec": spec}

@@ -34,6 +34,10 @@ def restrict(served: Served, reader: Reader) -> Served:
     if not (join and (outcome.provider or served.proxied)):
         return served
     joined = join(obj, served.proxied, reader)
+    if joined.names and served.choice and served.choice.omits_default:
+        text = "the model host is served at a gateway that the service has not selected"
+        finding = membership.report_unpublished(obj, text, "select all default gateways")
+        joined = Joined(tuple(map(membership.remove_models, served.proxied)), findings=(finding,))
     if served.source and served.source.write_policy.is_foreign:  # it has no status of ours
         outcome = replace(outcome, status=None)
     if api.lists_models(obj):

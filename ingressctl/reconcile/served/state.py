@@ -10,6 +10,7 @@ from ingressctl.core.results.outcome import Finding, Outcome
 from ingressctl.core.second_hop.envoy_hop import EnvoyHop
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.cluster_local import is_marked_private
+from ingressctl.core.source.gateway_choice import GatewayChoice
 from ingressctl.core.source.interface import Source
 from ingressctl.core.status import stored_routes
 from ingressctl.core.values import Value, replace
@@ -40,6 +41,10 @@ class Served(Value, frozen=True):
     """The policy of all the owner's routes."""
     is_withdrawn: bool = False
     """Whether the owner gets no public route, because it would be unprotected."""
+    choice: GatewayChoice | None = None
+    """The public gateways that the owner is limited to."""
+    misplaced: frozenset[Ref] = frozenset()
+    """The stored objects that serve the owner at other gateways than the chosen ones."""
     findings: tuple[Finding, ...] = ()
     """Features that the provider lacks. They are reported with the provider's own findings."""
     hop: EnvoyHop | None = None

@@ -3,9 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
+from contextlib import suppress
 from typing import Any
 
 from ingressctl.api.kserve import inferencegraphs, inferenceservices
+from ingressctl.api.kserve.configmaps import ConfigError
 from ingressctl.api.refs import Raw, kind_of
 from ingressctl.core.access import policy
 from ingressctl.core.access.protection import Protection
@@ -14,13 +16,19 @@ from ingressctl.core.route_format import Backend
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source import permissions, write_policy
 from ingressctl.core.source.columns import Cell, Column, build_status_cell
+from ingressctl.core.source.gateway_choice import GatewayChoice
 from ingressctl.core.source.interface import Gateways, Source
 from ingressctl.core.source.permissions import WORKLOADS, WRITES, PolicyRule
 from ingressctl.core.source.pod_mutation import PODS
 from ingressctl.sources.kserve import admission
 from ingressctl.sources.kserve.canary_edits import actions
 from ingressctl.sources.kserve.checks import access, configuration, replacement, runner, visibility
-from ingressctl.sources.kserve.common import additional_hosts, deployment_modes, model_host_route
+from ingressctl.sources.kserve.common import (
+    additional_hosts,
+    deployment_modes,
+    gateway_choice,
+    model_host_route,
+)
 from ingressctl.sources.kserve.common import configuration as config
 from ingressctl.sources.kserve.inferencegraph import claims as graph_claims
 from ingressctl.sources.kserve.inferencegraph import reconcile as graph_reconcile
@@ -82,6 +90,17 @@ def _select_gateways(obj: Raw, reader: Reader) -> Gateways:
     return Gateways("" if is_graph and is_knative else provider, is_knative)
 
 
+def _choose_gateways(obj: Raw, reader: Reader) -> GatewayChoice | None:
+    """While the configuration or the object is invalid, the routes stay as they are."""
+    with suppress(ConfigError, inferenceservices.FieldTypeError):
+        if gateway_choice.is_limited(obj, reader):
+            is_graph = kind_of(obj) == inferencegraphs.KIND
+            view = GraphView(obj) if is_graph else inferenceservices.InferenceService(obj)
+            mode = deployment_modes.resolve(view, config.load(reader), reader)
+            return None if view.stopped else gateway_choice.choose(obj, mode or "Knative", reader)
+    return None
+
+
 def _find_protection(obj: Raw, _: Iterable[Backend], __: Reader) -> Protection:
     return Protection(policy.read_declared(obj))
 
@@ -123,6 +142,7 @@ INFERENCE_SERVICE = Source(
     join_model_host=model_host.join,
     find_protection=_find_protection,
     select_gateways=_select_gateways,
+    choose_gateways=_choose_gateways,
     list_canary_services=_list_canary_services,
     find_current_hosts=additional_hosts.find_current_hosts,
     checks=(runner.check, replacement.check),
@@ -161,6 +181,7 @@ INFERENCE_GRAPH = Source(
     recover_routes=graph_reconcile.recover_routes,
     find_protection=_find_protection,
     select_gateways=_select_gateways,
+    choose_gateways=_choose_gateways,
     find_current_hosts=additional_hosts.find_current_hosts,
     checks=(runner.check,),
     check_manifest=runner.check_fields,

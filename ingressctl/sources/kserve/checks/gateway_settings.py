@@ -6,8 +6,9 @@ from collections.abc import Iterator
 
 import yaml
 
+from ingressctl.api.formats.mappings import list_items
 from ingressctl.api.kserve import configmaps
-from ingressctl.api.kserve.inferenceservices import GATEWAYS_ANNOTATION, InferenceService
+from ingressctl.api.kserve.inferenceservices import InferenceService
 from ingressctl.api.refs import INGRESS_CLASS_ANNOTATION, Ref
 from ingressctl.api.switches import Switch
 from ingressctl.core.finding_codes import codes
@@ -26,29 +27,11 @@ from ingressctl.sources.kserve.common import configuration
 def check(context: KServeContext) -> Iterator[Finding]:
     """Report settings that contradict each other or the gateways."""
     for service in context.services:
-        yield from _check_gateway_annotation(service, context)
         yield from _check_istio_class(service, context)
         yield from _check_class_annotation(service, context)
         yield from _check_scheme(service, context)
         yield from _check_path_template(service, context)
     yield from _check_gateway_mismatch(context)
-
-
-def _check_gateway_annotation(
-    service: InferenceService, context: KServeContext
-) -> Iterator[Finding]:
-    """Report annotated gateways that are not listed in `ingressGateways`."""
-    chosen = service.annotations.get(GATEWAYS_ANNOTATION, "")
-    for name in filter(None, (part.strip() for part in chosen.split(","))):
-        if name not in context.ingress.ingressGateways:
-            offered = ", ".join(context.ingress.ingressGateways) or "none"
-            yield Finding.of(
-                codes.GATEWAY_NOT_CONFIGURED,
-                service.ref,
-                annotation=GATEWAYS_ANNOTATION,
-                name=name,
-                offered=offered,
-            )
 
 
 def _check_istio_class(service: InferenceService, context: KServeContext) -> Iterator[Finding]:
@@ -95,9 +78,10 @@ def _check_scheme(service: InferenceService, context: KServeContext) -> Iterator
 
     The reverse is valid, because a load balancer may terminate TLS in front of the Gateway.
     """
-    namespace, _, name = context.ingress.kserveIngressGateway.rpartition("/")
-    gateway = Ref(*GATEWAY, namespace, name)
     route = Ref(*HTTP_ROUTE, service.namespace, service.name)
+    parent = next(iter(list_items(get_spec(context.snapshot.get(route) or {}), "parentRefs")), {})
+    namespace, name = str(parent.get("namespace")), str(parent.get("name"))
+    gateway = Ref(*GATEWAY, namespace, name)
     desired = context.ingress.urlScheme
     obj = context.snapshot.get(gateway)
     if desired != "http" or obj is None or context.owners.get(route) != service.ref:

@@ -67,6 +67,11 @@ def render_public_host(scope: GraphScope) -> str:
     )
 
 
+def is_known_to_be_public(scope: GraphScope) -> bool:
+    """Return whether Knative would give the graph a public host. Raises ConfigError."""
+    return knative_hosts.is_known_to_be_public(_build_service_labels(scope), reader=scope.reader)
+
+
 def _build_service_labels(scope: GraphScope) -> dict[str, str]:
     """Return the labels that Knative copies to the routes, but not to the revisions."""
     labels = dict(scope.graph.labels)

@@ -140,7 +140,7 @@ def _reconcile_running(scope: GraphScope) -> Outcome:
 
 def _reconcile_route(scope: GraphScope, router: ConditionState) -> GraphRoutingResult:
     if not scope.is_standard:
-        return route_phase.check_knative_host(scope)
+        return route_phase.reconcile_knative(scope, router)
     if scope.reader.is_enabled(Switch.GRAPH_CREATE_ROUTE):
         return route_phase.reconcile(scope, router)
     return route_phase.skip_route(ConditionState("True"))

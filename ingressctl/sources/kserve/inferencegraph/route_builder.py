@@ -1,8 +1,8 @@
-"""Build the route to a graph's router in Standard mode.
+"""Build the route to a graph's router: in Standard mode, or at chosen gateways.
 
-KServe publishes a URL in this mode but creates no route. With the compatibility switch on, the host
-from domainTemplate is routed to the router's Service through the same providers and gateways as an
-InferenceService, unless the graph is cluster-local.
+KServe publishes a URL in Standard mode but creates no route. With the compatibility switch on, the
+host from domainTemplate is routed to the router's Service through the same providers and gateways
+as an InferenceService, unless the graph is cluster-local.
 """
 
 from __future__ import annotations
@@ -13,10 +13,22 @@ from ingressctl.api.kserve.configmaps import IngressConfig
 from ingressctl.api.refs import Ref
 from ingressctl.api.switches import Switch
 from ingressctl.core.installed import find_traits
-from ingressctl.core.model import Host, HostGroup, Retries, Route, Rule, Service, WeightedBackend
+from ingressctl.core.kingress.routes import NO_TIMEOUT
+from ingressctl.core.model import (
+    External,
+    Host,
+    HostGroup,
+    Retries,
+    RewriteHost,
+    Route,
+    Rule,
+    Service,
+    WeightedBackend,
+)
 from ingressctl.sources.kserve.common import (
     configuration,
     domain_templates,
+    gateway_choice,
     gateways,
     ingress_extras,
     metadata,
@@ -79,12 +91,43 @@ def build_route(scope: GraphScope, ingress: IngressConfig, provider: str) -> Rou
         retries=Retries(0) if reader.is_enabled(Switch.DISABLE_DEFAULT_RETRIES) else None,
         reason=f"router of {graph.namespace}/{graph.name}",
     )
+    return _build_public_route(scope, ingress, provider, names, rule)
+
+
+def build_knative_route(
+    scope: GraphScope, ingress: IngressConfig, provider: str, host: str
+) -> Route:
+    """Return the route from a graph's chosen gateways to its cluster-local Knative Service."""
+    graph, reader = scope.graph, scope.reader
     traits = find_traits(provider, reader)
+    # The revision enforces the graph's timeout, so an HTTPRoute must lift the gateway's.
+    lifts_timeout = traits.route_api == "HTTPRoute" and gateways.allows_default_timeout(
+        ingress, traits
+    )
+    local_gateway = External(ingress.knativeLocalGatewayService, ingress.localGateway)
+    rule = Rule(
+        name="graph",
+        splits=(WeightedBackend(local_gateway, 80, 100, role="gateway"),),
+        filters=(RewriteHost(domain_templates.format_internal_host(graph, graph.name, reader)),),
+        timeout=NO_TIMEOUT if lifts_timeout else "",
+        retries=Retries(0),
+        reason=f"router of {graph.namespace}/{graph.name} by Knative's local gateway",
+    )
+    return _build_public_route(scope, ingress, provider, [Host(host)], rule)
+
+
+def _build_public_route(
+    scope: GraphScope, ingress: IngressConfig, provider: str, names: list[Host], rule: Rule
+) -> Route:
+    graph, reader = scope.graph, scope.reader
+    traits = find_traits(provider, reader)
+    chosen = gateway_choice.select_entries(graph.raw, scope.mode, reader)
+    entries = chosen or gateways.select_gateways(ingress, traits)
     labels, annotations = metadata.build_route_metadata(graph, scope.config, {}, provider, reader)
     result = Route(
         ref=Ref(graph.ref.group, graph.ref.kind, graph.namespace, get_route_name(scope)),
         owner=graph.owner,
-        groups=(HostGroup(tuple(names), gateways.select_gateways(ingress, traits), (rule,)),),
+        groups=(HostGroup(tuple(names), entries, (rule,)),),
         labels=labels,
         annotations=annotations,
         regex_paths=gateways.allows_regex(ingress, traits),

@@ -16,7 +16,7 @@ from ingressctl.core.results.outcome import (
 from ingressctl.core.second_hop import hop_usage
 from ingressctl.core.status.conditions import Status
 from ingressctl.core.values import Value, replace
-from ingressctl.sources.kserve.common import deployment_modes
+from ingressctl.sources.kserve.common import deployment_modes, gateway_choice
 from ingressctl.sources.kserve.inferencegraph import knative_workload, route_builder
 from ingressctl.sources.kserve.inferencegraph.router_status import ConditionState
 from ingressctl.sources.kserve.inferencegraph.scope import GraphScope
@@ -41,6 +41,8 @@ class GraphRoutingResult(Value, frozen=True):
     findings: tuple[Finding, ...] = ()
     errors: tuple[ReconcileFailure, ...] = ()
     requeue_after: float | None = None
+    replaces_knative: bool = False
+    """Whether the graph's own route serves the host that Knative would publish."""
 
 
 def skip_route(condition: ConditionState) -> GraphRoutingResult:
@@ -61,10 +63,19 @@ def check_knative_host(scope: GraphScope) -> GraphRoutingResult:
     return skip_route(ConditionState("True"))
 
 
+def reconcile_knative(scope: GraphScope, router: ConditionState) -> GraphRoutingResult:
+    """Leave the host to Knative, unless the graph has chosen gateways. Raises ConfigError."""
+    checked = check_knative_host(scope)
+    if checked.lost or not gateway_choice.replaces_knative_hosts(scope.graph.raw, scope.reader):
+        return checked
+    is_public = knative_workload.is_known_to_be_public(scope)
+    return replace(reconcile(scope, router), replaces_knative=True) if is_public else checked
+
+
 def reconcile(scope: GraphScope, router: ConditionState) -> GraphRoutingResult:
     """Return the route once the router is ready. Raises ConfigError."""
     ingress = scope.load_ingress()
-    if route_builder.is_private(scope, ingress):
+    if scope.is_standard and route_builder.is_private(scope, ingress):
         return GraphRoutingResult(
             NOT_PUBLISHED,
             url=route_builder.format_internal_url(scope),
@@ -82,10 +93,15 @@ def reconcile(scope: GraphScope, router: ConditionState) -> GraphRoutingResult:
         text = "waiting for the router to become ready"
         return GraphRoutingResult(ConditionState("Unknown", "RouterNotReady", text), keep=KEEP_ALL)
     try:
-        route = route_builder.build_route(scope, ingress, provider)
-        url = f"{ingress.urlScheme}://{route_builder.render_host(scope, ingress)}"
+        if scope.is_standard:
+            host = route_builder.render_host(scope, ingress)
+            route = route_builder.build_route(scope, ingress, provider)
+        else:
+            host = knative_workload.render_host(scope)
+            route = route_builder.build_knative_route(scope, ingress, provider, host)
     except naming.InvalidNameError as error:
         return _fail_invalid_host(scope, str(error))
+    url = f"{ingress.urlScheme}://{host}"
     passed, found = passes.apply((route,), scope.reader)
     if removal := passes.explain_removed_hosts(found):
         condition = ConditionState("False", *removal)

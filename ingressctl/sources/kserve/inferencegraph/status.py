@@ -39,7 +39,7 @@ def build_status(scope: GraphScope, results: PhaseResults) -> dict[str, Any]:
         previous = str(_index_conditions(graph.status).get(ROUTER, {}).get("reason") or "")
         router = graph_updates.check_progress(scope, results.router, previous)
         results = replace(results, router=router)
-    routed = scope.is_standard or results.routing.lost
+    routed = scope.is_standard or results.routing.lost or results.routing.replaces_knative
     dependents = (VALID, RESOLVED, ROUTER, *((ROUTE,) if routed else ()))
     conditions = Conditions(dependents)
     states = {VALID: results.valid, RESOLVED: results.resolved, ROUTER: results.router}
@@ -68,6 +68,8 @@ def _build_fields(scope: GraphScope, results: PhaseResults) -> dict[str, Any]:
         url, address = router_status.get_knative_urls(scope)
         is_kept = results.router == graph_updates.UPDATING and graph.status.get("url")
         url = url if (results.router.ready or is_kept) and not results.routing.lost else ""
+        if results.routing.replaces_knative:
+            url = _get_standard_url(scope, results)
     if url:
         fields["url"] = url
     if address and (url or scope.is_standard):

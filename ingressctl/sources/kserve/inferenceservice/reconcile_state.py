@@ -11,12 +11,13 @@ from ingressctl.api.kserve.configmaps import IngressConfig
 from ingressctl.api.kserve.inferenceservices import Canary, InferenceService
 from ingressctl.api.switches import Switch
 from ingressctl.core.installed import find_traits
-from ingressctl.core.model import Route
+from ingressctl.core.model import GatewayRef, Route
 from ingressctl.core.provider import Traits
 from ingressctl.core.results.outcome import Finding, PrunePolicy, ReconcileFailure
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.status.conditions import Conditions
 from ingressctl.core.values import Value
+from ingressctl.sources.kserve.common import gateway_choice, gateways
 from ingressctl.sources.kserve.common.configuration import KServeConfig
 from ingressctl.sources.kserve.inferenceservice import readiness
 
@@ -98,6 +99,11 @@ class RoutingContext(Value, frozen=True):
     def traits(self) -> Traits:
         """The provider's traits."""
         return find_traits(self.provider, self.reader)
+
+    def select_standard_gateways(self) -> tuple[GatewayRef, ...]:
+        """Return the public gateways in Standard mode: the chosen ones, or the configured ones."""
+        chosen = gateway_choice.select_entries(self.service.raw, "Standard", self.reader)
+        return chosen or gateways.select_gateways(self.ingress, self.traits)
 
     def get_backend_name(self, component: str) -> str:
         """Return the name of the Service that receives a component's traffic."""

@@ -11,6 +11,7 @@ from ingressctl.reconcile.served import (
     decision,
     domains,
     forwarding,
+    gateways,
     model_host,
     tenancy,
     visibility,
@@ -65,6 +66,14 @@ def protect_an_unready_service(monkeypatch):
     return list_open_hosts(cluster)
 
 
+def select_a_gateway_that_envoy_lacks(monkeypatch):
+    cluster = start_unready(monkeypatch)
+    cluster.apply(
+        builders.service(annotations={"serving.kserve.io/ingress-gateways": "edge/staff"})
+    )
+    return list_open_hosts(cluster)
+
+
 def name_a_model_of_an_unready_service(monkeypatch):
     cluster = start_unready(monkeypatch, modelHost="models.example.com")
     cluster.apply(builders.service(annotations={"ingressctl.dev/models": "small"}))
@@ -84,6 +93,7 @@ SITUATIONS = {
     tenancy.restrict: (deny_a_host_of_an_unready_service, {PREDICTOR_HOST}),
     domains.restrict: (remove_a_domain_of_an_unready_service, {HOST, PREDICTOR_HOST}),
     access.restrict: (protect_an_unready_service, set()),
+    gateways.restrict: (select_a_gateway_that_envoy_lacks, set()),
     model_host.restrict: (name_a_model_of_an_unready_service, {"small"}),
     forwarding.restrict: (protect_a_service_behind_istio, set()),
 }

@@ -2,13 +2,15 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from urllib.parse import urlsplit
 
 from ingressctl.api.kserve.inferenceservices import InferenceService
 from ingressctl.api.switches import Switch
 from ingressctl.core.installed import find_traits
+from ingressctl.core.routing import knative_hosts
 from ingressctl.core.snapshot import Reader
+from ingressctl.sources.kserve.inferenceservice.reconcile_state import RoutingContext
 
 
 def get_template_name(
@@ -40,6 +42,19 @@ def derive_knative_host(
             (_strip_component_name(host, service, name) for name, host in hosts if host), ""
         )
     return _remove_suffix(_parse_host(component_url(service.entry)), service.entry)
+
+
+def iter_knative_hosts(component: str, context: RoutingContext) -> Iterator[tuple[str, str, str]]:
+    """Yield each tag in a component's status, or "", with its public and its cluster-local host."""
+    service, reader = context.service, context.reader
+    status = (context.draft.fields.get("components") or {}).get(component) or {}
+    tagged = (target for target in status.get("traffic") or () if target.get("tag"))
+    for holder in (status, *tagged):
+        tag, host = str(holder.get("tag") or ""), _parse_host(str(holder.get("url") or ""))
+        if host and not host.endswith(f".svc.{reader.settings.cluster_domain}"):
+            name = service.object_name(component)
+            local = knative_hosts.list_local_hosts(name, service.namespace, reader=reader, tag=tag)
+            yield tag, host, local[0]
 
 
 def derive_kserve_host(service: InferenceService, component_url: Callable[[str], str]) -> str:

@@ -9,7 +9,6 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ingressctl.api.kserve.inferenceservices import GATEWAYS_ANNOTATION
 from ingressctl.api.records import Record
 from ingressctl.api.refs import Ref
 from ingressctl.api.switches import Switch
@@ -37,6 +36,7 @@ from ingressctl.core.values import replace
 from ingressctl.sources.kserve.common import (
     configuration,
     domain_templates,
+    gateway_choice,
     gateways,
     metadata,
     public_access,
@@ -117,7 +117,32 @@ def _build_groups(context: RoutingContext, exposure: Exposure) -> tuple[HostGrou
             if extra
             else []
         )
+    if not exposure.local and gateway_choice.replaces_knative_hosts(
+        context.service.raw, context.reader
+    ):
+        groups += _build_component_groups(context, exposure.host, public)
     return tuple(groups)
+
+
+def _build_component_groups(
+    context: RoutingContext, main_host: str, public: tuple[GatewayRef, ...]
+) -> Iterator[HostGroup]:
+    """Serve the public hosts of the components and their tags in Knative's place."""
+    for component, _ in context.service.components:
+        for tag, host, target in component_hosts.iter_knative_hosts(component, context):
+            if host == main_host:
+                continue
+            rules = (
+                *_build_grpc_rules(context, component),
+                *_build_rules(context, "predict", component, ANY),
+            )
+            if tag:  # a header must not select another revision than the host does
+                rules = tuple(
+                    knative_tags.rewrite_host(one, target) for one in rules if not one.tag
+                )
+            name = Host(host, origin="tag" if tag else "template")
+            suffix = f"{component}-{tag}" if tag else component
+            yield from _add_forwarded_host(HostGroup((name,), public, rules, suffix), context)
 
 
 def _add_forwarded_host(group: HostGroup, context: RoutingContext) -> Iterator[HostGroup]:
@@ -149,19 +174,18 @@ def _list_local_gateways(context: RoutingContext) -> tuple[GatewayRef, ...]:
 
 
 def list_public_gateways(context: RoutingContext) -> tuple[GatewayRef, ...]:
-    """Return the gateways selected by the service's annotation, or the configured ones.
+    """Return the gateways that are chosen for the service, or the configured ones.
 
     KServe supports only Istio in Knative mode, so the Ingress and Gateway API providers use the
     class or gateway configured for Standard mode.
     """
+    if chosen := gateway_choice.select_entries(context.service.raw, "Knative", context.reader):
+        return chosen
     if context.traits.route_api == "Ingress":
         return (GatewayRef("class", context.ingress.ingressClassName or ""),)
     if context.traits.route_api == "HTTPRoute" and context.ingress.kserveIngressGateway:
         return (GatewayRef("gateway", context.ingress.kserveIngressGateway),)
-    chosen = context.service.annotations.get(GATEWAYS_ANNOTATION, "")
-    names = [name.strip() for name in chosen.split(",") if name.strip()]
-    allowed = [name for name in names if name in context.ingress.ingressGateways]
-    return tuple(GatewayRef("gateway", name) for name in allowed or context.ingress.gateways)
+    return tuple(GatewayRef("gateway", name) for name in context.ingress.gateways)
 
 
 def _list_shared_hosts(context: RoutingContext) -> tuple[Host, ...]:
@@ -193,7 +217,7 @@ def _list_inherited_hosts(context: RoutingContext, host: str) -> tuple[Host, ...
 
 def _build_host_rules(context: RoutingContext) -> tuple[Rule, ...]:
     rules = _build_rules(context, "predict", context.service.entry, ANY)
-    rules = (*_build_grpc_rules(context), *rules)
+    rules = (*_build_grpc_rules(context, context.service.entry), *rules)
     if context.service.spec.explainer is None:
         return rules
     matches = patterns.build_explain_matches(context.reader)
@@ -202,7 +226,7 @@ def _build_host_rules(context: RoutingContext) -> tuple[Rule, ...]:
     return (*_build_rules(context, "explain", "explainer", matches), *rules)
 
 
-def _build_grpc_rules(context: RoutingContext) -> tuple[Rule, ...]:
+def _build_grpc_rules(context: RoutingContext, component: str) -> tuple[Rule, ...]:
     """Send gRPC to the local gateway's HTTP/2 port. The other port keeps WebSockets working."""
     if context.traits.route_api != "HTTPRoute":
         return ()
@@ -214,7 +238,7 @@ def _build_grpc_rules(context: RoutingContext) -> tuple[Rule, ...]:
     matches = patterns.build_exact_grpc_matches()
     if gateways.allows_regex(context.ingress, context.traits):
         matches = patterns.build_grpc_matches(context.reader)
-    return _build_rules(context, "grpc", context.service.entry, matches, port=port)
+    return _build_rules(context, "grpc", component, matches, port=port)
 
 
 def _build_path_rules(context: RoutingContext, path: str) -> tuple[Rule, ...]:

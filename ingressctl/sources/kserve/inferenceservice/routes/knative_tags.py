@@ -29,7 +29,7 @@ def expand(rule: Rule, component: str, context: RoutingContext) -> tuple[Rule, .
     header = variant_options.parse(service, reader).header
     variants = dict.fromkeys(hosts, rule.splits[0])
     tagged = variant_rules.build_header_rules(rule, variants, header, context)
-    return (*(_rewrite_host(item, hosts[item.tag]) for item in tagged), rule)
+    return (*(rewrite_host(item, hosts[item.tag]) for item in tagged), rule)
 
 
 def _iter_tag_hosts(component: str, context: RoutingContext) -> Iterator[tuple[str, str]]:
@@ -48,7 +48,8 @@ def _iter_tag_hosts(component: str, context: RoutingContext) -> Iterator[tuple[s
             return
 
 
-def _rewrite_host(rule: Rule, host: str) -> Rule:
+def rewrite_host(rule: Rule, host: str) -> Rule:
+    """Return the rule with another Host header for the local gateway."""
     filters = (
         RewriteHost(host) if isinstance(item, RewriteHost) else item for item in rule.filters
     )

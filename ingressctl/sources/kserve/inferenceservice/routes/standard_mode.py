@@ -11,7 +11,7 @@ from ingressctl.core.results.outcome import KEEP_ALL, Finding, PrunePolicy, Reco
 from ingressctl.core.second_hop import hop_usage
 from ingressctl.core.status.conditions import Status
 from ingressctl.core.values import replace
-from ingressctl.sources.kserve.common import domain_templates, gateways, ingress_extras, visibility
+from ingressctl.sources.kserve.common import domain_templates, ingress_extras, visibility
 from ingressctl.sources.kserve.inferenceservice import in_cluster, readiness, service_ports
 from ingressctl.sources.kserve.inferenceservice.reconcile_state import RoutingContext, RoutingResult
 from ingressctl.sources.kserve.inferenceservice.routes import (
@@ -222,7 +222,7 @@ def _build_retained_route(context: RoutingContext, name: str) -> Route:
     """Return a placeholder for checking the existing route of an unready component."""
     own = context.service.ref
     ref = Ref(own.group, own.kind, own.namespace, _get_route_name(context, name))
-    group = HostGroup((), gateways.select_gateways(context.ingress, context.traits), ())
+    group = HostGroup((), context.select_standard_gateways(), ())
     return Route(ref=ref, owner=context.service.owner, groups=(group,))
 
 

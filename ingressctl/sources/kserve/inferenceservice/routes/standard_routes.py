@@ -62,7 +62,7 @@ def build_component_route(context: RoutingContext, component: str) -> Route:
     stored = (context.service.status.get("components") or {}).get(component) or {}
     names = (Host(host), *_list_inherited_hosts(context, component, name))
     names = (*names, *_list_former_hosts(context, stored.get("url"), [one.name for one in names]))
-    group = HostGroup(names, gateways.select_gateways(context.ingress, context.traits), rules)
+    group = HostGroup(names, context.select_standard_gateways(), rules)
     return build_route(context, f"{context.service.name}-{component}", (group, *tagged))
 
 
@@ -96,7 +96,7 @@ def build_top_level_route(context: RoutingContext) -> Route:
     rules = canary_weights.apply_weights(
         (*_build_explain_rules(context), *_build_entry_component_rules(context)), context
     )
-    groups = [HostGroup(names, gateways.select_gateways(context.ingress, context.traits), rules)]
+    groups = [HostGroup(names, context.select_standard_gateways(), rules)]
     path = render_path(context)
     if path and (reader.is_enabled(Switch.PATH_PREFIX_ROUTING) or not can_use_regex(context)):
         shared = ingress.pathTemplateHosts or (ingress.ingressDomain,)
@@ -104,7 +104,7 @@ def build_top_level_route(context: RoutingContext) -> Route:
         groups.append(
             HostGroup(
                 tuple(map(_build_shared_host, shared)),
-                gateways.select_gateways(context.ingress, context.traits),
+                context.select_standard_gateways(),
                 path_rules,
                 "path",
             )

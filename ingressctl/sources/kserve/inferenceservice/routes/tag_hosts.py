@@ -14,7 +14,7 @@ from ingressctl.core.finding_codes import codes
 from ingressctl.core.model import Host, HostGroup, Rule
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader
-from ingressctl.sources.kserve.common import domain_templates, gateways, visibility
+from ingressctl.sources.kserve.common import domain_templates, visibility
 from ingressctl.sources.kserve.inferenceservice.reconcile_state import RoutingContext
 from ingressctl.sources.kserve.inferenceservice.routes import (
     canary_weights,
@@ -53,7 +53,7 @@ def build_groups(rules: tuple[Rule, ...], context: RoutingContext) -> Iterator[H
     hosts = render(context.service, context.ingress, context.reader).by_tag
     if not hosts:
         return
-    entries = gateways.select_gateways(context.ingress, context.traits)
+    entries = context.select_standard_gateways()
     variants = [canary_weights.list_variants(rule, context) for rule in rules]
     for tag, host in hosts.items():
         tagged = tuple(

@@ -23,6 +23,7 @@ from ingressctl.sources.kserve.inferenceservice.podspec import predictor_pod, st
 from ingressctl.sources.kserve.inferenceservice.podspec.pods import ComponentPod
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
 from ingressctl.sources.kserve.inferenceservice.status import (
+    chosen_urls,
     model_status,
     next_revision,
     restored_revisions,
@@ -239,6 +240,7 @@ def _add_knative_service(scope: ServiceScope, result: ComponentsResult, work: Wo
         body = knative_traffic.keep_rollback(body, stored, stable)
     result.add(body, ref, assumed=next_revision.predict_status(scope, work.component, body))
     workload_status.update_knative_status(scope, work.component, body)
+    chosen_urls.publish(scope, work.component, body)
     if lacks_stable:  # the canary is not promoted, so the split returns with the revision
         restored_revisions.set_stable(scope, work.component, stable)
         restored_revisions.report_missing(scope, result, work.component, percent)

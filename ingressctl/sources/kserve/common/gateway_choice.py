@@ -1,0 +1,112 @@
+"""Choose the public gateways of a service or graph, by its annotation and its tenant policy."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from ingressctl.api.kserve.configmaps import IngressConfig
+from ingressctl.api.kserve.inferenceservices import GATEWAYS_ANNOTATION
+from ingressctl.api.refs import Raw, Ref, annotations_of, format_annotation_path, ref_of
+from ingressctl.core.finding_codes import codes
+from ingressctl.core.installed import find_traits
+from ingressctl.core.model import GatewayRef
+from ingressctl.core.passes import tenancy
+from ingressctl.core.results.outcome import Finding
+from ingressctl.core.snapshot import Reader
+from ingressctl.core.source.gateway_choice import GatewayChoice
+from ingressctl.sources.kserve.common import configuration, deployment_modes, gateways
+
+_PATH = format_annotation_path(GATEWAYS_ANNOTATION)
+
+
+def is_limited(obj: Raw, reader: Reader) -> bool:
+    """Return whether an annotation or a policy limits the gateways. Raises ConfigError."""
+    return bool(_parse_annotation(obj)) or _find_allowed(ref_of(obj), reader) is not None
+
+
+def choose(obj: Raw, mode: str, reader: Reader) -> GatewayChoice | None:
+    """Return the object's gateways, or None if it is not limited. Raises ConfigError."""
+    if not is_limited(obj, reader):
+        return None
+    ref, ingress = ref_of(obj), configuration.load_ingress(reader)
+    provider = deployment_modes.select_provider(mode, ingress, reader)
+    if obstacle := _check_provider(ref, provider, mode, ingress, reader):
+        return GatewayChoice(obstacle=obstacle)
+    default = [one.name for one in gateways.select_gateways(ingress, find_traits(provider, reader))]
+    if mode == "Knative" and not any(default):
+        default = list(ingress.gateways)
+    offered = list(dict.fromkeys(filter(None, (*default, *ingress.ingressGateways))))
+    names, allowed = _parse_annotation(obj), _find_allowed(ref, reader)
+    if not names and allowed is not None:
+        # Without an annotation, the policy narrows the default gateways, or else replaces them.
+        names = [name for name in default if name in allowed] or list(allowed)
+    if obstacle := _check_names(ref, names, offered, allowed):
+        return GatewayChoice(obstacle=obstacle)
+    return GatewayChoice(
+        tuple(names), omits_default=not set(default) <= set(names), local=ingress.localGateway
+    )
+
+
+def select_entries(obj: Raw, mode: str, reader: Reader) -> tuple[GatewayRef, ...]:
+    """Return the chosen gateways, or none if the defaults apply. Raises ConfigError.
+
+    After an invalid choice, `reconcile.served.gateways` removes the routes to the defaults.
+    """
+    choice = choose(obj, mode, reader)
+    return tuple(GatewayRef("gateway", name) for name in choice.names) if choice else ()
+
+
+def replaces_knative_hosts(obj: Raw, reader: Reader) -> bool:
+    """Return whether the object's own routes serve the hosts that Knative would publish.
+
+    Knative knows nothing of the choice, so its Services become cluster-local, which takes the
+    permission to write them. Raises ConfigError.
+    """
+    return "workloads" in reader.settings.write and bool(select_entries(obj, "Knative", reader))
+
+
+def _parse_annotation(obj: Raw) -> list[str]:
+    parts = str(annotations_of(obj).get(GATEWAYS_ANNOTATION) or "").split(",")
+    return list(dict.fromkeys(filter(None, map(str.strip, parts))))
+
+
+def _find_allowed(ref: Ref, reader: Reader) -> Sequence[str] | None:
+    policy = tenancy.find_policy(ref.namespace, reader)
+    return policy.allowedGateways if policy else None
+
+
+def _check_provider(
+    ref: Ref, provider: str, mode: str, ingress: IngressConfig, reader: Reader
+) -> Finding | None:
+    if find_traits(provider, reader).route_api not in ("VirtualService", "HTTPRoute"):
+        text = f"provider {provider} cannot attach a route to a chosen gateway"
+        remedy = "use the provider istio or gateway_api"
+    elif mode == "Knative" and ingress.disableIstioVirtualHost:
+        text = "disableIstioVirtualHost leaves the routes to Knative, which ignores the choice"
+        remedy = "turn that setting off"
+    else:
+        return None
+    remedy += f", or remove {GATEWAYS_ANNOTATION} and the tenant policy's allowedGateways"
+    return Finding.of(codes.GATEWAY_CHOICE_REFUSED, ref, path=_PATH, text=text, remedy=remedy)
+
+
+def _check_names(
+    ref: Ref, names: Sequence[str], offered: Sequence[str], allowed: Sequence[str] | None
+) -> Finding | None:
+    if unknown := [name for name in names if name not in offered]:
+        available = ", ".join(offered) or "none"
+        return Finding.of(
+            codes.GATEWAY_NOT_CONFIGURED, ref, path=_PATH, name=unknown[0], offered=available
+        )
+    denied = [name for name in names if allowed is not None and name not in allowed]
+    if names and not denied:
+        return None
+    listed = ", ".join(allowed or ()) or "none"
+    return Finding.of(
+        codes.GATEWAY_CHOICE_REFUSED,
+        ref,
+        path=_PATH,
+        text=f"namespace {ref.namespace} may not use {', '.join(denied) or 'any gateway'} "
+        f"(allowed: {listed})",
+        remedy="select an allowed gateway, or ask an administrator to change allowedGateways",
+    )

@@ -293,6 +293,9 @@ spec:
                         type: string
                       protocolVersion:
                         type: string
+                      confidential:
+                        type: object
+                        x-kubernetes-preserve-unknown-fields: true
                     type: object
                     x-kubernetes-preserve-unknown-fields: true
                   tensorflow:
@@ -358,6 +361,9 @@ spec:
                         type: string
                       protocolVersion:
                         type: string
+                      confidential:
+                        type: object
+                        x-kubernetes-preserve-unknown-fields: true
                     type: object
                     x-kubernetes-preserve-unknown-fields: true
                   xgboost:
@@ -423,6 +429,9 @@ spec:
                         type: string
                       protocolVersion:
                         type: string
+                      confidential:
+                        type: object
+                        x-kubernetes-preserve-unknown-fields: true
                     type: object
                     x-kubernetes-preserve-unknown-fields: true
                   pytorch:
@@ -488,6 +497,9 @@ spec:
                         type: string
                       protocolVersion:
                         type: string
+                      confidential:
+                        type: object
+                        x-kubernetes-preserve-unknown-fields: true
                     type: object
                     x-kubernetes-preserve-unknown-fields: true
                   triton:
@@ -553,6 +565,9 @@ spec:
                         type: string
                       protocolVersion:
                         type: string
+                      confidential:
+                        type: object
+                        x-kubernetes-preserve-unknown-fields: true
                     type: object
                     x-kubernetes-preserve-unknown-fields: true
                   onnx:
@@ -618,6 +633,9 @@ spec:
                         type: string
                       protocolVersion:
                         type: string
+                      confidential:
+                        type: object
+                        x-kubernetes-preserve-unknown-fields: true
                     type: object
                     x-kubernetes-preserve-unknown-fields: true
                   huggingface:
@@ -683,6 +701,9 @@ spec:
                         type: string
                       protocolVersion:
                         type: string
+                      confidential:
+                        type: object
+                        x-kubernetes-preserve-unknown-fields: true
                     type: object
                     x-kubernetes-preserve-unknown-fields: true
                   pmml:
@@ -748,6 +769,9 @@ spec:
                         type: string
                       protocolVersion:
                         type: string
+                      confidential:
+                        type: object
+                        x-kubernetes-preserve-unknown-fields: true
                     type: object
                     x-kubernetes-preserve-unknown-fields: true
                   lightgbm:
@@ -813,6 +837,9 @@ spec:
                         type: string
                       protocolVersion:
                         type: string
+                      confidential:
+                        type: object
+                        x-kubernetes-preserve-unknown-fields: true
                     type: object
                     x-kubernetes-preserve-unknown-fields: true
                   paddle:
@@ -878,6 +905,9 @@ spec:
                         type: string
                       protocolVersion:
                         type: string
+                      confidential:
+                        type: object
+                        x-kubernetes-preserve-unknown-fields: true
                     type: object
                     x-kubernetes-preserve-unknown-fields: true
                   model:
@@ -943,6 +973,9 @@ spec:
                         type: string
                       protocolVersion:
                         type: string
+                      confidential:
+                        type: object
+                        x-kubernetes-preserve-unknown-fields: true
                       modelFormat:
                         description: Name and version of a model's format.
                         properties:
@@ -1507,6 +1540,9 @@ spec:
                         type: string
                       protocolVersion:
                         type: string
+                      confidential:
+                        type: object
+                        x-kubernetes-preserve-unknown-fields: true
                     type: object
                     x-kubernetes-preserve-unknown-fields: true
                 type: object
@@ -1762,6 +1798,9 @@ spec:
                               type: string
                             protocolVersion:
                               type: string
+                            confidential:
+                              type: object
+                              x-kubernetes-preserve-unknown-fields: true
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         tensorflow:
@@ -1828,6 +1867,9 @@ spec:
                               type: string
                             protocolVersion:
                               type: string
+                            confidential:
+                              type: object
+                              x-kubernetes-preserve-unknown-fields: true
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         xgboost:
@@ -1894,6 +1936,9 @@ spec:
                               type: string
                             protocolVersion:
                               type: string
+                            confidential:
+                              type: object
+                              x-kubernetes-preserve-unknown-fields: true
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         pytorch:
@@ -1960,6 +2005,9 @@ spec:
                               type: string
                             protocolVersion:
                               type: string
+                            confidential:
+                              type: object
+                              x-kubernetes-preserve-unknown-fields: true
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         triton:
@@ -2026,6 +2074,9 @@ spec:
                               type: string
                             protocolVersion:
                               type: string
+                            confidential:
+                              type: object
+                              x-kubernetes-preserve-unknown-fields: true
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         onnx:
@@ -2092,6 +2143,9 @@ spec:
                               type: string
                             protocolVersion:
                               type: string
+                            confidential:
+                              type: object
+                              x-kubernetes-preserve-unknown-fields: true
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         huggingface:
@@ -2158,6 +2212,9 @@ spec:
                               type: string
                             protocolVersion:
                               type: string
+                            confidential:
+                              type: object
+                              x-kubernetes-preserve-unknown-fields: true
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         pmml:
@@ -2224,6 +2281,9 @@ spec:
                               type: string
                             protocolVersion:
                               type: string
+                            confidential:
+                              type: object
+                              x-kubernetes-preserve-unknown-fields: true
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         lightgbm:
@@ -2290,6 +2350,9 @@ spec:
                               type: string
                             protocolVersion:
                               type: string
+                            confidential:
+                              type: object
+                              x-kubernetes-preserve-unknown-fields: true
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         paddle:
@@ -2356,6 +2419,9 @@ spec:
                               type: string
                             protocolVersion:
                               type: string
+                            confidential:
+                              type: object
+                              x-kubernetes-preserve-unknown-fields: true
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         model:
@@ -2421,6 +2487,9 @@ spec:
                               type: string
                             protocolVersion:
                               type: string
+                            confidential:
+                              type: object
+                              x-kubernetes-preserve-unknown-fields: true
                             modelFormat:
                               description: Name and version of a model's format.
                               properties:
@@ -2571,6 +2640,19 @@ spec:
                   - predictor
                   type: object
                 type: array
+              tracing:
+                description: OpenTelemetry settings for the model servers.
+                properties:
+                  exporter:
+                    type: string
+                  exporterEndpoint:
+                    type: string
+                  sampler:
+                    type: string
+                  samplerArg:
+                    type: string
+                type: object
+                x-kubernetes-preserve-unknown-fields: true
             required:
             - predictor
             type: object

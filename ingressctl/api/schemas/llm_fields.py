@@ -1,16 +1,10 @@
-"""The known field names of LLMInferenceServices and their configs, in v1alpha1 and v1alpha2.
-
-KServe adds fields in most releases, so only a name that resembles a known one counts as a mistake.
-"""
+"""The known field names of LLMInferenceServices and their configs, in v1alpha1 and v1alpha2."""
 
 from __future__ import annotations
 
-from collections.abc import Iterator
-
 from ingressctl.api.kinds import HTTP_ROUTE, INFERENCE_POOL
-from ingressctl.api.refs import Raw
 from ingressctl.api.schemas import route_fields, unknown_fields
-from ingressctl.api.schemas.unknown_fields import POD_SPEC, UnknownField, build_tree
+from ingressctl.api.schemas.unknown_fields import POD_SPEC, build_tree
 
 _NAME = build_tree("name")
 _MODEL = "name uri criticality confidential"
@@ -40,7 +34,7 @@ _ROUTER = build_tree(
         template=POD_SPEC,
     ),
 )
-_OBJECT = unknown_fields.build_object_tree(
+FIELD_TREE = unknown_fields.build_object_tree(
     build_tree(
         f"{_WORKLOAD} tracing",
         baseRefs=_NAME,
@@ -56,8 +50,3 @@ _OBJECT = unknown_fields.build_object_tree(
         **_WORKLOAD_TREES,
     )
 )
-
-
-def find_misspelled(obj: Raw) -> Iterator[UnknownField]:
-    """Yield the unknown fields whose names are close to a known one."""
-    return (field for field in unknown_fields.find(obj, _OBJECT) if field.known)

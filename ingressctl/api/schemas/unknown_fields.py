@@ -1,7 +1,8 @@
 """Detection of unknown InferenceService and InferenceGraph fields.
 
-The API server silently prunes such fields. Known names come from the admission models and from the
-inlined Kubernetes pod and container types. Fields nested inside other pod fields are not checked.
+The API server prunes such a field, unless a newer CRD has it. Known names come from the
+admission models and from the inlined Kubernetes pod and container types. Fields nested inside other
+pod fields are not checked.
 """
 
 from __future__ import annotations
@@ -29,9 +30,9 @@ _POD = frozenset(
     "enableServiceLinks ephemeralContainers hostAliases hostIPC hostNetwork hostPID hostUsers "
     "hostname hostnameOverride imagePullSecrets initContainers nodeName nodeSelector os overhead "
     "preemptionPolicy priority priorityClassName readinessGates resourceClaims resources "
-    "restartPolicy runtimeClassName schedulerName schedulingGates securityContext serviceAccount "
-    "serviceAccountName setHostnameAsFQDN shareProcessNamespace subdomain "
-    "terminationGracePeriodSeconds tolerations topologySpreadConstraints volumes "
+    "restartPolicy runtimeClassName schedulerName schedulingGates schedulingGroup "
+    "securityContext serviceAccount serviceAccountName setHostnameAsFQDN shareProcessNamespace "
+    "subdomain terminationGracePeriodSeconds tolerations topologySpreadConstraints volumes "
     "workloadRef".split()
 )
 _CONTAINER = frozenset(
@@ -69,6 +70,16 @@ def find(obj: Raw, tree: FieldTree | None = None) -> Iterator[UnknownField]:
     """Yield the object's unknown fields in document order. KServe kinds need no `tree`."""
     found = _find_in(obj, tree or FIELD_TREES.get(str(obj.get("kind")), UNCHECKED), "")
     return islice(found, limits.MAX_FINDINGS)
+
+
+def may_be_newer(field: UnknownField, tree: FieldTree) -> bool:
+    """Return whether a field resembles no known one, at its own level or at any other."""
+    return not field.known and not _has_name(tree, field.name)
+
+
+def _has_name(level: FieldTree, name: str) -> bool:
+    below = (*level.children.values(), *filter(None, [level.each]))
+    return name in level.names or any(_has_name(inner, name) for inner in below)
 
 
 def _find_in(value: Any, level: FieldTree, path: str) -> Iterator[UnknownField]:
@@ -130,6 +141,7 @@ def _build_service_tree() -> FieldTree:
     spec = _make_tree(
         _get_field_names(models.Spec),
         predictor=predictor,
+        tracing=_make_tree(_get_field_names(models.Tracing)),
         transformer=_build_component_tree(models.Transformer),
         explainer=_build_component_tree(models.Explainer, art=art),
         canary=_make_tree(_get_field_names(models.Canary), predictor=predictor),

@@ -82,7 +82,7 @@ DEFINITIONS = (
         "warning",
         "unknown field",
         "{kind} has no field {name!r}{guess}; the API server drops unknown fields",
-        "correct or remove the field",
+        "correct the name of the field, or move it to its place",
     ),
     FindingDefinition(
         codes.UNKNOWN_KIND,
@@ -125,6 +125,14 @@ DEFINITIONS = (
         "annotation without effect",
         "{annotation} is ignored: {text}",
         "{remedy}",
+    ),
+    FindingDefinition(
+        codes.FIELD_MAY_BE_NEWER,
+        "info",
+        "field may be newer than ingressctl",
+        "this release of ingressctl does not know the field {name!r} of {kind}, which may be "
+        "newer; its effect is not checked",
+        "check that the cluster's CRD has the field, and upgrade ingressctl",
     ),
     FindingDefinition(
         codes.UNKNOWN_DEPLOYMENT_MODE,

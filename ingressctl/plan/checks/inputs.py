@@ -11,11 +11,12 @@ from itertools import islice
 
 from ingressctl.api import limits
 from ingressctl.api.refs import Raw, Ref, ref_of, uid_of
-from ingressctl.api.schemas import knative_fields, unknown_fields
-from ingressctl.api.schemas.unknown_fields import FieldTree, UnknownField
+from ingressctl.api.schemas import knative_fields
+from ingressctl.api.schemas.unknown_fields import FieldTree
 from ingressctl.core.finding_codes import codes
 from ingressctl.core.kinds import LLM_CONFIG, LLM_INFERENCE_SERVICE
 from ingressctl.core.results.outcome import Finding
+from ingressctl.core.source import field_findings
 from ingressctl.core.source.checks import CheckContext, get_spec
 from ingressctl.plan.manifests import folder_filter, loader, variables
 from ingressctl.reconcile.admission import annotation_checks
@@ -51,28 +52,22 @@ def check_objects(objects: Iterable[Raw]) -> Iterator[Finding]:
         if source and source.check_manifest:
             yield from source.check_manifest(obj)
         if not obj["metadata"].get("ownerReferences"):  # or else a controller generated it
-            yield from _check_fields(obj, ref, knative_fields.FIELD_TREES.get(ref.group_kind))
+            yield from _check_fields(obj, knative_fields.FIELD_TREES.get(ref.group_kind))
             if ref.group in _ROUTING_GROUPS:
                 yield from _check_routing_object(obj, ref)
             if ref.group_kind in (LLM_CONFIG, LLM_INFERENCE_SERVICE):
-                yield from _check_llm_fields(obj, ref)
+                yield from _check_llm_fields(obj)
             yield from _check_variables(obj, ref)
 
 
-def _check_fields(obj: Raw, ref: Ref, tree: FieldTree | None) -> Iterator[Finding]:
-    return _report_fields(unknown_fields.find(obj, tree) if tree else (), ref)
+def _check_fields(obj: Raw, tree: FieldTree | None) -> Iterator[Finding]:
+    return field_findings.report(obj, tree) if tree else iter(())
 
 
-def _check_llm_fields(obj: Raw, ref: Ref) -> Iterator[Finding]:
+def _check_llm_fields(obj: Raw) -> Iterator[Finding]:
     from ingressctl.api.schemas import llm_fields  # noqa: PLC0415 - it imports the route schemas
 
-    return _report_fields(llm_fields.find_misspelled(obj), ref)
-
-
-def _report_fields(fields: Iterable[UnknownField], ref: Ref) -> Iterator[Finding]:
-    for path, name, known in fields:
-        guess = f" (did you mean {known}?)" if known else ""
-        yield Finding.of(codes.UNKNOWN_FIELD, ref, path=path, kind=ref.kind, name=name, guess=guess)
+    return field_findings.report(obj, llm_fields.FIELD_TREE)
 
 
 def _check_routing_object(obj: Raw, ref: Ref) -> Iterator[Finding]:
@@ -81,7 +76,7 @@ def _check_routing_object(obj: Raw, ref: Ref) -> Iterator[Finding]:
     from ingressctl.api.schemas.acceptance import schema  # noqa: PLC0415
     from ingressctl.api.schemas.acceptance.kinds import SCHEMAS  # noqa: PLC0415
 
-    yield from _check_fields(obj, ref, route_fields.FIELD_TREES.get(ref.group_kind))
+    yield from _check_fields(obj, route_fields.FIELD_TREES.get(ref.group_kind))
     is_stub = ref.kind in ("Gateway", "VirtualService") and not get_spec(obj)
     if ref.group_kind in SCHEMAS and not is_stub:
         judge, expected = SCHEMAS[ref.group_kind]

@@ -173,7 +173,7 @@ RULES: Mapping[Kind, FieldRules] = {
         evaluated="spec.{hosts,gateways,exportTo} "
         "spec.http.{match,rewrite,delegate,timeout,mirrors,retries} "
         "spec.http.route.{destination,weight} spec.http.directResponse.status "
-        "spec.http.redirect.{uri,authority,scheme,port,redirectCode} "
+        "spec.http.redirect.{uri,prefixRewrite,authority,scheme,port,redirectCode} "
         f"spec.{{http,http.route}}.headers.request.set.{_HOST}",
         inert="spec.http.name",
         additive="spec.http.corsPolicy spec.{http,http.route}.headers.response",

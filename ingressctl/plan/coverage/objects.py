@@ -19,7 +19,7 @@ from ingressctl.core.kinds import (
 )
 from ingressctl.core.results.outcome import Origin
 from ingressctl.core.snapshot import Snapshot
-from ingressctl.plan.coverage import field_rules, leaves, references
+from ingressctl.plan.coverage import field_rules, leaves, newer_fields, references
 from ingressctl.plan.coverage.field_rules import FieldRules
 from ingressctl.plan.coverage.gaps import Cause, Gap
 from ingressctl.plan.coverage.leaves import Leaf
@@ -132,7 +132,8 @@ class Accounting:
         if rules is None:
             is_listed = change.before is None or change.after is None
             return [kind] if found or is_listed else []
-        return [f"{_format_field(leaf)} of {kind}" for leaf in found]
+        newer = newer_fields.list_changed(change.before, change.after)
+        return [*(f"{_format_field(leaf)} of {kind}" for leaf in found), *newer]
 
     def _concerns_only_picker(self, change: ObjectChange) -> bool:
         """An edit of the host also takes the settings away from another Service."""

@@ -32,6 +32,7 @@ class Framework(Container):
     storage: Object | None = None
     runtimeVersion: str | None = None
     protocolVersion: str | None = None
+    confidential: Object | None = None
 
 
 class ModelFormat(StrictModel):
@@ -115,6 +116,15 @@ class Canary(StrictModel):
     predictor: Predictor
 
 
+class Tracing(OpenModel):
+    """OpenTelemetry settings for the model servers."""
+
+    exporter: str | None = None
+    exporterEndpoint: str | None = None
+    sampler: str | None = None
+    samplerArg: str | None = None
+
+
 class Spec(StrictModel):
     """The components of a service."""
 
@@ -122,6 +132,7 @@ class Spec(StrictModel):
     transformer: Transformer | None = None
     explainer: Explainer | None = None
     canary: list[Canary] | None = None
+    tracing: Tracing | None = None
 
 
 class Metadata(OpenModel):

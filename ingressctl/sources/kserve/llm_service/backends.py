@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 
 from ingressctl.api.formats.mappings import omit_empty
 from ingressctl.api.knative.names import build_child_name
@@ -83,7 +83,7 @@ def _list_picker_ports(service: MergedService) -> list[Raw]:
     ]
 
 
-def iter_workloads(service: MergedService) -> Iterator[Raw]:
+def iter_workloads(service: MergedService, pool_labels: Mapping[str, str]) -> Iterator[Raw]:
     """Yield Deployments with only the pod labels, and the ports and flags of the picker."""
     ref, spec = service.ref, service.spec
     roles = {"decode": spec, "prefill": spec["prefill"]} if "prefill" in spec else {"both": spec}
@@ -95,6 +95,7 @@ def iter_workloads(service: MergedService) -> Iterator[Raw]:
             **names.build_workload_selector(ref),
             "llm-d.ai/role": role,
             **workload.get("labels", {}),
+            **pool_labels,
         }
         yield _build_deployment(ref, f"-kserve{suffix}", labels, [])
     if service.has_managed_pool:

@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 
+from ingressctl.api import inference_pools
 from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.core.finding_codes import codes
-from ingressctl.core.kinds import LEGACY_INFERENCE_POOL
+from ingressctl.core.kinds import INFERENCE_POOL, LEGACY_INFERENCE_POOL
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.routing import gateway_services
 from ingressctl.core.snapshot import Reader
@@ -24,6 +25,7 @@ from ingressctl.sources.kserve.llm_service import (
 )
 from ingressctl.sources.kserve.llm_service.errors import PredictionError
 from ingressctl.sources.kserve.llm_service.merging import MergedService
+from ingressctl.sources.kserve.llm_service.spec import get_field
 
 _ROUTES_READY = "HTTPRoutesReady"
 _ROUTE_REFS = f"{http_route.PATH}.http.refs"
@@ -67,7 +69,16 @@ def list_workloads(obj: Raw, reader: Reader) -> tuple[Raw, ...]:
         service = merging.merge(obj, reader)
     except PredictionError:
         return ()
-    return () if groups.is_stopped(obj) else tuple(backends.iter_workloads(service))
+    if groups.is_stopped(obj):
+        return ()
+    return tuple(backends.iter_workloads(service, _read_pool_selector(service, reader)))
+
+
+def _read_pool_selector(service: MergedService, reader: Reader) -> Mapping[str, str]:
+    """Return the selector of a referenced pool, which KServe 0.21 copies to the model's pods."""
+    name = get_field(service.spec, "router", "scheduler", "pool", "ref").get("name")
+    pool = reader.get(Ref(*INFERENCE_POOL, service.ref.namespace, str(name))) if name else None
+    return inference_pools.parse(pool).selector if pool else {}
 
 
 def _run_steps(service: MergedService, group: str, result: Prediction, reader: Reader) -> None:

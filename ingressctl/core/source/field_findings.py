@@ -1,0 +1,36 @@
+"""Report the unknown fields of an object: as typos, or as fields of a newer release."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from ingressctl.api.refs import Raw, ref_of
+from ingressctl.api.schemas import unknown_fields
+from ingressctl.api.schemas.unknown_fields import FieldTree
+from ingressctl.core.finding_codes import codes
+from ingressctl.core.results.outcome import Finding
+
+
+def report(obj: Raw, tree: FieldTree, kind: str = "") -> Iterator[Finding]:
+    """Yield a finding for each field that `tree` lacks. `kind` replaces the object's own."""
+    ref = ref_of(obj)
+    for field in unknown_fields.find(obj, tree):
+        # Upstream adds fields to a spec. The top level and the metadata are Kubernetes' own.
+        if field.path.startswith("spec.") and unknown_fields.may_be_newer(field, tree):
+            yield Finding.of(
+                codes.FIELD_MAY_BE_NEWER,
+                ref,
+                path=field.path,
+                kind=kind or ref.kind,
+                name=field.name,
+            )
+        else:
+            guess = f" (did you mean {field.known}?)" if field.known else ""
+            yield Finding.of(
+                codes.UNKNOWN_FIELD,
+                ref,
+                path=field.path,
+                guess=guess,
+                kind=kind or ref.kind,
+                name=field.name,
+            )

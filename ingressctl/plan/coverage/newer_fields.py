@@ -1,0 +1,31 @@
+"""Find the edits to fields of KServe's and Knative's kinds that may be newer than ingressctl.
+
+`field_rules` treats the whole spec of these kinds as evaluated, which applies only to known fields.
+"""
+
+from __future__ import annotations
+
+from ingressctl.api.formats import field_paths
+from ingressctl.api.refs import Raw, kind_of
+from ingressctl.api.schemas import knative_fields, unknown_fields
+from ingressctl.core.finding_codes import codes
+from ingressctl.core.source import field_findings
+
+
+def list_changed(before: Raw | None, after: Raw | None) -> list[str]:
+    """Return the paths of such fields whose value changes. Deleting the object changes none."""
+    if after is None:
+        return []
+    group, kind = kind_of(after)
+    tree = knative_fields.FIELD_TREES.get((group, kind))
+    if group == "serving.kserve.io":
+        tree = unknown_fields.FIELD_TREES.get(kind)
+    if tree is None:
+        return []
+    found = (one for obj in (before, after) if obj for one in field_findings.report(obj, tree))
+    paths = dict.fromkeys(one.path for one in found if one.code == codes.FIELD_MAY_BE_NEWER)
+    return [
+        f"{path} of {kind}"
+        for path in paths
+        if field_paths.get_value(before or {}, path) != field_paths.get_value(after, path)
+    ]

@@ -15,6 +15,10 @@ _KUSTOMIZE, _HELM = "kustomize.toolkit.fluxcd.io", "helm.toolkit.fluxcd.io"
 _NOT_APPLIED = {"reconcile": ("disabled",), "ssa": ("ignore", "ifnotpresent")}
 """The values of Flux's control keys under which it does not update an existing object."""
 _ARGO_MANAGER = "argocd-controller"
+_APPLICATION_SET = (
+    " (under an ApplicationSet, first add /spec/syncPolicy to its ignoreApplicationDifferences, or "
+    "it undoes this)"
+)
 
 
 class Deployer(NamedTuple):
@@ -23,6 +27,7 @@ class Deployer(NamedTuple):
     name: str
     occasion: str
     suspend: str
+    caveat: str = ""
 
 
 def list_warnings(before: Raw, after: Raw) -> Iterator[str]:
@@ -34,7 +39,7 @@ def list_warnings(before: Raw, after: Raw) -> Iterator[str]:
         yield (
             f"{deployer.name} manages {ref_of(before)}, and restores the values in Git "
             f"{deployer.occasion}. Make the same change in Git (this command edits a manifest with "
-            f"-f FILE), and until then run: {deployer.suspend}"
+            f"-f FILE), and until then run{deployer.caveat}: {deployer.suspend}"
         )
     entries = managed_fields.list_entries(before)
     written = next((one for one in entries if one.get("manager") == FIELD_MANAGER), {})
@@ -81,7 +86,7 @@ def _find_argo(obj: Raw) -> Deployer | None:
     name = str(name).replace("_", "/")  # an Application outside Argo CD's own namespace
     command = shlex.join(("argocd", "app", "set", name, "--sync-policy", "none"))
     occasion = "at its next sync, or at once with selfHeal"
-    return Deployer(f"Argo CD Application {name}", occasion, command)
+    return Deployer(f"Argo CD Application {name}", occasion, command, _APPLICATION_SET)
 
 
 def _list_added_fields(old: object, new: object, owned: Raw, path: str) -> Iterator[str]:

@@ -5,7 +5,7 @@ from __future__ import annotations
 import ipaddress
 import json
 import re
-from collections.abc import Mapping
+from collections.abc import Collection, Mapping
 from contextlib import suppress
 from dataclasses import replace
 from functools import cache
@@ -24,6 +24,7 @@ from ingressctl.cli.inputs import command_context
 from ingressctl.cli.inputs.command_context import CommandContext
 from ingressctl.cli.output.console import Printer
 from ingressctl.core.kinds import HTTP_ROUTE
+from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.core.table import Request, Table
 from ingressctl.dataplane.http.interfaces import Target
@@ -31,6 +32,7 @@ from ingressctl.dataplane.router.simulator import SimulatedGraph, SimulationResu
 from ingressctl.plan.explain import (
     certificate_checks,
     graph_resolver,
+    graph_steps,
     model_requests,
     no_route_hints,
     tracer,
@@ -131,14 +133,18 @@ def command(
                 explanation = _trace(request, via, state.snapshot, context, state.extra_tables)
             hints = (*explanation.hints, *model_header.describe(request))
             explanation = replace(explanation, hints=hints)
+        failing_steps = _check_graph_steps(explanation, state, context)
+        found = (*explanation.findings, *failing_steps)
         explanation = replace(
-            explanation,
-            findings=diagnostics.drop_ignored(explanation.findings, context, exit_flags),
+            explanation, findings=diagnostics.drop_ignored(found, context, exit_flags)
         )
         state = _drop_unrelated_errors(state, explanation, context)
         state = _skip_other_invalid_objects(state, explanation, context, printer)
+        down = {str(dict(finding.args)["url"]) for finding in failing_steps}
         graph_runs = (
-            _run_graphs(explanation, state.snapshot, context, graph_input) if graph_input else {}
+            _run_graphs(explanation, state.snapshot, context, graph_input, down)
+            if graph_input
+            else {}
         )
         input_findings = (*diagnostics.check_inputs(context), *state.rejections, *state.failures)
         reported = diagnostics.prepare_findings(input_findings, context, exit_flags)
@@ -162,6 +168,18 @@ def command(
             ),
             exit_flags=exit_flags,
         )
+
+
+def _check_graph_steps(
+    explanation: tracer.Explanation, state: effective_state.EffectiveState, context: CommandContext
+) -> list[Finding]:
+    """Report the failing step URLs of the graphs that the request reaches."""
+    graphs = graph_resolver.find_reached(explanation, state.snapshot)
+    if not graphs:
+        return []
+    reader = Reader(state.snapshot, context.settings, providers=context.providers)
+    steps = tracer.Tracer(HostTables(reader, state.extra_tables), context.now, has_credentials=True)
+    return [finding for graph in graphs for finding in graph_steps.check(graph, steps)]
 
 
 def _find_model_header(
@@ -200,8 +218,10 @@ def _run_graphs(
     snapshot: Snapshot,
     context: CommandContext,
     graph_input: explain_graph.GraphInput,
+    down: Collection[str],
 ) -> dict[str, SimulationResult]:
-    """Run the request through each graph it can reach, including nested graphs."""
+    """Run the request through each graph it can reach. The step URLs in `down` do not answer."""
+    unreachable = {(part.hostname, part.port or 80) for part in map(urlsplit, down)}
 
     def resolve(obj: Raw) -> graph_resolver.ResolvedGraph:
         return graph_resolver.resolve(obj, snapshot, context.settings, context.providers)
@@ -221,6 +241,8 @@ def _run_graphs(
 
     def find_by_target(target: Target) -> SimulatedGraph | Stub | None:
         """Find the graph at a target. Routers only serve plain HTTP on port 80."""
+        if (target.host, target.port) in unreachable:
+            return Stub(0)
         if target.tls or target.port != cluster_dns.HTTP_PORT:
             return None
         return find_by_host(target.host)

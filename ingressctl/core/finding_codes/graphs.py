@@ -42,4 +42,11 @@ DEFINITIONS = (
         "{host} is the Service of {graph}, so the step reaches that graph's router, not a model",
         "refer to the InferenceService with serviceName, or rename the graph",
     ),
+    FindingDefinition(
+        codes.STEP_URL_FAILS,
+        "warning",
+        "step URL does not answer",
+        "the step's request to {url} fails: {problem}",
+        "{remedy}",
+    ),
 )

@@ -138,4 +138,12 @@ DEFINITIONS = (
         "requests fail with 502",
         "{remedy}",
     ),
+    FindingDefinition(
+        codes.NGINX_REFUSES_PATH,
+        "warning",
+        "ingress-nginx refuses the path",
+        "by default, ingress-nginx's webhook refuses the path {value} with pathType {type}",
+        "use pathType ImplementationSpecific; the other types allow only letters, digits and . _ "
+        "- /",
+    ),
 )

@@ -77,7 +77,7 @@ DEFINITIONS = (
         "warning",
         "NetworkPolicy blocks requests",
         "{policy} blocks connections from {client} to the pods of {backend}",
-        "add a rule that admits this client to the container's port",
+        "add a rule that admits this client to the container's port (15008 in ambient mode)",
     ),
     FindingDefinition(
         codes.NETWORK_POLICY_MAY_BLOCK,
@@ -98,8 +98,7 @@ DEFINITIONS = (
         "warning",
         "route carries no inference request",
         "the rules for host {host} lead to {model}, but no request reaches it as POST {sample}",
-        "match or rewrite to that path; a PathPrefix matches whole segments, so /v1/models/iris "
-        "does not match /v1/models/iris:predict",
+        "{remedy}",
     ),
     FindingDefinition(
         codes.ROUTE_TIMEOUT_TOO_SHORT,
@@ -107,5 +106,12 @@ DEFINITIONS = (
         "route times out before the model",
         "the route ends requests after {limit}, but {model} has a timeout of {wanted}s",
         "set the route's timeout to at least {wanted}s",
+    ),
+    FindingDefinition(
+        codes.PATTERN_IN_LITERAL_PATH,
+        "warning",
+        "pattern in a literal path",
+        "the {kind} match {value} is compared literally, so no real request matches it",
+        "remove the pattern from the path, or match by regular expression",
     ),
 )

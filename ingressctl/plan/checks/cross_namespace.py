@@ -21,31 +21,40 @@ _DELEGATION = (HTTP_PROXY[0], "TLSCertificateDelegation")
 
 def check(context: CheckContext) -> Iterator[Finding]:
     """Report missing ReferenceGrants and TLSCertificateDelegations."""
-    for source, target in _list_denied(context):
+    for source, target, is_known in _list_ungranted(context):
+        text = backends.describe_missing_grant(source, target)
         yield Finding.of(
             codes.REFERENCE_NOT_PERMITTED,
             source,
-            text=backends.describe_missing_grant(source, target),
+            text=text if is_known else f"in the input, {text}",
             permit="ReferenceGrant",
             namespace=target.namespace,
-        )
+        ).lower_if(not is_known)
     for ref, obj in context.list_objects(HTTP_PROXY):
         # Delegations are not read from a cluster, whose status reports a missing one.
         if not (overlay.is_live(obj) or context.settings.listed or ref in context.owners):
             yield from _check_delegation(ref, obj, context)
 
 
-def _list_denied(context: CheckContext) -> Iterator[tuple[Ref, Ref]]:
+def _list_ungranted(context: CheckContext) -> Iterator[tuple[Ref, Ref, bool]]:
+    """Yield each reference without a grant, and whether the grant is known to be missing."""
     for kind in (GATEWAY, *listeners.LISTENER_SETS):
         for ref, obj in context.list_objects(kind):
-            yield from ((ref, one) for one in certificate_refs.list_denied(obj, context.reader))
+            denied = certificate_refs.list_denied(obj, context.reader)
+            yield from ((ref, target, True) for target in denied)
     for name in ("HTTPRoute", "GRPCRoute", "TCPRoute", "TLSRoute", "UDPRoute"):
         for ref, obj in context.list_objects((_GROUP, name)):
-            for backend in _list_unchecked_backends(obj) if ref.namespace else ():
+            unchecked = _list_unchecked_backends(obj)
+            # A provider reports the grants that its own routes need.
+            rules = [] if ref in context.owners else _select([obj], "spec", "rules")
+            for backend in (*unchecked, *_select(rules, "backendRefs")) if ref.namespace else ():
                 namespace = str(backend.get("namespace") or ref.namespace)
                 target = Ref(*backends.get_kind(backend), namespace, str(backend.get("name")))
-                if not backends.may_refer(ref, target, context.reader):
-                    yield ref, target
+                if backends.may_refer(ref, target, context.reader):
+                    continue
+                is_known = backends.is_denied(ref, target, context.reader)
+                if backend in unchecked or not is_known:  # route tables report the others
+                    yield ref, target, is_known
 
 
 def _list_unchecked_backends(route: Raw) -> list[Raw]:

@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from ingressctl.api.gateway_features import Feature, Implementation
 from ingressctl.api.refs import Raw, Ref
 from ingressctl.core.finding_codes import codes
-from ingressctl.core.kinds import GATEWAY, HTTP_ROUTE, LISTENER_SET
+from ingressctl.core.kinds import GATEWAY, HTTP_ROUTE, LISTENER_SET, LLM_INFERENCE_SERVICE
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.source.checks import CheckContext, get_spec
 from ingressctl.providers.gateway_api import features, implementations, listeners
@@ -69,6 +69,8 @@ def _build_finding(
 def _suggest_fix(route: Ref, owner: Ref, feature: Feature, known: Implementation) -> str:
     if route == owner:
         return "remove the field, or use a Gateway of another class"
+    if owner.group_kind == LLM_INFERENCE_SERVICE:  # KServe writes the route, not ingressctl
+        return "remove the field from KServe's route preset, or set spec.router.route.http.spec"
     is_kingress = owner.group == _KINGRESS_GROUP
     if known.lacks(feature) and feature is not Feature.PORT_REDIRECT:
         if is_kingress:

@@ -24,7 +24,7 @@ _TLS_PORTS = (443, 8443)
 
 
 def check(context: CheckContext) -> Iterator[Finding]:
-    """Report each Ingress whose backend-protocol does not fit a model's port."""
+    """Report each Ingress whose backend-protocol does not fit a model's port, or any gRPC port."""
     if not context.snapshot.has_any(INGRESS) or "ingress" not in context.reader.providers:
         return
     for host in route_tables.load("ingress", context).hosts:
@@ -40,13 +40,15 @@ def _check_backend(route: Ref, split: WeightedBackend, context: CheckContext) ->
     ports = service_protocols.list_ports(context.snapshot.get(service))
     port = next((one for one in ports if one.get("port") == split.port), None)
     model = context.get_owner(service)
-    if (
-        port is None
-        or model.group_kind != inferenceservices.KIND
-        or not _has_selector(service, context)
-    ):
+    if port is None or not _has_selector(service, context):
         return
     is_grpc = service_protocols.is_h2(port, service.name)
+    # The ports of other applications are often named loosely, so only a claim of gRPC counts.
+    claims_grpc = "grpc" in f"{port.get('name')} {port.get('appProtocol')}".replace("grpc-web", "")
+    if model.group_kind != inferenceservices.KIND and not (
+        claims_grpc and split.protocol == "http"
+    ):
+        return
     is_grpc = is_grpc or (len(ports) == 1 and _declares_grpc(model, service, context))
     has_wrong_tls = split.protocol in ("https", "h2") and not _may_use_tls(port)
     if is_grpc == (split.protocol in ("h2c", "h2")) and not has_wrong_tls:

@@ -30,6 +30,7 @@ from ingressctl.plan.checks import (
     installation,
     knative_rejections,
     listeners,
+    literal_paths,
     shadowing,
     unknown_routes,
 )
@@ -49,6 +50,7 @@ CHECKS: tuple[Check, ...] = (
     listeners.check,
     certificates.check,
     shadowing.check,
+    literal_paths.check,
     backends.check,
     backend_refs.check,
     ingress_protocols.check,

@@ -391,7 +391,7 @@ def _list_urls(obj: Raw, rows: Iterable[RouteRow]) -> Iterator[ObjectUrl]:
     components = status.get("components") if ref.group_kind == INFERENCE_SERVICE else None
     tables: list[tuple[str, Mapping[str, Any]]] = [("", status)]
     for name, component in (components or {}).items():
-        if component.get("url"):
+        if component.get("url") and not _has_no_dns_name(str(component["url"])):
             yield ObjectUrl(str(component["url"]), name)
         tables.append((f"{name} ", component))
     for name, holder in tables:
@@ -402,6 +402,12 @@ def _list_urls(obj: Raw, rows: Iterable[RouteRow]) -> Iterator[ObjectUrl]:
         yield from _list_ingress_urls(obj)
     elif not status.get("url") and ref.group_kind != INFERENCE_SERVICE:
         yield from (ObjectUrl(f"http://{row.host}") for row in rows if row.source == ref)
+
+
+def _has_no_dns_name(url: str) -> bool:
+    """With a private ingressDomain, KServe reports hosts such as NAME-NAMESPACE.svc.DOMAIN."""
+    name, is_local, _ = url.partition("://")[2].partition(".svc.")
+    return bool(is_local) and "." not in name
 
 
 def _list_ingress_urls(obj: Raw) -> Iterator[ObjectUrl]:

@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from ingressctl.api.refs import Raw, Ref, is_alias, ref_of
 from ingressctl.core.finding_codes import codes
 from ingressctl.core.installed import find_traits
-from ingressctl.core.kinds import SERVICE
+from ingressctl.core.kinds import DESTINATION_RULE, SERVICE
 from ingressctl.core.model import Service
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader
@@ -61,6 +61,8 @@ def _check_branch(
         return
     entry = topology.find_gateway(target)
     ports = [item.get("port") for item in get_spec(service).get("ports") or ()]
+    if entry:
+        yield from _check_plain_text(attempt, route, ref, port, entry, reader)
     if not port and ports[1:]:
         yield from _check_implied_port(attempt, route, service, entry, reader)
         return
@@ -85,6 +87,26 @@ def _check_placeholder(route: Ref, ref: Ref, port: int, reader: Reader) -> Itera
             route,
             problem=f"{ref} belongs to a Knative Service and has no port {port}",
             remedy="use port 80, whatever the port of the container",
+        )
+
+
+def _check_plain_text(
+    attempt: Attempt, route: Ref, service: Ref, port: int, next_gateway: str, reader: Reader
+) -> Iterator[Finding]:
+    """Istio sends plain text to another gateway, unless a DestinationRule originates TLS."""
+    if find_traits(attempt.provider, reader).route_api != "VirtualService":
+        return
+    used = port or attempt.request.port
+    servers = gateways.list_servers(gateways.find(next_gateway, reader) or {})
+    if {server.scheme for server in servers if server.port == used} != {"https"}:
+        return
+    hosts = (str(get_spec(rule).get("host")) for rule in reader.list(DESTINATION_RULE))
+    if not any(host.startswith(("*", service.name)) for host in hosts):
+        yield Finding.of(
+            codes.PORT_NOT_SERVED,
+            route,
+            problem=f"Istio sends plain text to port {used} of {service}, which expects TLS",
+            remedy="set destination.port.number to the gateway's HTTP port, usually 80",
         )
 
 

@@ -8,6 +8,7 @@ from ingressctl.api.kserve import inferenceservices
 from ingressctl.api.records import Record
 from ingressctl.api.refs import Ref
 from ingressctl.core.finding_codes import codes
+from ingressctl.core.installed import find_traits
 from ingressctl.core.kinds import NETWORK_POLICY, SERVICE
 from ingressctl.core.model import Service
 from ingressctl.core.results.outcome import Finding
@@ -19,6 +20,10 @@ from ingressctl.plan.routing import activator_path, connection_ends, network_pol
 from ingressctl.plan.routing.connection_ends import Client
 from ingressctl.plan.routing.gateway_topology import GatewayTopology
 from ingressctl.plan.routing.network_policies import Pods
+from ingressctl.providers.gateway_api import implementations
+from ingressctl.providers.istio import mesh
+
+_TUNNEL_PORT = network_policies.Port(15008, "")
 
 
 class Outage(Record):
@@ -77,7 +82,15 @@ class Outages:
 
     def _find_client(self, step: Step) -> Client:
         if (gateway := (step.table.provider, step.request.entry)) not in self._clients:
-            self._clients[gateway] = connection_ends.find_gateway(*gateway, self._topology)
+            client = connection_ends.find_gateway(*gateway, self._topology)
+            route_api = find_traits(step.table.provider, self._reader).route_api
+            entry = step.request.entry
+            is_istio = route_api == "VirtualService" or implementations.is_istio(
+                entry, self._reader
+            )
+            if is_istio and client is not connection_ends.ANY_CLIENT:
+                client = replace(client, is_istio_gateway=True)
+            self._clients[gateway] = client
         return self._clients[gateway]
 
 
@@ -127,8 +140,19 @@ def _check_transformer(service: Ref, reader: Reader) -> Outage | None:
     return _check_connection(Client(f"the {component}", pods), predictor, 80, reader)
 
 
+def _is_tunneled(client: Client, server: Pods, reader: Reader) -> bool:
+    """Return whether a client in the mesh reaches ambient pods, which it does through HBONE."""
+    if mesh.get_mode(mesh.Pods(server.namespace, server.labels), reader) != "ambient":
+        return False
+    mode = mesh.get_mode(mesh.Pods(client.pods.namespace, client.pods.labels), reader)
+    return client.is_istio_gateway or mode in ("ambient", "sidecar")
+
+
 def _check_connection(client: Client, service: Ref, port: int, reader: Reader) -> Outage | None:
-    servers = connection_ends.list_servers(service, port, reader)
+    servers = [
+        (pods, _TUNNEL_PORT if _is_tunneled(client, pods, reader) else pod_port)
+        for pods, pod_port in connection_ends.list_servers(service, port, reader)
+    ]
     verdicts = [network_policies.evaluate(client.pods, *server, reader) for server in servers]
     if all(verdict.is_admitted for verdict in verdicts):
         return None
@@ -145,6 +169,8 @@ def _check_connection(client: Client, service: Ref, port: int, reader: Reader) -
     name, names = client.name, " and ".join(map(str, policies))
     if client.pods.namespace:
         name += f" ({'usually ' * client.is_assumed}in namespace {client.pods.namespace})"
+    if any(pod_port == _TUNNEL_PORT for _, pod_port in servers):
+        name += f" on ambient mode's port {_TUNNEL_PORT.number}"
     reason = f"{names} {'blocks' if is_certain else 'may block'} connections from {name}"
     code = codes.NETWORK_POLICY_BLOCKS if is_certain else codes.NETWORK_POLICY_MAY_BLOCK
     # Revisions are numbered, and a new one must not make an old finding look new.

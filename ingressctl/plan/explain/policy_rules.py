@@ -57,7 +57,7 @@ class RequestAttributes(Record):
     def from_request(request: Request) -> RequestAttributes:
         """Return the attributes of a request from an unknown caller."""
         return RequestAttributes(
-            request.method, request.bare_host, request.bare_path, request.headers
+            request.method, request.host.lower(), request.bare_path, request.headers
         )
 
 
@@ -168,7 +168,9 @@ def _match_field(name: str, pattern: str, call: RequestAttributes) -> bool | Non
     if name == "paths":
         return _match_path(pattern, call.path)
     if name == "hosts":
-        return None if ":" in pattern else _match_string(pattern.lower(), call.host)
+        # Istio compares the whole authority, and a client may or may not send a default port.
+        is_port_unknown = ":" in pattern and ":" not in call.host
+        return None if is_port_unknown else _match_string(pattern.lower(), call.host)
     if name == "methods":
         return _match_string(pattern, call.method)
     if name in ("namespaces", "principals"):

@@ -39,6 +39,7 @@ class Client(Record):
     name: str
     pods: Pods
     is_assumed: bool = False
+    is_istio_gateway: bool = False
 
 
 ANY_CLIENT = Client("clients in the cluster", Pods())

@@ -10,6 +10,7 @@ import re
 from collections.abc import Iterable, Iterator
 from dataclasses import replace
 
+from ingressctl.api.formats import urls
 from ingressctl.api.kserve import configmaps, inferencegraphs, inferenceservices
 from ingressctl.api.model_host import lists_models
 from ingressctl.api.refs import Raw, Ref, controller_of, controller_ref, group_of, kind_of, ref_of
@@ -221,6 +222,7 @@ def _find_graph_targets(refs: Iterable[Ref], snapshot: Snapshot) -> frozenset[Re
         ref = pending.pop()
         spec = inferencegraphs.parse_lenient(snapshot.get(ref) or {})
         for target in inferencegraphs.iter_targets(spec) if spec is not None else ():
+            found.update(_list_addressed(target.serviceUrl, snapshot))
             for kind, name in zip(
                 _NAME_IN_HOST_KINDS, (target.serviceName, target.graphName), strict=True
             ):
@@ -229,3 +231,11 @@ def _find_graph_targets(refs: Iterable[Ref], snapshot: Snapshot) -> frozenset[Re
                     found.add(other)
                     pending += [other] if kind == inferencegraphs.KIND else []
     return frozenset(found)
+
+
+def _list_addressed(url: str, snapshot: Snapshot) -> Iterator[Ref]:
+    """Yield the InferenceServices whose name is part of a URL's host."""
+    host = urls.get_host(url)
+    for ref in map(ref_of, snapshot.list(inferenceservices.KIND)) if host else ():
+        if ref.name in host:
+            yield ref

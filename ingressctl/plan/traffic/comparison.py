@@ -11,10 +11,11 @@ from collections.abc import Iterator
 from dataclasses import replace
 from typing import Literal
 
+from ingressctl.api.kserve import inferencegraphs, inferenceservices
 from ingressctl.api.refs import controller_ref, is_alias
 from ingressctl.core import values
 from ingressctl.core.access import policy
-from ingressctl.core.kinds import KNATIVE_INGRESS, LLM_INFERENCE_SERVICE
+from ingressctl.core.kinds import KNATIVE_INGRESS, KNATIVE_SERVICE, LLM_INFERENCE_SERVICE
 from ingressctl.core.model import PathMatch
 from ingressctl.core.table import Request, TableMatch, TableRule, VirtualHost, host_matches
 from ingressctl.plan.describe.route_rows import HOST_HEADERS
@@ -24,7 +25,7 @@ from ingressctl.plan.traffic import probes
 from ingressctl.plan.traffic.exposure import Exposure
 from ingressctl.plan.traffic.host_gateways import HostGateways
 from ingressctl.plan.traffic.model import ChangeKind, Destination, TrafficChange, format_shares
-from ingressctl.plan.traffic.routing_state import RoutingState
+from ingressctl.plan.traffic.routing_state import RoutingState, iter_services
 
 Listener = tuple[Literal["http", "https"], int]
 Effect = tuple[ChangeKind, str]
@@ -33,6 +34,7 @@ Answers = dict[str, Destination]
 
 _DEFAULT_LISTENERS: tuple[Listener, ...] = (("http", 80), ("https", 443))
 _WILDCARD_LABEL = "any-host"
+_MODEL_KINDS = frozenset({inferenceservices.KIND, inferencegraphs.KIND, KNATIVE_SERVICE})
 
 
 def compare(before: RoutingState, after: RoutingState) -> tuple[TrafficChange, ...]:
@@ -134,6 +136,11 @@ class _Comparison:
     ) -> Iterator[TrafficChange]:
         found: dict[object, TrafficChange] = {}
         still_served: set[str] = set()
+        is_added = self._is_models_host(self.after, self.before, host)
+        is_removed = self._is_models_host(self.before, self.after, host)
+        # What a wildcard answers for a model's own host is no URL of the wildcard's owner.
+        old_gateways = [] if is_added else old_gateways
+        new_gateways = [] if is_removed else new_gateways
         for request in requests:
             before = self._resolve(self.before, request, old_gateways)
             after = self._resolve(self.after, request, new_gateways)
@@ -159,6 +166,24 @@ class _Comparison:
                 change.kind == "lost" and change.before and change.before.match in still_served
             )
             yield values.replace(change, detail="some requests only") if is_partial else change
+
+    def _is_models_host(self, state: RoutingState, other: RoutingState, host: str) -> bool:
+        """Return whether only one of the states names a host, and only in the routes of models."""
+        if host in other.hosts or host.startswith("*"):
+            return False
+        rules = (rule for item in state.hosts.get(host, ()) for rule in item.rules)
+        kinds = {state.find_owner(rule.source).group_kind for rule in rules}
+        return (
+            bool(kinds) and kinds <= _MODEL_KINDS and not self._has_own_wildcard(state, other, host)
+        )
+
+    def _has_own_wildcard(self, state: RoutingState, other: RoutingState, host: str) -> bool:
+        """Return whether a wildcard in `other` leads to what serves the host in `state`."""
+        own = {state.find_owner(rule.source) for item in state.hosts[host] for rule in item.rules}
+        rules = [rule for item in other.find_virtual_hosts(host) for rule in item.rules]
+        written = (rule for rule in rules if other.find_owner(rule.source) == rule.source)
+        backends = (ref for rule in written for ref in iter_services(rule.splits))
+        return any(other.find_owner(ref) in own for ref in backends)
 
     def _resolve(self, state: RoutingState, request: Request, gateways: list[str]) -> Answers:
         answers = {}

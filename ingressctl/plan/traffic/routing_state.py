@@ -225,8 +225,8 @@ class RoutingState:
             if hop.location:
                 trace.paths.add(hop.path)
             return
-        if rule.timeout:
-            trace.timeout = min(_parse_timeout(rule.timeout), trace.timeout or math.inf)
+        if timeout := rule.timeout or rule.start_timeout:
+            trace.timeout = min(_parse_timeout(timeout), trace.timeout or math.inf)
         for split, fraction in rule.mirrors:
             trace.mirrors[format_backend(split)] = share * fraction
         for edge in step.edges:

@@ -32,6 +32,7 @@ from ingressctl.plan.explain import (
     dead_ends,
     detached_policies,
     envoy_gateway_checks,
+    graph_steps,
     mesh_checks,
     partial_protection,
     policy_rules,
@@ -124,13 +125,17 @@ def find_failures(
         if only is None or any(map(include, map(context.get_owner, item.refs)))
     ]
     reader, now = context.reader, simulation.now or datetime.now(UTC)
-    sources = _list_knative_sources({*(only or ()), *(url.subject for url in urls)}, context)
-    if not (urls or sources):
+    graphs = [ref for ref, _ in context.list_objects(inferencegraphs.KIND) if include(ref)]
+    subjects = {*(only or ()), *graphs, *(url.subject for url in urls)}
+    sources = _list_knative_sources(subjects, context)
+    if not (urls or sources or graphs):
         return found
     carried = proxy_routes.build_tables(simulation, settings, reader.providers)
     tables = HostTables(reader, carried, sources if only is not None else None)
     tracer = Tracer(tables, now, has_credentials=True)
     found += (item for item in tables.knative.iter_findings() if include(item.refs[0]))
+    for graph in filter(None, map(context.snapshot.get, graphs)):
+        found += graph_steps.check(graph, tracer)
     return found + [
         finding
         for subject, finding in _check_urls(urls, tracer, context, (*known, *found))

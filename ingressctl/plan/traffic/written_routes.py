@@ -22,7 +22,11 @@ from ingressctl.sources import registry
 FindModel = Callable[[Leaf], Raw | None]
 """Return the top-level object that a request ends at, if it is a model."""
 
-_DEFAULT_TIMEOUTS = {"contour": ("Contour", 15.0), "openshift": ("OpenShift's router", 30.0)}
+_DEFAULT_TIMEOUTS = {
+    "contour": ("Contour", 15.0),
+    "openshift": ("OpenShift's router", 30.0),
+    "nginx": ("ingress-nginx", 60.0),
+}
 """The defaults that route tables leave out, because an administrator can change them."""
 
 _NAMED_FORMATS = ("sklearn", "xgboost", "lightgbm", "pmml", "paddle", "tensorflow", "huggingface")
@@ -45,6 +49,8 @@ class WrittenRoutes:
     def __init__(self, tracer: Tracer, context: CheckContext, find_model: FindModel) -> None:
         self._tracer, self._context, self._find_model = tracer, context, find_model
         self._urls: dict[tuple[str, Ref], list[TracedUrl]] = {}
+        self._doubled: dict[tuple[str, Ref], str] = {}
+        """The path that a model receives, where a rewrite doubles its first slash."""
         self._too_short: dict[tuple[Ref, Ref], Finding] = {}
 
     def add(self, url: TracedUrl, leaves: Sequence[Leaf]) -> None:
@@ -76,8 +82,17 @@ class WrittenRoutes:
                     host=host,
                     model=str(ref),
                     sample=path,
+                    remedy=self._suggest_fix(host, ref),
                 )
                 yield finding.lower_if(any(map(_has_regex, urls)) and not self._is_plain(urls))
+
+    def _suggest_fix(self, host: str, model: Ref) -> str:
+        if path := self._doubled.get((host, model)):
+            return f"the rewrite yields {path}; end the matched prefix with a slash"
+        return (
+            "match or rewrite to that path; a PathPrefix matches whole segments, so "
+            "/v1/models/iris does not match /v1/models/iris:predict"
+        )
 
     def _is_plain(self, urls: list[TracedUrl]) -> bool:
         """Without a rewrite, the paths that were tried are the only ones that could work."""
@@ -92,10 +107,11 @@ class WrittenRoutes:
             for attempt in self._tracer.trace(request, request.entry).attempts:
                 for leaf in iter_leaves(attempt):
                     is_reached = self._find_model(leaf) is model
-                    if attempt.unknown or (
-                        is_reached and _is_served(_get_received_path(leaf), model)
-                    ):
+                    path = _get_received_path(leaf) if is_reached else ""
+                    if attempt.unknown or _is_served(path, model):
                         return True
+                    if path.startswith("//") and _is_served(path[1:], model):
+                        self._doubled.setdefault((url.request.host, ref_of(model)), path)
         return False
 
 
@@ -155,9 +171,11 @@ def _check_timeout(route: Ref, leaf: Leaf, model: Raw) -> Finding | None:
     if not (isinstance(wanted, int) and first.limit and isinstance(first.answer, Hop)):
         return None
     seconds, text, rule = first.limit.seconds, first.limit.text, first.answer.rule
-    is_default = not (rule.timeout or rule.start_timeout) and first.provider in _DEFAULT_TIMEOUTS
-    if is_default:
-        gateway, seconds = _DEFAULT_TIMEOUTS[first.provider]
+    # Of the Ingress controllers, only ingress-nginx gives its backends a protocol.
+    is_nginx = first.provider == "ingress" and any(split.protocol for split in rule.splits)
+    default = _DEFAULT_TIMEOUTS.get("nginx" if is_nginx else first.provider)
+    if default and not (rule.timeout or rule.start_timeout):
+        gateway, seconds = default
         text = f"{seconds:g}s (the default of {gateway})"
     if not seconds or seconds >= wanted:
         return None

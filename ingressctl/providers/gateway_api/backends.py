@@ -71,7 +71,7 @@ def read(
             _read_headers(backend),
         )
         referent = Ref(*kind, namespace, name)
-        is_permitted = is_mesh or may_refer(ref, referent, reads)
+        is_permitted = is_mesh or not is_denied(ref, referent, reads)
         reason = "" if is_permitted else describe_missing_grant(ref, referent)
         if reason := reason or _check_kind(referent, reads, is_istio=is_istio):
             yield InvalidBackend(split, INVALID_BACKEND_STATUS, reason, is_bad_reference=True)
@@ -120,6 +120,13 @@ def may_refer(source: Ref, target: Ref, reader: Reader) -> bool:
     return target.namespace == source.namespace or is_granted(
         target.group_kind, target.namespace, target.name, source, reader
     )
+
+
+def is_denied(source: Ref, target: Ref, reader: Reader) -> bool:
+    """Return whether a ReferenceGrant is known to be missing, and not merely absent from files."""
+    if may_refer(source, target, reader):
+        return False
+    return knows_grants(target.namespace, reader) or reader.exists(target)
 
 
 def describe_missing_grant(source: Ref, target: Ref) -> str:
@@ -186,8 +193,10 @@ def build_grant(namespace: str, service: Ref, labels: Mapping[str, str] | None =
 
 def knows_grants(namespace: str, reader: Reader) -> bool:
     """Return whether a ReferenceGrant that the snapshot lacks can be taken not to exist."""
+    previous = reader.snapshot.previous
     return (
         REFERENCE_GRANT in reader.settings.listed
+        or (previous is not None and previous.has_any(REFERENCE_GRANT, namespace))
         or reader.has_any(REFERENCE_GRANT, namespace)
         or reader.get(Ref("", "Namespace", "", namespace)) is not None
     )

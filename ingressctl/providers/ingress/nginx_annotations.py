@@ -77,6 +77,10 @@ class Annotations(Record):
         """Return whether a Boolean annotation is true."""
         return self.get(name) in _TRUE
 
+    def is_off(self, name: str) -> bool:
+        """Return whether a Boolean annotation is false."""
+        return self.get(name) in _FALSE
+
     def get_literal(self, name: str) -> str:
         """Return a value, or "" if it depends on an NGINX variable."""
         return "" if _VARIABLE.search(self.get(name)) else self.get(name)

@@ -10,18 +10,22 @@ same host and path, so it also takes its share of every other path that leads to
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 
 from ingressctl.api.formats import re2
+from ingressctl.core.finding_codes import codes
 from ingressctl.core.model import (
+    ACME_PATH,
     Filter,
     HeaderMatch,
     Match,
     PathMatch,
+    Redirect,
     RewriteHost,
     RewritePath,
     WeightedBackend,
 )
+from ingressctl.core.results.outcome import Finding
 from ingressctl.core.table import TableMatch, TableRule
 from ingressctl.core.values import replace
 from ingressctl.providers.ingress import paths
@@ -34,6 +38,8 @@ Canaries = Mapping[tuple[WeightedBackend, ...], IngressPath]
 _HOST_WIDE = frozenset({"app-root", "server-snippet", "ssl-passthrough"})
 """The unread annotations that also affect the requests which match no path of their Ingress."""
 _PLAIN_HTTP = HeaderMatch("x-forwarded-proto", "exact", "http")
+_TO_HTTPS = (Redirect("https", status=308),)
+_STRICT_PATH = re.compile(r"/[A-Za-z0-9._/-]*")
 _CAPTURE = re.compile(r"\$([1-9])|\\")
 _GROUP = re.compile(r"\\.|\[(?:\\.|[^\]])*\]|(\((?!\?(?!P?<\w)))")
 
@@ -58,6 +64,33 @@ def build_host_rules(host_paths: Sequence[IngressPath], canaries: Canaries) -> I
             rule = _build_rule(path, has_regex=has_regex)
             yield from _build_undecided_rules(path, rule.matches[0])
             yield from _split_with_canary(rule, canary) if canary else (rule,)
+
+
+def redirect_to_https(
+    rules: Sequence[TableRule], host_paths: Sequence[IngressPath]
+) -> tuple[TableRule, ...]:
+    """Return the rules for plain HTTP to a TLS host, for which ssl-redirect is on by default."""
+    exempt = {one.source for one in host_paths if not one.nginx or one.nginx.is_off("ssl-redirect")}
+    return tuple(
+        rule
+        if rule.source in exempt or rule.matches[0].undecided or _is_acme_solver(rule)
+        else TableRule(rule.source, f"{rule.name} (ssl-redirect)", rule.matches, (), _TO_HTTPS)
+        for rule in rules
+    )
+
+
+def _is_acme_solver(rule: TableRule) -> bool:
+    path = rule.matches[0].match.path
+    return path is not None and path.value.startswith(ACME_PATH)
+
+
+def check_paths(ingress_paths: Iterable[IngressPath]) -> Iterator[Finding]:
+    """Report the paths that the webhook refuses, unless strict-validate-path-type is off."""
+    for one in ingress_paths:
+        if one.path_type in ("Exact", "Prefix") and not _STRICT_PATH.fullmatch(one.path):
+            yield Finding.of(
+                codes.NGINX_REFUSES_PATH, one.source, value=one.path, type=one.path_type
+            )
 
 
 def describe_unread(names: Sequence[str]) -> str:

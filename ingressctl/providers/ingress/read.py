@@ -12,7 +12,16 @@ from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, field
 from typing import Any
 
-from ingressctl.api.refs import INGRESS_CLASS_ANNOTATION, Raw, Ref, annotations_of, kind_of, ref_of
+from ingressctl.api.formats.mappings import list_items
+from ingressctl.api.refs import (
+    INGRESS_CLASS_ANNOTATION,
+    Raw,
+    Ref,
+    annotations_of,
+    kind_of,
+    ref_of,
+    uid_of,
+)
 from ingressctl.core.kinds import INGRESS, INGRESS_CLASS
 from ingressctl.core.model import Match, Service, WeightedBackend
 from ingressctl.core.results.outcome import Finding
@@ -36,6 +45,8 @@ class _ClassBuilder:
     canaries: list[tuple[str, IngressPath]] = field(default_factory=list)
     aliases: dict[str, IngressPath] = field(default_factory=dict)
     findings: list[Finding] = field(default_factory=list)
+    tls_hosts: set[str] = field(default_factory=set)
+    """The hosts for which ingress-nginx has a certificate."""
 
 
 def build_table(objects: Iterable[Raw], *, reader: Reader) -> Table:
@@ -73,6 +84,14 @@ def _add_ingress(obj: Raw, builder: _ClassBuilder, reader: Reader) -> None:
     by_host = _read_paths(obj, nginx, reader)
     if nginx:
         builder.findings += nginx_annotations.check(nginx)
+        entries = list_items(get_spec(obj), "tls")
+        builder.tls_hosts.update(
+            str(host).lower() for one in entries for host in one.get("hosts") or ()
+        )
+    if nginx and not uid_of(obj):  # a stored Ingress has passed the webhook
+        builder.findings += nginx_rules.check_paths(
+            one for found in by_host.values() for one in found
+        )
     for host, found in by_host.items():
         if nginx and nginx.is_on("canary"):
             builder.canaries += ((host, path) for path in found if path.splits)
@@ -91,7 +110,9 @@ def _read_paths(
     if backend := spec.get("defaultBackend"):
         splits = _read_backend(backend, ref, reader)
         default = [IngressPath(ref, paths.DEFAULT_BACKEND, "", "", splits, nginx)]
-    by_host = {"*": list(default)} if default else {}
+    # If an Ingress has rules, ingress-nginx uses its default backend only for their hosts.
+    is_catch_all = default and not (nginx and spec.get("rules"))
+    by_host = {"*": list(default)} if is_catch_all else {}
     for index, rule in enumerate(spec.get("rules") or ()):
         by_host.setdefault(str(rule.get("host") or "*").lower(), list(default)).extend(
             IngressPath(
@@ -111,7 +132,12 @@ def _build_hosts(name: str, builder: _ClassBuilder) -> Iterator[VirtualHost]:
     entries, canaries = (name,) if name else (), _attach_canaries(builder)
     for host, found in builder.by_host.items():
         rules = tuple(nginx_rules.build_host_rules(found, canaries))
-        yield VirtualHost(entries, (host,), rules, one_label=True)
+        plain = nginx_rules.redirect_to_https(rules, found) if host in builder.tls_hosts else rules
+        if plain == rules:
+            yield VirtualHost(entries, (host,), rules, one_label=True)
+        else:
+            yield VirtualHost(entries, (host,), rules, (443,), one_label=True, scheme="https")
+            yield VirtualHost(entries, (host,), plain, (80,), one_label=True, scheme="http")
     for alias, path in builder.aliases.items():
         if alias and alias not in builder.by_host:
             reason = nginx_rules.describe_unread(["server-alias"])

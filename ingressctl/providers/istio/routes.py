@@ -192,6 +192,8 @@ def _read_filters(route: Mapping[str, Any]) -> Iterator[Filter]:
     regex = rewrite.get("uriRegexRewrite")
     if redirect:
         yield _read_redirect(redirect)
+        if redirect.get("prefixRewrite"):
+            yield RewritePath("prefix", str(redirect["prefixRewrite"]))
     if rewrite.get("authority"):
         yield RewriteHost(str(rewrite["authority"]))
     if regex:

@@ -97,6 +97,7 @@ class HTTPRewrite(Shape):
 
 class HTTPRedirect(Shape):
     uri: Text = None
+    prefixRewrite: Text = None
     authority: Text = None
     port: Number = None
     scheme: Text = None

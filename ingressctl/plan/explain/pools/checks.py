@@ -60,9 +60,11 @@ def _iter_findings(reader: Reader) -> Iterator[Finding]:
     on_istio = [use for use in found if implementations.is_istio(use.entry, reader)]
     for use in found:
         yield from gateway_support.check(use, reader)
+    shares_pickers = bool(on_istio) and not istio_checks.has_picker_per_backend(reader)
     for use in on_istio:
-        yield from istio_checks.check_backends(reader.get(use.route) or {}, reader)
+        if shares_pickers:
+            yield from istio_checks.check_backends(reader.get(use.route) or {}, reader)
         if use.pool in pools:
             yield from istio_checks.check_tls(pools[use.pool], use.entry, reader)
-    if on_istio:
+    if shares_pickers:
         yield from istio_checks.check_rule_names({use.entry for use in on_istio}, reader)

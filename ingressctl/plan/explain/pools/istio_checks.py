@@ -1,18 +1,19 @@
 """Check for the ways in which Istio fails to reach a picker, or calls the wrong one.
 
-istiod keeps one picker for each rule name of a listener's hostname. Its maintainers began to give
-each backend its own in September 2026, but no object shows whether a mesh has that change.
+istiod keeps one picker for each rule name of a listener's hostname. Istio 1.32 and 1.29.9 give each
+backend its own. Without istiod in the input, the older behavior is assumed.
 """
 
 from __future__ import annotations
 
+import re
 from collections import defaultdict
 from collections.abc import Container, Iterator
 
 from ingressctl.api.inference_pools import Pool
-from ingressctl.api.refs import Raw, Ref, controller_of, ref_of
+from ingressctl.api.refs import Raw, Ref, controller_of, labels_of, ref_of
 from ingressctl.core.finding_codes import codes
-from ingressctl.core.kinds import DESTINATION_RULE, HTTP_ROUTE
+from ingressctl.core.kinds import DEPLOYMENT, DESTINATION_RULE, HTTP_ROUTE
 from ingressctl.core.naming import internal_host
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader
@@ -25,7 +26,8 @@ from ingressctl.providers.gateway_api import route_rules
 from ingressctl.providers.istio import gateways
 
 _ROOT_NAMESPACE = "istio-system"
-_UPGRADE = "upgrade to an Istio that keeps a picker for each backend"
+_VERSION = re.compile(r"v?(\d{1,4})\.(\d{1,4})\.(\d{1,4})")
+_UPGRADE = "upgrade to Istio 1.32, which keeps a picker for each backend"
 _SKIP_VERIFY = "trafficPolicy.tls: {mode: SIMPLE, insecureSkipVerify: true}"
 
 
@@ -99,6 +101,26 @@ def _get_tls(rule: Raw | None, port: int) -> Raw:
     by_port = get_list(policy, "portLevelSettings")
     own = (one for one in by_port if get_mapping(one, "port").get("number") == port)
     return get_mapping(next(own, policy), "tls")
+
+
+def has_picker_per_backend(reader: Reader) -> bool:
+    """Return whether the snapshot has istiod, and all its revisions have that fix."""
+    found = [obj for obj in reader.list(DEPLOYMENT) if ref_of(obj).name.startswith("istiod")]
+    versions = list(map(_read_version, found))
+    return bool(versions) and all(one >= (1, 32) or (1, 29, 9) <= one < (1, 30) for one in versions)
+
+
+def _read_version(istiod: Raw) -> tuple[int, ...]:
+    """Return the version in the image's tag, or else in the label, or nothing."""
+    containers = get_list(get_mapping(istiod, "spec", "template", "spec"), "containers")
+    tags = (
+        str(get_mapping(one).get("image")).partition("@")[0].rpartition(":")[2]
+        for one in containers
+    )
+    for text in (*tags, str(labels_of(istiod).get("app.kubernetes.io/version"))):
+        if found := _VERSION.match(text):
+            return tuple(map(int, found.groups()))
+    return ()
 
 
 def check_backends(route: Raw, reader: Reader) -> Iterator[Finding]:

@@ -6,12 +6,13 @@ from collections.abc import Iterator
 
 from ingressctl.api.formats import spelling
 from ingressctl.api.knative import ingresses
-from ingressctl.api.refs import Raw, format_annotation_path, ref_of
+from ingressctl.api.refs import Raw, format_annotation_path
 from ingressctl.api.schemas import unknown_fields
 from ingressctl.api.schemas.unknown_fields import FieldTree, build_tree
 from ingressctl.core.finding_codes import codes
 from ingressctl.core.kingress import adapter as adapters
 from ingressctl.core.results.outcome import Finding
+from ingressctl.core.source import field_findings
 from ingressctl.core.source.checks import CheckContext
 
 _PATH = build_tree(
@@ -30,11 +31,7 @@ _FIELDS = unknown_fields.build_object_tree(
 
 def check_fields(obj: Raw) -> Iterator[Finding]:
     """Report unknown fields. A misspelled `visibility` would make a private host public."""
-    for path, name, known in unknown_fields.find(obj, _FIELDS):
-        guess = f" (did you mean {known}?)" if known else ""
-        yield Finding.of(
-            codes.UNKNOWN_FIELD, ref_of(obj), path=path, kind="KIngress", name=name, guess=guess
-        )
+    return field_findings.report(obj, _FIELDS, "KIngress")
 
 
 def check_classes(context: CheckContext) -> Iterator[Finding]:

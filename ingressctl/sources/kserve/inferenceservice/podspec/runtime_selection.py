@@ -14,6 +14,7 @@ from functools import cache
 from typing import Any, NamedTuple
 
 from ingressctl.api import limits
+from ingressctl.api.formats import spelling
 from ingressctl.api.refs import Raw, Ref, annotations_of, ref_of
 from ingressctl.api.switches import Switch
 from ingressctl.core import presence
@@ -264,13 +265,12 @@ def _list_defaults(reader: Reader) -> tuple[ServingRuntime, ...]:
 def _assume_from_chart(
     requirements: RuntimeRequirements, name: str | None, service: Ref, reader: Reader
 ) -> ServingRuntime | None:
-    """Return a placeholder if no runtime fits, but a chart in the input may install one."""
+    """Return a placeholder if no runtime fits, but one that the input lacks may be installed."""
+    if not reader.assumes_ready(service) or presence.is_complete(CLUSTER, "", reader):
+        return None
     namespaces = (service.namespace, reader.settings.config_namespace)
-    if (
-        not reader.assumes_ready(service)
-        or not any(presence.may_be_installed(item, reader.snapshot) for item in namespaces)
-        or presence.is_complete(CLUSTER, "", reader)
-    ):
+    has_chart = any(presence.may_be_installed(item, reader.snapshot) for item in namespaces)
+    if not (has_chart or (name and _may_be_defined_elsewhere(name, service, reader))):
         return None
     with suppress(ModelError):
         if (
@@ -283,6 +283,15 @@ def _assume_from_chart(
     obj = {"apiVersion": f"{GROUP}/v1alpha1", "kind": CLUSTER[1], "metadata": metadata}
     spec = {"containers": [{"name": "kserve-container"}]}
     return replace(parse({**obj, "spec": spec}), assumed=True)
+
+
+def _may_be_defined_elsewhere(name: str, service: Ref, reader: Reader) -> bool:
+    """Return whether the input has no runtimes, and the name is no typo of one of KServe's."""
+    defaults = (runtime.ref.name for runtime in _load_default_runtimes())
+    is_deleted = any(ref.group_kind in (NAMESPACED, CLUSTER) for ref in reader.settings.pruned)
+    return not (
+        is_deleted or has_any_runtime(service.namespace, reader) or spelling.suggest(name, defaults)
+    )
 
 
 @cache

@@ -142,6 +142,14 @@ IC1160:
     text: it needs ingressctl.dev/models
     remedy: add that annotation, or remove this one
 
+IC1170:
+  test: tests/repros/test_settings_and_fields.py::test_variant[kserve-021-fields-unknown-edits6-check-IC1170-remove]
+  subject: InferenceService bank/ledger
+  path: spec.warmPool
+  args:
+    name: warmPool
+    kind: InferenceService
+
 IC1201:
   test: tests/repros/test_repros.py::test_answer[mode-in-lower-case]
   subject: InferenceService default/iris
@@ -317,6 +325,21 @@ IC2011:
   args:
     url: http://iris-predictor.team-a.svc.cluster.local
     domain: svc.cluster.local
+
+IC2070:
+  test: tests/cli/test_knative_prediction.py::test_an_invalid_config_istio_is_a_finding
+  subject: InferenceService lab/oak
+  args:
+    name: oak-predictor
+    text: 'config-istio: external-gateways must list a name, namespace and service each: Object missing required field namespace - at external-gateways[0]'
+
+IC2071:
+  test: tests/repros/test_repros.py::test_answer[tag-host-collides]
+  subject: KService lab/web
+  args:
+    tag: trial
+    host: shop.lab.example.com
+    other: the Service
 
 IC2101:
   test: tests/cli/test_check.py::test_two_owners_of_one_host_are_found_across_namespaces
@@ -865,6 +888,7 @@ IC3613:
     host: models.example.com
     model: InferenceService lab/elm
     sample: /v1/models/elm:predict
+    remedy: match or rewrite to that path; a PathPrefix matches whole segments, so /v1/models/iris does not match /v1/models/iris:predict
 
 IC3614:
   test: tests/repros/test_lost_urls.py::test_a_hand_written_route[handwritten-route-cut-at-15s-edits9-codes9]
@@ -873,6 +897,13 @@ IC3614:
     limit: 1m
     model: InferenceService lab/elm
     wanted: 600
+
+IC3670:
+  test: tests/repros/test_repros.py::test_answer[pattern-in-prefix]
+  subject: VirtualService lab/front
+  args:
+    kind: prefix
+    value: /score/(.*)
 
 IC4001:
   test: tests/cli/test_canary.py::test_status_explains_why_the_split_is_not_configured
@@ -1005,6 +1036,13 @@ IC4801:
     served: gRPC
     remedy: set the annotation nginx.ingress.kubernetes.io/backend-protocol of InferenceService lab/elm to GRPC; if the port does serve HTTP/1.1, correct its name
 
+IC4870:
+  test: tests/repros/test_repros.py::test_answer[nginx-strict-path-accepted]
+  subject: Ingress bank/ledger-api
+  args:
+    value: /v1/models/ledger:predict
+    type: Exact
+
 IC5001:
   test: tests/cli/repository/test_input_forms.py::test_what_a_chart_may_install_is_unknown[installer0]
   subject: HTTPRoute lab/wiki
@@ -1077,6 +1115,21 @@ IC5010:
   args:
     namespace: lab
     gateway: gateways/edge
+
+IC5070:
+  test: tests/unit/reconcile/served/test_gateways.py::test_an_invalid_choice_removes_the_public_routes[gateway_api-edge/public-allowed1-GatewayNotAllowed-Standard]
+  subject: InferenceService team-a/iris
+  path: metadata.annotations["serving.kserve.io/ingress-gateways"]
+  args:
+    text: 'namespace team-a may not use edge/public (allowed: edge/staff)'
+    remedy: select an allowed gateway, or ask an administrator to change allowedGateways
+
+IC5071:
+  test: tests/repros/test_repros.py::test_answer[predictor-host-escapes-selection]
+  subject: InferenceService lab/payroll
+  args:
+    name: payroll-predictor
+    gateway: knative-serving/knative-ingress-gateway
 
 IC5101:
   test: tests/cli/test_check.py::test_preview_output_is_accepted_as_a_base[istio]
@@ -1378,6 +1431,15 @@ IC7150:
   args:
     installation: kserve
     command: kubectl annotate configmap inferenceservice-config -n kserve --overwrite ingressctl.dev/approve-change=0a1b
+
+IC7170:
+  test: tests/repros/test_settings_and_fields.py::test_variant[graph-step-unreachable-edits10-check-IC7170-0 warnings]
+  subject: InferenceGraph lab/triage
+  path: spec.nodes.root.steps[0].serviceUrl
+  args:
+    url: http://oak-predictor:8080/v1/models/oak:predict
+    problem: Service lab/oak-predictor has no port 8080
+    remedy: use port 80, or use serviceName, which follows the service's address and protocol
 
 IC7201:
   test: tests/unit/plan/simulate/test_rollouts.py::test_knative_plan_needs_managed_workloads

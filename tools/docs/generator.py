@@ -3,7 +3,8 @@
     <!-- generated: NAME -->  ...  <!-- end -->
 
 NAME is a key of TABLES, ``file PATH`` for a manifest, or ``run ARGS`` for the output of
-``ingressctl ARGS`` and its exit code.
+``ingressctl ARGS`` and its exit code. The Mode column of the configuration reference is generated
+too.
 """
 
 from __future__ import annotations
@@ -17,10 +18,11 @@ from pathlib import Path
 
 from ingressctl.cli import plugins, reference
 from ingressctl.plan import doc_tables
-from tools.docs import finding_reference
+from tools.docs import finding_reference, mode_column
 
 ROOT = Path(__file__).resolve().parents[2]
 PAGES = sorted([*ROOT.glob("*.md"), *ROOT.glob("docs/**/*.md"), *ROOT.glob("examples/*.md")])
+CONFIGURATION = ROOT / "docs" / "reference" / "configuration.md"
 BLOCK = re.compile(r"<!-- generated: (?P<name>.+?) -->\n(?P<body>.*?)<!-- end -->", re.DOTALL)
 
 TABLES = {
@@ -74,3 +76,4 @@ def _regenerate_block(block: re.Match[str]) -> str:
 if __name__ == "__main__":
     for page in PAGES:
         regenerate(page)
+    CONFIGURATION.write_text(mode_column.fill(CONFIGURATION.read_text("utf-8")), "utf-8")

@@ -47,6 +47,9 @@ def _find_all(obj: Raw) -> Iterator[Mistake]:
             elif (meant := upstream_keys.find_meant(key)) and meant not in entries:
                 problem = "there is no such label" if field.endswith("labels") else ""
                 mistake = Mistake(key, f'{field}["{key}"]', problem, f"did you mean {meant}?")
+            elif field.endswith("annotations") and upstream_keys.is_invalid_flag(key, value):
+                problem, remedy = "its value is not a Boolean", 'write "true" or "false"'
+                mistake = Mistake(key, f'{field}["{key}"]', problem, remedy)
             else:
                 mistake = _check_foreign_key(obj, key) if field == _OWN_ANNOTATIONS else None
             if mistake:

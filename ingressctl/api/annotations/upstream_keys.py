@@ -44,9 +44,25 @@ KEYS = tuple(
 )
 """The keys that users set, preferred spelling first. `visibility_mistakes` covers visibility."""
 
+_FLAGS_IN_ANY_CASE = frozenset(
+    {"serving.kserve.io/enable-tag-routing", "serving.kserve.io/stop", "serving.knative.dev/no-gc"}
+)
+_FLAGS_IN_LOWER_CASE = frozenset(
+    f"serving.kserve.io/{name}"
+    for name in ("disable-auto-update", "enable-metric-aggregation", "enable-prometheus-scraping")
+)
 _PROJECT_DOMAIN = re.compile(r"([a-z]+\.)?(kserve|knative)\.(io|dev)")
 _MAX_LENGTH = 100
 _SHORT_NAME, _DISTINCT_NAME = 12, 8
+
+
+def is_invalid_flag(key: str, value: object) -> bool:
+    """Return whether a Boolean annotation has a value that its reader takes for false."""
+    if not isinstance(value, str):  # the API server refuses it
+        return False
+    text = value.lower() if key in _FLAGS_IN_ANY_CASE else value
+    is_flag = key in _FLAGS_IN_ANY_CASE or key in _FLAGS_IN_LOWER_CASE
+    return is_flag and text != "true" and value.lower() != "false"
 
 
 @lru_cache(maxsize=4096)

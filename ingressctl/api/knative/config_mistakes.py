@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterator, Mapping
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import fields
+
+import yaml
 
 from ingressctl.api.admission.refusals import FieldError
 from ingressctl.api.formats import spelling
@@ -12,10 +14,12 @@ from ingressctl.api.knative import (
     autoscaling_hints,
     deployment_config,
     gc_config,
+    network_config,
     serving_config,
 )
 from ingressctl.api.knative.admission import warnings
 from ingressctl.api.knative.admission.fields import Node
+from ingressctl.api.kserve.configmaps import EXAMPLE_KEY
 
 CONFIG_MAPS = tuple(
     f"config-{name}"
@@ -58,6 +62,7 @@ _KEYS: Mapping[str, Collection[str]] = {
         *"default-affinity-type digest-resolution-timeout pod-is-always-schedulable "
         "progress-deadline registries-skipping-tag-resolving runtime-class-name".split(),
     ),
+    "config-network": network_config.KEYS,
     gc_config.NAME: (
         "max-non-active-revisions",
         "min-non-active-revisions",
@@ -67,11 +72,24 @@ _KEYS: Mapping[str, Collection[str]] = {
 }
 _FLAG_VALUES = ("enabled", "allowed", "disabled")
 _SECURE_DEFAULTS_VALUES = ("enabled", "AllowRootBounded", "disabled")
+_NETWORK_CHOICES = {
+    **dict.fromkeys(("external-domain-tls", "auto-tls", "autoTLS"), ("enabled", "disabled")),
+    "mesh-compatibility-mode": ("auto", "enabled", "disabled"),
+}
+"""The keys of config-network whose invalid values Knative accepts."""
 _CLASS_KEY = "pod-autoscaler-class"
+
+
+def list_keys() -> Iterator[tuple[str, str]]:
+    """Yield each known key with the name of its ConfigMap."""
+    return ((name, key) for name, keys in _KEYS.items() for key in dict.fromkeys(keys))
 
 
 def find(name: str, data: Mapping[str, str]) -> Iterator[FieldError]:
     """Yield the misspelled keys and ignored values. Other keys may belong to a newer Knative."""
+    if name == "config-domain":
+        yield from _check_domains(Node(dict(data), "data"))
+        return
     known = _KEYS.get(name, ())
     is_deployment = name == deployment_config.NAME
     node = Node(deployment_config.normalize(data) if is_deployment else dict(data), "data")
@@ -81,12 +99,37 @@ def find(name: str, data: Mapping[str, str]) -> Iterator[FieldError]:
                 yield node.refuse(key, "the key is ignored", f"did you mean {closest}?")
         elif name == serving_config.FEATURES:
             yield from _check_flag(node, key)
+        elif value and (choices := _NETWORK_CHOICES.get(key)):
+            yield from _check_choice(node, key, choices)
         elif key == _CLASS_KEY and (problem := warnings.describe_unknown_class(value)):
             yield node.refuse(key, problem, autoscaling_hints.suggest_class(value))
 
 
 def _check_flag(node: Node, key: str) -> Iterator[FieldError]:
     choices = _SECURE_DEFAULTS_VALUES if key == "secure-pod-defaults" else _FLAG_VALUES
+    return _check_choice(node, key, choices)
+
+
+def _check_choice(node: Node, key: str, choices: Sequence[str]) -> Iterator[FieldError]:
     if (value := str(node.data[key])).lower() not in map(str.lower, choices):
         message = f"the value {value!r} is ignored, so the flag keeps its default"
         yield node.refuse(key, message, f"use {' or '.join(choices)}")
+
+
+def _check_domains(node: Node) -> Iterator[FieldError]:
+    """Report the entries that look like a selector, but match every Route."""
+    for domain, text in node.data.items():
+        try:
+            value = yaml.load(str(text or ""), yaml.CSafeLoader)
+        except yaml.YAMLError:  # Knative rejects it
+            continue
+        if domain == EXAMPLE_KEY or not isinstance(value, dict):
+            continue
+        if others := [str(key) for key in value if key != "selector"]:
+            effect = (
+                "fewer labels must match" if value.get("selector") else "it matches every Route"
+            )
+            message = (
+                f"config-domain ignores {others[0][:100]!r} in the entry {domain}, so {effect}"
+            )
+            yield node.refuse(domain, message, "indent each label below `selector:`")

@@ -54,6 +54,16 @@ _LEGACY_KEYS = {
 }
 """Current keys by legacy key. Of two legacy keys, the later one takes precedence."""
 
+KEYS = (
+    *_CHOICES,
+    *_BOOLEANS,
+    *dict.fromkeys(_LEGACY_KEYS.values()),
+    *_LEGACY_KEYS,
+    "mesh-compatibility-mode",
+    "namespace-wildcard-cert-selector",
+)
+"""The keys that Knative reads."""
+
 _T = TypeVar("_T")
 Pairs = tuple[tuple[str, str], ...]
 

@@ -11,6 +11,7 @@ from collections.abc import Iterator, Mapping
 from functools import lru_cache
 
 from ingressctl.api.formats import field_paths
+from ingressctl.api.kserve.configmaps import ConfigError
 from ingressctl.api.kserve.inferenceservices import (
     CLUSTER_LOCAL,
     KNATIVE_VISIBILITY,
@@ -20,6 +21,8 @@ from ingressctl.api.kserve.inferenceservices import (
 from ingressctl.api.refs import MAPPINGS, Raw, ref_of
 from ingressctl.core.finding_codes import codes
 from ingressctl.core.results.outcome import Finding
+from ingressctl.core.routing import knative_hosts
+from ingressctl.core.snapshot import Reader
 from ingressctl.core.values import Value
 
 KEYS = (KNATIVE_VISIBILITY, KSERVE_VISIBILITY)
@@ -47,7 +50,7 @@ class LabeledObject(Value, frozen=True):
     nested: tuple[str, ...] = ()
 
 
-def find(subject: LabeledObject) -> Iterator[Finding]:
+def find(subject: LabeledObject, reader: Reader | None = None) -> Iterator[Finding]:
     """Report the ineffective settings of an object, unless its own labels make it private."""
     labels = _read_strings(subject.obj, _OWN_LABELS)
     if labels.get(subject.right) == CLUSTER_LOCAL:
@@ -67,8 +70,24 @@ def find(subject: LabeledObject) -> Iterator[Finding]:
             for key, value in _read_strings(subject.obj, field).items():
                 if (field, key, value) == _OPENSHIFT_ROUTE:
                     continue
+                if (
+                    field == _OWN_LABELS
+                    and key in ALL_KEYS
+                    and _selects_domain(subject, key, value, reader)
+                ):
+                    continue
                 if key in ALL_KEYS or _is_misspelled_visibility(key, value):
                     yield _report_ignored(subject, field, key, value)
+
+
+def _selects_domain(subject: LabeledObject, key: str, value: str, reader: Reader | None) -> bool:
+    """Return whether config-domain gives a label a meaning. Standard mode does not read it."""
+    if reader is None or subject.right != KNATIVE_VISIBILITY:
+        return False
+    try:
+        return any((key, value) in one.selector for one in knative_hosts.list_domains(reader))
+    except ConfigError:
+        return False
 
 
 def _read_strings(obj: Raw, path: str) -> Mapping[str, str]:

@@ -24,9 +24,9 @@ def check(context: CheckContext) -> Iterator[Finding]:
                 yield from check_object(obj, context.reader)
 
 
-def check_object(obj: Raw, _: Reader) -> Iterator[Finding]:
+def check_object(obj: Raw, reader: Reader) -> Iterator[Finding]:
     """Report ignored visibility settings. Those that an object inherits count for its owner."""
     group = str((controller_of(obj) or {}).get("apiVersion")).partition("/")[0]
     if group not in _GENERATING_GROUPS:
         subject = LabeledObject(obj, KNATIVE_VISIBILITY, nested=("spec.template.metadata",))
-        yield from visibility_mistakes.find(subject)
+        yield from visibility_mistakes.find(subject, reader)

@@ -6,8 +6,8 @@ from collections.abc import Iterator
 
 from ingressctl.api.refs import Raw, ref_of
 from ingressctl.api.schemas import unknown_fields
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.results.outcome import Finding
+from ingressctl.core.source import field_findings
 from ingressctl.core.source.checks import CheckContext
 from ingressctl.sources.kserve.checks import (
     access,
@@ -18,6 +18,7 @@ from ingressctl.sources.kserve.checks import (
     handover,
     https,
     in_cluster_split,
+    ineffective_settings,
     installation,
     language_models,
     names,
@@ -46,6 +47,7 @@ _CHECKS = (
     predictor_hosts.check,
     renames.check,
     graphs.check,
+    ineffective_settings.check,
     tenants.check,
     access.check,
 )
@@ -58,10 +60,5 @@ def check(context: CheckContext) -> Iterator[Finding]:
 
 
 def check_fields(obj: Raw) -> Iterator[Finding]:
-    """Report unknown fields, which the API server would drop."""
-    for path, name, known in unknown_fields.find(obj):
-        guess = f" (did you mean {known}?)" if known else ""
-        kind = ref_of(obj).kind
-        yield Finding.of(
-            codes.UNKNOWN_FIELD, ref_of(obj), path=path, kind=kind, name=name, guess=guess
-        )
+    """Report unknown fields."""
+    return field_findings.report(obj, unknown_fields.FIELD_TREES[ref_of(obj).kind])

@@ -66,7 +66,7 @@ def check_graph(obj: Raw, reader: Reader) -> Iterator[Finding]:
     is_managed = mode == "Standard" or "workloads" in reader.settings.write
     if mode != "Standard" or reader.is_enabled(Switch.GRAPH_CREATE_ROUTE):
         both = is_managed and reader.is_enabled(Switch.BOTH_VISIBILITY_LABELS)
-        yield from visibility_mistakes.find(LabeledObject(obj, _select_key(mode), both))
+        yield from visibility_mistakes.find(LabeledObject(obj, _select_key(mode), both), reader)
 
 
 def _check_labels(service: InferenceService, mode: str, reader: Reader) -> Iterator[Finding]:
@@ -79,7 +79,7 @@ def _check_labels(service: InferenceService, mode: str, reader: Reader) -> Itera
     canaries = (f"spec.canary[{index}].predictor" for index in range(len(service.canaries)))
     both = reader.is_enabled(Switch.BOTH_VISIBILITY_LABELS)
     subject = LabeledObject(service.raw, _select_key(mode), both, (*components, *canaries))
-    return visibility_mistakes.find(subject)
+    return visibility_mistakes.find(subject, reader)
 
 
 def _select_key(mode: str) -> str:

@@ -66,7 +66,7 @@ CASES = [
         {"port: 8080": "port: 15008"},
         CHECK,
         "clients in the cluster",
-        "ambient mode",
+        "port 15008",
     ),
     ("istio-picker-fix-released", {"1.32.1": "1.31.0"}, CHECK, "IC8214", "0 warnings"),
     (

@@ -73,8 +73,9 @@ def find(obj: Raw, tree: FieldTree | None = None) -> Iterator[UnknownField]:
 
 
 def may_be_newer(field: UnknownField, tree: FieldTree) -> bool:
-    """Return whether a field resembles no known one, at its own level or at any other."""
-    return not field.known and not _has_name(tree, field.name)
+    """Return whether a field is named like an API field, and resembles none at any level."""
+    is_camel_case = field.name[:1].islower() and field.name.isalnum()
+    return is_camel_case and not field.known and not _has_name(tree, field.name)
 
 
 def _has_name(level: FieldTree, name: str) -> bool:

@@ -15,7 +15,7 @@ EXAMPLES = int(os.environ.get("INGRESSCTL_FUZZ", "40"))
 URLS = (
     "http://api.example.org/elm/v1/models/elm:predict",
     "http://mesh.example.org/v1/models/elm:predict",
-    "http://legacy.example.org/v1/models/elm:predict",
+    "https://legacy.example.org/v1/models/elm:predict",
 )
 CANNOT_AFFECT_A_MODEL = (
     r"(Deployment|Service|HTTPRoute)/shop .*",

@@ -284,7 +284,8 @@ def grant(*, source: str = "shop", name: str = "") -> Raw:
 @pytest.mark.parametrize(
     ("grants", "allowed"),
     [
-        ([], False),
+        ([], True),  # the grants are unknown
+        ([{"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": "models"}}], False),
         ([grant()], True),
         ([grant(name="m")], True),
         ([grant(name="other")], False),

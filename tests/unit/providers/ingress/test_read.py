@@ -129,7 +129,13 @@ def test_default_backend_gets_unmatched_requests() -> None:
     table = read(provider, ingress(path("m", "/m"), default="rest"))
     assert get_destination(route_request(table, "nginx", "shop.example.com/m")) == "m"
     assert get_destination(route_request(table, "nginx", "shop.example.com/x")) == "rest"
-    assert get_destination(route_request(table, "nginx", "other.org/")) == "rest"
+    assert get_destination(route_request(table, "nginx", "other.org/")) == 404
+
+
+@pytest.mark.parametrize(("class_name", "paths"), [("other", [path("m", "/m")]), ("nginx", [])])
+def test_default_backend_gets_other_hosts(class_name, paths) -> None:
+    table = read(provider, ingress(*paths, class_name=class_name, default="rest"))
+    assert get_destination(route_request(table, class_name, "other.org/")) == "rest"
 
 
 def test_several_ingresses_of_one_host_are_joined_and_ties_go_to_the_older() -> None:

@@ -27,16 +27,22 @@ help:
 .PHONY: help test test-slow e2e e2e-full e2e-node e2e-conformance e2e-traffic e2e-rest e2e-knative e2e-llama soak e2e-shell node-shell mesh-shell check bench demo docs readme chart lock clean
 .PHONY: e2e-history-istio e2e-history-others llama-files check-workflows record-interfaces dist image site
 
-# Repositories are tested with both programs. Without micromamba, those on the PATH are used.
+# Repositories are tested with kustomize, kubectl and Helm. Without micromamba, those on the PATH
+# are used.
 BUILDERS := $(abspath $(VENV)/builders)
+HELMS := $(patsubst %,$(abspath $(VENV))/helm-%/bin/helm,3.19.0 4.2.0)
 test: TIER = not slow
 test-slow: TIER = slow
-test test-slow: $(STAMP) $(if $(shell command -v micromamba),$(BUILDERS)/bin/kustomize)
-	PATH="$(BUILDERS)/bin:$$PATH" $(BIN)/python -m pytest -n 2 --dist worksteal \
+test test-slow: $(STAMP) $(if $(shell command -v micromamba),$(BUILDERS)/bin/kustomize $(HELMS))
+	PATH="$(BUILDERS)/bin:$(abspath $(VENV))/helm-4.2.0/bin:$$PATH" $(BIN)/python -m pytest -n 2 --dist worksteal \
 	    -m '$(TIER) and not soak and not full' tests $(ARGS)
 
 $(BUILDERS)/bin/kustomize: | $(STAMP)
 	micromamba create -qy -p $(BUILDERS) -c conda-forge kustomize=5.8.1 kubernetes-client=1.34.3
+
+# Helm 4 is on the PATH of the tests. Those of charts also run with Helm 3, which they find beside it.
+$(abspath $(VENV))/helm-%/bin/helm: | $(STAMP)
+	micromamba create -qy -p $(abspath $(VENV))/helm-$* -c conda-forge kubernetes-helm=$*
 
 # The cluster binaries are built once per machine. Without Go, the tests are skipped.
 e2e: MARKERS = not soak and not full

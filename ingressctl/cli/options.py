@@ -70,7 +70,7 @@ class InputFlags:
         typer.Option(
             "-R",
             "--recursive",
-            help="Read -f directories recursively, and build the kustomizations in them.",
+            help="Read -f directories recursively, and render their kustomizations and charts.",
         ),
     ] = False
     kustomize: Annotated[
@@ -94,8 +94,17 @@ class InputFlags:
     ] = ""
     enable_helm: Annotated[
         bool,
-        typer.Option("--enable-helm", help="Let kustomize download and render Helm charts."),
+        typer.Option("--enable-helm", help="Download remote Helm charts and dependencies."),
     ] = False
+    root: Annotated[
+        list[str],
+        typer.Option(
+            "--root",
+            metavar="PATH",
+            help="With -R, a file or directory from which deployment starts (repeatable) "
+            "[default: Flux's bootstrap and the deployers that no other deploys].",
+        ),
+    ] = field(default_factory=list, kw_only=True)
     environment: Annotated[
         str,
         typer.Option(
@@ -347,6 +356,8 @@ def _expand_group(group: type) -> Iterator[inspect.Parameter]:
 
 
 def _build_parameter(name: str, hint: Any, default: Any) -> inspect.Parameter:
+    if hint is typer.Context:
+        return inspect.Parameter(name, inspect.Parameter.KEYWORD_ONLY, annotation=hint)
     return inspect.Parameter(
         name, inspect.Parameter.KEYWORD_ONLY, default=default, annotation=_annotate_envvar(hint)
     )

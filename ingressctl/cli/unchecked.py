@@ -3,12 +3,14 @@
 from __future__ import annotations
 
 import os.path
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Sequence
+from dataclasses import replace
 from functools import partial
 
-from ingressctl.api.refs import Raw, Ref, controller_of, kind_of, uid_of
+from ingressctl.api.refs import Raw, Ref, controller_of, controller_ref, kind_of, ref_of, uid_of
 from ingressctl.cli import diagnostics, options
 from ingressctl.cli.inputs.command_context import CommandContext
+from ingressctl.cli.inputs.loaded_manifests import LoadedManifests
 from ingressctl.core.finding_codes import codes
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader, Snapshot
@@ -17,7 +19,11 @@ from ingressctl.plan.coverage import gaps, objects, unrendered
 from ingressctl.plan.coverage.gaps import Gap
 from ingressctl.plan.coverage.objects import Accounting, ObjectChange
 from ingressctl.plan.manifests import overlay
+from ingressctl.plan.manifests.loader import Document
+from ingressctl.plan.repository.unrendered import Unrendered
 from ingressctl.plan.traffic.model import TrafficChange
+from ingressctl.reconcile.admission import admission_review
+from ingressctl.reconcile.pipeline import ReconcileResult
 from ingressctl.sources import registry
 
 
@@ -26,8 +32,9 @@ def find(
     result: Snapshot,
     changes: Iterable[TrafficChange],
     flags: options.ExitFlags,
+    steps: Sequence[ReconcileResult] = (),
 ) -> tuple[Finding, ...]:
-    """Return one finding per cause. `result` is the simulated state after the change."""
+    """Return one finding per cause. `result` and `steps` come from simulating the change."""
     if not (context.on_cluster or context.base_files):
         return ()
     lost = {change.owner for change in changes if change.kind == "lost"}
@@ -35,16 +42,84 @@ def find(
     after = result.overlay(rejected) if rejected else result
     is_unknown = partial(_has_unknown_routes, after, context)
     is_picker_rule = partial(_is_picker_rule, context)
+    failing = _list_failing(context, result, steps)
     accounting = Accounting(
-        context.overlay.base, after, lost, _is_live(context), is_unknown, is_picker_rule
+        context.overlay.base, after, lost, _is_live(context), is_unknown, is_picker_rule, failing
     )
     found = [gap for change in _iter_changes(context) for gap in accounting.iter_gaps(change)]
+    found += (
+        gap for item in _iter_shadowed(context) for gap in accounting.iter_shadowed_gaps(item)
+    )
     found += _iter_uncompared(context, accounting)
     found += _iter_unpruned(context, accounting)
     found += _iter_unrendered(context, accounting)
+    found = [_name_changed_files(gap, context) for gap in found]
     suppressions = diagnostics.parse_ignores(flags)
     suppressions += finding_report.read_suppressions(context.overlay.snapshot) if found else ()
     return tuple(gaps.to_findings(found, suppressions))
+
+
+def _name_changed_files(gap: Gap, context: CommandContext) -> Gap:
+    """An object can change through a patch, a values file or its deployer, and not its own file."""
+    files = context.changed_files
+    origins = files.trace_all(gap.origins) or (files.list_read() if gap.origins else ())
+    return replace(gap, origins=tuple(origins or gap.origins))
+
+
+def _list_failing(
+    context: CommandContext, result: Snapshot, steps: Sequence[ReconcileResult]
+) -> set[Ref]:
+    """Return the objects that fail, or whose descendants do, in the baseline and in the input."""
+    base = context.overlay.base_simulation
+    if base is None:
+        return set()
+    old = _list_failed_owners(base.steps, base.end)
+    old.update(ref for ref, review in base.reviews.items() if review.rejections)
+    new = _list_failed_owners(steps, result)
+    new.update(item.ref for item in context.overlay.inputs if _is_rejected(item.obj, old, context))
+    return old & new
+
+
+def _is_rejected(obj: Raw, candidates: set[Ref], context: CommandContext) -> bool:
+    if ref_of(obj) not in candidates:
+        return False
+    snapshot, settings = context.overlay.snapshot, context.settings
+    return bool(admission_review.find_rejections(obj, snapshot=snapshot, settings=settings))
+
+
+def _list_failed_owners(steps: Iterable[ReconcileResult], snapshot: Snapshot) -> set[Ref]:
+    failed: set[Ref] = set()
+    for step in steps:
+        ref = step.ref if step.errors else None
+        while ref and ref not in failed:
+            failed.add(ref)
+            obj = snapshot.get(ref)
+            ref = controller_ref(obj) if obj else None
+    return failed
+
+
+def _iter_shadowed(context: CommandContext) -> Iterator[ObjectChange]:
+    """Yield the edits of definitions that a later one of the same object overrides."""
+    if context.base_files is None:
+        return
+    before = group_definitions(context.base_files, context.namespace)
+    for ref, (*overridden, used) in group_definitions(context.files, context.namespace).items():
+        old = [item.obj for item in before.get(ref, ())]
+        kept = [item.obj for item in (*overridden, used)]
+        gone = [obj for obj in old if obj not in kept]
+        for item in (item for item in overridden if item.obj not in old):
+            yield ObjectChange(ref, gone.pop(0) if gone else used.obj, item.obj, item.origin)
+
+
+def group_definitions(files: LoadedManifests, namespace: str) -> dict[Ref, list[Document]]:
+    """Return the definitions of each object. The last one is used."""
+    documents, _ = overlay.default_namespaces(
+        (*files.shadowed, *files.documents), namespace=namespace, is_explicit=True
+    )
+    groups: dict[Ref, list[Document]] = {}
+    for item in documents:
+        groups.setdefault(ref_of(item.obj), []).append(item)
+    return groups
 
 
 def _has_unknown_routes(snapshot: Snapshot, context: CommandContext, service: Raw) -> bool:
@@ -124,5 +199,15 @@ def _iter_unrendered(context: CommandContext, accounting: Accounting) -> Iterato
         return
     before = context.base_files.unrendered
     is_copy = context.on_commit or context.files.is_version_of(context.base_files)
-    if changes := unrendered.find_changes(before, after, prunes=context.prunes and is_copy):
-        yield from unrendered.iter_gaps(changes, (*before, *after), accounting.ties)
+    prunes, is_changed = context.prunes and is_copy, context.changed_files.has
+    if changes := unrendered.find_changes(before, after, prunes=prunes, is_changed=is_changed):
+        # An installer that is added where no model runs yet changes no request.
+        has_models = accounting.ties.has_models
+        kept = [item for item in changes if has_models or not _is_new_installer(item, after)]
+        yield from unrendered.iter_gaps(kept, accounting.ties)
+
+
+def _is_new_installer(versions: tuple[Unrendered, ...], after: Sequence[Unrendered]) -> bool:
+    item = versions[0]
+    is_new = len(versions) == 1 and item in after
+    return is_new and item.form in ("Release", "Remote") and not unrendered.may_define_model(item)

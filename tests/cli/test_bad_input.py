@@ -88,16 +88,15 @@ def test_a_device_is_refused() -> None:
     refused(run("preview", "-f", "/dev/zero"), "is not a regular file")
 
 
-def test_links_that_lead_back_are_refused(tmp_path: Path) -> None:
+def test_links_that_lead_back_are_not_followed(tmp_path: Path) -> None:
     (tmp_path / "self.yaml").symlink_to(tmp_path / "self.yaml")
     refused(run("preview", "-f", tmp_path / "self.yaml"), "is a symlink loop")
     folder = tmp_path / "folder"
     folder.mkdir()
     write(folder / "m.yaml", GOOD.read_bytes())
     (folder / "loop").symlink_to(folder)
-    done = run("preview", "-R", "-f", folder)
-    refused(done, "is a symlink to a parent directory")
-    assert done.err.count("error:") == 1
+    done = run("check", "-R", "-f", folder)
+    assert (done.code, done.err.count("it leads to a parent directory")) == (0, 1)
 
 
 def test_dangling_symlink_is_reported(tmp_path: Path) -> None:

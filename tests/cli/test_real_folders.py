@@ -33,7 +33,7 @@ def test_other_files_are_skipped_unless_named(tmp_path):
         assert run("check", "-f", tmp_path / name).code == 2
     done = run("get", "routes", "-f", tmp_path, "-R")
     assert done.code == 0
-    assert done.err.count("skipped 7 files") == 1
+    assert done.err.count("skipped 5 files") == 1
 
 
 @pytest.mark.parametrize(

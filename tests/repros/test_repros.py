@@ -12,12 +12,15 @@ import yaml
 
 from tests.cli import cli_runner
 from tests.cli.conftest import alone  # noqa: F401
+from tests.cli.repository.conftest import helm  # noqa: F401
 
 CASES = sorted(Path(__file__).parent.glob("*/case.yaml"))
 
 
 @pytest.mark.parametrize("path", CASES, ids=lambda path: path.parent.name)
-def test_answer(path, monkeypatch):
+def test_answer(path, monkeypatch, request):
+    if any(path.parent.glob("**/Chart.yaml")):
+        request.getfixturevalue("helm")
     case = yaml.safe_load(path.read_text())
     monkeypatch.chdir(path.parent)
     result = cli_runner.run(*case["args"])

@@ -245,12 +245,12 @@ IC1601:
     kept: Knative
 
 IC1701:
-  test: tests/repros/test_repros.py::test_answer[chart-rename-passes-gate]
-  subject: Chart model
+  test: tests/repros/test_repros.py::test_answer[policy-path-moved-to-anonymous-rule]
+  subject: AuthorizationPolicy lab/login
   args:
-    files: pr/charts/model/values.yaml
-    cause: ingressctl does not render the chart model
-    remedy: render both versions, for example with helm template, and compare those
+    files: pr/policy.yaml
+    cause: ingressctl does not evaluate the kind AuthorizationPolicy
+    remedy: review its effect on requests yourself, then accept the change
 
 IC1702:
   test: tests/cli/repository/test_deployer_settings.py::test_an_undefined_variable_in_an_argument_is_a_finding
@@ -258,6 +258,18 @@ IC1702:
   path: spec.template.spec.containers[0].args[0]
   args:
     variable: ${HOME}
+
+IC1760:
+  test: tests/cli/repository/test_deployers.py::test_a_followed_deployer_is_not_called_ignored_and_a_misspelled_path_is_reported
+  subject: Kustomization flux-system/typo
+  args:
+    directory: ./apps/oka
+
+IC1761:
+  test: tests/cli/coverage/test_deployed_state.py::test_a_duplicate_key_is_an_error_only_where_kustomize_reads_it
+  subject: Namespace lab
+  args:
+    key: name
 
 IC1920:
   test: tests/cli/test_ineffective_settings.py::test_scaling_of_a_knative_service[annotations1-data1-HPA class]

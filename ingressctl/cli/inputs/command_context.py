@@ -45,6 +45,7 @@ from ingressctl.plan.installation import controllers, releases
 from ingressctl.plan.manifests import knative_operator, overlay, partial_config
 from ingressctl.plan.manifests.loader import Diagnostic, Document
 from ingressctl.plan.manifests.overlay import Overlay
+from ingressctl.plan.repository.source_files import ChangedFiles
 from ingressctl.plan.routing import knative_ingresses
 from ingressctl.plan.simulate import config_overrides, directory_base
 from ingressctl.reconcile.resources import kinds
@@ -86,6 +87,7 @@ class CommandContext(Record):
     """The manifests of the baseline, if it is a commit or a directory."""
     base_origins: Mapping[Ref, Origin] = msgspec.field(default_factory=dict)
     prunes: bool = False
+    changed_files: ChangedFiles = msgspec.field(default_factory=lambda: ChangedFiles((), ()))
 
 
 def build(
@@ -136,8 +138,12 @@ def build_each(
     reconciles_base: bool = False,
     as_written: bool = False,
     use_all: bool = True,
+    may_skip: bool = False,
 ) -> Iterator[CommandContext]:
-    """Like `build`, but yield a context for each environment, or for each release of a cluster."""
+    """Like `build`, but yield a context for each environment, or for each release of a cluster.
+
+    With `may_skip`, yield none if the change from a commit cannot affect routing.
+    """
     settings, providers = resolve_settings(
         reconcile_flags, provider_flags, assume=reconcile_flags.assume
     )
@@ -145,8 +151,15 @@ def build_each(
         settings = knative_serving.enable(settings)
     cluster_reader.parse_duration(base.request_timeout)  # validate it even when offline
     files = input_files.read(
-        input_flags, base.against, printer, need_files=need_files, as_written=as_written
+        input_flags,
+        base.against,
+        printer,
+        need_files=need_files,
+        as_written=as_written,
+        may_skip=may_skip and not reconcile_flags.set,
     )
+    if files.current.is_unaffected:
+        return
     is_offline = not _uses_cluster(base)
     names = files.choose_environments(
         input_flags.environment, printer, use_all=use_all and is_offline
@@ -299,9 +312,7 @@ class _Loader:
         base_documents, _ = overlay.default_namespaces(
             tuple(base.documents), namespace=self.namespace, is_explicit=True
         )
-        old_duplicates = overlay.find_old_duplicates(
-            overlaid, base_documents, self.sources.documents
-        )
+        old_duplicates = overlay.find_old_duplicates(overlaid, base_documents)
         return CommandContext(
             overlaid,
             replace(settings, fresh=overlaid.fresh) if is_assumed else settings,
@@ -316,6 +327,7 @@ class _Loader:
             has_broken_base=bool(base.units.broken),
             files=self.sources,
             base_files=self.base_sources,
+            changed_files=ChangedFiles(base.sources, self.sources.sources),
             base_origins={ref_of(item.obj): item.origin for item in base_documents},
             forbidden=self.baseline.forbidden,
             uses_defaults=has_no_config and _is_config_missing(overlaid, self.settings),

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import os
 import tempfile
-from collections.abc import Iterable
 from functools import cache
 from pathlib import Path, PurePosixPath
 
@@ -13,20 +12,27 @@ from ingressctl.cli.exit_status import CommandError
 from ingressctl.cli.inputs import manifest_files
 from ingressctl.cli.inputs.git_repository import Commit, Entry
 from ingressctl.cli.inputs.loaded_manifests import LoadedManifests
-from ingressctl.cli.inputs.repository import reader, trees
+from ingressctl.cli.inputs.repository import impact, reader, trees
 from ingressctl.cli.inputs.repository.trees import CommitTree
 from ingressctl.plan.manifests import folder_filter
 from ingressctl.plan.repository import unrendered
+from ingressctl.plan.repository.layout import ReadSettings
 
 PREFIX = "git:"
 
 
 def read(
-    against: str, flags: options.InputFlags, *, as_written: bool = False
+    against: str,
+    flags: options.InputFlags,
+    settings: ReadSettings,
+    *,
+    as_written: bool = False,
+    may_skip: bool = False,
 ) -> tuple[LoadedManifests, LoadedManifests]:
     """Return the committed and the current manifests. Raises CommandError.
 
-    A path may be missing on one side, because a change can add or delete it.
+    A path may be missing on one side, because a change can add or delete it. With `may_skip`,
+    nothing is returned if the change cannot affect routing.
     """
     ref, resolve = against.removeprefix(PREFIX), cache(Commit.resolve)
     before, committed = LoadedManifests(), set()
@@ -36,7 +42,7 @@ def read(
         commit = resolve(ref, next(filter(os.path.isdir, (path, *path.parents))))
         entry = commit.find(PurePosixPath(os.path.relpath(path, commit.root)))
         if entry and flags.kustomize:
-            before = _build_kustomization(commit, entry, ref, enable_helm=flags.enable_helm)
+            before = _build_kustomization(commit, entry, ref, settings)
         elif entry and entry.type == "tree" and flags.recursive and not as_written:
             committed.add(name)
             folders.setdefault(commit, []).append(entry)
@@ -45,17 +51,25 @@ def read(
             files = _list_files(commit, entry, ref, recursive=flags.recursive)
             contents = {str(path): data for path, data in commit.read(files)}
             manifest_files.parse_folder(contents, before, prefix=f"{ref}:")
-    for commit, entries in folders.items():
-        for found in _read_deployed(commit, entries, ref, enable_helm=flags.enable_helm):
+    old = [_open(commit, entries, ref, settings) for commit, entries in folders.items()]
+    new = None
+    has_only_folders = committed == set(flags.filename) and all(map(os.path.isdir, committed))
+    if may_skip and len(old) == 1 and has_only_folders:
+        new = manifest_files.open_repository(flags.filename, settings, old[0].index)
+        if new and not impact.may_affect_routing(old[0], new):
+            return LoadedManifests(), LoadedManifests(is_unaffected=True)
+    for repository in old:
+        for found in repository.load(None).values():
             before.extend(found)
     current = manifest_files.read(
         flags.filename,
         recursive=flags.recursive,
         kustomization=flags.kustomize,
         optional=committed if before.documents else (),
-        enable_helm=flags.enable_helm,
+        settings=settings,
         as_written=as_written,
         baseline=before.units,
+        repository=new,
     )
     return before, current
 
@@ -69,9 +83,9 @@ def _to_local_path(name: str) -> Path:
     return Path(os.path.realpath(name))
 
 
-def _read_deployed(
-    commit: Commit, folders: list[Entry], ref: str, *, enable_helm: bool
-) -> Iterable[LoadedManifests]:
+def _open(
+    commit: Commit, folders: list[Entry], ref: str, settings: ReadSettings
+) -> reader.Repository:
     tree = CommitTree(commit, ref, [str(commit.root / folder.path) for folder in folders])
     files = {
         path: str(commit.root / folder.path)
@@ -81,7 +95,7 @@ def _read_deployed(
     for folder in folders:  # one call to Git, instead of one for each template
         found = commit.walk(folder, recursive=True)
         tree.fetch([item for item in found if _is_template(item)])
-    return reader.read(files, tree, None, enable_helm=enable_helm).values()
+    return reader.Repository(files, tree, settings, None)
 
 
 def _is_template(entry: Entry) -> bool:
@@ -102,7 +116,7 @@ def _list_files(commit: Commit, entry: Entry, ref: str, *, recursive: bool) -> l
 
 
 def _build_kustomization(
-    commit: Commit, entry: Entry, ref: str, *, enable_helm: bool
+    commit: Commit, entry: Entry, ref: str, settings: ReadSettings
 ) -> LoadedManifests:
     """Build from a temporary copy of the whole commit, because bases can be anywhere in it."""
     root = Entry(PurePosixPath(), "tree", commit.id, 0)
@@ -122,7 +136,7 @@ def _build_kustomization(
                 (),
                 recursive=False,
                 kustomization=str(Path(directory, entry.path)),
-                enable_helm=enable_helm,
+                settings=settings,
             )
         except (CommandError, OSError) as error:
             raise CommandError.of(

@@ -13,6 +13,7 @@ from ingressctl.api.records import Record
 from ingressctl.cli.exit_status import CommandError
 
 GIT_SECONDS = 120
+_DEFAULT_BRANCHES = ("origin/HEAD", "origin/main", "origin/master", "main", "master")
 _SYMLINK = "120000"
 _LOCATION_VARIABLES = ("GIT_DIR", "GIT_WORK_TREE", "GIT_COMMON_DIR", "GIT_INDEX_FILE")
 
@@ -71,8 +72,18 @@ class Commit(Record):
             entry = self.find(path) if mode == _SYMLINK else Entry(path, kind, identity, int(size))
             if entry and entry.type == "blob":
                 yield entry
-            elif entry and recursive and entry.id not in ancestors:
+            elif entry and recursive and not self._is_loop(entry, ancestors):
                 yield from self.walk(entry, recursive=True, ancestors=ancestors)
+
+    def _is_loop(self, link: Entry, ancestors: tuple[str, ...]) -> bool:
+        """Return whether a link leads to a directory that contains it."""
+        parents = filter(None, map(self.find, link.path.parents))
+        return link.id in ancestors or any(parent.id == link.id for parent in parents)
+
+    def read_messages(self) -> str:
+        """Return the messages of the commits that HEAD has and this one lacks."""
+        log = _run(self.root, "log", "--no-show-signature", "--format=%B", f"{self.id}..HEAD", "--")
+        return log.decode(errors="replace")
 
     def read(self, files: Sequence[Entry]) -> Iterator[tuple[PurePosixPath, bytes]]:
         """Yield the path and content of each file."""
@@ -81,6 +92,27 @@ class Commit(Record):
         for entry in files:
             stream.readline()
             yield entry.path, stream.read(entry.size + 1)[:-1]
+
+
+def has_commits(directory: Path) -> bool:
+    """Return whether HEAD is a commit, which it is not in a new repository."""
+    return bool(_find_commit(directory, "rev-parse", "--verify", "HEAD"))
+
+
+def find_base(directory: Path) -> str:
+    """Return the commit at which HEAD left the default branch, by name if it is the tip, or ""."""
+    for name in _DEFAULT_BRANCHES:
+        if tip := _find_commit(directory, "rev-parse", "--verify", f"{name}^{{commit}}"):
+            base = _find_commit(directory, "merge-base", tip, "HEAD")
+            return name if base == tip else base[:12]
+    return ""
+
+
+def _find_commit(directory: Path, *args: str) -> str:
+    try:
+        return _run(directory, *args).decode().strip()
+    except CommandError:
+        return ""
 
 
 def list_remotes(root: Path) -> list[str]:

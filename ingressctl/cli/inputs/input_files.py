@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os.path
 from collections.abc import Iterator
 from dataclasses import replace
 
@@ -18,10 +19,12 @@ from ingressctl.cli.output.progress import Progress
 from ingressctl.core.finding_codes import codes
 from ingressctl.core.kinds import ARGO_APPLICATION
 from ingressctl.core.results.outcome import Finding
-from ingressctl.plan.manifests import kserve_chart
+from ingressctl.plan.manifests import folder_filter, kserve_chart
 from ingressctl.plan.manifests.loader import Document
 from ingressctl.plan.repository import deployers, environments, relevance
 from ingressctl.plan.repository.environments import Environments
+from ingressctl.plan.repository.layout import ReadSettings
+from ingressctl.plan.repository.unrendered import Unrendered
 
 
 class InputFiles(Record):
@@ -53,22 +56,43 @@ class InputFiles(Record):
     def select(self, name: str, *, with_notices: bool) -> InputFiles:
         """Return the manifests of one environment."""
 
+        def is_member(item: Unrendered) -> bool:
+            """What belongs to all environments, or to none, is reported with the first."""
+            names = self.environments.names
+            members = [other for other in names if self.environments.has(other, item)]
+            return name in members if 0 < len(members) < len(names) else with_notices
+
         def narrow(loaded: LoadedManifests) -> LoadedManifests:
-            documents = self.environments.select(loaded.documents, name)
+            documents, shadowed = self.environments.select(loaded.documents, name)
             findings = [*(loaded.findings if with_notices else ()), *_report_variables(documents)]
             notices = loaded.notices if with_notices else []
-            narrowed = replace(loaded, documents=documents, notices=notices, findings=findings)
-            return narrowed if with_notices else replace(narrowed, unrendered=[])
+            narrowed = replace(
+                loaded, documents=documents, shadowed=shadowed, notices=notices, findings=findings
+            )
+            return replace(narrowed, unrendered=list(filter(is_member, loaded.unrendered)))
 
         return replace(self, current=narrow(self.current), base=self.base and narrow(self.base))
 
 
 def read(
-    flags: options.InputFlags, against: str, printer: Printer, *, need_files: bool, as_written: bool
+    flags: options.InputFlags,
+    against: str,
+    printer: Printer,
+    *,
+    need_files: bool,
+    as_written: bool,
+    may_skip: bool = False,
 ) -> InputFiles:
     """Read the input and, unless it is a cluster, the baseline. Raises CommandError."""
     with Progress("Reading manifests", quiet=printer.quiet):
-        base, current = _read_both(flags, against, need_files=need_files, as_written=as_written)
+        base: LoadedManifests | None
+        if against.startswith(git_base.PREFIX):
+            _validate_flags(flags, need_files=True)
+            base, current = git_base.read(
+                against, flags, _to_settings(flags), as_written=as_written, may_skip=may_skip
+            )
+        else:
+            base, current = _read_both(flags, against, need_files=need_files, as_written=as_written)
         if base:
             versions.align(base, current)
     for loaded in () if as_written else filter(None, (current, base)):
@@ -82,17 +106,16 @@ def read(
 def _read_both(
     flags: options.InputFlags, against: str, *, need_files: bool, as_written: bool
 ) -> tuple[LoadedManifests | None, LoadedManifests]:
-    if against.startswith(git_base.PREFIX):
-        _validate_flags(flags, need_files=True)
-        return git_base.read(against, flags, as_written=as_written)
     if against in ("", "none", "cluster"):
         return None, read_inputs(flags, need_files=need_files, as_written=as_written)
     _validate_flags(flags, need_files=need_files)
-    base = manifest_files.read_base_directory(
-        against, enable_helm=flags.enable_helm, keep_problems=True
-    )
+    # The roots are at the same place in the baseline directory as in the first input folder.
+    settings, folder = _to_settings(flags), next(iter(flags.filename), ".")
+    moved = (os.path.join(against, os.path.relpath(root, folder)) for root in settings.roots)
+    settings = replace(settings, roots=tuple(map(os.path.abspath, moved)))
+    base = manifest_files.read_base_directory(against, settings=settings, keep_problems=True)
     # The input may be an excerpt of the directory, without its deployers.
-    units = replace(base.units, deployed=set())
+    units = replace(base.units, deployed=set(), is_directory=True)
     current = read_inputs(flags, need_files=need_files, as_written=as_written, baseline=units)
     known = units.failed | current.units.broken.keys()
     excused = {item for key in known for item in units.broken.get(key, ())}
@@ -103,14 +126,15 @@ def _read_both(
 
 def _add_chart_settings(loaded: LoadedManifests) -> None:
     """Add the Helm releases that -R has not read already."""
-    done = {part.origin for item in loaded.unrendered for part in item.parts.values()}
     maps = [item for item in loaded.documents if item.obj["kind"] in ("ConfigMap", "Secret")]
     for item in list(loaded.documents):
+        if (item.origin, ref_of(item.obj).name) in loaded.local_releases:
+            continue
         if item.obj["kind"] in relevance.INSTALLER_KINDS:
             nearest = sorted(maps, key=lambda other: other.location != item.location)
             release = kserve_chart.read_release(item.obj, [other.obj for other in nearest])
             loaded.add_releases(filter(None, [release]), item)
-        elif kind_of(item.obj) == ARGO_APPLICATION and item.origin not in done:
+        elif kind_of(item.obj) == ARGO_APPLICATION and not item.is_in_repository:
             loaded.add_releases(deployers.list_releases(item.obj, lambda _: None), item)
 
 
@@ -127,10 +151,18 @@ def read_inputs(
         input_flags.filename,
         recursive=input_flags.recursive,
         kustomization=input_flags.kustomize,
-        enable_helm=input_flags.enable_helm,
+        settings=_to_settings(input_flags),
         as_written=as_written,
         baseline=baseline,
     )
+
+
+def _to_settings(flags: options.InputFlags) -> ReadSettings:
+    """Return the settings for -R. Roots outside the input folders are left out."""
+    folders = set(map(os.path.abspath, flags.filename))
+    roots = map(os.path.abspath, flags.root)
+    inside = (root for root in roots if root in folders or folder_filter.is_below(root, folders))
+    return ReadSettings(flags.enable_helm, tuple(inside), flags.namespace)
 
 
 def _validate_flags(input_flags: options.InputFlags, *, need_files: bool) -> None:

@@ -5,14 +5,26 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from dataclasses import dataclass, field, replace
 
-from ingressctl.api.refs import Raw
+from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.cli.exit_status import Problem
+from ingressctl.core.finding_codes import codes
 from ingressctl.core.results.outcome import Finding, Origin
 from ingressctl.plan.manifests import folder_filter, kserve_chart, loader
 from ingressctl.plan.manifests.loader import Diagnostic, Document
 from ingressctl.plan.repository import unrendered
 from ingressctl.plan.repository.layout import UnitKey
+from ingressctl.plan.repository.source_files import SourceFiles
 from ingressctl.plan.repository.unrendered import Part, Unrendered
+
+
+@dataclass(slots=True)
+class RenderedChart:
+    """A unit that is one chart. `describe` stands for it if its objects are unknown."""
+
+    has_failed: bool
+    uses_defaults: bool
+    describe: Callable[[], Unrendered]
+    documents: list[Document] = field(default_factory=list)
 
 
 @dataclass(slots=True)
@@ -29,6 +41,17 @@ class UnitIndex:
     """A hash of each unit's input."""
     deployed: set[UnitKey] = field(default_factory=set)
     """The kustomizations and files that were read through a deployer."""
+    charts: dict[UnitKey, RenderedChart] = field(default_factory=dict)
+    is_complete: bool | None = None
+    """Whether only what the roots reach was read, or None if no folder was read with -R."""
+    is_directory: bool = False
+    """Whether this is a baseline directory, of which the input may be an excerpt."""
+    names: set[str] = field(default_factory=set)
+    roots: set[UnitKey] = field(default_factory=set)
+    paths: set[str] = field(default_factory=set)
+    """The paths that deployers read, as they spell them."""
+    managed_deployers: set[Ref] = field(default_factory=set)
+    """The Kustomizations and Applications that another one creates, and so also prunes."""
 
     def update(self, other: UnitIndex) -> None:
         """Add the units of other input."""
@@ -38,6 +61,13 @@ class UnitIndex:
         self.failed |= other.failed
         self.digests |= other.digests
         self.deployed |= other.deployed
+        self.charts |= other.charts
+        self.roots |= other.roots
+        self.paths |= other.paths
+        self.names |= other.names
+        self.managed_deployers |= other.managed_deployers
+        if other.is_complete is not None:
+            self.is_complete = other.is_complete
 
 
 @dataclass(slots=True)
@@ -59,13 +89,20 @@ class LoadedManifests:
     unrendered: list[Unrendered] = field(default_factory=list)
     names: set[str] = field(default_factory=set)
     """The paths of the files in folders, relative to their folder."""
+    local_releases: set[tuple[Origin, str]] = field(default_factory=set)
+    """The origin and name of each HelmRelease whose chart is in the repository."""
+    shadowed: list[Document] = field(default_factory=list)
+    """The objects of an environment that were left out, because it has another version of them."""
+    sources: list[SourceFiles] = field(default_factory=list)
+    is_unaffected: bool = False
+    """Whether reading ended early, because the change from the baseline cannot affect routing."""
 
     def is_version_of(self, other: LoadedManifests | None) -> bool:
         """Return whether both were read from folders that have most paths in common."""
-        return other is not None and 2 * len(self.names & other.names) >= len(other.names) > 0
+        return other is not None and is_version(self.names, other.names)
 
     def add_unrendered(self, files: Mapping[str, Part]) -> None:
-        """Record a folder's charts and templates, after its manifests have been read."""
+        """Record a folder's templates, after its manifests have been read."""
         skipped = set(self.skipped)
         self.names.update(files)
         self.unrendered += unrendered.survey(
@@ -82,9 +119,13 @@ class LoadedManifests:
         name: str,
         *,
         in_directory: bool = False,
+        is_built: bool = False,
         prepare: Callable[[Raw], Raw] | None = None,
     ) -> None:
-        """Parse a file. One that was only found `in_directory` need not be a manifest."""
+        """Parse a file. One that was only found `in_directory` need not be a manifest.
+
+        If it `is_built` by kustomize when it is deployed, a duplicate key is an error.
+        """
         if in_directory and folder_filter.is_other_json(data):
             self.skipped.append(name)
             return
@@ -97,7 +138,11 @@ class LoadedManifests:
             return
         self.texts[name] = data
         self.documents.extend(parsed.documents)
-        self.notices.extend(parsed.notices)
+        for notice in parsed.notices:
+            if is_built and notice.duplicate_key:
+                self.findings.append(_report_duplicate_key(notice, parsed.documents))
+            else:
+                self.notices.append(notice)
         for failure in parsed.errors:
             if in_directory and failure.text == loader.EMPTY_FILE_MESSAGE:
                 self.notices.append(failure)
@@ -108,7 +153,8 @@ class LoadedManifests:
     def add_releases(self, releases: Iterable[kserve_chart.Release], installer: Document) -> None:
         """Record an installer's releases, and add the ConfigMap that KServe's chart renders."""
         for release in releases:
-            self.unrendered.append(unrendered.from_release(release, installer))
+            if not release.is_local:
+                self.unrendered.append(unrendered.from_release(release, installer))
             if not release.is_kserve:
                 continue
             self.notices += (
@@ -123,6 +169,7 @@ class LoadedManifests:
         self.documents += other.documents
         self.notices += other.notices
         self.problems += other.problems
+        self.findings += other.findings
         self.texts |= other.texts
         self.skipped += other.skipped
         self.unlisted += other.unlisted
@@ -130,6 +177,8 @@ class LoadedManifests:
         self.units.update(other.units)
         self.unrendered += other.unrendered
         self.names |= other.names
+        self.local_releases |= other.local_releases
+        self.sources += other.sources
 
     def report_skipped(self) -> Iterator[Diagnostic]:
         """Yield one notice for each sort of skipped file."""
@@ -143,6 +192,18 @@ class LoadedManifests:
         if self.unlisted:
             text = f"skipped what no kustomization lists: {_summarize(self.unlisted)}"
             yield Diagnostic(text, "add it to resources, or pass it with -f", Origin("inputs"))
+
+
+def is_version(names: set[str], baseline: set[str]) -> bool:
+    """Return whether a folder has at least half of a baseline's files."""
+    return 2 * len(names & baseline) >= len(baseline) > 0
+
+
+def _report_duplicate_key(notice: Diagnostic, documents: Iterable[Document]) -> Finding:
+    above = [item for item in documents if item.origin.line <= notice.origin.line]
+    refs = [ref_of(item.obj) for item in above[-1:]]
+    finding = Finding.of(codes.DUPLICATE_KEY_BREAKS_BUILD, *refs, key=notice.duplicate_key)
+    return replace(finding, origin=notice.origin)
 
 
 def _summarize(names: list[str]) -> str:

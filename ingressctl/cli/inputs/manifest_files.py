@@ -16,11 +16,13 @@ from typing import BinaryIO
 from ingressctl.cli.exit_status import CommandError
 from ingressctl.cli.inputs.loaded_manifests import LoadedManifests as LoadedManifests  # noqa: PLC0414
 from ingressctl.cli.inputs.loaded_manifests import UnitIndex
-from ingressctl.cli.inputs.repository import kustomize, reader
+from ingressctl.cli.inputs.repository import kustomize, reader, trees
 from ingressctl.cli.inputs.repository.trees import WorkTree
 from ingressctl.cluster.client.kubeconfig.paths import list_search_paths
 from ingressctl.core.results.outcome import Origin
 from ingressctl.plan.manifests import folder_filter
+from ingressctl.plan.manifests.loader import Diagnostic
+from ingressctl.plan.repository.layout import ReadSettings
 from ingressctl.plan.repository.unrendered import Part
 
 SUFFIXES = folder_filter.SUFFIXES
@@ -31,6 +33,7 @@ JSON_LIMIT = 512 << 20
 URL_SECONDS = 15
 KUSTOMIZE_SECONDS = kustomize.SECONDS
 STDIN = "-"
+DEFAULT_SETTINGS = ReadSettings()
 
 
 def read(
@@ -39,16 +42,18 @@ def read(
     recursive: bool,
     kustomization: str = "",
     optional: Container[str] = (),
-    enable_helm: bool = False,
+    settings: ReadSettings = DEFAULT_SETTINGS,
     as_written: bool = False,
     baseline: UnitIndex | None = None,
     keep_problems: bool = False,
+    repository: reader.Repository | None = None,
 ) -> LoadedManifests:
     """Read all objects from these paths. Raises one CommandError with all problems.
 
     Paths in `optional` may be missing, or be directories without manifests. Directories that are
     read recursively yield what they deploy, unless `as_written` is set. What was already broken in
     the `baseline` is only a warning. With `keep_problems`, the caller handles the problems.
+    Pass the `repository` of the directories if it has been opened already.
     """
     names = [name for name in files if name not in optional or os.path.lexists(name)]
     folders = [name for name in names if name != STDIN and os.path.isdir(name)]
@@ -56,7 +61,9 @@ def read(
     contents = {name: _read_folder(Path(name), recursive, loaded) for name in folders}
     is_readable = not loaded.problems
     is_deployed = recursive and not as_written
-    deployed = _read_deployed(contents, baseline, enable_helm=enable_helm) if is_deployed else {}
+    deployed = {}
+    if is_deployed:
+        deployed = (repository or _open(contents, settings, baseline)).load(baseline)
     for name in names:
         if name not in contents:
             _read_one(name, loaded)
@@ -65,14 +72,14 @@ def read(
         if not is_deployed:
             parse_folder(contents[name], found)
         loaded.extend(found)
-        is_empty = not any(
-            item.documents or item.problems or item.warnings or item.units.unbuilt
-            for item in (found, *deployed.values())
-        )
-        if is_readable and name not in optional and (is_empty or not contents[name]):
+        is_empty = not contents[name] or not any(map(_has_content, (found, *deployed.values())))
+        # A repository may have no manifests yet, but another folder was probably passed by mistake.
+        is_repository = baseline is not None or os.path.lexists(os.path.join(name, ".git"))
+        may_be_empty = name in optional or (is_deployed and is_repository)
+        if is_readable and is_empty and not may_be_empty:
             loaded.add_problem(str(Path(name)), *_describe_empty(contents[name], found, recursive))
     if kustomization:
-        output, notices = kustomize.build_in_place(kustomization, enable_helm=enable_helm)
+        output, notices = kustomize.build_in_place(kustomization, enable_helm=settings.enable_helm)
         loaded.notices += notices
         loaded.add_file(output, kustomization)
     if loaded.problems and not keep_problems:
@@ -93,27 +100,42 @@ def parse_folder(files: Mapping[str, bytes], loaded: LoadedManifests, *, prefix:
     loaded.add_unrendered(parts)
 
 
-def _read_deployed(
-    contents: Mapping[str, Mapping[str, bytes]], baseline: UnitIndex | None, *, enable_helm: bool
-) -> dict[str, LoadedManifests]:
+def open_repository(
+    folders: Iterable[str], settings: ReadSettings, baseline: UnitIndex
+) -> reader.Repository | None:
+    """Select what folders deploy, or return None if a file is unreadable. Raises CommandError."""
+    loaded = LoadedManifests()
+    contents = {name: _read_folder(Path(name), True, loaded) for name in folders}
+    return None if loaded.problems else _open(contents, settings, baseline)
+
+
+def _has_content(loaded: LoadedManifests) -> bool:
+    units = loaded.units
+    has_units = units.unbuilt or units.charts or units.is_complete
+    return bool(loaded.documents or loaded.problems or loaded.warnings or has_units)
+
+
+def _open(
+    contents: Mapping[str, Mapping[str, bytes]], settings: ReadSettings, baseline: UnitIndex | None
+) -> reader.Repository:
     """Read all folders together, because one may have the overlays of the bases in another."""
     known, folders = {}, {}
     for folder, files in contents.items():
         for name, data in files.items():
             path = os.path.abspath(name)
             known[path], folders[path] = data, os.path.abspath(folder)
-    return reader.read(folders, WorkTree(contents, known), baseline, enable_helm=enable_helm)
+    return reader.Repository(folders, WorkTree(contents, known), settings, baseline)
 
 
 def read_base_directory(
-    name: str, *, enable_helm: bool = False, keep_problems: bool = False
+    name: str, *, settings: ReadSettings = DEFAULT_SETTINGS, keep_problems: bool = False
 ) -> LoadedManifests:
     """Recursively read the directory passed to --against."""
     if not Path(name).is_dir():
         raise CommandError.of(
             f"{name!r} is not a directory", "set --against to cluster, none, git:REF or a directory"
         )
-    return read([name], recursive=True, enable_helm=enable_helm, keep_problems=keep_problems)
+    return read([name], recursive=True, settings=settings, keep_problems=keep_problems)
 
 
 def _read_one(name: str, loaded: LoadedManifests) -> None:
@@ -174,7 +196,8 @@ def _describe_os_error(error: OSError) -> tuple[str, str]:
 
 def _read_folder(directory: Path, recursive: bool, loaded: LoadedManifests) -> dict[str, bytes]:
     contents: dict[str, bytes] = {}
-    for path in list(_list_files(directory, recursive, (), loaded)):
+    root = trees.find_git_root(os.path.abspath(directory)) if recursive else ""
+    for path in list(_list_files(directory, recursive, root, loaded)):
         try:
             contents[str(path)] = _read_file(path)
         except CommandError as failure:
@@ -205,25 +228,29 @@ def _describe_empty(
 def _list_files(
     directory: Path,
     recursive: bool,
-    ancestors: tuple[tuple[int, int], ...],
+    root: str,
     loaded: LoadedManifests,
+    chain: tuple[str, ...] = (),
 ) -> Iterator[Path]:
-    """Yield manifest files in name order, reporting symlink loops."""
+    """Yield manifest files in name order. `root` is the Git repository that links must stay in."""
     try:
-        info = directory.stat()
         entries = sorted(directory.iterdir())
     except OSError as error:
         loaded.add_problem(str(directory), *_describe_os_error(error))
         return
-    identity = (info.st_dev, info.st_ino)
-    if identity in ancestors:
-        loaded.add_problem(str(directory), "is a symlink to a parent directory", "remove the link")
-        return
+    chain = (*chain, os.path.realpath(directory))
     for entry in entries:
-        if entry.is_dir():
-            if recursive and entry.name != ".git":
-                yield from _list_files(entry, recursive, (*ancestors, identity), loaded)
-        elif folder_filter.is_candidate(entry.name):
+        is_directory = os.path.isdir(entry)
+        if is_directory and (entry.name == ".git" or not recursive):
+            continue
+        if not (is_directory or folder_filter.is_candidate(entry.name)):
+            continue
+        if recursive and (reason := trees.describe_bad_link(str(entry), root, chain)):
+            text = "skipped a symbolic link"
+            loaded.notices.append(Diagnostic(text, "", Origin(str(entry)), detail=reason))
+        elif is_directory:
+            yield from _list_files(entry, recursive, root, loaded, chain)
+        else:
             yield entry
 
 

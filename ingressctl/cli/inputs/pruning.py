@@ -48,7 +48,7 @@ def _list_missing(context: CommandContext, namespace: str) -> Iterator[Ref]:
     is_scoped = bool(namespace) or context.on_cluster
     for obj in context.overlay.base:
         ref = ref_of(obj)
-        if ref in inputs or controller_of(obj):
+        if ref in inputs or ref in context.overlay.assumed or controller_of(obj):
             continue
         if context.on_commit or (
             ref.group_kind in SERVICE_KINDS and (ref.namespace in namespaces or not is_scoped)

@@ -246,6 +246,20 @@ DEFINITIONS = (
         "define the variable, or write ${variable} to keep it",
     ),
     FindingDefinition(
+        codes.DEPLOYED_PATH_MISSING,
+        "warning",
+        "deployed path is missing",
+        "the path {directory} is not in the repository, so nothing in it is deployed or updated",
+        "correct the path, or delete the object that names it",
+    ),
+    FindingDefinition(
+        codes.DUPLICATE_KEY_BREAKS_BUILD,
+        "error",
+        "duplicate key breaks the build",
+        "the key {key} occurs twice, so kustomize and Flux refuse the whole kustomization",
+        "remove one of them",
+    ),
+    FindingDefinition(
         codes.KNATIVE_SETTING_IS_DISCOURAGED,
         "warning",
         "Knative setting is discouraged",

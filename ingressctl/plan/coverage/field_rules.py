@@ -125,6 +125,10 @@ _LISTENER_SET = FieldRules(evaluated=f"spec.parentRef {_LISTENERS}", is_route=Tr
 
 RULES: Mapping[Kind, FieldRules] = {
     NAMESPACE: FieldRules(inert="spec"),
+    ("datasciencecluster.opendatahub.io", "DataScienceCluster"): FieldRules(
+        unchecked="spec.components.{aigateway,kserve,modelmeshserving,modelsAsService}",
+        inert="spec.components",
+    ),
     SECRET: FieldRules(evaluated="type {data,stringData}.{tls.crt,tls.key}"),
     SERVICE: FieldRules(
         unchecked="spec.ports.nodePort spec.type={LoadBalancer,NodePort}",
@@ -239,6 +243,14 @@ PICKER_RULE = FieldRules(
 )
 """The rules for the DestinationRule of an endpoint picker, whose TLS settings are checked."""
 
+_MATCH_FIELDS = frozenset(("conditions", "match", "matches"))
+_POD_FIELDS = frozenset(
+    (
+        *("affinity", "args", "command", "env", "envFrom", "image", "imagePullSecrets"),
+        *("maxReplicas", "nodeSelector", "resources", "storageUri", "tolerations"),
+        *("volumeMounts", "volumes"),
+    )
+)
 _MESH_KEYS = r"istio-injection|istio\.io/(?:dataplane-mode|rev)|sidecar\.istio\.io/inject"
 _READ_KEYS = re.compile(
     r"(?:[a-z.]+\.)?(?:kserve\.io|knative\.dev|ingressctl\.dev)/.*"
@@ -279,6 +291,16 @@ def classify(leaf: Leaf, rules: FieldRules) -> Treatment:
 def is_attachment(leaf: Leaf, rules: FieldRules) -> bool:
     """Return whether the leaf decides what the object applies to."""
     return _covers(rules.attachment, leaf)
+
+
+def is_match(leaf: Leaf) -> bool:
+    """Return whether the leaf selects the requests of a route's rule."""
+    return not _MATCH_FIELDS.isdisjoint(leaf.path)
+
+
+def is_pod_setting(leaf: Leaf) -> bool:
+    """Return whether the leaf of a model only decides what its pods run, or how many there are."""
+    return leaf.path[0] == "spec" and not _POD_FIELDS.isdisjoint(leaf.path)
 
 
 def read_mesh_settings(found: Iterable[Leaf]) -> set[tuple[tuple[str, ...], str]]:

@@ -52,11 +52,15 @@ def _build_finding(gaps: Sequence[Gap]) -> Finding:
     cause = gaps[0].cause
     origins = [origin for gap in gaps for origin in gap.origins]
     details = _summarize(item for gap in gaps for item in gap.details)
+    refs = list(dict.fromkeys(gap.ref for gap in gaps))
+    text = cause.text.replace("{details}", details)
+    if refs[1:] and not all(ref.name in text for ref in refs):
+        text += f" ({_summarize(map(str, refs))})"
     finding = Finding.of(
         codes.UNKNOWN_OBJECTS_CHANGED,
-        *dict.fromkeys(gap.ref for gap in gaps),
+        *refs,
         files=_summarize(origin.file for origin in origins) or "the input",
-        cause=cause.text.replace("{details}", details),
+        cause=text,
         remedy=cause.remedy,
     )
     return replace(finding, origin=next(iter(origins), None), is_minor=cause.is_minor)

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 from collections import Counter
 from collections.abc import Iterator, Sequence
 from typing import Any, NamedTuple
@@ -21,7 +22,7 @@ class Leaf(NamedTuple):
     value: str
     indexes: tuple[int, ...]
     identities: tuple[str, ...]
-    """The name or the match of each list item on the path."""
+    """The name or the match of each list item on the path, or else its whole content."""
 
 
 def list_leaves(obj: Raw | None) -> list[Leaf]:
@@ -29,8 +30,7 @@ def list_leaves(obj: Raw | None) -> list[Leaf]:
     if obj is None:
         return []
     metadata = {key: obj["metadata"].get(key) for key in ("labels", "annotations")}
-    content = {key: value for key, value in obj.items() if key not in _NOT_CONTENT}
-    fields = {"metadata": metadata, **content}
+    fields = {"metadata": metadata, **get_content(obj)}
     # An empty mapping has a meaning inside a spec, but not in place of one.
     return [
         leaf
@@ -56,11 +56,34 @@ def subtract(leaves: Sequence[Leaf], others: Sequence[Leaf]) -> list[Leaf]:
     return moved
 
 
+def list_changed(before: Raw | None, after: Raw | None) -> list[Leaf]:
+    """Return the leaves that only one of two versions has."""
+    old, new = list_leaves(before), list_leaves(after)
+    return [*subtract(new, old), *subtract(old, new)]
+
+
+def list_reordered(old: Sequence[Leaf], new: Sequence[Leaf]) -> list[Leaf]:
+    """Return a leaf of each field that keeps its values, but has them in another order."""
+    sequences: dict[Path, tuple[list[str], list[str]]] = {}
+    for side, found in enumerate((old, new)):
+        for leaf in found:
+            sequences.setdefault(leaf.path, ([], []))[side].append(leaf.value)
+    paths = {path for path, (a, b) in sequences.items() if a != b and sorted(a) == sorted(b)}
+    return list({leaf.path: leaf for leaf in new if leaf.path in paths}.values())
+
+
+def get_content(obj: Raw | None) -> Raw:
+    """Return an object without its identity, metadata and status."""
+    return {key: value for key, value in (obj or {}).items() if key not in _NOT_CONTENT and value}
+
+
 def _flatten(value: Any, parent: Leaf) -> Iterator[Leaf]:
     path, _, indexes, identities = parent
     if isinstance(value, list):
+        seen: Counter[str] = Counter()
         for index, item in enumerate(value):
-            inner = Leaf(path, "", (*indexes, index), (*identities, _identify(item)))
+            seen[name := _identify(item)] += 1  # two rules with one match are not alike
+            inner = Leaf(path, "", (*indexes, index), (*identities, f"{name} {seen[name]}"))
             yield from _flatten(_to_entry(item), inner)
     elif isinstance(value, dict) and value:
         for key, item in value.items():
@@ -72,7 +95,8 @@ def _flatten(value: Any, parent: Leaf) -> Iterator[Leaf]:
 
 def _identify(item: Any) -> str:
     fields = item if isinstance(item, dict) else {}
-    return next((repr(fields[key]) for key in _IDENTIFYING_FIELDS if fields.get(key)), "")
+    name = next((fields[key] for key in _IDENTIFYING_FIELDS if fields.get(key)), item)
+    return json.dumps(name, sort_keys=True, default=str)
 
 
 def _to_entry(item: Any) -> Any:

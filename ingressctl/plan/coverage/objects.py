@@ -8,7 +8,7 @@ from functools import cached_property
 
 from ingressctl.api.kserve import configmaps
 from ingressctl.api.records import Record
-from ingressctl.api.refs import Raw, Ref, controller_of, ref_of
+from ingressctl.api.refs import Raw, Ref, controller_of, labels_of, ref_of
 from ingressctl.core.kinds import (
     AUTHORIZATION_POLICY,
     CONFIG_MAP,
@@ -19,18 +19,25 @@ from ingressctl.core.kinds import (
 )
 from ingressctl.core.results.outcome import Origin
 from ingressctl.core.snapshot import Snapshot
-from ingressctl.plan.coverage import field_rules, leaves, newer_fields, references
+from ingressctl.plan.coverage import (
+    field_rules,
+    leaves,
+    newer_fields,
+    proxy_tables,
+    references,
+    selectors,
+)
 from ingressctl.plan.coverage.field_rules import FieldRules
 from ingressctl.plan.coverage.gaps import Cause, Gap
 from ingressctl.plan.coverage.leaves import Leaf
 from ingressctl.plan.coverage.references import Reference
-from ingressctl.plan.coverage.ties import Ties, can_route
+from ingressctl.plan.coverage.ties import Ties, can_route, is_model
 from ingressctl.plan.installation import controllers
 from ingressctl.plan.manifests import folder_filter, last_applied
 from ingressctl.plan.manifests.values import get_mapping, get_text
 from ingressctl.providers.istio.workloads import ROOT_NAMESPACE
 
-_REVIEW = "review its effect on requests yourself, then pass --ignore IC1701"
+_REVIEW = "review its effect on requests yourself, then accept the change"
 UNREAD_KIND = Cause("ingressctl does not evaluate the kind {details}", _REVIEW)
 UNREAD_FIELDS = Cause("ingressctl does not evaluate {details}", _REVIEW)
 UNKNOWN_TARGET = Cause(
@@ -45,16 +52,26 @@ UNKNOWN_ROUTES = Cause(
     "it may affect {details}, whose routes cannot be predicted",
     "follow the advice of IC8202 for that service",
 )
+FAILING = Cause(
+    "the routes of {details} cannot be predicted, because of an error that it already had",
+    "correct that error first; --show-all lists it",
+)
+SHADOWED = Cause(
+    "another definition of {details} is used in its place",
+    "delete one of the definitions, or declare the roots that are deployed",
+)
+SELECTION = Cause("it changes the labels by which {details} selects objects", _REVIEW)
+PROXY_TABLE = Cause("it changes how a proxy's configuration routes to {details}", _REVIEW)
 NAMESPACE_DELETED = Cause(
     "deleting a Namespace also deletes the objects in it", "keep it, or delete those objects too"
 )
 CONTROLLER_SETTINGS = Cause(
     "it changes the controller's {details}, which the prediction does not follow",
-    "preview again with the new flags, or with the CLI of the new image, then pass --ignore IC1701",
+    "preview again with the new flags, or with the CLI of the new image, then accept the change",
 )
 MESH_MEMBERSHIP = Cause(
     "it changes how pods join the mesh, and with that whether {details} is enforced",
-    "keep the sidecars, or protect the models in another way; then pass --ignore IC1701",
+    "keep the sidecars, or protect the models in another way; then accept the change",
 )
 NOT_PRUNED = Cause(
     "the input lacks {details}, but --prune deletes only services from a directory",
@@ -67,6 +84,7 @@ NOT_COMPARED = Cause(
 )
 
 _RESOLVED_KINDS = ("Gateway", "GatewayClass", "IngressClass", "Secret", "Service")
+_INSTALLER_KINDS = ("KnativeServing", "Subscription")
 _DISPLAYED_DEPTH = 4
 
 
@@ -95,6 +113,8 @@ class Accounting:
     """Returns whether the routes that another controller writes for a service are unknown."""
     is_picker_rule: Callable[[Raw, Snapshot], bool] = lambda *_: False
     """Returns whether a DestinationRule is that of an endpoint picker in a snapshot."""
+    failing: Container[Ref] = ()
+    """The objects that fail to reconcile both before and after the change."""
 
     @cached_property
     def ties(self) -> Ties:
@@ -112,6 +132,7 @@ class Accounting:
             UNKNOWN_TARGET: self._list_unknown_targets,
             DETACHED: self._list_detached,
             UNKNOWN_ROUTES: self._list_unpredicted,
+            FAILING: self._list_failing,
             MESH_MEMBERSHIP: self._list_dependent_policies,
             NAMESPACE_DELETED: self._list_namespace_members,
         }
@@ -121,19 +142,88 @@ class Accounting:
                 yield Gap(change.ref, cause, origins, tuple(details))
         if names := controllers.list_routing_changes(change.before or obj, obj):
             yield Gap(change.ref, CONTROLLER_SETTINGS, origins, tuple(names))
+        if names := self._list_proxied_models(change):
+            yield Gap(change.ref, PROXY_TABLE, origins, tuple(names))
+        for policy in self._list_reselecting(change):
+            yield Gap(policy, SELECTION, origins, (str(policy),))
+
+    def iter_shadowed_gaps(self, change: ObjectChange) -> Iterator[Gap]:
+        """Yield the edit of a definition that another one overrides, if it could have mattered."""
+        is_routing = folder_filter.defines_routing(change.after or {})
+        if _may_change_routes(change) and (is_routing or self.ties.has(change.ref)):
+            origins = (change.origin,) if change.origin else ()
+            yield Gap(change.ref, SHADOWED, origins, (str(change.ref),))
+
+    def _list_failing(self, change: ObjectChange) -> list[str]:
+        is_edit = bool(change.before and change.after) and change.ref in self.failing
+        return [str(change.ref)] if is_edit and _may_change_routes(change) else []
+
+    def _list_proxied_models(self, change: ObjectChange) -> list[str]:
+        """Name the models whose rules in a proxy are edited, and the private ones that gain one."""
+        if change.ref.group_kind != CONFIG_MAP or get_rules(change.ref) != FieldRules():
+            return []
+        old, new = map(proxy_tables.list_entries, (change.before, change.after))
+        names = []
+        for entry in (item for item in (*old, *new) if (item in old) != (item in new)):
+            for name, namespace in proxy_tables.iter_hosts(entry):
+                model = self.ties.find_model(name, namespace or change.ref.namespace)
+                obj = model and self.after.get(model)
+                if obj and (entry in old or "cluster-local" in labels_of(obj).values()):
+                    names.append(str(model))
+        return names
+
+    def _list_reselecting(self, change: ObjectChange) -> list[Ref]:
+        """Return the unevaluated policies for which a label edit changes what they apply to."""
+        if not (change.before and change.after):
+            return []
+        edits = selectors.list_label_edits(change.before, change.after)
+        if not (edits and self.ties.has(change.ref)):
+            return []
+        namespaces = ("", ROOT_NAMESPACE, change.ref.namespace or change.ref.name)
+        return [
+            ref
+            for obj in self._policies
+            if (ref := ref_of(obj)) != change.ref
+            and (ref.namespace in namespaces or not change.ref.namespace)
+            and any(selectors.is_selection_changed(obj, *edit) for edit in edits)
+        ]
+
+    @cached_property
+    def _policies(self) -> list[Raw]:
+        """The objects that may select others, and that have settings which nothing evaluates."""
+        found = []
+        for obj in self.after:
+            ref = ref_of(obj)
+            if ref.group in ("", "apps") or not can_route(ref) or controller_of(obj):
+                continue
+            rules = get_rules(ref)
+            if rules is None or (ref.kind.endswith("Policy") and _has_unchecked_spec(obj, rules)):
+                found.append(obj)
+        return found
 
     def _list_unread(self, change: ObjectChange) -> list[str]:
         rules, kind = get_rules(change.ref), change.ref.kind
         if change.after is None and (change.ref in self.lost or kind in ("Namespace", "Secret")):
+            return []
+        if change.before is None and kind in _INSTALLER_KINDS and not self.ties.has_models:
             return []
         if change.ref.group_kind == DESTINATION_RULE and self._concerns_only_picker(change):
             rules = field_rules.PICKER_RULE
         found = _list_unchecked(change, rules or FieldRules())
         if rules is None:
             is_listed = change.before is None or change.after is None
-            return [kind] if found or is_listed else []
+            old, new = map(leaves.get_content, (change.before, change.after))
+            is_edited = old != new and not change.has_server_fields
+            return [kind] if found or is_listed or is_edited else []
+        if change.before is None and is_model(change.ref):
+            found = [leaf for leaf in found if not self._is_usual_annotation(leaf, change.ref)]
         newer = newer_fields.list_changed(change.before, change.after)
         return [*(f"{_format_field(leaf)} of {kind}" for leaf in found), *newer]
+
+    def _is_usual_annotation(self, leaf: Leaf, model: Ref) -> bool:
+        """Return whether an existing model has the annotation, so that a new one is alike."""
+        others = self.before.list(model.group_kind) if "annotations" in leaf.path else ()
+        return any(leaf[:2] == item[:2] for obj in others for item in leaves.list_leaves(obj))
 
     def _concerns_only_picker(self, change: ObjectChange) -> bool:
         """An edit of the host also takes the settings away from another Service."""
@@ -264,9 +354,35 @@ def _list_unchecked(change: ObjectChange, rules: FieldRules) -> list[Leaf]:
     found = [leaf for leaf in added if field_rules.classify(leaf, rules) == "unchecked"]
     reported = ("unchecked", "additive") if after else ("unchecked",)
     found += (leaf for leaf in removed if field_rules.classify(leaf, rules) in reported)
-    if any(field_rules.is_attachment(leaf, rules) for leaf in (*added, *removed)):
-        found += (leaf for leaf in new if field_rules.classify(leaf, rules) == "unchecked")
-    return found
+    unchecked = [leaf for leaf in new if field_rules.classify(leaf, rules) == "unchecked"]
+    # A match that moves to another rule or position gets other unchecked settings.
+    moved = {leaf[:2] for leaf in added} & {leaf[:2] for leaf in removed}
+    reordered = leaves.list_reordered(old, new)
+    displaced = (*reordered, *(leaf for leaf in added if leaf[:2] in moved))
+    is_rematched = any(map(field_rules.is_match, displaced))
+    if is_rematched or any(field_rules.is_attachment(leaf, rules) for leaf in (*added, *removed)):
+        found += unchecked
+    paths = {leaf.path for leaf in unchecked}
+    return found + [leaf for leaf in reordered if leaf.path in paths]
+
+
+def _has_unchecked_spec(obj: Raw, rules: FieldRules) -> bool:
+    found = (leaf for leaf in leaves.list_leaves(obj) if leaf.path[0] == "spec")
+    return any(field_rules.classify(leaf, rules) == "unchecked" for leaf in found)
+
+
+def _may_change_routes(change: ObjectChange) -> bool:
+    """Return whether an edit goes beyond the inert fields, and beyond what a model's pods run."""
+    rules = get_rules(change.ref)
+    changed = leaves.list_changed(change.before, change.after)
+    old, new = map(leaves.get_content, (change.before, change.after))
+    if old != new and (rules is None or not changed):  # the order of a list has no leaf
+        return True
+    return any(
+        field_rules.classify(leaf, rules or FieldRules()) != "inert"
+        and not (is_model(change.ref) and field_rules.is_pod_setting(leaf))
+        for leaf in changed
+    )
 
 
 def _has_selector(policy: Raw) -> bool:

@@ -46,13 +46,14 @@ _NETWORK_GROUP = re.compile(
 """Groups whose policies apply to a whole namespace or cluster if they select nothing."""
 _ROUTE_KIND = re.compile(r".*(?:Route|Gateway|Class|Entry)|Ingress|VirtualService|DestinationRule")
 _WORKLOAD_KINDS = ("DaemonSet", "Deployment", "StatefulSet")
-_INSTALLER_KIND = re.compile(r"(?:Git|OCI)Repository|Subscription|Istio(?:Operator)?")
+_INSTALLER_KIND = re.compile(r"(?:Git|OCI)Repository|CatalogSource|Subscription|Istio(?:Operator)?")
 _PLATFORM_KIND = re.compile(r"DataScienceCluster|DSCInitialization|ServiceMesh.*")
 _GENERATED_NAME = re.compile(
     r".+-(?:predictor|transformer|explainer|kserve-[a-z-]+|inference-pool|epp-service)"
     r"(?:-default|-\d{5})?(?:-private)?|(?:knative|cluster)-local-gateway|kourier-internal"
 )
 _REVISION_SUFFIX = re.compile(r"(?:-\d{5})?(?:-private)?$")
+_COMPONENT_SUFFIX = re.compile(r"-(?:predictor|transformer|explainer|kserve-workload-svc)$")
 _SERVICE_WILDCARD = re.compile(
     r"\*(?:(?:\.cluster)?\.local|(?:[^.]*\.(?P<namespace>[^.]+))?\.svc\..+)?"
 )
@@ -60,17 +61,24 @@ _MODEL_LABEL = re.compile(r"kserve|knative|llminferenceservice|^component$|^isvc
 _GATEWAY_NAME_LABEL = re.compile(r"gateway-name$")
 _INGRESS_PODS = re.compile(r"ingress-?gateway|istio-ingress|ingress-nginx|kourier|^activator$")
 _PRODUCTS = {
+    "agentgateway": r"agentgateway",
+    "apisix": r"apisix",
+    "cilium": r"cilium",
     "contour": r"contour",
     "envoy": r"envoy-?(?:gateway|proxy)|gateway-helm",
     "haproxy": r"haproxy-?ingress|haproxytech",
     "istio": r"istio",
+    "kgateway": r"kgateway",
     "kong": r"\bkong\b",
     "kourier": r"kourier",
-    "nginx": r"ingress-nginx|nginx-ingress",
+    "nginx": r"ingress-nginx|nginx-ingress|nginx-gateway",
     "traefik": r"traefik",
 }
 """A pattern for each gateway product, matched against chart, repository and ConfigMap names."""
-_SERVING_PRODUCT = r"kserve|knative|ingressctl|llm-?d\b|inference-?pool|rhods|opendatahub"
+_SERVING_PRODUCT = (
+    r"kserve|knative|ingressctl|llm-?d\b|inference-?pool|rhods|rhoai|openshift-ai|opendatahub"
+)
+ANY_PRODUCT = "|".join((_SERVING_PRODUCT, *_PRODUCTS.values()))
 _MESH_NAMESPACE = "istio-system"
 
 
@@ -87,6 +95,11 @@ class Ties:
         self._products: set[str] = set()
         self._models: dict[str, set[str]] = defaultdict(set)
         self._search()
+
+    @property
+    def has_models(self) -> bool:
+        """Whether any version has a model."""
+        return bool(self._models)
 
     def has(self, ref: Ref) -> bool:
         """Return whether an object is tied to a model."""
@@ -108,6 +121,12 @@ class Ties:
         return bool(_GENERATED_NAME.fullmatch(reference.name)) or any(
             reference.namespace in ("", item) or not item for item in namespaces
         )
+
+    def find_model(self, name: str, namespace: str) -> Ref | None:
+        """Return the model that has a Service of this name in a namespace."""
+        stem = _COMPONENT_SUFFIX.sub("", _REVISION_SUFFIX.sub("", name))
+        found = (ref for key in (name, stem) for ref in sorted(self._tied.get(key, ())))
+        return next((ref for ref in found if is_model(ref) and ref.namespace == namespace), None)
 
     def list_names(self, *kinds: str) -> set[str]:
         """Return the names of the tied objects of these kinds, including absent ones."""
@@ -145,10 +164,13 @@ class Ties:
             return any(all(pair in labels for pair in one.items()) for one in self._pod_selectors)
         if not ref.group and ref.kind != "Service":
             return self._is_tied_by_name(ref)
-        if _INSTALLER_KIND.fullmatch(ref.kind) or _PLATFORM_KIND.fullmatch(ref.kind):
+        if is_platform(ref):
             text = f"{ref.kind} {ref.name} {get_text(obj, 'spec', 'url')}"
-            is_platform = _PLATFORM_KIND.fullmatch(ref.kind) or self.names_product(text)
-            return bool(self._models and is_platform)
+            # The models of a platform are often kept in other repositories.
+            if ref.kind == "Subscription" and re.search(_SERVING_PRODUCT, text.lower()):
+                return True
+            is_used = _PLATFORM_KIND.fullmatch(ref.kind) or self.names_product(text)
+            return bool(self._models and is_used)
         return (
             any(map(self._leads_to_model, found))
             or self._selects_pods(obj, found)
@@ -220,11 +242,10 @@ class Ties:
     def _add(self, obj: Raw, found: list[Reference]) -> None:
         ref = ref_of(obj)
         self._tied[ref.name].add(ref)
-        is_model = bool(_SERVING_GROUP.fullmatch(ref.group)) and ref.kind in _MODEL_KINDS
-        if is_model:
+        if is_model(ref):
             self._models[ref.name].add(ref.namespace)
             self._pod_labels.update(_iter_pod_labels(obj))
-        if is_model or ref.kind.endswith(("Gateway", "Route")):
+        if is_model(ref) or ref.kind.endswith(("Gateway", "Route")):
             self._namespaces.add(ref.namespace)
         if ref.kind in ("Gateway", "InferencePool") and (selector := references.get_selector(obj)):
             self._pod_selectors.append(selector)
@@ -236,7 +257,7 @@ class Ties:
         needed = [
             item
             for item in found
-            if item.role == "dependency" and not (is_model and _is_container_input(item, obj))
+            if item.role == "dependency" and not (is_model(ref) and _is_container_input(item, obj))
         ]
         for item in needed:
             self._dependencies[item.name].add(item)
@@ -244,7 +265,18 @@ class Ties:
         classes = (item.name for item in needed if item.kind.endswith("Class"))
         spec = get_mapping(obj, "spec")
         text = f"{ref.group} {spec.get('controllerName')} {spec.get('controller')} {[*classes]}"
+        text = text.replace("cilium.io", "")  # its policies do not make Cilium the gateway
         self._products.update(name for name in _PRODUCTS if name in text)
+
+
+def is_model(ref: Ref) -> bool:
+    """Return whether an object is a served model, a graph or a pool."""
+    return bool(_SERVING_GROUP.fullmatch(ref.group)) and ref.kind in _MODEL_KINDS
+
+
+def is_platform(ref: Ref) -> bool:
+    """Return whether an object may install or configure KServe, Knative or a gateway."""
+    return bool(_INSTALLER_KIND.fullmatch(ref.kind) or _PLATFORM_KIND.fullmatch(ref.kind))
 
 
 def can_route(ref: Ref) -> bool:

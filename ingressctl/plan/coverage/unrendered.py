@@ -1,9 +1,9 @@
-"""Find the changes to charts, templates and remote manifests, whose objects are unknown."""
+"""Find the changes to input whose objects are unknown, such as templates and remote charts."""
 
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from itertools import zip_longest
 from typing import Any
 
@@ -17,8 +17,14 @@ from ingressctl.plan.repository.unrendered import Form, Unrendered
 
 _RENDER = "render both versions, for example with helm template, and compare those"
 CAUSES: Mapping[Form, Cause] = {
-    "Chart": Cause("ingressctl does not render the chart {details}", _RENDER),
-    "Release": Cause("ingressctl does not render the Helm release {details}", _RENDER),
+    "Chart": Cause(
+        "ingressctl cannot render the chart {details}",
+        "make it render with helm template, or review the change and accept it",
+    ),
+    "Release": Cause(
+        "the chart or some values of the Helm release {details} are not in the repository",
+        "review the effect on requests yourself, then accept the change",
+    ),
     "Remote": Cause(
         "ingressctl does not fetch the remote manifests of {details}",
         "vendor the manifests, or pass both versions with -f and --against",
@@ -35,7 +41,7 @@ CAUSES: Mapping[Form, Cause] = {
         "the objects are unknown",
         "see the notice about this file, and check the rendered manifests with -f",
     ),
-    "Values": Cause("ingressctl does not render a chart with the values in {details}", _RENDER),
+    "Values": Cause("no Application or HelmRelease of a local chart names {details}", _RENDER),
 }
 NOT_COMPARED = Cause(
     "ingressctl does not render {details}, so it is unknown whether the cluster differs",
@@ -59,13 +65,23 @@ _ROUTE_VALUE = re.compile(r"ingress|route|virtual-?service|extra(?:Obj|Man|Dep)"
 
 
 def find_changes(
-    before: Sequence[Unrendered], after: Sequence[Unrendered], *, prunes: bool
+    before: Sequence[Unrendered],
+    after: Sequence[Unrendered],
+    *,
+    prunes: bool,
+    is_changed: Callable[[str], bool] = lambda _: True,
 ) -> list[tuple[Unrendered, ...]]:
     """Return the versions of each changed item, the newer first. `prunes` includes deleted ones.
 
     Items are matched by name, because a baseline directory may have them at another depth.
     """
     sides: dict[tuple[str, str], tuple[list[Unrendered], list[Unrendered]]] = {}
+
+    def is_touched(item: Unrendered) -> bool:
+        return any(is_changed(part.origin.file) for part in item.parts.values())
+
+    # Of several equal items, those in untouched files are the ones that stay.
+    before, after = sorted(before, key=is_touched), sorted(after, key=is_touched)
     for item in before:
         sides.setdefault((item.form, item.name), ([], []))[1].append(item)
     for item in after:
@@ -79,18 +95,14 @@ def find_changes(
     return [found for found in versions if found[1:] or not found[0].is_edit_only]
 
 
-def iter_gaps(
-    changes: Sequence[tuple[Unrendered, ...]], known: Sequence[Unrendered], ties: Ties
-) -> Iterator[Gap]:
-    """Yield the changes that may affect a model. `known` has the items of both versions."""
-    charts = {item.name for item in known if item.form == "Chart" and is_tied(item, ties)}
-    changed = {versions[0].name for versions in changes if versions[0].form == "Chart"}
+def iter_gaps(changes: Sequence[tuple[Unrendered, ...]], ties: Ties) -> Iterator[Gap]:
+    """Yield the changes that may affect a model."""
     for versions in changes:
         item = versions[0]
-        if item.local_chart in changed & charts:
-            continue  # its values include those of the chart, whose own gap names the files
-        if item.local_chart in charts or any(is_tied(one, ties) for one in versions):
-            yield Gap(get_ref(item), CAUSES[item.form], _list_changed(versions), (item.name,))
+        if any(is_tied(version, ties) for version in versions):
+            reason = next((version.reason for version in versions if version.reason), "")
+            detail = f"{item.name}: {reason}" if reason else item.name
+            yield Gap(get_ref(item), CAUSES[item.form], _list_changed(versions), (detail,))
 
 
 def get_ref(item: Unrendered) -> Ref:
@@ -117,6 +129,12 @@ def is_tied(item: Unrendered, ties: Ties) -> bool:
         if "values" in name and _has_model_values(values.parse_mapping(part.data), ties):
             return True
     return False
+
+
+def may_define_model(item: Unrendered) -> bool:
+    """Return whether an item may hold a model itself, and not only the platform for one."""
+    texts = (part.data.decode(errors="replace") for part in item.parts.values())
+    return item.has_models or any(re.search("inference-?service", text, re.I) for text in texts)
 
 
 def _names_model(text: str, ties: Ties) -> bool:

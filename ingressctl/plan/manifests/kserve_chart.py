@@ -52,8 +52,8 @@ class Release:
     unknown: list[str] = field(default_factory=list)
     source: str = ""
     """The chart's repository, name and version."""
-    path: str = ""
-    """The chart's directory, if it is in a Git repository."""
+    is_local: bool = False
+    """Whether the chart is in this repository."""
 
     def add(self, more: Any) -> None:
         """Add values, as a mapping or as YAML, that override the earlier ones."""
@@ -131,7 +131,7 @@ def read_release(obj: Raw, neighbors: Iterable[Raw]) -> Release | None:
     chart = get_text(spec, "chart", "spec", "chart") or get_text(spec, "chartRef", "name")
     template = get_mapping(spec, "chart", "spec")
     repository = get_mapping(template, "sourceRef")
-    release = Release(chart, namespace, path=chart * (repository.get("kind") == "GitRepository"))
+    release = Release(chart, namespace)
     names = (get_text(repository, "name"), chart, get_text(template, "version"))
     release.source = " ".join((*names, *map(str, get_list(template, "valuesFiles"))))
     for holder in get_list(spec, "valuesFrom"):
@@ -160,7 +160,7 @@ def read_sources(sources: Sequence[Raw], namespace: str, read: FileReader) -> It
         if not (helm or is_local or is_registry or source.get("chart")):
             continue
         chart = get_text(source, "chart") or (get_text(source, "repoURL") if is_registry else path)
-        release = Release("" if is_local else chart, namespace, path=path if is_local else "")
+        release = Release("" if is_local else chart, namespace, is_local=is_local)
         release.source = _describe_source(source, "repoURL", "chart", "path", "targetRevision")
         release.source += f" {get_text(helm, 'releaseName')}"
         release.add(values.parse_mapping(read(f"{path}/values.yaml")) if is_local else None)
@@ -183,7 +183,6 @@ def read_kustomize_chart(chart: Raw, read: FileReader) -> Release:
     """Read an entry of `helmCharts`. `read` takes a path from the kustomization."""
     release = Release(get_text(chart, "name"), get_text(chart, "namespace"))
     release.source = _describe_source(chart, "repo", "name", "version", "releaseName")
-    release.path = "" if chart.get("repo") else release.chart
     if name := get_text(chart, "valuesFile"):
         release.add_file(name, read(name))
     release.add(chart.get("valuesInline"))

@@ -53,6 +53,7 @@ class Diagnostic(Record):
     """Appended to `text`. Notices that differ only in this field are printed together."""
     is_routine: bool = False
     """Whether it only names skipped input, whose changes are reported anyway if they matter."""
+    duplicate_key: str = ""
 
     def __str__(self) -> str:
         where = f"{self.origin}: {self.path}" if self.path else str(self.origin)
@@ -242,6 +243,7 @@ def _read_yaml(data: bytes, offset: int, collector: _Collector) -> None:
                     f"duplicate key {key!r}; the last value is used",
                     "remove one of them",
                     Origin(collector.file, line + offset),
+                    duplicate_key=key,
                 )
             )
         if parsed.value is not None:

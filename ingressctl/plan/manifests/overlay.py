@@ -7,6 +7,7 @@ attributes to others. Objects without a namespace get the default one.
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from datetime import datetime
@@ -14,7 +15,7 @@ from datetime import datetime
 from ingressctl.api.knative import config_mistakes
 from ingressctl.api.kserve import configmaps
 from ingressctl.api.records import Record
-from ingressctl.api.refs import Raw, Ref, annotations_of, owner_of, ref_of
+from ingressctl.api.refs import Raw, Ref, owner_of, ref_of
 from ingressctl.api.schemas import statuses
 from ingressctl.core.finding_codes import codes
 from ingressctl.core.kinds import (
@@ -115,8 +116,18 @@ class Overlay(Record):
 
     def revert(self) -> Overlay:
         """Return the overlay whose inputs are the base's own versions of these inputs."""
-        inputs = (replace(item, obj=item.before) for item in self.inputs if item.before)
+        inputs = []
+        for item in self.inputs:
+            # A canary's earlier revisions are only assumed, and both versions need them.
+            history = {"status": item.obj["status"]} if self._has_history(item) else {}
+            if item.before:
+                inputs.append(
+                    replace(item, obj={**item.before, **history} if history else item.before)
+                )
         return replace(self, deleted=frozenset(), duplicates=()).with_inputs(inputs)
+
+    def _has_history(self, item: InputObject) -> bool:
+        return item.ref in self.simulated and "status" in item.obj
 
     @property
     def fresh(self) -> frozenset[Ref]:
@@ -159,22 +170,12 @@ def merge(
     return Overlay(base, snapshot, tuple(inputs.values()), notices, tuple(duplicates))
 
 
-def find_old_duplicates(
-    overlaid: Overlay, before: Sequence[Document], after: Sequence[Document]
-) -> Iterator[Finding]:
-    """Yield the input's duplicates that the base has too, with the same overridden definitions.
-
-    An edit of an overridden definition has no effect on the result, so it must not pass in silence.
-    """
-
-    def list_overridden(ref: Ref, documents: Sequence[Document]) -> list[object]:
-        found = (item.obj for item in documents if ref_of(item.obj).name == ref.name)
-        same = [obj for obj in found if ref_of(obj) in (ref, ref._replace(namespace=""))]
-        return [(obj.get("spec"), obj.get("data"), annotations_of(obj)) for obj in same[:-1]]
-
+def find_old_duplicates(overlaid: Overlay, before: Sequence[Document]) -> Iterator[Finding]:
+    """Yield the input's duplicates that the base has as often."""
+    old = Counter(ref_of(item.obj) for item in before) if overlaid.duplicates else Counter()
     for finding in overlaid.duplicates:
-        old = list_overridden(finding.refs[0], before)
-        if old and old == list_overridden(finding.refs[0], after):
+        old[finding.refs[0]] -= 1
+        if old[finding.refs[0]] > 0:
             yield finding
 
 

@@ -51,7 +51,9 @@ class Generated(NamedTuple):
     def list_deployers(self) -> Iterator[Deployer]:
         """Yield what the Application deploys. A path or namespace can still have placeholders."""
         for item in deployers.read(self.application):
-            settings = (item.overlay, item.components, get_mapping(item.argo_source, "directory"))
+            directory = get_mapping(item.argo_source, "directory")
+            parameters = get_list(get_mapping(item.argo_source, "helm"), "parameters")
+            settings = (item.overlay, item.components, directory, parameters)
             found = _PLACEHOLDER.search(json.dumps(settings))
             unsupported = self.unsupported or item.unsupported or (found[0] if found else "")
             yield replace(item, unsupported=unsupported)
@@ -168,6 +170,8 @@ def list_directories(tree: Tree, root: str, pattern: str) -> list[str]:
         parts = name.split("/")[:-1]
         directories.update("/".join(parts[: end + 1]) for end in range(len(parts)))
     visible = (name for name in sorted(directories) if "/." not in f"/{name}")
+    # Argo CD uses Go's path.Match, for which ** is the same as *.
+    pattern = re.sub(r"\*+", "*", pattern)
     return [name for name in visible if path_patterns.matches_segments(name, pattern)]
 
 

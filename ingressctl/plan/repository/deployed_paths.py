@@ -11,7 +11,7 @@ from typing import Any
 from ingressctl.api.records import Record
 from ingressctl.plan.manifests import folder_filter, values, yaml_parser
 from ingressctl.plan.manifests.values import get_list, get_mapping, get_text
-from ingressctl.plan.repository import deployers, kustomization, layout, path_patterns
+from ingressctl.plan.repository import charts, deployers, kustomization, layout, path_patterns
 from ingressctl.plan.repository.deployers import Deployer
 from ingressctl.plan.repository.kustomization import Build
 from ingressctl.plan.repository.path_patterns import IgnoreRule
@@ -53,6 +53,9 @@ def follow(
         for name in (".argocd-source.yaml", f".argocd-source-{deployer.name}.yaml"):
             if overrides := values.parse_mapping(tree.read(os.path.join(directory, name))):
                 deployer = deployers.override(deployer, overrides)
+    location = PurePath(os.path.relpath(directory, root)).parts
+    if build := _collect_chart(deployer, root, directory, tree):
+        return DeployedPath(deployer, build, location, frozenset())
     selection = _Selection(deployer, root, directory, tree, ignore)
     excluded: frozenset[str] = frozenset()
     # For Argo CD, a directory setting makes the source a folder of plain manifests.
@@ -82,7 +85,23 @@ def follow(
         build = kustomization.collect(directory, content, tree, enable_helm=enable_helm)
     for path in sorted(filter(selection.is_ignored, build.referenced)):
         build.errors.append(f"{tree.format_path(path)} is listed, but Flux's source ignores it")
-    return DeployedPath(deployer, build, PurePath(os.path.relpath(directory, root)).parts, excluded)
+    return DeployedPath(deployer, build, location, excluded)
+
+
+def _collect_chart(deployer: Deployer, root: str, directory: str, tree: Tree) -> Build | None:
+    """Return the build of a path that its controller renders with Helm, or else None."""
+    if deployer.helm_release is not None:
+        chart = charts.collect_for_flux(deployer, root, directory, tree)
+        post_renderers = get_list(deployer.helm_release.get("spec"), "postRenderers")
+        return kustomization.from_chart(chart, post_renderers)
+    source = deployer.argo_source
+    if source is None or source.get("directory") or source.get("kustomize"):
+        return None
+    # Without settings for either tool, Argo CD prefers a kustomization to a chart.
+    is_kustomization = not source.get("helm") and kustomization.find(directory, tree)
+    if is_kustomization or not charts.is_chart(directory, tree):
+        return None
+    return kustomization.from_chart(charts.collect_for_argo(deployer, root, directory, tree))
 
 
 def collect_patches(deployer: Deployer, directory: str, tree: Tree) -> Build:

@@ -1,4 +1,4 @@
-"""Read Flux's Kustomization and Argo CD's Application, which deploy a path of a repository.
+"""Read the objects that deploy a path of a repository: Kustomization, HelmRelease, Application.
 
 Every setting is applied, is known to leave the objects alone, or makes them unknown.
 """
@@ -8,18 +8,18 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import replace
+from functools import lru_cache
 from typing import Any
 
 import msgspec
 
 from ingressctl.api.records import Record
 from ingressctl.api.refs import Raw, ref_of
-from ingressctl.core.kinds import ARGO_APPLICATION, FLUX_KUSTOMIZATION
+from ingressctl.core.kinds import ARGO_APPLICATION, FLUX_HELM_RELEASE, FLUX_KUSTOMIZATION
 from ingressctl.plan.manifests import kserve_chart, values
 from ingressctl.plan.manifests.values import get_list, get_mapping, get_text
 
 MENTION = re.compile(rb"kustomize\.toolkit\.fluxcd\.io/v1|kind[\"']?: *[\"']?Application(?:Set)?\b")
-"""Matches the files that may contain a deployer."""
 IN_CLUSTER = "in-cluster"
 UNRESOLVED = "{{"
 """Starts a parameter of an ApplicationSet whose value is unknown."""
@@ -48,6 +48,7 @@ _KUSTOMIZE_FIELDS = (
     *("apiVersions", "forceCommonAnnotations", "forceCommonLabels", "kubeVersion", "replicas"),
     "version",
 )
+_CHART_FIELD = re.compile(rb"""\bchart["']?: *["']?([\w./$-][^\s"',]*)""")
 _IMAGE = re.compile(r"(?:([^=]+)=)?([^@]+?)(?::([^:/@]+))?(?:@(.+))?")
 
 
@@ -77,8 +78,22 @@ class Deployer(Record):
     """The labels and annotations that Flux adds to every object."""
     variables: Variables | None = None
     argo_source: Raw | None = None
+    helm_release: Raw | None = None
     unsupported: str = ""
     """A setting whose effect on the objects is unknown."""
+
+
+@lru_cache(maxsize=8192)
+def is_mentioned(data: bytes) -> bool:
+    """Return whether a file may contain a Kustomization, an Application or an ApplicationSet."""
+    return bool(MENTION.search(data))
+
+
+@lru_cache(maxsize=8192)
+def list_chart_paths(data: bytes) -> list[str]:
+    """Return the paths that the HelmReleases in a file may take from a Git repository."""
+    found = _CHART_FIELD.findall(data) if b"GitRepository" in data else ()
+    return [path.decode(errors="replace") for path in found]
 
 
 def read(obj: Raw) -> Iterator[Deployer]:
@@ -86,6 +101,8 @@ def read(obj: Raw) -> Iterator[Deployer]:
     ref, spec = ref_of(obj), get_mapping(obj, "spec")
     if ref.group_kind == FLUX_KUSTOMIZATION:
         yield _read_flux(get_text(obj, "metadata", "name"), spec)
+    elif ref.group_kind == FLUX_HELM_RELEASE:
+        yield from _read_helm_release(obj, spec)
     elif ref.group_kind == ARGO_APPLICATION:
         for source in list_sources(obj):
             if source.get("path") and not source.get("chart"):
@@ -141,7 +158,7 @@ def is_substituted(obj: Raw) -> bool:
 def _read_flux(name: str, spec: Raw) -> Deployer:
     overlay = {key: spec.get(key) for key in (*_SHARED_FIELDS, "images")}
     overlay["namespace"] = spec.get("targetNamespace")
-    post_build, remote = get_mapping(spec, "postBuild"), get_mapping(spec, "kubeConfig")
+    post_build = get_mapping(spec, "postBuild")
     inline = get_mapping(post_build, "substitute")
     variables = Variables(
         {key: get_text(inline, key) for key in inline},
@@ -159,12 +176,30 @@ def _read_flux(name: str, spec: Raw) -> Deployer:
         {key: value for key, value in overlay.items() if value},
         tuple(map(str, get_list(spec, "components"))),
         spec.get("ignoreMissingComponents") is True,
-        cluster=get_text(remote, "secretRef", "name") or get_text(remote, "configMapRef", "name"),
+        cluster=_get_flux_cluster(spec),
         metadata=get_mapping(spec, "commonMetadata"),
         variables=variables if post_build else None,
         unsupported=_find_other_field(spec, _FLUX_FIELDS, "")
         or _find_other_field(post_build, _POST_BUILD_FIELDS, "postBuild."),
     )
+
+
+def _read_helm_release(obj: Raw, spec: Raw) -> Iterator[Deployer]:
+    template = get_mapping(spec, "chart", "spec")
+    if get_text(template, "sourceRef", "kind") == "GitRepository":
+        yield Deployer(
+            get_text(obj, "metadata", "name"),
+            f"GitRepository/{get_text(template, 'sourceRef', 'name')}",
+            get_text(template, "chart") or ".",
+            default_namespace=get_text(spec, "targetNamespace") or ref_of(obj).namespace,
+            cluster=_get_flux_cluster(spec),
+            helm_release=obj,
+        )
+
+
+def _get_flux_cluster(spec: Raw) -> str:
+    remote = get_mapping(spec, "kubeConfig")
+    return get_text(remote, "secretRef", "name") or get_text(remote, "configMapRef", "name")
 
 
 def _apply_source(deployer: Deployer, source: Raw) -> Deployer:

@@ -16,6 +16,7 @@ from ingressctl.api.records import Record
 from ingressctl.api.refs import Ref, ref_of
 from ingressctl.plan.manifests import folder_filter
 from ingressctl.plan.manifests.loader import Document
+from ingressctl.plan.repository.unrendered import Unrendered
 
 _PRODUCTION = re.compile(r"(?<![a-z])(?:prod|production|prd|live)(?![a-z])")
 _STAGE = re.compile(
@@ -31,19 +32,32 @@ class Environments(Record):
     names: tuple[str, ...] = ()
     markers: frozenset[str] = frozenset()
 
-    def select(self, documents: Iterable[Document], name: str) -> list[Document]:
-        """Return the documents of an environment. Overlays that share an object deploy it once."""
-        excluded = self.markers - {mark + part for part in name.split("/") for mark in ("", "@")}
-        members = [item for item in documents if excluded.isdisjoint(_list_labels(item))]
+    def has(self, name: str, item: Document | Unrendered) -> bool:
+        """Return whether an environment includes what is deployed from a location."""
+        own = {mark + part for part in name.split("/") for mark in ("", "@")}
+        return own.issuperset(self.markers.intersection(_list_labels(item)))
+
+    def select(
+        self, documents: Iterable[Document], name: str
+    ) -> tuple[list[Document], list[Document]]:
+        """Return the documents of an environment, and the differing copies that are left out.
+
+        Overlays that share an object deploy it once.
+        """
+        members = [item for item in documents if self.has(name, item)]
         deployed = {ref_of(item.obj) for item in members if not item.is_undeployed}
         selected: list[Document] = []
+        shadowed: list[Document] = []
         seen: dict[Ref, Document] = {}
         for item in members:
-            if not (item.is_undeployed and ref_of(item.obj) in deployed):
-                first = seen.setdefault(ref_of(item.obj), item)
-                if first is item or not _is_copy(first, item):
-                    selected.append(item)
-        return selected
+            if item.is_undeployed and ref_of(item.obj) in deployed:
+                continue
+            first = seen.setdefault(ref_of(item.obj), item)
+            if first is item or not _is_copy(first, item):
+                selected.append(item)
+            elif item.obj != first.obj:
+                shadowed.append(item)
+        return selected, shadowed
 
 
 def find(*versions: Sequence[Document]) -> Environments:
@@ -73,7 +87,7 @@ def find(*versions: Sequence[Document]) -> Environments:
     return Environments(tuple(ordered), markers)
 
 
-def _list_labels(item: Document) -> tuple[str, ...]:
+def _list_labels(item: Document | Unrendered) -> tuple[str, ...]:
     """The "@" keeps a cluster apart from a directory of the same name."""
     return (*item.location, f"@{item.cluster}")
 

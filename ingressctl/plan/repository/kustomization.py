@@ -10,14 +10,16 @@ from __future__ import annotations
 import json
 import os.path
 import re
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field
 from functools import lru_cache
 from typing import Any, NamedTuple
 
-from ingressctl.plan.manifests import encoding, kserve_chart, yaml_parser
+from ingressctl.plan.manifests import encoding, kserve_chart, yaml_parser, yaml_size
 from ingressctl.plan.manifests.folder_filter import KUSTOMIZATIONS
-from ingressctl.plan.repository import partial_build, patches
+from ingressctl.plan.manifests.values import get_list, get_mapping, get_text
+from ingressctl.plan.repository import charts, partial_build, patches
+from ingressctl.plan.repository.charts import Chart
 from ingressctl.plan.repository.tree import Tree
 
 MAX_VISITS = 20_000
@@ -48,6 +50,7 @@ _PATH_KEYS = frozenset(
     )
 )
 _PLAIN_FIELDS = frozenset(("apiVersion", "kind", "metadata", "namespace", *_RESOURCE_FIELDS))
+_DEFINITION_KIND = b"CustomResourceDefinition"
 _EMPTY_SCHEMA = ".inline-schema.json"
 _REMOTE = re.compile(r"[a-z]+://|git::|[a-z][a-z0-9-]*@|github\.com[/:]", re.IGNORECASE)
 
@@ -74,14 +77,16 @@ class Build:
     remote: list[str] = field(default_factory=list)
     charts: list[str] = field(default_factory=list)
     plugins: list[str] = field(default_factory=list)
-    """The omitted inputs. Charts are included if Helm is enabled."""
+    """The omitted inputs. Remote charts are included if downloads are enabled."""
     errors: list[str] = field(default_factory=list)
     unsafe: list[str] = field(default_factory=list)
     """The chart settings that Helm would take for options, such as --post-renderer."""
     unknown_values: list[str] = field(default_factory=list)
     """The values files of KServe's chart that are not in the repository."""
     releases: list[kserve_chart.Release] = field(default_factory=list)
-    """The charts that are not rendered."""
+    """The charts from other repositories that are not rendered."""
+    local_charts: dict[str, Chart] = field(default_factory=dict)
+    """The charts to render first, each by the path of the resource that takes its output."""
     is_plain: bool = True
     renders_charts: bool = False
 
@@ -90,9 +95,24 @@ class Build:
         """Whether objects may be missing from the result."""
         return bool(self.remote or self.charts or self.plugins)
 
+    def list_contents(self) -> list[bytes]:
+        """Return the files and values that the objects can come from."""
+        of_charts = (data for item in self.local_charts.values() for data in item.list_contents())
+        return [*self.files.values(), *of_charts]
+
+    def add_chart(self, chart: Chart, directory: str) -> str:
+        """Add a chart, and return the name of its output for a kustomization in `directory`."""
+        name = f".inline-chart-{len(self.local_charts)}.yaml"
+        self.local_charts[os.path.join(directory, name)] = chart
+        self.referenced.update(chart.list_referenced())
+        self.is_plain = False
+        return f"./{name}"
+
     def stage(self) -> dict[str, bytes]:
         """Return the files to give to kustomize."""
         staged = dict(self.files)
+        if not self._may_edit_definitions():
+            staged |= {path: _shrink_definitions(staged[path]) for path, _, _ in self.resources}
         kustomizations = self.kustomizations
         if self.is_partial:
             kustomizations = partial_build.adapt(kustomizations, staged)
@@ -107,6 +127,13 @@ class Build:
             path = os.path.join(directory, KUSTOMIZATIONS[0])
             staged[path] = json.dumps(written, ensure_ascii=False).encode()
         return staged
+
+    def _may_edit_definitions(self) -> bool:
+        """Return whether a patch or another setting may refer to a CustomResourceDefinition."""
+        resources = {item.path for item in self.resources}
+        others = (data for path, data in self.files.items() if path not in resources)
+        settings = json.dumps(list(self.kustomizations.values())).encode()
+        return any(_DEFINITION_KIND in data for data in (settings, *others))
 
     def _needs_schema(self) -> bool:
         """Parsing Kubernetes' schema takes most of kustomize's time, and only merges need it."""
@@ -154,6 +181,37 @@ def collect(directory: str, content: dict[str, Any], tree: Tree, *, enable_helm:
     return collector.build
 
 
+def from_chart(chart: Chart, post_renderers: Sequence[Any] = ()) -> Build:
+    """Return the build of one chart. The post-renderers of a HelmRelease become a kustomization."""
+    build = Build(chart.directory)
+    name = build.add_chart(chart, chart.directory)
+    steps = [get_mapping(item, "kustomize") for item in post_renderers]
+    # A patch is rewritten, because kustomize would also accept a path in it.
+    entries = [
+        {"patch": get_text(item, "patch"), "target": get_mapping(item, "target") or None}
+        for step in steps
+        for item in get_list(step, "patches")
+    ]
+    images = [item for step in steps for item in get_list(step, "images")]
+    if entries or images:
+        content = {"resources": [name], "patches": entries, "images": images}
+        build.kustomizations[chart.directory] = content
+    return build
+
+
+@lru_cache(maxsize=4096)
+def _shrink_definitions(data: bytes) -> bytes:
+    """Cut the schemas from CustomResourceDefinitions. They route nothing, but are slow to build."""
+    if _DEFINITION_KIND not in data:
+        return data
+    chunks = []
+    for chunk, _ in yaml_size.split_documents(data):
+        head, separator, _ = chunk.partition(b"\nspec:\n")
+        is_definition = b"\nkind: %s\n" % _DEFINITION_KIND in head and b"\nmetadata:" in head
+        chunks.append(head + b"\n" if separator and is_definition else chunk)
+    return b"".join(chunks)
+
+
 def _to_list(value: Any) -> list[Any]:
     return value if isinstance(value, list) else [] if value is None else [value]
 
@@ -196,20 +254,7 @@ class _Collector:
                 staged[key] = self._rewrite(value, directory, is_optional=key in _GENERATOR_FIELDS)
             elif key in _FILE_FIELDS:
                 staged[key] = [self._add_file(str(item), directory) for item in _to_list(value)]
-        if not self.enable_helm and (found := list(self._add_kserve_config(content, directory))):
-            staged["resources"] = [*staged.get("resources", ()), *found]
-        self.build.kustomizations[directory] = staged | self._add_charts(content, directory)
-
-    def _add_kserve_config(self, content: dict[str, Any], directory: str) -> Iterator[str]:
-        """Add the ConfigMap that KServe's chart would render."""
-        for chart in _to_list(content.get("helmCharts")):
-            release = kserve_chart.read_kustomize_chart(
-                chart, lambda name: self.tree.read(os.path.normpath(os.path.join(directory, name)))
-            )
-            self.build.releases.append(release)
-            self.build.unknown_values += release.unknown if release.is_kserve else ()
-            if config_map := release.build_config_map():
-                yield self._add_inline(json.dumps(config_map), directory)
+        self.build.kustomizations[directory] = staged | self._add_charts(content, staged, directory)
 
     def _add_resource(self, name: str, namespace: str, chain: tuple[str, ...]) -> str:
         """Add a file or a base, and return its new name, or "" if it is left out."""
@@ -305,26 +350,39 @@ class _Collector:
         for item in configs:
             yield self._add_inline(json.dumps(self._rewrite(item, directory)), directory)
 
-    def _add_charts(self, content: dict[str, Any], directory: str) -> dict[str, Any]:
-        """Return the Helm fields to keep, and add the local charts."""
-        charts = [item for item in _to_list(content.get("helmCharts")) if isinstance(item, dict)]
+    def _add_charts(
+        self, content: dict[str, Any], staged: dict[str, Any], directory: str
+    ) -> dict[str, Any]:
+        """Return the fields that stand for the charts of a kustomization."""
+        entries = [item for item in _to_list(content.get("helmCharts")) if isinstance(item, dict)]
         legacy = _to_list(content.get("helmChartInflationGenerator"))
         self.build.plugins += ["helmChartInflationGenerator"] if legacy else []
-        self.build.unsafe += _list_options([*charts, *legacy])
-        if not self.enable_helm:
-            self.build.charts += (str(chart.get("name")) for chart in charts)
-        if not (self.enable_helm and charts):
-            return {}
-        self.build.renders_charts = True
-        settings = content.get("helmGlobals")
-        name = str((settings.get("chartHome") if isinstance(settings, dict) else "") or "charts")
-        home = os.path.normpath(os.path.join(directory, name))
-        for path in self.tree.list_files(home):
-            self._read(os.path.relpath(path, directory), directory, is_optional=True)
-        return {
-            "helmCharts": self._rewrite(charts, directory),
-            "helmGlobals": {"chartHome": _to_relative(home, directory)},
-        }
+        self.build.unsafe += _list_options([*entries, *legacy])
+        home = os.path.join(directory, get_text(content, "helmGlobals", "chartHome") or "charts")
+        resources, downloads = [], []
+        for entry in entries:
+            if chart := charts.collect_for_kustomize(entry, home, directory, self.tree):
+                resources.append(self.build.add_chart(chart, directory))
+            elif self.enable_helm:
+                downloads.append(entry)
+            else:
+                resources += self._leave_out_chart(entry, directory)
+        fields = {"resources": [*staged.get("resources", ()), *resources]} if resources else {}
+        if downloads:
+            self.build.renders_charts = True
+            fields["helmCharts"] = self._rewrite(downloads, directory)
+        return fields
+
+    def _leave_out_chart(self, entry: dict[str, Any], directory: str) -> Iterator[str]:
+        """Record a remote chart. For KServe's, add the ConfigMap that it would render."""
+        release = kserve_chart.read_kustomize_chart(
+            entry, lambda name: self.tree.read(os.path.normpath(os.path.join(directory, name)))
+        )
+        self.build.charts.append(str(entry.get("name")))
+        self.build.releases.append(release)
+        self.build.unknown_values += release.unknown if release.is_kserve else ()
+        if config_map := release.build_config_map():
+            yield self._add_inline(json.dumps(config_map), directory)
 
 
 def _is_builtin(config: Any) -> bool:
@@ -335,8 +393,8 @@ def _is_builtin(config: Any) -> bool:
     )
 
 
-def _list_options(charts: list[Any]) -> Iterator[str]:
-    for chart in charts:
+def _list_options(entries: list[Any]) -> Iterator[str]:
+    for chart in entries:
         for key, value in chart.items() if isinstance(chart, dict) else ():
             for text in map(str, () if isinstance(value, dict) else _to_list(value)):
                 leaves_home = key.casefold() == "name" and (".." in text or os.path.isabs(text))

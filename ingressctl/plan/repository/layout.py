@@ -1,7 +1,7 @@
 """Divide the files of a repository into the units that are deployed.
 
-A unit is a kustomization that no other includes, a path that Flux or Argo CD deploys, or a
-manifest that belongs to neither.
+A unit is a kustomization or a chart that no other includes, a path that Flux or Argo CD deploys, or
+a manifest that belongs to none of them.
 """
 
 from __future__ import annotations
@@ -9,12 +9,13 @@ from __future__ import annotations
 import hashlib
 import os.path
 import re
-from collections.abc import Mapping
+from collections.abc import Collection, Mapping
 from dataclasses import dataclass, field
 
-from ingressctl.plan.manifests import encoding, folder_filter, yaml_parser
+from ingressctl.api.records import Record
+from ingressctl.plan.manifests import encoding, folder_filter, values, yaml_parser
 from ingressctl.plan.manifests.variables import Substitution
-from ingressctl.plan.repository import kustomization
+from ingressctl.plan.repository import charts, kustomization
 from ingressctl.plan.repository.deployers import Deployer
 from ingressctl.plan.repository.kustomization import Build, Resource
 from ingressctl.plan.repository.tree import Tree
@@ -23,6 +24,17 @@ UnitKey = tuple[str, ...]
 
 _KIND = re.compile(rb"""^kind:|"kind"\s*:""", re.MULTILINE)
 _API_VERSION = re.compile(rb"""^apiVersion:|"apiVersion"\s*:""", re.MULTILINE)
+
+
+class ReadSettings(Record):
+    """How a repository is read."""
+
+    enable_helm: bool = False
+    """Whether charts may be downloaded."""
+    roots: tuple[str, ...] = ()
+    """The absolute paths from which deployment starts, or () to infer them."""
+    namespace: str = ""
+    """The namespace of the charts that no release names."""
 
 
 @dataclass(frozen=True, slots=True, eq=False)
@@ -44,6 +56,11 @@ class Unit:
         return self.deployer.default_namespace if self.deployer else ""
 
     @property
+    def is_single_file(self) -> bool:
+        """Whether the unit is a manifest that is read as it is written."""
+        return not (self.build.kustomizations or self.build.local_charts or self.build.errors)
+
+    @property
     def key(self) -> UnitKey:
         """The key that matches the unit with its counterpart in another Git revision."""
         name = self.deployer.name if self.deployer else os.path.basename(self.path)
@@ -52,10 +69,16 @@ class Unit:
     @property
     def digest(self) -> bytes:
         """A hash of everything that decides the unit's objects."""
-        settings = (*self.build.kustomizations.values(), self.deployer)
-        values = self.substitution and self.substitution.values
-        files = (*self.build.files.values(), *(item.data for item in self.build.resources))
-        return hashlib.sha256(b"\0".join((repr((settings, values)).encode(), *files))).digest()
+        build = self.build
+        settings: list[object] = [*build.kustomizations.values(), self.deployer]
+        settings += (release.values for release in build.releases)
+        settings += (build.remote, build.plugins, bool(build.errors))
+        settings.append(self.substitution and self.substitution.values)
+        files = [*build.files.values(), *(item.data for item in build.resources)]
+        for chart in build.local_charts.values():
+            settings += (chart.release, chart.namespace, chart.options, list(chart.files))
+            files += (*chart.files.values(), *chart.values)
+        return hashlib.sha256(b"\0".join((repr(settings).encode(), *files))).digest()
 
 
 @dataclass(slots=True)
@@ -69,13 +92,18 @@ class Layout:
     """The files below a kustomization that none lists."""
 
 
-def divide(files: Mapping[str, str], tree: Tree, *, enable_helm: bool) -> Layout:
+def divide(files: Mapping[str, str], tree: Tree, settings: ReadSettings) -> Layout:
     """Divide files, each given with the folder that it was found in."""
     contents = {path: tree.read(path) or b"" for path in files}
-    builds, components, others = _collect_builds(contents, tree, enable_helm=enable_helm)
-    referenced = {path for build in builds.values() for path in build.referenced}
-    tool_files = folder_filter.find_tool_files(contents) - others
+    builds, components, others = _collect_builds(contents, tree, enable_helm=settings.enable_helm)
     claimed = {build.directory for build in builds.values()}
+    chart_builds = _collect_charts(contents, claimed, tree, settings.namespace)
+    referenced = {path for build in builds.values() for path in build.referenced}
+    referenced.update(
+        path for own, build in chart_builds.items() for path in build.referenced if path != own
+    )
+    referenced -= _list_declared(settings.roots)
+    tool_files = folder_filter.find_tool_files(contents) - others
     templates = folder_filter.find_templates(contents)
     layout = Layout()
     for path, folder in files.items():
@@ -88,14 +116,38 @@ def divide(files: Mapping[str, str], tree: Tree, *, enable_helm: bool) -> Layout
                 layout.units.append(Unit(path, builds[path], location))
         elif path in referenced:
             continue
+        elif path in chart_builds:
+            layout.units.append(Unit(path, chart_builds[path], location))
         elif path in tool_files:
             layout.tool_files.append(path)
-        elif folder_filter.is_below(path, claimed):
+        elif folder_filter.is_below(path, claimed) and path not in settings.roots:
             (layout.unlisted if is_manifest(contents[path]) else layout.tool_files).append(path)
         else:
             build = Build(os.path.dirname(path), resources=[Resource(path, contents[path], "")])
             layout.units.append(Unit(path, build, location))
     return layout
+
+
+def _list_declared(roots: Collection[str]) -> set[str]:
+    """Return the files that can stand for a root. It is a unit even if another includes it."""
+    names = (*folder_filter.KUSTOMIZATIONS, charts.MANIFEST)
+    return {*roots, *(os.path.join(root, name) for root in roots for name in names)}
+
+
+def _collect_charts(
+    contents: Mapping[str, bytes], kustomizations: Collection[str], tree: Tree, namespace: str
+) -> dict[str, Build]:
+    """Return the builds of the charts with their default values, by the path of Chart.yaml."""
+    builds = {}
+    for path, data in contents.items():
+        directory, name = os.path.split(path)
+        if name != charts.MANIFEST or directory in kustomizations or "{{" in path:
+            continue
+        if values.parse_mapping(data).get("type") != "library":
+            chart = charts.collect(directory, tree, release="", namespace=namespace)
+            chart.uses_defaults = True
+            builds[path] = kustomization.from_chart(chart)
+    return builds
 
 
 def _collect_builds(

@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator
 from fnmatch import fnmatchcase
+from functools import lru_cache
 from itertools import islice
 from typing import NamedTuple
 
@@ -68,7 +69,8 @@ def parse_ignore_rules(text: str, directory: str = "") -> Iterator[IgnoreRule]:
             yield IgnoreRule(whole, line.startswith("!"), line.endswith("/"))
 
 
-def is_ignored(path: str, rules: Sequence[IgnoreRule]) -> bool:
+@lru_cache(maxsize=16384)
+def is_ignored(path: str, rules: tuple[IgnoreRule, ...]) -> bool:
     """Return whether the last rule that matches a file, or a directory above it, excludes it."""
     for rule in reversed(rules):
         below = "/*/**" if rule.is_for_directories else "/**"

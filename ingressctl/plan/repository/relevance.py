@@ -8,6 +8,7 @@ Services.
 from __future__ import annotations
 
 import json
+import os.path
 import re
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, field
@@ -17,7 +18,8 @@ from ingressctl.api.refs import Raw, kind_of, ref_of
 from ingressctl.core.kinds import SERVICE
 from ingressctl.plan.manifests import folder_filter, values
 from ingressctl.plan.manifests.values import get_list, get_text
-from ingressctl.plan.repository import deployers
+from ingressctl.plan.repository import deployers, patches
+from ingressctl.plan.repository.charts import Chart
 from ingressctl.plan.repository.kustomization import Build
 from ingressctl.plan.repository.layout import Unit
 
@@ -35,6 +37,8 @@ _GATEWAY_NAME = re.compile(
     r"activator|contour|envoy|(?<!push)gateway|ingress|istio|knative|kourier|kserve|traefik"
 )
 _SERVING = re.compile(rb"kserve\.io/v1|knative\.dev/v1|inferenceservice-config|config-domain")
+_MODEL = re.compile(rb"serving\.(?:kserve\.io|knative\.dev)/|inference\.networking\.|isvc\.")
+_RENAMING = re.compile(r'/metadata/name|"(?:namePrefix|nameSuffix|replacements|transformers)"')
 _WORD = re.compile(r"[a-z0-9][a-z0-9-]{0,62}")
 
 
@@ -43,7 +47,8 @@ def has_routing(build: Build) -> bool:
     inline = (json.dumps(content).encode() for content in build.kustomizations.values())
     return (
         build.renders_charts
-        or any(map(_mentions_routing, build.files.values()))
+        or any(map(_has_archive, build.local_charts.values()))
+        or any(map(_mentions_routing, build.list_contents()))
         or any(map(folder_filter.mentions_routing_config, inline))
     )
 
@@ -55,17 +60,57 @@ def may_hide_routing(build: Build) -> bool:
 
 def has_models(build: Build) -> bool:
     """Return whether a build's files mention KServe's or Knative's objects."""
-    return any(map(_SERVING.search, build.files.values()))
+    return any(map(_SERVING.search, build.list_contents()))
+
+
+def list_model_files(build: Build) -> list[bytes]:
+    """Return the files of a build that may define a model, or a Service that selects its pods."""
+    contents = dict.fromkeys((*build.list_contents(), *(item.data for item in build.resources)))
+    archives = (data for data in contents if data.startswith(b"\x1f\x8b"))  # packed charts
+    return [*filter(_MODEL.search, contents), *archives]
+
+
+def may_rename_models(build: Build) -> bool:
+    """Return whether a build's models can have names or namespaces that its files do not show."""
+    if build.local_charts:
+        return True
+    # Bases come first, so one pass finds the kustomizations that include a model.
+    holders = {item.path for item in build.resources if _MODEL.search(item.data)}
+    editors: set[str] = set()
+    for directory, content in build.kustomizations.items():
+        if not holders.isdisjoint(
+            _list_paths(content, directory, "resources", "bases", "components")
+        ):
+            holders.add(directory)
+            editors.update((directory, *_list_paths(content, directory, "components")))
+    for directory in editors.intersection(build.kustomizations):
+        content = build.kustomizations[directory]
+        found = list(patches.read(content, directory, build.files))
+        text = json.dumps([content, [patch.bodies for patch in found]], default=str)
+        if _RENAMING.search(text) or any(map(_hides_new_name, found)):
+            return True
+    return False
+
+
+def _hides_new_name(patch: patches.Patch) -> bool:
+    """A patch in a file that looks like a model is read like one, with its name."""
+    is_read = "path" in patch.entry and _MODEL.search(repr(patch.bodies).encode())
+    return get_text(patch.entry, "options", "allowNameChange") == "true" and not is_read
+
+
+def _list_paths(content: Raw, directory: str, *fields: str) -> list[str]:
+    names = (name for key in fields for name in get_list(content, key))
+    return [os.path.normpath(os.path.join(directory, name)) for name in names]
+
+
+def _has_archive(chart: Chart) -> bool:
+    return any(name.endswith(".tgz") for name in chart.files)
 
 
 @lru_cache(maxsize=4096)
 def _mentions_routing(data: bytes) -> bool:
     installs_kserve = b"kserve" in data and any(kind.encode() in data for kind in INSTALLER_KINDS)
-    return (
-        installs_kserve
-        or bool(deployers.MENTION.search(data))
-        or folder_filter.mentions_routing(data)
-    )
+    return installs_kserve or deployers.is_mentioned(data) or folder_filter.mentions_routing(data)
 
 
 @dataclass(slots=True)

@@ -19,7 +19,7 @@ from ingressctl.plan.repository import deployers, path_patterns
 from ingressctl.plan.repository.deployers import Deployer
 from ingressctl.plan.repository.tree import Tree
 
-MENTION = re.compile(deployers.MENTION.pattern + rb"|source\.toolkit\.fluxcd\.io/v1")
+MENTION = re.compile(deployers.MENTION.pattern + rb"|source\.toolkit\.fluxcd\.io/v1|GitRepository")
 """Matches the files that `survey` needs."""
 
 _BOOTSTRAP_SOURCE = "GitRepository/flux-system"

@@ -5,20 +5,23 @@ from __future__ import annotations
 import json
 import os.path
 import re
-from collections.abc import Collection, Iterator, Mapping
+from collections.abc import Callable, Collection, Iterator, Mapping
 from typing import Any, Literal, NamedTuple
 
 from ingressctl.api.records import Record
-from ingressctl.api.refs import ref_of
+from ingressctl.api.refs import Raw, ref_of
 from ingressctl.core.results.outcome import Origin
 from ingressctl.plan.manifests import folder_filter, kserve_chart, values
 from ingressctl.plan.manifests.loader import Document
-from ingressctl.plan.manifests.values import get_list, get_mapping, get_text
-from ingressctl.plan.repository import patches, relevance
+from ingressctl.plan.manifests.values import get_mapping, get_text
+from ingressctl.plan.repository import charts, patches, relevance
+from ingressctl.plan.repository.charts import Chart
 from ingressctl.plan.repository.deployers import Deployer
 from ingressctl.plan.repository.layout import Unit
 
 Form = Literal["Chart", "Release", "Remote", "Revision", "Template", "Unit", "Values"]
+Locator = Callable[[str], Origin]
+"""Returns the origin for a path of the repository."""
 
 SUFFIXES = (".cue", ".gotmpl", ".j2", ".jsonnet", ".libsonnet", ".tf", ".tmpl", ".tpl")
 """The sources of manifests that are not YAML or JSON themselves."""
@@ -30,10 +33,8 @@ _ROUTING_VALUES = re.compile(
     rb"(?m)^ *(?:domainTemplate|enableGatewayApi|ingressDomain|knativeServing|kserve|secondHop):"
 )
 """Keys that only the charts of KServe and ingressctl have."""
-_CHART_FIELDS = ("name", "appVersion", "dependencies")
+_CHART_FOLDERS = ("charts", "ci", "crds", "files", "templates", "tests")
 _INSTALLER_FIELDS = ("destination", "postRenderers", "releaseName", "targetNamespace")
-_CHART_CONTENT = re.compile(r"(?:^|/)(?:charts|config|crds|env\w*|files|templates)/|values|^[^/]*$")
-_CHART_EXTRAS = re.compile(r"(?:^|/)(?:ci|tests)/|values\.schema\.json$")
 
 
 class Part(NamedTuple):
@@ -44,7 +45,7 @@ class Part(NamedTuple):
 
 
 class Unrendered(Record):
-    """A chart, a Helm release, a template, a remote path or a unit that could not be built."""
+    """A Helm release, a template, a remote path, or a chart or unit that could not be built."""
 
     form: Form
     name: str
@@ -52,11 +53,14 @@ class Unrendered(Record):
     """The content, under names that do not depend on where the repository is."""
     source: str = ""
     """The names and URLs of what it installs from elsewhere."""
-    local_chart: str = ""
-    """The name of the chart's directory, for the release of a chart in the repository."""
+    reason: str = ""
+    """Why a chart could not be rendered."""
     has_models: bool = False
     is_edit_only: bool = False
     """Whether adding or removing it is evaluated, and only an edit is not."""
+    location: tuple[str, ...] = ()
+    cluster: str = ""
+    """Where it is deployed, as for a `Document`."""
 
     def get_contents(self) -> Mapping[str, Any]:
         """Return the parts for comparison. Values are parsed, so that comments do not count."""
@@ -67,20 +71,16 @@ class Unrendered(Record):
 
 
 def survey(files: Mapping[str, Part], skipped: Collection[str]) -> Iterator[Unrendered]:
-    """Yield the charts and templates among a folder's files, which have relative names.
+    """Yield the templates outside charts among a folder's files, which have relative names.
 
     `skipped` are the files from which no object was read.
     """
-    charts = {os.path.dirname(name) for name in files if os.path.basename(name) == "Chart.yaml"}
-    members: dict[str, dict[str, Part]] = {chart: {} for chart in charts}
-    loose: dict[str, Part] = {}
-    for name, part in files.items():
-        if (chart := _find_outermost(name, charts)) is not None:
-            members[chart][name] = part
-        elif name in skipped or name.endswith(SUFFIXES):
-            loose[name] = part
-    members = {chart: found for chart, found in members.items() if found}
-    yield from (_read_chart(chart, members, loose) for chart in members)
+    homes = {os.path.dirname(name) for name in files if os.path.basename(name) == charts.MANIFEST}
+    loose = {
+        name: part
+        for name, part in files.items()
+        if (name in skipped or name.endswith(SUFFIXES)) and not _is_in_chart(name, homes)
+    }
     skeletons = folder_filter.find_skeletons({name: part.data for name, part in files.items()})
     groups: dict[str, dict[str, Part]] = {}
     for name in (name for name in loose if name not in skeletons):
@@ -97,9 +97,51 @@ def survey(files: Mapping[str, Part], skipped: Collection[str]) -> Iterator[Unre
         yield Unrendered("Template", base, _make_relative(parts, parent))
 
 
+def from_chart(chart: Chart, reason: str, locate: Locator, installer: Origin) -> Unrendered:
+    """Describe a chart that could not be rendered by everything that decides its output."""
+    parts = {
+        name: Part(locate(chart.paths[name]), data)
+        for name, data in chart.files.items()
+        if not charts.is_documentation(name)
+    }
+    fields = [chart.manifest.get(key) for key in ("name", "appVersion", "dependencies")]
+    if charts.MANIFEST in parts:
+        parts[charts.MANIFEST] = _to_part(fields, parts[charts.MANIFEST].origin)
+    parts |= {f"values {index}": Part(installer, data) for index, data in enumerate(chart.values)}
+    parts["settings"] = _to_part([chart.release, chart.namespace, chart.options], installer)
+    source = " ".join(_describe_dependency(item) for _, item in chart.remote)
+    return Unrendered("Chart", chart.name, parts, source, reason)
+
+
+def from_dependencies(chart: Chart, locate: Locator) -> Iterator[Unrendered]:
+    """Describe the dependencies that a chart was rendered without, each with its values."""
+    merged = chart.merge_values() if chart.remote else {}
+    for listing, dependency in chart.remote:
+        name = get_text(dependency, "alias") or get_text(dependency, "name")
+        origin = locate(chart.paths[listing])
+        release = kserve_chart.Release(get_text(dependency, "name"), chart.namespace)
+        release.add(get_mapping(merged, name))
+        release.add({"global": merged.get("global")})
+        parts = {
+            "values": _to_part(release.collect_unread_values(), origin),
+            "settings": _to_part([dependency, chart.namespace, chart.options], origin),
+        }
+        yield Unrendered("Release", name, parts, _describe_dependency(dependency))
+
+
+def from_unused_values(chart: Chart, files: Mapping[str, Part]) -> Iterator[Unrendered]:
+    """Describe the files that a script may pass to a chart that was rendered with its defaults."""
+    keys = chart.merge_values().keys() - {"global"}
+    for path, part in files.items():
+        is_inside = path.startswith(os.path.join(chart.directory, ""))
+        if is_inside or not keys.isdisjoint(values.parse_mapping(part.data)):
+            yield Unrendered("Values", os.path.basename(path), {"values": part}, has_models=True)
+
+
 def from_unit(unit: Unit, origin: Origin) -> Unrendered:
     """Describe a unit with routing objects that could not be built."""
-    manifests = b"\n".join(item.data for item in unit.build.resources)
+    of_charts = (data for item in unit.build.local_charts.values() for data in item.list_contents())
+    manifests = b"\n".join((*(item.data for item in unit.build.resources), *of_charts))
     parts = {"input": Part(origin, unit.digest), "manifests": Part(origin, manifests)}
     return Unrendered("Unit", unit.key[-2], parts, has_models=relevance.has_models(unit.build))
 
@@ -131,13 +173,16 @@ def from_release(release: kserve_chart.Release, installer: Document) -> Unrender
         "values": _to_part(release.collect_unread_values(), installer.origin),
         "settings": _to_part([release.source, release.unknown, settings], installer.origin),
     }
+    name, location = ref_of(installer.obj).name, installer.location
     return Unrendered(
-        "Release",
-        ref_of(installer.obj).name,
-        parts,
-        source="" if release.path else release.source,
-        local_chart=os.path.basename(os.path.normpath(release.path)) if release.path else "",
+        "Release", name, parts, release.source, location=location, cluster=installer.cluster
     )
+
+
+def from_unknown_values(deployer: Deployer, names: list[str], origin: Origin) -> Unrendered:
+    """Describe the Secrets and ConfigMaps whose values a chart with models was rendered without."""
+    parts = {"settings": _to_part(names, origin)}
+    return Unrendered("Release", deployer.name, parts, has_models=True)
 
 
 def from_deployer(deployer: Deployer, origin: Origin) -> Unrendered:
@@ -171,7 +216,9 @@ def from_build(unit: Unit, origin: Origin) -> Iterator[Unrendered]:
         if not (_is_config_patch(patch) or _is_local_patch(patch, local))
     ]
     if build.remote:
-        source = ", ".join(dict.fromkeys(build.remote))
+        # What a base installs also shows in the names of the objects that are patched.
+        targets = (get_text(target, "name") for target, _ in dropped)
+        source = ", ".join(dict.fromkeys((*build.remote, *targets)))
         parts = {"settings": _to_part([build.remote, dropped], origin)}
         yield Unrendered("Remote", name, parts, source=source)
     for release in build.releases:
@@ -198,36 +245,18 @@ def _is_values(name: str) -> bool:
     return "values" in name and "templates/" not in name
 
 
-def _find_outermost(name: str, charts: Collection[str]) -> str | None:
+def _is_in_chart(name: str, homes: Collection[str]) -> bool:
+    """Return whether a file is beside a Chart.yaml, or in one of the folders that Helm reads."""
     steps = name.split("/")
-    parents = ("/".join(steps[:depth]) for depth in range(len(steps)))
-    return next((parent for parent in parents if parent in charts), None)
-
-
-def _read_chart(
-    chart: str, members: Mapping[str, Mapping[str, Part]], loose: Mapping[str, Part]
-) -> Unrendered:
-    """Collect what decides a chart's output, including the local charts that it depends on."""
-    path = os.path.join(chart, "Chart.yaml")
-    manifest = members[chart][path]
-    fields = values.parse_mapping(manifest.data)
-    dependencies = get_list(fields, "dependencies")
-    files = dict(members[chart])
-    for url in (get_text(item, "repository") for item in dependencies):
-        if url.startswith("file://"):
-            files |= members.get(os.path.normpath(os.path.join(chart, url[len("file://") :])), {})
-    if len(members) == 1:  # then no other chart can be meant
-        files |= {name: part for name, part in loose.items() if "values" in name}
-    parts = {
-        name: part
-        for name, part in _make_relative(files, chart).items()
-        if _CHART_CONTENT.search(name) and not _CHART_EXTRAS.search(name)
-    }
-    parts["Chart.yaml"] = _to_part([fields.get(key) for key in _CHART_FIELDS], manifest.origin)
-    source = " ".join(
-        get_text(item, key) for item in dependencies for key in ("name", "repository")
+    return any(
+        "/".join(steps[:depth]) in homes
+        and (depth == len(steps) - 1 or steps[depth] in _CHART_FOLDERS)
+        for depth in range(len(steps))
     )
-    return Unrendered("Chart", os.path.basename(chart) or get_text(fields, "name"), parts, source)
+
+
+def _describe_dependency(dependency: Raw) -> str:
+    return " ".join(get_text(dependency, key) for key in ("name", "repository"))
 
 
 def _make_relative(parts: Mapping[str, Part], directory: str) -> dict[str, Part]:

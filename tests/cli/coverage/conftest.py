@@ -1,1 +1,1 @@
-from tests.cli.repository.conftest import builder, repository  # noqa: F401
+from tests.cli.repository.conftest import builder, each_helm, helm, repository  # noqa: F401

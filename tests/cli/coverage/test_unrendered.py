@@ -1,4 +1,4 @@
-"""A change to a chart, a template or remote manifests is reported if a model may be in it."""
+"""A change to input that cannot be rendered is reported if a model may be in it."""
 
 from pathlib import Path
 
@@ -100,7 +100,7 @@ def test_a_change_that_may_affect_a_model_is_not_checked(files, path):
     head, _, tail = text.rpartition("1")
     Path(path).write_text(f"{head}2{tail}")
     (message,) = list_unchecked()
-    assert f"change to {'app.yaml' if path.startswith('envs') else path} is" in message
+    assert f"change to {path} is" in message
 
 
 @pytest.mark.parametrize(

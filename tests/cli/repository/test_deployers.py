@@ -104,10 +104,10 @@ def test_a_followed_deployer_is_not_called_ignored_and_a_misspelled_path_is_repo
     paths = {"oak": "./apps/oak", "typo": "./apps/oka", "foreign": "./deploy/prod"}
     write({f"cluster/{name}.yaml": flux(name, path) for name, path in paths.items()})
     write({"apps/oak/oak.yaml": ksvc(namespace="lab")})
-    notices = run("check", *ALL).err
-    assert "cluster/typo.yaml:1: the path ./apps/oka is not in the repository" in notices
-    assert notices.count("is not in the repository") == 1
-    assert "is ignored" not in notices
+    done = run("check", *ALL)
+    assert "cluster/typo.yaml:1) the path ./apps/oka is not in the repository" in done.out
+    assert done.out.count("IC1760") == 1
+    assert "is ignored" not in done.err
     assert "is ignored" in run("check", "-f", "cluster").err
 
 

@@ -1,7 +1,5 @@
 """-R builds kustomizations without trusting them."""
 
-import os
-import shutil
 from pathlib import Path
 
 import pytest
@@ -163,13 +161,9 @@ def test_a_broken_kustomization_without_routes_stops_nothing():
 
 
 @needs_kustomize
+@pytest.mark.usefixtures("helm")
 @pytest.mark.parametrize("source", [("-k", "."), ALL])
-def test_charts_are_rendered_on_request(source, tmp_path, monkeypatch):
-    if not shutil.which("helm"):
-        script = '#!/bin/sh\n[ "$1" = version ] && echo v3.17.0 && exit\ncat "$3"/templates/*\n'
-        write({tmp_path / "bin/helm": script})
-        (tmp_path / "bin/helm").chmod(0o755)
-        monkeypatch.setenv("PATH", f"{tmp_path / 'bin'}:{os.environ['PATH']}")
+def test_the_charts_of_a_kustomization_are_rendered(source):
     chart = {"name": "oak", "releaseName": "oak"}
     write(
         {
@@ -179,7 +173,10 @@ def test_charts_are_rendered_on_request(source, tmp_path, monkeypatch):
             "kustomization.yaml": {"helmCharts": [chart]},
         }
     )
-    assert "--enable-helm" in run("check", *source).err
+    if source == ALL:
+        assert list_hosts() == {"oak.lab.example.com"}
+    else:
+        assert "--enable-helm" in run("check", *source).err
     assert list_hosts(*source, "--enable-helm") == {"oak.lab.example.com"}
     write({"kustomization.yaml": {"helmCharts": [chart | {"releaseName": "--post-renderer=x"}]}})
     assert "would reach Helm as an option" in run("check", *source, "--enable-helm").err

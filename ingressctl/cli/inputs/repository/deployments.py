@@ -3,36 +3,46 @@
 from __future__ import annotations
 
 import os
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass, field, replace
 from functools import cached_property
 from pathlib import Path
 
-from ingressctl.api.refs import kind_of, ref_of
+from ingressctl.api.refs import Ref, kind_of, ref_of
 from ingressctl.cli.exit_status import CommandError
 from ingressctl.cli.inputs.loaded_manifests import LoadedManifests
 from ingressctl.cli.inputs.repository.rendering import Renderer
 from ingressctl.cli.output import progress
-from ingressctl.core.kinds import ARGO_APPLICATION, ARGO_APPLICATION_SET, CONFIG_MAP
-from ingressctl.core.results.outcome import Origin
-from ingressctl.plan.manifests import folder_filter, loader
+from ingressctl.core.finding_codes import codes
+from ingressctl.core.kinds import (
+    ARGO_APPLICATION,
+    ARGO_APPLICATION_SET,
+    CONFIG_MAP,
+    FLUX_KUSTOMIZATION,
+)
+from ingressctl.core.results.outcome import Finding, Origin
+from ingressctl.plan.manifests import folder_filter, kserve_chart
 from ingressctl.plan.manifests.loader import Diagnostic, Document
-from ingressctl.plan.manifests.values import iter_objects
+from ingressctl.plan.manifests.values import get_list, get_mapping, get_text, iter_objects
 from ingressctl.plan.manifests.variables import Substitution
 from ingressctl.plan.repository import (
     application_sets,
     deployed_paths,
     deployers,
+    relevance,
     source_repositories,
     unrendered,
 )
 from ingressctl.plan.repository.application_sets import Generated
+from ingressctl.plan.repository.deployed_paths import DeployedPath
 from ingressctl.plan.repository.deployers import Deployer
 from ingressctl.plan.repository.layout import Unit
 
 MAX_DEPLOYERS = 10_000
 MAX_PROCESSES = 8
+
+_PATH_DEPLOYERS = (FLUX_KUSTOMIZATION, ARGO_APPLICATION, ARGO_APPLICATION_SET)
 
 
 @dataclass
@@ -41,12 +51,21 @@ class Deployments:
 
     files: Mapping[str, str]
     renderer: Renderer
-    managed: set[str] = field(default_factory=set)
-    """The directories whose deployer is inside them and changes nothing, like Flux's bootstrap."""
+    tops: Sequence[Unit]
+    """The units of the input folders."""
+    known_paths: Collection[str] = ()
+    """The paths that deployers read in the baseline, which shows that they mean this repository."""
+    paths: set[str] = field(default_factory=set)
+    """The paths that were followed, as their deployers spell them."""
+    managed: dict[Unit, list[Unit]] = field(default_factory=dict)
+    """The tops that a unit deploys unchanged from around itself, as Flux's bootstrap does."""
     excluded: list[str] = field(default_factory=list)
     """The directories that an ApplicationSet excludes."""
     _rendered: dict[Unit, LoadedManifests] = field(default_factory=dict)
     _children: dict[Unit, list[Unit]] = field(default_factory=dict)
+    _own_paths: dict[Unit, list[tuple[str, str]]] = field(default_factory=dict)
+    _unfollowed: set[Unit] = field(default_factory=set)
+    _config_maps: dict[str, list[tuple[list[str], Mapping[str, str]]]] = field(default_factory=dict)
     _followed: int = 0
 
     def render(self, unit: Unit) -> LoadedManifests:
@@ -56,14 +75,14 @@ class Deployments:
         return self._rendered[unit]
 
     def build_all(self, units: Iterable[Unit]) -> None:
-        """Run kustomize for several units in parallel."""
+        """Run kustomize or Helm for several units in parallel."""
         pending = [unit for unit in units if not (unit.build.is_plain or unit in self._rendered)]
         with ThreadPoolExecutor(min(os.cpu_count() or 1, MAX_PROCESSES)) as pool:
             list(progress.track("Building", pool.map(self.render, pending), len(pending)))
 
     def resolve(self, units: Sequence[Unit]) -> dict[Unit, Unit]:
         """Replace the units that a deployer covers. Map each result to the unit it stems from."""
-        self.build_all(filter(has_deployers, units))
+        self.build_all(filter(self.has_deployers, units))
         below = {top: list(self._walk(top, ())) for top in units}
         reach = {top: _list_covered(below[top]) for top in units}
         covered = {path for top in units for path in reach[top] if path != top.path}
@@ -87,7 +106,7 @@ class Deployments:
             if not unit.deployer and unit.path in child.build.referenced:
                 children = [child]  # it has the other deployers too
                 break
-        if nested := list(filter(has_deployers, children)):
+        if nested := list(filter(self.has_deployers, children)):
             self.build_all(nested)
         for child in children:
             yield child
@@ -96,12 +115,67 @@ class Deployments:
     def list_children(self, unit: Unit) -> list[Unit]:
         """Return the units that the deployers among a unit's objects deploy."""
         if unit not in self._children:
-            self._children[unit] = list(self._iter_children(unit)) if has_deployers(unit) else []
+            self._children[unit] = (
+                list(self._iter_children(unit)) if self.has_deployers(unit) else []
+            )
         return self._children[unit]
+
+    def has_deployers(self, unit: Unit) -> bool:
+        """Return whether a unit's files may contain a deployer that reads this repository."""
+        build = unit.build
+        of_charts = (
+            data for chart in build.local_charts.values() for data in chart.list_contents()
+        )
+        contents = [*(item.data for item in build.resources), *of_charts]
+        if any(map(deployers.is_mentioned, contents)):
+            return True
+        paths = {
+            path
+            for data in (*contents, *build.files.values())
+            for path in deployers.list_chart_paths(data)
+        }
+        return any(map(self._may_be_local_chart, paths))
+
+    def _may_be_local_chart(self, path: str) -> bool:
+        deployer, tree = Deployer("", "", path), self.renderer.tree
+        if "$" in path or path in self.known_paths:
+            return True
+        return bool(deployed_paths.locate(deployer, tree)) or deployed_paths.is_misspelled(
+            deployer, tree
+        )
+
+    def list_deployers(self, unit: Unit) -> set[Ref]:
+        """Return the Kustomizations, Applications and ApplicationSets among a unit's objects."""
+        documents = self.render(unit).documents if self.has_deployers(unit) else ()
+        refs = (ref_of(item.obj) for item in documents)
+        return {ref for ref in refs if ref.group_kind in _PATH_DEPLOYERS}
+
+    def list_own_paths(self, unit: Unit) -> list[tuple[str, str]]:
+        """Return the name and directory of each of a unit's deployers that deploys itself."""
+        self.list_children(unit)
+        return self._own_paths.get(unit, [])
+
+    def deploys_paths(self, unit: Unit) -> bool:
+        """Return whether a Kustomization or an Application of a unit reads this repository."""
+        found = (child for child in self.list_children(unit) if child.build.referenced)
+        is_followed = any(item.deployer and not item.deployer.helm_release for item in found)
+        return is_followed or bool(self.list_own_paths(unit))
+
+    def may_hide_deployers(self, unit: Unit) -> bool:
+        """Return whether a unit may deploy paths that are unknown."""
+        if not self.has_deployers(unit):
+            return False
+        self.list_children(unit)
+        loaded = self.render(unit)
+        is_unknown = any(item.form in ("Chart", "Unit") for item in loaded.unrendered)
+        uses_defaults = any(chart.uses_defaults for chart in unit.build.local_charts.values())
+        return is_unknown or uses_defaults or bool(loaded.problems) or unit in self._unfollowed
 
     def _iter_children(self, unit: Unit) -> Iterator[Unit]:
         tree = self.renderer.tree
         paths = {tree.format_path(item.path): item.path for item in unit.build.resources}
+        for chart in unit.build.local_charts.values():
+            paths |= {tree.format_path(path): path for path in chart.paths.values()}
         for document in list(self.render(unit).documents):
             for deployer in self._iter_deployers(document, unit):
                 self._count(document)
@@ -109,7 +183,7 @@ class Deployments:
                 if self._repositories.has(deployer):
                     for item in self._expand_path(deployer, unit, document):
                         yield from self._follow(item, path, unit, document)
-                else:
+                elif deployer.helm_release is None:
                     yield from self._follow_patches(deployer, path, unit)
 
     def _iter_deployers(self, document: Document, unit: Unit) -> Iterator[Deployer]:
@@ -159,7 +233,10 @@ class Deployments:
         pattern = os.path.normpath(application_sets.replace_placeholders(deployer.path))
         roots = () if pattern.startswith("*") else tree.list_roots()
         matches = (application_sets.list_directories(tree, root, pattern) for root in roots)
-        return [replace(deployer, path=name) for name in next(filter(None, matches), [])]
+        names = next(filter(None, matches), [])
+        if not names:
+            self._unfollowed.add(unit)
+        return [replace(deployer, path=name) for name in names]
 
     def _follow(
         self, deployer: Deployer, path: str, parent: Unit, document: Document
@@ -167,41 +244,91 @@ class Deployments:
         tree, notices = self.renderer.tree, self.render(parent).notices
         located = deployed_paths.locate(deployer, tree)
         if located is None:
-            if deployed_paths.is_misspelled(deployer, tree):
-                text = f"the path {deployer.path} is not in the repository, so it is not read"
-                remedy = "correct it, unless it is in another repository"
-                notices.append(Diagnostic(text, remedy, document.origin))
-            yield from self._follow_patches(deployer, path, parent)
+            if self._is_missing(deployer):
+                finding = Finding.of(
+                    codes.DEPLOYED_PATH_MISSING, ref_of(document.obj), directory=deployer.path
+                )
+                self.render(parent).findings.append(replace(finding, origin=document.origin))
+            if deployer.helm_release is None:
+                yield from self._follow_patches(deployer, path, parent)
             return
+        self.paths.add(deployer.path)
         root, directory = located
         here = str(Path.cwd())
         if root == directory and self.files.get(path) == here and not self._repositories.is_remote:
             root = directory = here  # the enclosing Git repository may be an unrelated one
-        if deployer.argo_source is not None:
-            names = tree.list_files(directory)
-            is_chart = os.path.join(directory, "Chart.yaml") in names
-            if is_chart or any(name.endswith(".jsonnet") for name in names):
-                text = "charts and Jsonnet are not rendered, so their objects are unknown"
-                origin, path = document.origin, deployer.path
-                notices.append(Diagnostic(text, "", origin, detail=path, is_routine=True))
+        is_argo = deployer.argo_source is not None
+        if is_argo and any(name.endswith(".jsonnet") for name in tree.list_files(directory)):
+            text = "Jsonnet is not rendered, so its objects are unknown"
+            notice = Diagnostic(text, "", document.origin, detail=deployer.path, is_routine=True)
+            notices.append(notice)
         ignore = self._repositories.ignore_rules.get(deployer.repository, "")
         found = deployed_paths.follow(
             deployer, root, directory, tree, ignore=ignore, enable_helm=self.renderer.enable_helm
         )
         deployer, location = found.deployer, (*found.location, *parent.location)
         substitution = self._find_variables(deployer, parent, location)
+        if deployer.helm_release is not None:
+            self._add_release_values(found, parent, location, document)
         # Other deployers usually read the subdirectories of the root.
-        is_root = root == directory and deployer.argo_source is not None
+        is_root = root == directory and is_argo
         excluded = {name for name in found.excluded if not is_root or os.path.dirname(name) == root}
         changes = (deployer.overlay, deployer.components, deployer.metadata, substitution, excluded)
         has_effect = (any(changes) or deployer.default_namespace) and not deployer.unsupported
-        if folder_filter.is_below(path, {directory}) and not has_effect:
-            self.managed.add(directory)
-            return
-        cluster = deployer.cluster or (parent.cluster if deployer.argo_source is None else "")
+        if path in found.build.referenced and deployer.helm_release is None:
+            self._own_paths.setdefault(parent, []).append((deployer.name, directory))
+            if not has_effect and (tops := self._find_equal_tops(found)) is not None:
+                self.managed.setdefault(parent, []).extend(tops)
+                return
+        cluster = deployer.cluster or ("" if is_argo else parent.cluster)
         yield Unit(
             path, found.build, location, deployer, cluster, substitution, frozenset(excluded)
         )
+
+    def _is_missing(self, deployer: Deployer) -> bool:
+        """Return whether a path that the tree lacks is certainly meant to be in it."""
+        repositories = self._repositories
+        is_own = repositories.is_remote and not repositories.is_other(deployer.repository)
+        return (
+            deployer.path in self.known_paths
+            or (is_own and repositories.identify(deployer.repository) == repositories.own)
+            or deployed_paths.is_misspelled(deployer, self.renderer.tree)
+        )
+
+    def _find_equal_tops(self, found: DeployedPath) -> list[Unit] | None:
+        """Return the tops that consist of a path's files, or None if no such tops exist."""
+        referenced = found.build.referenced
+        tops = [top for top in self.tops if top.path in referenced]
+        covered = {path for top in tops for path in (top.path, *top.build.referenced)}
+        is_equal = referenced <= covered and not (found.build.errors or found.build.local_charts)
+        return tops if is_equal else None
+
+    def _add_release_values(
+        self, found: DeployedPath, parent: Unit, location: tuple[str, ...], document: Document
+    ) -> None:
+        """Give the chart of a HelmRelease the values in the release and in its ConfigMaps."""
+        loaded, obj = self.render(parent), document.obj
+        loaded.local_releases.add((document.origin, ref_of(obj).name))
+        neighbors = [item.obj for item in loaded.documents]
+        for source in get_list(obj.get("spec"), "valuesFrom"):
+            name = get_text(source, "name")
+            if data := self._find_config_map(name, parent, location):
+                metadata = {"name": name}
+                neighbors.append(
+                    {"apiVersion": "v1", "kind": "ConfigMap", "metadata": metadata, "data": data}
+                )
+        (chart,) = found.build.local_charts.values()
+        if release := kserve_chart.read_release(obj, neighbors):
+            chart.add_values(release.values)
+            if release.unknown and relevance.has_models(found.build):
+                text = "the chart is rendered without the values that are not in the repository"
+                detail = ", ".join(release.unknown)
+                loaded.notices.append(Diagnostic(text, "", document.origin, detail=detail))
+                loaded.unrendered.append(
+                    unrendered.from_unknown_values(found.deployer, release.unknown, document.origin)
+                )
+        # The merged values lack the nulls with which a release removes the chart's defaults.
+        chart.add_values(get_mapping(obj, "spec", "values"))
 
     def _follow_patches(self, deployer: Deployer, path: str, parent: Unit) -> Iterator[Unit]:
         """Record a path in another repository, and read its patches for routing ConfigMaps."""
@@ -233,38 +360,38 @@ class Deployments:
         values: dict[str, str] = {}
         is_partial = False
         for kind, name in deployer.variables.sources:
-            siblings = (item.obj for item in self.render(parent).documents)
-            beside = (obj for obj in siblings if ref_of(obj)[1::2] == (kind, name))
-            # Each cluster tends to have its own ConfigMap of that name.
-            candidates = self._config_maps.get(name, ())
-            nearest = max(
-                candidates, key=lambda item: len(set(item[0]) & set(location)), default=None
-            )
-            data = next((obj.get("data") for obj in beside), nearest and nearest[1])
-            if kind == "ConfigMap" and data:
-                values |= data
+            if kind == "ConfigMap" and (data := self._find_config_map(name, parent, location)):
+                values |= {key: get_text(data, key) for key in data}
             else:
                 is_partial = True
         values |= deployer.variables.inline
         is_applied = values or is_partial or deployer.variables.is_always_applied
         return Substitution(values, is_partial) if is_applied else None
 
-    @cached_property
-    def _config_maps(self) -> Mapping[str, list[tuple[list[str], dict[str, str]]]]:
-        """The path components and data of the ConfigMaps in the files, by name."""
-        found: dict[str, list[tuple[list[str], dict[str, str]]]] = {}
-        for path in self.files:
-            data = self.renderer.tree.read(path) or b""
-            for item in loader.parse(data, path).documents if b"ConfigMap" in data else ():
-                if (ref := ref_of(item.obj)).group_kind == CONFIG_MAP:
-                    entry = (path.split(os.sep), item.obj.get("data") or {})
-                    found.setdefault(ref.name, []).append(entry)
-        return found
+    def _find_config_map(
+        self, name: str, parent: Unit, location: tuple[str, ...]
+    ) -> Mapping[str, str]:
+        """Return the data of a ConfigMap beside a deployer, or else of the nearest one."""
+        for item in self.render(parent).documents:
+            if ref_of(item.obj)[1::2] == ("ConfigMap", name):
+                return get_mapping(item.obj, "data")
+        # Each cluster tends to have its own ConfigMap of that name.
+        candidates = self._list_config_maps(name)
+        nearest = max(candidates, key=lambda item: len(set(item[0]) & set(location)), default=None)
+        return nearest[1] if nearest else {}
 
-
-def has_deployers(unit: Unit) -> bool:
-    """Return whether a unit's files may contain a deployer."""
-    return any(deployers.MENTION.search(item.data) for item in unit.build.resources)
+    def _list_config_maps(self, name: str) -> list[tuple[list[str], Mapping[str, str]]]:
+        """Return the path components and data of the files' ConfigMaps with a name."""
+        if name not in self._config_maps:
+            contents = ((path, self.renderer.tree.read(path) or b"") for path in self.files)
+            self._config_maps[name] = [
+                (path.split(os.sep), get_mapping(obj, "data"))
+                for path, data in contents
+                if name.encode() in data and b"ConfigMap" in data
+                for obj in iter_objects(data)
+                if kind_of(obj) == CONFIG_MAP and get_text(obj, "metadata", "name") == name
+            ]
+        return self._config_maps[name]
 
 
 def _identify(unit: Unit) -> tuple[str, str, str]:

@@ -5,14 +5,13 @@ from __future__ import annotations
 import os.path
 import re
 import shutil
-import subprocess
 import tempfile
 from collections.abc import Iterator
-from contextlib import suppress
+from contextlib import ExitStack, suppress
 from functools import lru_cache
-from pathlib import Path
 
 from ingressctl.cli.exit_status import CommandError
+from ingressctl.cli.inputs.repository import helm, programs
 from ingressctl.cli.inputs.repository.trees import WorkTree
 from ingressctl.core.results.outcome import Origin
 from ingressctl.plan.manifests import yaml_parser
@@ -73,10 +72,7 @@ def _build_staged(
     """Cached, because most kustomizations are the same in the baseline and in the input."""
     with tempfile.TemporaryDirectory() as copy:
         try:
-            for name, data in files:
-                path = Path(copy + name)
-                path.parent.mkdir(parents=True, exist_ok=True)
-                path.write_bytes(data)
+            programs.write_files(copy, files)
             arguments = [copy + root, "--load-restrictor", "LoadRestrictionsNone"]
             return _run(program, arguments, "", enable_helm=enable_helm)
         except (OSError, ValueError) as error:
@@ -95,31 +91,32 @@ def _refuse_helm_options(build: Build, where: str) -> None:
 
 
 def _run(program: tuple[str, ...], arguments: list[str], where: str, *, enable_helm: bool) -> bytes:
-    command = [*program, *arguments, *(["--enable-helm"] if enable_helm else [])]
-    # Some kubectl wrappers contact the kubeconfig's cluster, or the pod's, to choose a version.
-    environment = {**os.environ, "KUBECONFIG": os.devnull}
-    environment.pop("KUBERNETES_SERVICE_HOST", None)
+    name = " ".join(program)
     try:
-        result = subprocess.run(
-            command,
-            env=environment,
-            stdin=subprocess.DEVNULL,
-            capture_output=True,
-            timeout=SECONDS,
-            check=False,
-        )
-    except subprocess.TimeoutExpired:
-        raise CommandError.of(
-            f"{' '.join(program)} took more than {SECONDS} s",
-            "run it by hand and pipe the result to -f -",
-            where,
-        ) from None
-    if result.returncode:
-        lines = result.stderr.decode(errors="replace").strip().split("\n")
-        stderr = "; ".join(_shorten(line) for line in lines if not line.startswith("# Warning"))
-        remedy = HELM_REMEDY if "specify --enable-helm" in stderr else "correct the kustomization"
-        raise CommandError.of(f"{' '.join(program)} failed: {stderr}", remedy, where)
-    return result.stdout
+        with ExitStack() as stack:
+            if enable_helm and shutil.which("helm"):
+                arguments = [
+                    *arguments,
+                    f"--helm-command={stack.enter_context(helm.provide_wrapper())}",
+                ]
+            command = [*program, *arguments, *(["--enable-helm"] if enable_helm else [])]
+            result = programs.run(command, seconds=SECONDS)
+    except programs.LimitError as error:
+        remedy = "run it by hand and pipe the result to -f -"
+        raise CommandError.of(f"{name} {error}", remedy, where) from None
+    if result.has_failed:
+        lines = (line for line in result.errors.split("\n") if not line.startswith("# Warning"))
+        stderr = "; ".join(map(_shorten, lines))
+        raise CommandError.of(f"{name} failed: {stderr}", _suggest_fix(stderr), where)
+    return result.output
+
+
+def _suggest_fix(stderr: str) -> str:
+    if "specify --enable-helm" in stderr:
+        return HELM_REMEDY
+    if "unable to run: 'helm" in stderr and not shutil.which("helm"):
+        return "install Helm"
+    return "correct the kustomization"
 
 
 def _shorten(line: str) -> str:

@@ -1,4 +1,4 @@
-"""Read the folders of -R: build the kustomizations that matter, and follow Flux and Argo CD."""
+"""Read the folders of -R: select what is deployed, and build the units that matter."""
 
 from __future__ import annotations
 
@@ -7,78 +7,214 @@ from collections.abc import Collection, Iterator, Mapping
 from dataclasses import replace
 from functools import partial
 
-from ingressctl.cli.inputs.loaded_manifests import LoadedManifests, UnitIndex
-from ingressctl.cli.inputs.repository.deployments import Deployments, has_deployers
+from ingressctl.cli.inputs.loaded_manifests import LoadedManifests, UnitIndex, is_version
+from ingressctl.cli.inputs.repository import roots
+from ingressctl.cli.inputs.repository.deployments import Deployments
 from ingressctl.cli.inputs.repository.rendering import Renderer
 from ingressctl.core.results.outcome import Origin
 from ingressctl.plan.manifests import folder_filter
 from ingressctl.plan.manifests.loader import Diagnostic
-from ingressctl.plan.repository import layout, relevance, unrendered
-from ingressctl.plan.repository.layout import Unit
+from ingressctl.plan.repository import charts, layout, relevance, unrendered
+from ingressctl.plan.repository.layout import ReadSettings, Unit
+from ingressctl.plan.repository.source_files import SourceFiles
 from ingressctl.plan.repository.tree import Tree
-from ingressctl.plan.repository.unrendered import Part
-
-_SAMPLE_DIRECTORIES = frozenset(("doc", "docs", "example", "examples", "sample", "samples"))
+from ingressctl.plan.repository.unrendered import Part, Unrendered
 
 
-def read(
-    files: Mapping[str, str], tree: Tree, baseline: UnitIndex | None, *, enable_helm: bool
-) -> dict[str, LoadedManifests]:
-    """Return what each folder deploys. `files` maps files to folders. Raises CommandError."""
-    found = layout.divide(files, tree, enable_helm=enable_helm)
-    deployments = Deployments(files, Renderer(tree, enable_helm))
-    units = deployments.resolve(found.units)
-    result = {folder: LoadedManifests() for folder in files.values()}
-    used = {path for unit in units for path in unit.build.referenced}
-    is_managed = bool(deployments.managed) or any(unit.deployer for unit in units)
-    undeployed = set(_iter_undeployed(units, deployments))
-    for top in found.units:
-        was_deployed = baseline is not None and top.key in baseline.deployed
-        is_excluded = was_deployed or folder_filter.is_below(top.path, deployments.excluded)
-        if top in undeployed and is_excluded:
-            del units[top]
-        if top not in units and top.path in used:
-            result[files[top.path]].units.deployed.add(top.key)
-        elif top not in units:
-            origin = Origin(tree.format_path(top.path))
-            notice = Diagnostic("skipped, because Flux or Argo CD does not deploy it", "", origin)
-            result[files[top.path]].notices.append(notice)
-    needed = _build_relevant(units, deployments)
-    for unit, top in units.items():
-        is_undeployed = is_managed and unit in undeployed
-        loaded = result[files[top.path]]
-        loaded.units.digests[unit.key] = unit.digest
-        render = partial(_render, unit, deployments, baseline, is_undeployed=is_undeployed)
-        if unit in needed:
-            loaded.extend(render())
-        else:
-            loaded.extend(deployments.renderer.render_installers(unit))
-            loaded.units.unbuilt[unit.key] = render
-    for path in (name for name in found.tool_files if name not in used):
-        result[files[path]].skipped.append(tree.format_path(path))
-    for path in (name for name in found.unlisted if name not in used):
-        result[files[path]].unlisted.append(tree.format_path(path))
-    for folder, loaded in result.items():
-        own = [path for path in files if files[path] == folder]
-        loaded.add_unrendered(_read_sources(folder, own, tree))
-    return result
+class Repository:
+    """One version of the input folders. Until `load`, only the units with deployers are built."""
+
+    def __init__(
+        self,
+        files: Mapping[str, str],
+        tree: Tree,
+        settings: ReadSettings,
+        baseline: UnitIndex | None,
+    ) -> None:
+        """`files` maps files to their folders. Raises CommandError."""
+        self.files, self.tree, self.settings = files, tree, settings
+        self._layout = layout.divide(files, tree, settings)
+        self._names = {_get_name(path, folder) for path, folder in files.items()}
+        if baseline and baseline.is_directory and not is_version(self._names, baseline.names):
+            baseline = None  # the input is only an excerpt
+        self.deployments = Deployments(
+            files,
+            Renderer(tree, settings.enable_helm),
+            self._layout.units,
+            baseline.paths if baseline else (),
+        )
+        self._selection = roots.select(self.deployments, settings.roots, baseline)
+        self.units = {
+            unit: top
+            for unit, top in self._selection.units.items()
+            if not self._is_dropped(unit, baseline)
+        }
+        """The units that are read, each with the unit of the input folders that it stems from."""
+        self._used = {path for unit in self.units for path in unit.build.referenced}
+        self.index = self._build_index()
+
+    def _is_dropped(self, unit: Unit, baseline: UnitIndex | None) -> bool:
+        """Return whether a unit is known to be undeployed, although others may be unknown."""
+        if unit.deployer or unit in self._selection.deployed:
+            return False
+        was_deployed = baseline is not None and unit.key in baseline.deployed
+        return was_deployed or folder_filter.is_below(unit.path, self.deployments.excluded)
+
+    def _build_index(self) -> UnitIndex:
+        """Record how the units were selected, so that a later version is read in the same way."""
+        deployments = self.deployments
+        managed = {top for unit in self.units for top in deployments.managed.get(unit, ())}
+        index = UnitIndex(
+            is_complete=self._selection.is_complete, paths=deployments.paths, names=self._names
+        )
+        for unit, top in self.units.items():
+            if unit.deployer or unit in managed:
+                index.managed_deployers |= deployments.list_deployers(unit)
+            if top not in managed:
+                index.roots.add(top.key)
+        index.deployed = {
+            top.key
+            for top in self._layout.units
+            if top in managed or (top not in self.units and top.path in self._used)
+        }
+        return index
+
+    def load(self, baseline: UnitIndex | None) -> dict[str, LoadedManifests]:
+        """Return what each folder deploys. What is broken in the `baseline` too is no error."""
+        files, tree, deployments = self.files, self.tree, self.deployments
+        result = {folder: LoadedManifests() for folder in files.values()}
+        for top in self._layout.units:
+            if top not in self.units and top.path not in self._used:
+                result[files[top.path]].notices += self._report_undeployed(top)
+        needed = _build_relevant(self.units, deployments)
+        for unit, top in self.units.items():
+            loaded = result[files[top.path]]
+            loaded.units.digests[unit.key] = unit.digest
+            render = partial(self._render, unit, baseline)
+            if unit in needed:
+                loaded.extend(render())
+            else:
+                loaded.extend(deployments.renderer.render_installers(unit))
+                loaded.units.unbuilt[unit.key] = render
+        for path in (name for name in self._layout.tool_files if name not in self._used):
+            result[files[path]].skipped.append(tree.format_path(path))
+        for path in (name for name in self._layout.unlisted if name not in self._used):
+            result[files[path]].unlisted.append(tree.format_path(path))
+        for folder, loaded in result.items():
+            self._add_other_files(folder, loaded)
+            loaded.units.update(self.index)
+        return result
+
+    def list_unrendered(self) -> list[Unrendered]:
+        """Return the templates and values, as `load` would, without building any unit."""
+        found: list[Unrendered] = []
+        for folder in dict.fromkeys(self.files.values()):
+            parts = {
+                _get_name(path, folder): part for path, part in self._list_files(folder).items()
+            }
+            skipped = {
+                _get_name(path, folder)
+                for path in self._layout.tool_files
+                if path not in self._used
+            }
+            skipped.update(name for name, part in parts.items() if b"\nsops:" in part.data)
+            skipped.update(
+                _get_name(unit.path, folder)
+                for unit in self.units
+                if unit.is_single_file and self.deployments.render(unit).skipped
+            )
+            found += unrendered.survey(parts, skipped)
+        return [*found, *self._iter_unused_values(list(self.files))]
+
+    def _list_files(self, folder: str) -> dict[str, Part]:
+        """Return a folder's manifests and templates by path, without those that are undeployed."""
+        manifests = (path for path, own in self.files.items() if own == folder)
+        templates = (
+            path for path in self.tree.list_files(folder) if path.endswith(unrendered.SUFFIXES)
+        )
+        paths = [*manifests, *templates]
+        if self._selection.is_complete:
+            # Argo CD runs the Jsonnet in a path, which can import libraries from anywhere.
+            directories = {unit.build.directory for unit in self.units if unit.deployer}
+            paths = [
+                path
+                for path in paths
+                if path in self._used
+                or path.endswith(".libsonnet")
+                or folder_filter.is_below(path, directories)
+            ]
+        return {
+            path: Part(Origin(self.tree.format_path(path)), self.tree.read(path) or b"")
+            for path in paths
+        }
+
+    def _add_other_files(self, folder: str, loaded: LoadedManifests) -> None:
+        parts = self._list_files(folder)
+        loaded.add_unrendered({_get_name(path, folder): part for path, part in parts.items()})
+        own = [path for path in self.files if self.files[path] == folder]
+        loaded.names.update(_get_name(path, folder) for path in own)
+        loaded.unrendered += self._iter_unused_values(own)
+        units = [unit for unit, top in self.units.items() if self.files[top.path] == folder]
+        loaded.sources.append(SourceFiles(self.tree, folder, [*own, *parts], units))
+
+    def _iter_unused_values(self, paths: list[str]) -> Iterator[Unrendered]:
+        """Yield the values files that no release names, if a chart with models has no release."""
+        found = [
+            chart
+            for unit in self.units
+            for chart in unit.build.local_charts.values()
+            if chart.uses_defaults and relevance.has_models(unit.build)
+        ]
+        named = {
+            path
+            for unit in self.units
+            for chart in unit.build.local_charts.values()
+            for path in chart.value_files
+        }
+        candidates = {
+            path: Part(Origin(self.tree.format_path(path)), self.tree.read(path) or b"")
+            for path in (paths if found else ())
+            if path not in named and charts.may_be_values(path, self.files[path], self.tree)
+        }
+        for chart in found:
+            yield from unrendered.from_unused_values(chart, candidates)
+
+    def _report_undeployed(self, top: Unit) -> Iterator[Diagnostic]:
+        contents = (*top.build.list_contents(), *(item.data for item in top.build.resources))
+        if any(map(folder_filter.mentions_routing, contents)):
+            text = "skipped, because Flux or Argo CD does not deploy it"
+            remedy = "if it is deployed in another way, declare it as a root"
+            yield Diagnostic(text, remedy, Origin(self.tree.format_path(top.path)))
+
+    def _render(self, unit: Unit, baseline: UnitIndex | None) -> LoadedManifests:
+        """Return a unit's objects. Its problems are errors if the change can have caused them."""
+        loaded, deployed = self.deployments.render(unit), self._selection.deployed
+        loaded.units.built.add(unit.key)
+        loaded.unrendered = [
+            replace(item, location=unit.location, cluster=item.cluster or unit.cluster)
+            for item in loaded.unrendered
+        ]
+        is_undeployed = bool(deployed) and unit not in deployed and not unit.deployer
+        if is_undeployed:
+            loaded.documents = [replace(item, is_undeployed=True) for item in loaded.documents]
+        if chart := loaded.units.charts.get(unit.key):
+            chart.documents = loaded.documents
+        if not loaded.problems:
+            return loaded
+        loaded.units.broken[unit.key] = loaded.problems
+        if unit not in deployed and not roots.SAMPLE_DIRECTORIES.isdisjoint(unit.location):
+            _excuse(loaded, "nothing deploys it")
+            return loaded
+        self.deployments.renderer.mark_unknown(unit, loaded)
+        if is_undeployed:
+            _excuse(loaded, "nothing is known to deploy it")
+        elif baseline is not None and _was_broken(unit, loaded, baseline):
+            _excuse(loaded, "it was already broken")
+        return loaded
 
 
-def _read_sources(folder: str, manifests: list[str], tree: Tree) -> dict[str, Part]:
-    """Return a folder's manifests, and the files from which other tools generate manifests."""
-    others = (path for path in tree.list_files(folder) if path.endswith(unrendered.SUFFIXES))
-    return {
-        os.path.relpath(path, folder): Part(Origin(tree.format_path(path)), tree.read(path) or b"")
-        for path in (*manifests, *others)
-    }
-
-
-def _iter_undeployed(units: Collection[Unit], deployments: Deployments) -> Iterator[Unit]:
-    """Yield the units that neither come from a deployer nor contain one."""
-    for unit in units:
-        is_entry = has_deployers(unit) or folder_filter.is_below(unit.path, deployments.managed)
-        if not (unit.deployer or is_entry):
-            yield unit
+def _get_name(path: str, folder: str) -> str:
+    return path.removeprefix(os.path.join(folder, ""))
 
 
 def _build_relevant(units: Collection[Unit], deployments: Deployments) -> set[Unit]:
@@ -98,31 +234,17 @@ def _build_relevant(units: Collection[Unit], deployments: Deployments) -> set[Un
     return needed.union(related)
 
 
-def _render(
-    unit: Unit, deployments: Deployments, baseline: UnitIndex | None, *, is_undeployed: bool
-) -> LoadedManifests:
-    """Return a unit's objects. Its problems are warnings unless the change can have caused them."""
-    loaded = deployments.render(unit)
-    loaded.units.built.add(unit.key)
-    if is_undeployed:
-        loaded.documents = [replace(item, is_undeployed=True) for item in loaded.documents]
-    if not loaded.problems:
-        return loaded
-    loaded.units.broken[unit.key] = loaded.problems
-    deployments.renderer.mark_unknown(unit, loaded)
-    has_failed = unit.key in loaded.units.failed
-    is_sample = not (unit.deployer or _SAMPLE_DIRECTORIES.isdisjoint(unit.location))
-    is_excused, reason = is_undeployed or is_sample, "nothing deploys it"
-    if baseline is not None and not is_excused:
-        causes = {item.cause for item in baseline.broken.get(unit.key, ())}
-        is_same = causes.issuperset(item.cause for item in loaded.problems)
-        is_excused = is_same or (has_failed and unit.key in baseline.failed)
-        reason = "it was already broken"
-    if is_excused:
-        text = f"skipped because {reason}, so its objects are unknown"
-        loaded.warnings += (
-            Diagnostic(text, item.remedy, Origin(item.where), detail=item.cause)
-            for item in loaded.problems
-        )
-        loaded.problems = []
-    return loaded
+def _was_broken(unit: Unit, loaded: LoadedManifests, baseline: UnitIndex) -> bool:
+    causes = {item.cause for item in baseline.broken.get(unit.key, ())}
+    is_same = causes.issuperset(item.cause for item in loaded.problems)
+    return is_same or (unit.key in loaded.units.failed and unit.key in baseline.failed)
+
+
+def _excuse(loaded: LoadedManifests, reason: str) -> None:
+    """Turn a unit's problems into warnings."""
+    text = f"skipped because {reason}, so its objects are unknown"
+    loaded.warnings += (
+        Diagnostic(text, item.remedy, Origin(item.where), detail=item.cause)
+        for item in loaded.problems
+    )
+    loaded.problems = []

@@ -7,15 +7,14 @@ import re
 from collections.abc import Iterator
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
-from functools import partial
+from functools import lru_cache, partial
 
 from ingressctl.api.refs import Raw, annotations_of, ref_of
 from ingressctl.cli.exit_status import CommandError, Problem
-from ingressctl.cli.inputs.loaded_manifests import LoadedManifests
-from ingressctl.cli.inputs.repository import kustomize
+from ingressctl.cli.inputs.loaded_manifests import LoadedManifests, RenderedChart
+from ingressctl.cli.inputs.repository import helm, kustomize
 from ingressctl.core.results.outcome import Origin
 from ingressctl.plan.manifests import (
-    encoding,
     folder_filter,
     kserve_chart,
     loader,
@@ -25,14 +24,19 @@ from ingressctl.plan.manifests import (
     yaml_size,
 )
 from ingressctl.plan.manifests.loader import Diagnostic, Document
-from ingressctl.plan.repository import deployers, relevance, unrendered
-from ingressctl.plan.repository.kustomization import Build
+from ingressctl.plan.repository import charts, deployers, relevance, unrendered
+from ingressctl.plan.repository.charts import Chart
+from ingressctl.plan.repository.kustomization import Build, Resource
 from ingressctl.plan.repository.layout import Unit
 from ingressctl.plan.repository.tree import Tree
 
 _ORIGIN_ANNOTATION = "config.kubernetes.io/origin"
 _ORIGIN_PATH = re.compile(rb"config\.kubernetes\.io/origin: \|\n +path: (.+)")
-_KIND_AND_NAME = re.compile(rb"^kind: (.+)$(?s:.*?)^metadata:$(?s:.*?)^  name: (.+)$", re.MULTILINE)
+_TEMPLATE_PATH = re.compile(rb"^# Source: [^/\n]*/(.+)$", re.MULTILINE)
+_CONTENT_LINE = re.compile(rb"^[^\s#-]", re.MULTILINE)
+_KIND_AND_NAME = re.compile(
+    rb"^kind: (.+)$(?s:.*?)^metadata:\n(?:(?:[ #].*)?\n)*?  name: (.+)$", re.MULTILINE
+)
 
 
 @dataclass(slots=True)
@@ -42,7 +46,6 @@ class Renderer:
     tree: Tree
     enable_helm: bool
     program: tuple[str, ...] = field(default_factory=kustomize.find_program)
-    _lines: dict[str, dict[tuple[str, str], int]] = field(default_factory=dict)
 
     def render(self, unit: Unit) -> LoadedManifests:
         """Return the objects of a unit, and the problems with it."""
@@ -101,11 +104,76 @@ class Renderer:
         build = unit.build
         if build.errors:
             raise CommandError.of(build.errors[0], "correct the kustomization")
+        if build.local_charts and not build.kustomizations:
+            self._add_chart(unit, loaded)
+            return
+        if build.local_charts:
+            unit = replace(unit, build=self._include_charts(unit, loaded))
         if build.is_plain or not self._add_built(unit, loaded):
-            for path, data, namespace in build.resources:
+            for path, data, namespace in unit.build.resources:
                 prepare = partial(_prepare, unit, namespace) if build.kustomizations else None
-                name = self.tree.format_path(path)
-                loaded.add_file(data, name, in_directory=True, prepare=prepare)
+                name = self.tree.format_path(unit.path if path in build.local_charts else path)
+                loaded.add_file(
+                    data, name, in_directory=True, is_built=_is_built(unit), prepare=prepare
+                )
+
+    def _add_chart(self, unit: Unit, loaded: LoadedManifests) -> None:
+        """Add the objects of a unit that is one chart, each with its template as the origin."""
+        (chart,) = unit.build.local_charts.values()
+        rendered = self._render_chart(chart, unit, loaded)
+        found, origin = LoadedManifests(), self._to_origin(unit.path)
+        for chunk, _ in yaml_size.split_documents(rendered.output):
+            if template := _TEMPLATE_PATH.search(chunk):
+                path = chart.paths.get(os.fsdecode(template[1]), unit.path)
+                origin = Origin(self.tree.format_path(path), 1)
+            self._add_chunk(chunk, origin, unit, found)
+        reason = rendered.error
+        if found.problems and chart.uses_defaults:  # its real values may well be valid
+            reason = f"its default values yield an invalid object: {found.problems[0].cause}"
+            self._mark_unrendered(chart, reason, unit, loaded)
+        if not reason:
+            loaded.extend(found)
+        describe = partial(self._describe_chart, chart, reason, unit)
+        loaded.units.charts[unit.key] = RenderedChart(bool(reason), chart.uses_defaults, describe)
+
+    def _include_charts(self, unit: Unit, loaded: LoadedManifests) -> Build:
+        """Return a unit's build with the output of its charts among the resources."""
+        build = unit.build
+        files, resources, missing = dict(build.files), list(build.resources), list(build.charts)
+        for path, chart in build.local_charts.items():
+            rendered = self._render_chart(chart, unit, loaded)
+            files[path] = rendered.output
+            resources.append(Resource(path, rendered.output, ""))
+            if rendered.error or chart.remote:
+                missing.append(chart.name)
+        return replace(build, files=files, resources=resources, charts=missing)
+
+    def _render_chart(self, chart: Chart, unit: Unit, loaded: LoadedManifests) -> helm.Rendered:
+        """Run Helm, and record what stays unknown."""
+        rendered = helm.render(chart, may_download=self.enable_helm)
+        if rendered.error:
+            self._mark_unrendered(chart, rendered.error, unit, loaded)
+        elif chart.remote and not self.enable_helm:
+            left_out = list(unrendered.from_dependencies(chart, self._to_origin))
+            loaded.unrendered += left_out
+            text = "remote dependencies are not fetched, so their objects are unknown"
+            origin, names = self._to_origin(unit.path), ", ".join(item.name for item in left_out)
+            loaded.notices.append(Diagnostic(text, kustomize.HELM_REMEDY, origin, detail=names))
+        return rendered
+
+    def _mark_unrendered(
+        self, chart: Chart, reason: str, unit: Unit, loaded: LoadedManifests
+    ) -> None:
+        loaded.unrendered.append(self._describe_chart(chart, reason, unit))
+        origin = self._to_origin(os.path.join(chart.directory, charts.MANIFEST))
+        text = "a chart is not rendered, so its objects are unknown"
+        loaded.notices.append(Diagnostic(text, "", origin, detail=reason, is_routine=True))
+
+    def _describe_chart(self, chart: Chart, reason: str, unit: Unit) -> unrendered.Unrendered:
+        return unrendered.from_chart(chart, reason, self._to_origin, self._to_origin(unit.path))
+
+    def _to_origin(self, path: str) -> Origin:
+        return Origin(self.tree.format_path(path))
 
     def _drop_unplaced(self, unit: Unit, loaded: LoadedManifests) -> None:
         """Leave out the objects that get their namespace from an unknown parameter."""
@@ -137,21 +205,25 @@ class Renderer:
                 loaded.unrendered.append(unrendered.from_patches(unit, origin))
             return bool(self.program)
         for chunk, _ in yaml_size.split_documents(output):
-            origin = self._locate(chunk, unit, loaded)
-            parsed = loader.parse(
-                chunk,
-                origin.file,
-                prepare=partial(_prepare, unit, ""),
-                is_optional=folder_filter.is_optional,
-            )
-            loaded.documents += (replace(item, origin=origin) for item in parsed.documents)
-            loaded.notices += (replace(item, origin=origin) for item in parsed.notices)
-            where = f"{origin}, as built by {self.tree.format_path(unit.path)}"
-            loaded.problems += (
-                Problem(item.text, item.remedy, f"{where}: {item.path}".removesuffix(": "))
-                for item in parsed.errors
-            )
+            self._add_chunk(chunk, self._locate(chunk, unit, loaded), unit, loaded)
         return True
+
+    def _add_chunk(self, chunk: bytes, origin: Origin, unit: Unit, loaded: LoadedManifests) -> None:
+        """Add one document of a program's output. Those of Helm may have only comments."""
+        parsed = loader.parse(
+            chunk,
+            origin.file,
+            prepare=partial(_prepare, unit, ""),
+            is_optional=folder_filter.is_optional,
+        )
+        loaded.documents += (replace(item, origin=origin) for item in parsed.documents)
+        loaded.notices += (replace(item, origin=origin) for item in parsed.notices)
+        where = f"{origin}, as built by {self.tree.format_path(unit.path)}"
+        loaded.problems += (
+            Problem(item.text, item.remedy, f"{where}: {item.path}".removesuffix(": "))
+            for item in parsed.errors
+            if item.text != loader.EMPTY_FILE_MESSAGE
+        )
 
     def _locate(self, chunk: bytes, unit: Unit, loaded: LoadedManifests) -> Origin:
         """Return where a built object is defined, or else the unit's own file."""
@@ -161,25 +233,42 @@ class Renderer:
         data = unit.build.files.get(path)
         if data is None or identity is None or ".inline-" in name:
             return Origin(self.tree.format_path(unit.path))
-        if path not in self._lines:
-            self._lines[path] = {(ref[1], ref[3]): line for ref, line in _iter_lines(data)}
         kind, built = (os.fsdecode(text) for text in identity.groups())
-        lines = self._lines[path]
+        lines = _map_lines(data)
         renamed = (line for key, line in lines.items() if key[0] == kind and key[1] in built)
         loaded.texts[self.tree.format_path(path)] = data
         return Origin(self.tree.format_path(path), lines.get((kind, built)) or next(renamed, 1))
 
 
-def _iter_objects(data: bytes) -> Iterator[tuple[Raw, int]]:
-    with suppress(yaml_parser.YamlError):
-        for item in yaml_parser.load(encoding.to_utf8(data)):
-            match item.value:
-                case {"kind": str(), "metadata": {"name": str()}}:
-                    yield item.value, item.line
+def _is_built(unit: Unit) -> bool:
+    """Return whether kustomize reads a unit's files when it is deployed, as it does in Flux."""
+    if unit.deployer is None:
+        return bool(unit.build.kustomizations)
+    names = map(os.path.basename, unit.build.referenced)
+    has_kustomization = any(name in folder_filter.KUSTOMIZATIONS for name in names)
+    return has_kustomization or unit.deployer.argo_source is None
 
 
-def _iter_lines(data: bytes) -> Iterator[tuple[tuple[str, ...], int]]:
-    return ((ref_of(obj), line) for obj, line in _iter_objects(data))
+@lru_cache(maxsize=4096)
+def _map_lines(data: bytes) -> dict[tuple[str, str], int]:
+    """Return the first line of each object in a file, by its kind and name."""
+    lines = {}
+    for chunk, offset in yaml_size.split_documents(data):
+        if identity := _KIND_AND_NAME.search(chunk):  # the usual layout needs no parser
+            kind, name = (
+                os.fsdecode(text).partition(" #")[0].strip("\"' \r") for text in identity.groups()
+            )
+            first = _CONTENT_LINE.search(chunk)
+            lines[kind, name] = offset + 1 + chunk.count(b"\n", 0, first.start() if first else 0)
+            continue
+        with suppress(yaml_parser.YamlError):
+            for item in yaml_parser.load(chunk):
+                key = (
+                    values.get_text(item.value, "kind"),
+                    values.get_text(item.value, "metadata", "name"),
+                )
+                lines[key] = offset + item.line
+    return lines
 
 
 def _is_valid_installer(obj: Raw) -> bool:
@@ -246,7 +335,7 @@ def _report_placeholders(documents: list[Document]) -> Iterator[Diagnostic]:
 def _report_left_out(build: Build, origin: Origin) -> Iterator[Diagnostic]:
     for names, text, remedy in (
         (build.remote, "remote bases are not fetched", "use -k to fetch them"),
-        (build.charts, "charts are not rendered", kustomize.HELM_REMEDY),
+        (build.charts, "remote charts are not rendered", kustomize.HELM_REMEDY),
         (build.plugins, "plugins are not run", ""),
     ):
         if names:

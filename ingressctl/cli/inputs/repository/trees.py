@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import os
 from bisect import bisect_left
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from functools import cached_property
 from pathlib import Path, PurePath, PurePosixPath
@@ -22,7 +22,7 @@ class WorkTree:
     def __init__(self, folders: Iterable[str], known: Mapping[str, bytes]) -> None:
         """`known` has the files that the user passed, wherever their links lead."""
         self._names = {os.path.abspath(name): name for name in folders}
-        self._roots = {folder: _find_git_root(folder) for folder in self._names}
+        self._roots = {folder: find_git_root(folder) for folder in self._names}
         self._files: dict[str, bytes | None] = dict(known)
         self._listings: dict[str, list[str]] = {}
 
@@ -43,16 +43,27 @@ class WorkTree:
         )
 
     def list_files(self, directory: str) -> Sequence[str]:
-        """Return the files in and below a directory, without following links to directories."""
+        """Return the files in and below a directory."""
         if not (os.path.isdir(directory) and self._is_inside(directory)):
             return []
         if directory not in self._listings:
-            paths: list[str] = []
-            for parent, children, names in os.walk(directory):
-                children[:] = (name for name in children if name != ".git")
-                paths += (os.path.join(parent, name) for name in names)
-            self._listings[directory] = sorted(paths)
+            self._listings[directory] = sorted(self._walk(directory, ()))
         return self._listings[directory]
+
+    def _walk(self, directory: str, parents: tuple[str, ...]) -> Iterator[str]:
+        """Yield files like a commit does, which follows the links that stay inside it."""
+        parents = (*parents, os.path.realpath(directory))
+        with suppress(OSError), os.scandir(directory) as entries:
+            for entry in entries:
+                if entry.is_symlink() and not self._may_follow(entry.path, parents):
+                    continue
+                if not entry.is_dir():
+                    yield entry.path
+                elif entry.name != ".git":
+                    yield from self._walk(entry.path, parents)
+
+    def _may_follow(self, link: str, parents: tuple[str, ...]) -> bool:
+        return not describe_bad_link(link, "", parents) and self._is_inside(link)
 
     def list_remotes(self) -> Sequence[str]:
         """Return the URLs of the Git remotes."""
@@ -73,7 +84,25 @@ class WorkTree:
         return path if all(map(os.path.isabs, self._names.values())) else os.path.relpath(path)
 
 
-def _find_git_root(folder: str) -> str:
+def describe_bad_link(path: str, root: str, parents: Iterable[str]) -> str:
+    """Return why a path is a symbolic link that must not be followed, or "".
+
+    `parents` are the real paths of the directories through which it was reached.
+    """
+    if not os.path.islink(path):
+        return ""
+    if not os.path.exists(path):
+        return "its target does not exist"
+    target = os.path.realpath(path)
+    if root and not PurePath(target).is_relative_to(os.path.realpath(root)):
+        return "it leaves the repository"
+    if any(PurePath(parent).is_relative_to(target) for parent in parents):
+        return "it leads to a parent directory"
+    return ""
+
+
+def find_git_root(folder: str) -> str:
+    """Return the root of the Git repository that contains a folder, or ""."""
     candidates = (Path(folder), *Path(folder).parents)
     return next((str(item) for item in candidates if os.path.lexists(item / ".git")), "")
 

@@ -18,6 +18,7 @@ def align(base: LoadedManifests, current: LoadedManifests) -> None:
         for key in sorted(loaded.units.unbuilt):
             if key in other.units.built or _is_changed(key, loaded, other):
                 loaded.extend(loaded.units.unbuilt.pop(key)())
+    _align_charts(base, current)
     # The baseline cannot be corrected, and the change that repairs it must be able to pass.
     reported = {item for key in current.units.broken for item in base.units.broken.get(key, ())}
     current.notices += (
@@ -25,6 +26,17 @@ def align(base: LoadedManifests, current: LoadedManifests) -> None:
         for item in base.problems
         if item not in reported
     )
+
+
+def _align_charts(base: LoadedManifests, current: LoadedManifests) -> None:
+    """Treat a chart that only one version can render as unknown in both."""
+    for key in sorted(base.units.charts.keys() & current.units.charts.keys()):
+        for loaded, other in ((base, current), (current, base)):
+            chart = loaded.units.charts[key]
+            if other.units.charts[key].has_failed and not chart.has_failed:
+                dropped = set(map(id, chart.documents))
+                loaded.documents = [item for item in loaded.documents if id(item) not in dropped]
+                loaded.unrendered.append(chart.describe())
 
 
 def _is_changed(key: UnitKey, loaded: LoadedManifests, other: LoadedManifests) -> bool:

@@ -1,0 +1,75 @@
+"""Run kustomize or Helm on untrusted input: with limits, and without access to a cluster."""
+
+from __future__ import annotations
+
+import os
+import signal
+import subprocess
+import tempfile
+from collections.abc import Iterable, Sequence
+from pathlib import Path
+from typing import NamedTuple
+
+MAX_OUTPUT = 64 << 20
+MAX_MEMORY = 2 << 30
+"""Limits in bytes. Some systems do not enforce the second."""
+
+_MAX_ERROR = 4096
+_CLUSTER_VARIABLES = ("HELM_KUBE", "HELM_NAMESPACE", "KUBERNETES_")
+# Shells count the blocks of `ulimit -f` as 512 or 1,024 bytes, so `run` checks the size again.
+_WITH_LIMITS = (
+    f"ulimit -f {MAX_OUTPUT // 512 + 1} 2>/dev/null; ulimit -d {MAX_MEMORY >> 10} 2>/dev/null; "
+    'exec "$@"'
+)
+
+
+class LimitError(Exception):
+    """A program ran too long or wrote too much. The message completes a sentence about it."""
+
+
+class Result(NamedTuple):
+    """The outcome of a program. `errors` is the start of its standard error."""
+
+    has_failed: bool
+    output: bytes
+    errors: str
+
+
+def run(command: Sequence[str], *, seconds: float, directory: str | None = None) -> Result:
+    """Run a command in a directory. Raises LimitError."""
+    # Some kubectl wrappers contact the kubeconfig's cluster, or the pod's, to choose a version.
+    environment = {
+        name: text for name, text in os.environ.items() if not name.startswith(_CLUSTER_VARIABLES)
+    }
+    with tempfile.TemporaryFile() as output, tempfile.TemporaryFile() as errors:
+        process = subprocess.Popen(
+            ["/bin/sh", "-c", _WITH_LIMITS, "sh", *command],
+            cwd=directory,
+            env=environment | {"KUBECONFIG": os.devnull},
+            stdin=subprocess.DEVNULL,
+            stdout=output,
+            stderr=errors,
+            start_new_session=True,
+        )
+        try:
+            process.wait(seconds)
+        except subprocess.TimeoutExpired:
+            raise LimitError(f"took more than {seconds:g} s") from None
+        finally:
+            if process.returncode is None:  # also end the programs that it has started
+                os.killpg(process.pid, signal.SIGKILL)
+                process.wait()
+        if os.fstat(output.fileno()).st_size > MAX_OUTPUT:
+            raise LimitError(f"wrote more than {MAX_OUTPUT >> 20} MiB")
+        output.seek(0)
+        errors.seek(0)
+        text = errors.read(_MAX_ERROR).decode(errors="replace").strip()
+        return Result(process.returncode != 0, output.read(), text)
+
+
+def write_files(directory: str, files: Iterable[tuple[str, bytes]]) -> None:
+    """Write files below a directory. Raises OSError or ValueError."""
+    for name, data in files:
+        path = Path(f"{directory}/{name}")
+        path.parent.mkdir(parents=True, exist_ok=True)
+        path.write_bytes(data)

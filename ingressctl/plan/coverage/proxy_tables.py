@@ -1,0 +1,43 @@
+"""Recognize the ConfigMap of a tunnel or reverse proxy that sends requests to models."""
+
+from __future__ import annotations
+
+import json
+import re
+from collections.abc import Iterator
+from typing import Any
+
+from ingressctl.api.refs import Raw
+from ingressctl.plan.manifests import values
+
+_PROXY = re.compile(
+    r"kourier|local-gateway|ingress-?gateway|proxy_pass|grpc_pass|reverse_proxy|socket_address"
+    r"|^ *(?:upstream|backend) +\S+ *\{?$|^ *(?:- +)?(?:hostname|loadBalancer):",
+    re.MULTILINE,
+)
+_HOST = re.compile(r"(?<![\w.-])([a-z0-9-]+)(?:\.([a-z0-9-]+))?(?=[.:/;\"'\s]|$)")
+
+
+def list_entries(config_map: Raw | None) -> list[str]:
+    """Return the rules in a proxy's configuration. A file that is not YAML is a single rule."""
+    entries: list[str] = []
+    for text in values.get_mapping(config_map, "data").values():
+        if isinstance(text, str) and _PROXY.search(text):
+            entries += list(_iter_items(values.parse_mapping(text.encode()))) or [text]
+    return entries
+
+
+def iter_hosts(entry: str) -> Iterator[tuple[str, str]]:
+    """Yield the name and the namespace, or "", of whatever may be a Service's host."""
+    for found in _HOST.finditer(entry):
+        yield found[1], found[2] or ""
+
+
+def _iter_items(value: Any) -> Iterator[str]:
+    """Yield the items of the outermost lists, and the other fields."""
+    if isinstance(value, dict):
+        for item in value.values():
+            yield from _iter_items(item)
+    else:
+        for item in value if isinstance(value, list) else [value]:
+            yield json.dumps(item, sort_keys=True)

@@ -1,0 +1,253 @@
+"""Collect a chart of the repository and its values, so that Helm can render it from a copy.
+
+Helm never sees the repository. Local dependencies are placed inside the copy, and those that would
+have to be downloaded are recorded, so that the rest of the chart can still be rendered.
+"""
+
+from __future__ import annotations
+
+import json
+import os.path
+import re
+from collections.abc import Iterable, Iterator
+from dataclasses import dataclass, field
+from typing import Any
+
+from ingressctl.api.refs import Raw
+from ingressctl.plan.manifests import values
+from ingressctl.plan.manifests.values import get_list, get_mapping, get_text
+from ingressctl.plan.repository.deployers import Deployer
+from ingressctl.plan.repository.tree import Tree
+
+MANIFEST = "Chart.yaml"
+MAX_BYTES = 64 << 20
+"""The size of a chart's files, with its dependencies, above which it is not rendered."""
+MAX_DEPTH = 8
+
+_DEPENDENCY_LISTS = (MANIFEST, "requirements.yaml")
+_STANDARD_FILE = re.compile(r"(?:templates|charts|crds|ci)/|Chart\.yaml$|values\.yaml$")
+_LOCAL_SCHEME = "file://"
+
+
+@dataclass(slots=True)
+class Chart:
+    """The input of one ``helm template``."""
+
+    directory: str
+    release: str = ""
+    namespace: str = ""
+    files: dict[str, bytes] = field(default_factory=dict)
+    paths: dict[str, str] = field(default_factory=dict)
+    """The content of each file and its path in the repository, by its name in the copy."""
+    values: list[bytes] = field(default_factory=list)
+    """The values that override the chart's own, weakest first."""
+    value_files: list[str] = field(default_factory=list)
+    options: list[str] = field(default_factory=list)
+    """Further flags for Helm, each in the form ``--name=value``."""
+    remote: list[tuple[str, Raw]] = field(default_factory=list)
+    """The dependencies that are not in the repository, each after the file that lists it."""
+    error: str = ""
+    """Why the chart cannot be rendered."""
+    uses_defaults: bool = False
+    """Whether no release names the chart, so that its real values may differ."""
+
+    @property
+    def name(self) -> str:
+        """The name that the chart gives itself."""
+        return get_text(self.manifest, "name") or os.path.basename(self.directory)
+
+    @property
+    def manifest(self) -> Raw:
+        """The fields of Chart.yaml."""
+        return values.parse_mapping(self.files.get(MANIFEST))
+
+    def list_referenced(self) -> list[str]:
+        """Return the paths that belong to the chart, and so are no manifests of their own."""
+        templates = (data for name, data in self.files.items() if name.startswith("templates/"))
+        reads_files = any(b".Files" in data for data in templates)
+        own = (
+            path for name, path in self.paths.items() if reads_files or _STANDARD_FILE.match(name)
+        )
+        return [*own, *self.value_files]
+
+    def list_contents(self) -> list[bytes]:
+        """Return the files that can contribute objects, and the values."""
+        files = (data for name, data in self.files.items() if not is_documentation(name))
+        return [*files, *self.values]
+
+    def merge_values(self) -> Raw:
+        """Return the chart's values with the overrides applied."""
+        merged: Raw = {}
+        for data in (self.files.get("values.yaml"), *self.values):
+            merged = values.merge(merged, values.parse_mapping(data))
+        return merged
+
+    def add_values(self, content: Any) -> None:
+        """Add values, given as a mapping or as YAML."""
+        if content:
+            text = content if isinstance(content, str) else json.dumps(content, default=str)
+            self.values.append(text.encode(errors="replace"))
+
+    def add_value_file(self, path: str, tree: Tree, *, is_optional: bool = False) -> None:
+        """Add a values file. One that is missing keeps the chart from being rendered."""
+        path = os.path.normpath(path)
+        if (data := tree.read(path)) is not None:
+            self.values.append(data)
+            self.value_files.append(path)
+        elif not is_optional:
+            self.error = f"the values file {os.path.basename(path)} is not in the repository"
+
+    def add_capabilities(self, settings: Raw) -> None:
+        """Add the `kubeVersion` and `apiVersions` that Argo CD and kustomize accept."""
+        if version := get_text(settings, "kubeVersion"):
+            self.options.append(f"--kube-version={version}")
+        self.options += (f"--api-versions={name}" for name in get_list(settings, "apiVersions"))
+
+    def strip_remote(self) -> dict[str, bytes]:
+        """Return the files without the dependencies that would have to be downloaded."""
+        files = dict(self.files)
+        for name, dependency in self.remote:
+            content = values.parse_mapping(files[name])
+            kept = [item for item in get_list(content, "dependencies") if item != dependency]
+            files[name] = json.dumps({**content, "dependencies": kept}).encode()
+        return files
+
+
+def is_chart(directory: str, tree: Tree) -> bool:
+    """Return whether a directory holds a chart."""
+    return tree.read(os.path.join(directory, MANIFEST)) is not None
+
+
+def is_documentation(name: str) -> bool:
+    """Return whether a file of a chart only describes or tests it."""
+    return name.endswith((".md", ".md.gotmpl", "NOTES.txt")) or name.startswith(("ci/", "tests/"))
+
+
+def may_be_values(path: str, folder: str, tree: Tree) -> bool:
+    """Return whether a file is named like values, and is not part of a chart's own content."""
+    name = path.removeprefix(folder)
+    directory, base = os.path.split(path)
+    is_own = base == "values.yaml" and is_chart(directory, tree)
+    is_other = is_own or bool(re.search(r"/(?:ci|templates|tests)/", name))
+    return "values" in name and name.endswith((".yaml", ".yml")) and not is_other
+
+
+def collect(directory: str, tree: Tree, *, release: str, namespace: str) -> Chart:
+    """Read a chart and its local dependencies. The release is named after it by default."""
+    chart = Chart(directory, namespace=namespace)
+    _add_directory(chart, directory, "", tree, depth=0)
+    default_name = re.sub(r"[^a-z0-9]+", "-", chart.name.lower())[:53].strip("-")
+    chart.release = release or default_name or "release"
+    return chart
+
+
+def collect_for_argo(deployer: Deployer, root: str, directory: str, tree: Tree) -> Chart:
+    """Read a chart with the `helm` settings of an Application's source."""
+    helm = get_mapping(deployer.argo_source, "helm")
+    release = get_text(helm, "releaseName") or deployer.name
+    namespace = get_text(helm, "namespace") or deployer.default_namespace
+    chart = collect(directory, tree, release=release, namespace=namespace)
+    is_optional = helm.get("ignoreMissingValueFiles") is True
+    for name in map(str, get_list(helm, "valueFiles")):
+        chart.add_value_file(_locate_for_argo(name, directory, root), tree, is_optional=is_optional)
+    chart.add_values(helm.get("valuesObject") or helm.get("values"))
+    for item in get_list(helm, "fileParameters"):
+        path = os.path.normpath(_locate_for_argo(get_text(item, "path"), directory, root))
+        text = (tree.read(path) or b"").decode(errors="replace")
+        chart.options.append(f"--set-literal={get_text(item, 'name')}={text}")
+        chart.value_files.append(path)
+    chart.options += map(_format_parameter, get_list(helm, "parameters"))
+    chart.add_capabilities(helm)
+    return chart
+
+
+def collect_for_flux(deployer: Deployer, root: str, directory: str, tree: Tree) -> Chart:
+    """Read the chart of a HelmRelease, with the values files but not yet the release's values."""
+    spec = get_mapping(deployer.helm_release, "spec")
+    default_name = "-".join(filter(None, (get_text(spec, "targetNamespace"), deployer.name)))
+    release = get_text(spec, "releaseName") or default_name
+    chart = collect(directory, tree, release=release, namespace=deployer.default_namespace)
+    template = get_mapping(spec, "chart", "spec")
+    if files := get_list(template, "valuesFiles"):
+        chart.files.pop("values.yaml", None)  # Flux replaces it with these files
+    is_optional = template.get("ignoreMissingValuesFiles") is True
+    for name in files:
+        chart.add_value_file(f"{root}/{name}", tree, is_optional=is_optional)
+    return chart
+
+
+def collect_for_kustomize(entry: Raw, home: str, directory: str, tree: Tree) -> Chart | None:
+    """Read an entry of `helmCharts`, or return None if its chart is not below `home`."""
+    name, version = get_text(entry, "name"), get_text(entry, "version")
+    parent = f"{home}/{name}-{version}" if version and entry.get("repo") else home
+    path = os.path.normpath(f"{parent}/{name}")
+    if not is_chart(path, tree):
+        return None
+    release = get_text(entry, "releaseName") or "release-name"
+    chart = collect(path, tree, release=release, namespace=get_text(entry, "namespace"))
+    # With `merge`, the inline values only fill in what the file lacks.
+    mode, file = get_text(entry, "valuesMerge"), get_text(entry, "valuesFile")
+    if mode == "merge":
+        chart.add_values(entry.get("valuesInline"))
+        file = file or os.path.join(path, "values.yaml")
+    if file and mode != "replace":
+        chart.add_value_file(os.path.join(directory, file), tree)
+    if mode != "merge":
+        chart.add_values(entry.get("valuesInline"))
+    for file in get_list(entry, "additionalValuesFiles"):
+        chart.add_value_file(f"{directory}/{file}", tree)
+    chart.add_capabilities(entry)
+    return chart
+
+
+def _locate_for_argo(name: str, directory: str, root: str) -> str:
+    if name.startswith("$"):  # a file of another source
+        return f"{root}/{name.partition('/')[2]}"
+    return root + name if name.startswith("/") else f"{directory}/{name}"
+
+
+def _format_parameter(parameter: Any) -> str:
+    """Argo CD escapes the commas of a value, unless it is a list."""
+    flag = "--set-string" if get_mapping(parameter).get("forceString") is True else "--set"
+    text = get_text(parameter, "value")
+    if not (text.startswith("{") and text.endswith("}")):
+        text = re.sub(r"(?<!\\),", r"\\,", text)
+    return f"{flag}={get_text(parameter, 'name')}={text}"
+
+
+def _add_directory(chart: Chart, directory: str, prefix: str, tree: Tree, *, depth: int) -> None:
+    """Copy a chart to `prefix`, and then its dependencies below it."""
+    size = sum(map(len, chart.files.values()))
+    for name, path in _list_files(directory, tree):
+        if (data := tree.read(path)) is not None:
+            chart.files[prefix + name], chart.paths[prefix + name] = data, path
+            size += len(data)
+        if size > MAX_BYTES:
+            chart.error = f"it is larger than {MAX_BYTES >> 20} MiB"
+            return
+    for listing in (prefix + name for name in _DEPENDENCY_LISTS):
+        for item in get_list(values.parse_mapping(chart.files.get(listing)), "dependencies"):
+            name, url = get_text(item, "name"), get_text(item, "repository")
+            source = os.path.normpath(os.path.join(directory, url.removeprefix(_LOCAL_SCHEME)))
+            target = f"{prefix}charts/{name}"
+            if chart.error or _is_vendored(target, chart.files):
+                continue
+            if not url.startswith(_LOCAL_SCHEME):
+                chart.remote.append((listing, get_mapping(item)))
+            elif depth < MAX_DEPTH and re.fullmatch(r"\w[\w.-]*", name) and is_chart(source, tree):
+                _add_directory(chart, source, f"{target}/", tree, depth=depth + 1)
+            else:
+                chart.error = f"the dependency {url} is not in the repository, or includes itself"
+
+
+def _list_files(directory: str, tree: Tree) -> Iterator[tuple[str, str]]:
+    """Yield names and paths. A chart at the root of a repository has tools' hidden folders."""
+    for path in tree.list_files(directory):
+        name = path.removeprefix(os.path.join(directory, ""))
+        if not (name.startswith(".") and "/" in name):
+            yield name, path
+
+
+def _is_vendored(target: str, names: Iterable[str]) -> bool:
+    pattern = re.compile(rf"{re.escape(target)}(?:-v?\d[^/]*)?(?:\.tgz|/Chart\.yaml)")
+    return any(map(pattern.fullmatch, names))

@@ -13,6 +13,11 @@ inputs:
   fail-on:
     description: "The lowest level of finding that fails the step: info, warning or error."
     default: warning
+  accept:
+    description: >-
+      Text with Ingressctl-Accept lines, which accept a reviewed change. The default is the
+      description of the pull request.
+    default: ${{ github.event.pull_request.body }}
   args:
     description: More arguments for check and preview, one per line, such as --provider=istio.
     default: ""
@@ -36,6 +41,7 @@ runs:
         INPUT_AGAINST: ${{ inputs.against }}
         INPUT_FAIL_ON: ${{ inputs.fail-on }}
         INPUT_ARGS: ${{ inputs.args }}
+        INPUT_ACCEPT: ${{ inputs.accept }}
         BASE_SHA: ${{ github.event.pull_request.base.sha || github.event.merge_group.base_sha }}
         HEAD_SHA: ${{ github.event.pull_request.head.sha }}
       run: bash "$GITHUB_ACTION_PATH/tools/action/check.sh"

@@ -123,10 +123,11 @@ def test_summary_counts_preexisting_errors(held: Path) -> None:
     config.write_text(config.read_text().replace('"enableGatewayApi": true,', both))
     second = MODEL.read_text().replace("namespace: team-a", "namespace: team-b")
     (held / "second.yaml").write_text(second)
-    done = run("check", "-f", MODEL, "--against", held)
+    assert "IC2101" not in run("check", "-f", MODEL, "--against", held).out
+    done = run("check", "-f", MODEL, "--against", held, "--show-all")
     listed = [line for line in done.out.splitlines() if line.startswith("  error")]
     assert any("IC2101" in line for line in listed)
-    assert f"unchanged ({len(listed)} error" in done.out.splitlines()[-1]
+    assert f"unchanged ({len(listed)} error" in done.out.splitlines()[-2]
     assert done.code == 0
 
 

@@ -176,7 +176,7 @@ ALL = (
         "check-held",
         ("check", "-f", RAISED, "--against", HELD, "--provider", "ingress"),
         0,
-        ("already present:", "0 introduced"),
+        ("1 unchanged", "0 introduced", "Passed:"),
     ),
     Golden(
         "fault",

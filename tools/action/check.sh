@@ -79,9 +79,19 @@ while IFS= read -r line; do
     if [[ -n $line ]]; then arguments+=("$line"); fi
 done <<<"${INPUT_ARGS:-}"
 
+accepted=()
+while IFS= read -r line; do
+    if [[ ${line,,} =~ ^[[:space:]]*ingressctl-accept:[[:space:]]*([0-9a-f]{12})[[:space:]]*$ ]]; then
+        accepted+=("--accept=${BASH_REMATCH[1]}")
+    fi
+done <<<"${INPUT_ACCEPT:-}"
+
 status=0
-"$ingressctl" check "${arguments[@]}" </dev/null >"$work/findings" 2>"$work/notices" || status=$?
-cat "$work/notices" >>"$work/findings"
+"$ingressctl" check --output=github "${arguments[@]}" "${accepted[@]}" </dev/null \
+    >"$work/output" 2>"$work/notices" || status=$?
+# Only annotations start with "::", and ingressctl has escaped them. The verdict stays last.
+grep '^::' "$work/output" >"$work/annotations" || true
+{ cat "$work/notices"; grep -v '^::' "$work/output" || true; } >"$work/findings"
 : >"$work/report"
 if ((status < 2)); then
     # preview exits with 2 for a rejected object, which check has already reported.
@@ -92,6 +102,7 @@ token=$(od -An -N16 -tx1 /dev/urandom | tr -d ' \n')
 echo "::stop-commands::$token"
 cat "$work/findings"
 echo "::$token::"
+cat "$work/annotations"
 
 {
     if ((status != 0)); then

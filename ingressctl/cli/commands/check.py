@@ -10,10 +10,12 @@ import typer
 
 from ingressctl.cli import diagnostics, options, unchecked
 from ingressctl.cli.exit_status import CommandError
-from ingressctl.cli.inputs import command_context, installation_reader, pruning
+from ingressctl.cli.gate import acceptance, gate_findings, project_flags
+from ingressctl.cli.gate.project_flags import Flags
+from ingressctl.cli.inputs import command_context, git_base, installation_reader, pruning
 from ingressctl.cli.inputs.command_context import CommandContext
-from ingressctl.cli.output import console
-from ingressctl.core.finding_codes import codes
+from ingressctl.cli.output import check_format, console
+from ingressctl.cli.output.check_format import Report
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Snapshot
@@ -27,21 +29,31 @@ from ingressctl.plan.simulate import dry_run, engine, rollout
 from ingressctl.plan.traffic import report, url_traces
 from ingressctl.reconcile.resources import kinds
 
-UNCHECKED_CODES = (codes.UNKNOWN_OBJECTS_CHANGED, codes.TRAFFIC_CHANGES_UNKNOWN)
-TITLES = (
-    ("introduced", "introduced by the files"),
-    ("fixed", "fixed by the files"),
-    ("unchanged", "already present"),
-)
+OutputFormat = Literal["text", "json", "github"]
 
 
 @options.command
 def command(
     *,
+    invocation: typer.Context,
     input_flags: options.InputFlags,
     output_format: Annotated[
-        Literal["text", "json"], typer.Option("-o", "--output", help="Output format.")
+        OutputFormat,
+        typer.Option(
+            "-o", "--output", help="Output format; github adds annotations for GitHub Actions."
+        ),
     ] = "text",
+    show_all: Annotated[
+        bool, typer.Option("--show-all", help="Also list the findings that the baseline has.")
+    ] = False,
+    accept: Annotated[
+        list[str] | None,
+        typer.Option(
+            "--accept",
+            metavar="TOKEN",
+            help="Accept the findings of the reviewed change that has this token (repeatable).",
+        ),
+    ] = None,
     prune: pruning.PruneFlag = False,
     reconcile_flags: options.SimulationFlags,
     provider_flags: options.ProviderFlags,
@@ -57,7 +69,8 @@ def command(
     evaluated. Suppress findings with --ignore or the ingressctl.dev/ignore annotation. Unused
     suppressions are reported.
 
-    With -R, each environment of the repository is checked, unless the baseline is a cluster.
+    With -R, each environment of the repository is checked, unless the baseline is a cluster. In a
+    repository with an .ingressctl.yaml, no flags are needed to compare with the default branch.
 
     On a cluster, the installation is checked too: CRDs, gateways, webhooks, and the controller's
     availability and permissions. --provider, --write and --beside default to the controller's.
@@ -71,38 +84,138 @@ def command(
       ingressctl check -f model.yaml --fail-on warning --ignore IC4001
       ingressctl check -f model.yaml --ignore IC2101=InferenceService/default/model
     """
-    with diagnostics.handle_errors(output_flags) as printer, printer.defer_notices():
-        contexts = command_context.build_each(
-            input_flags,
-            reconcile_flags,
-            provider_flags,
-            base,
-            printer,
-            need_files=prune,
-            whole=True,
-            reconciles_base=True,
-        )
-        introduced: list[Finding] = []
-        documents = []
-        for loaded in contexts:
-            context = loaded
-            _require_permission(context)
-            if input_flags.filename or input_flags.kustomize:
-                context = pruning.handle_missing(
-                    context, input_flags.namespace, printer, prune=prune
-                )
-            comparison = _check(context, base, exit_flags, printer)
-            introduced += comparison.introduced
-            if output_format == "json":
-                documents.append(_to_json(comparison, context))
-            else:
-                heading = [f"Environment {context.environment}"] if context.environment else []
-                printer.print_lines((*heading, *_format_lines(comparison, context, printer.paint)))
-        if documents:
-            printer.print_json(_merge_json(documents))
+    with diagnostics.handle_errors(output_flags) as printer:
+        with printer.defer_notices():
+            given = Flags(input_flags, reconcile_flags, provider_flags, base, exit_flags, prune)
+            flags = project_flags.apply(given, invocation, printer)
+            tokens = acceptance.parse_tokens(accept or ())
+            # Only a simulation yields the old findings, which JSON always lists.
+            may_skip = not (show_all or output_format == "json")
+            results = list(_check_each(flags, printer, may_skip=may_skip))
+            reports, token = _accept(results, tokens, flags, printer)
+            _print_reports(reports, token, flags, output_format, printer, show_all=show_all)
+        if output_format != "json" and (_has_file_baseline(flags) or reports[1:]):
+            _print_verdict(reports, token, flags, printer, is_on_github=output_format == "github")
+        introduced = [item for one in reports for item in one.comparison.introduced]
         diagnostics.exit_command(
-            failed=False, has_changes=False, findings=introduced, exit_flags=exit_flags
+            failed=False, has_changes=False, findings=introduced, exit_flags=flags.exit
         )
+
+
+def _check_each(
+    flags: Flags, printer: console.Printer, *, may_skip: bool
+) -> Iterator[tuple[Report, list[str]]]:
+    """Yield the findings of each environment, and the facts that a token for them covers."""
+    diagnostics.parse_ignores(flags.exit)  # report a mistake even if no environment is checked
+    contexts = command_context.build_each(
+        flags.input,
+        flags.reconcile,
+        flags.provider,
+        flags.base,
+        printer,
+        need_files=flags.prune,
+        whole=True,
+        reconciles_base=True,
+        may_skip=may_skip,
+    )
+    for loaded in contexts:
+        context = loaded
+        _require_permission(context)
+        if flags.input.filename or flags.input.kustomize:
+            namespace = flags.input.namespace
+            context = pruning.handle_missing(context, namespace, printer, prune=flags.prune)
+        comparison = _check(context, flags.base, flags.exit, printer)
+        comparison = gate_findings.adjust(comparison, context, flags.standing)
+        found = _list_acceptable(comparison, flags)
+        facts = list(acceptance.describe_change(context, found)) if found else []
+        yield Report(context.environment, comparison, _should_compare(context)), facts
+
+
+def _list_acceptable(comparison: Comparison, flags: Flags) -> list[Finding]:
+    level: options.Level = "info" if flags.exit.fail_on == "info" else "warning"
+    return [item for item in comparison.introduced if finding_report.has_level((item,), level)]
+
+
+def _accept(
+    results: list[tuple[Report, list[str]]],
+    tokens: set[str],
+    flags: Flags,
+    printer: console.Printer,
+) -> tuple[list[Report], str]:
+    """Return the reports after applying the author's token, and the token of the change, or ""."""
+    reports = [item for item, _ in results]
+    if not (facts := [fact for _, found in results for fact in found]):
+        return reports, ""
+    token = acceptance.compute_token(facts)
+    tokens = tokens | acceptance.read_trailers(flags.input, flags.base.against)
+    if token not in tokens:
+        if tokens:
+            names = ", ".join(sorted(tokens))
+            printer.warn(f"notice: {names} accepted another version of the change, not this one")
+        return reports, token
+    accepted = []
+    for item in reports:
+        found = _list_acceptable(item.comparison, flags)
+        rest = tuple(finding for finding in item.comparison.introduced if finding not in found)
+        comparison = replace(item.comparison, introduced=rest)
+        accepted.append(replace(item, comparison=comparison, accepted=tuple(found)))
+    return accepted, token
+
+
+def _has_file_baseline(flags: Flags) -> bool:
+    has_input = bool(flags.input.filename or flags.input.kustomize)
+    return has_input and flags.base.against not in ("", "none", "cluster")
+
+
+def _print_reports(
+    reports: list[Report],
+    token: str,
+    flags: Flags,
+    output_format: OutputFormat,
+    printer: console.Printer,
+    *,
+    show_all: bool,
+) -> None:
+    if output_format == "json":
+        printer.print_json(check_format.to_json(reports, token))
+        return
+    lines = (
+        []
+        if reports
+        else ["0 introduced; the change cannot affect routing, so it was not simulated"]
+    )
+    for item in reports:
+        # The old problems of a cluster are current ones, so they stay visible.
+        is_severe = finding_report.has_level(item.comparison.unchanged, "warning")
+        lists_old = show_all or (is_severe and not _has_file_baseline(flags))
+        lines += check_format.format_report(item, printer.paint, lists_old=lists_old)
+    if output_format == "github":
+        against = flags.base.against
+        prefix = (
+            f"{against.removeprefix(git_base.PREFIX)}:"
+            if against.startswith(git_base.PREFIX)
+            else ""
+        )
+        annotations = check_format.format_annotations(reports, flags.exit.fail_on, prefix)
+        printer.print_raw("".join(f"{line}\n" for line in annotations))
+    printer.print_lines(lines)
+
+
+def _print_verdict(
+    reports: list[Report], token: str, flags: Flags, printer: console.Printer, *, is_on_github: bool
+) -> None:
+    """Print how to accept the change, and then the verdict as the last line."""
+    threshold = flags.exit.fail_on
+    if token and any(
+        finding_report.has_level(one.comparison.introduced, threshold) for one in reports
+    ):
+        if flags.base.against.startswith(git_base.PREFIX):
+            place = "a commit message" + (" or the pull request" if is_on_github else "")
+            advice = f"If the change is intended, add this line to {place}:"
+            printer.print_lines([advice, f"  {acceptance.TRAILER}: {token}"])
+        else:
+            printer.print_lines([f"If the change is intended, pass --accept {token}"])
+    printer.print_lines([check_format.format_verdict(reports, threshold, printer.paint)])
 
 
 def _require_permission(context: CommandContext) -> None:
@@ -202,7 +315,13 @@ def _check_traffic(
         *runner.check_deletions(context.overlay.deleted, preview.simulation, settings),
         *traffic.failures,
         *report.iter_findings(traffic.changes),
-        *unchecked.find(context, preview.simulation.snapshot, traffic.changes, exit_flags),
+        *unchecked.find(
+            context,
+            preview.simulation.snapshot,
+            traffic.changes,
+            exit_flags,
+            preview.simulation.steps,
+        ),
     )
 
 
@@ -245,69 +364,3 @@ def _apply_suppressions(
 
 def _identify(finding: Finding) -> tuple[Any, ...]:
     return (finding.code, finding.refs, finding.path, finding.args, finding.difference)
-
-
-def _list_groups(comparison: Comparison) -> Iterator[tuple[str, str, tuple[Finding, ...]]]:
-    for name, title in TITLES:
-        yield name, title, getattr(comparison, name)
-
-
-def _to_json(comparison: Comparison, context: CommandContext) -> dict[str, list[Any]]:
-    groups = {name: found for name, _, found in _list_groups(comparison)}
-    environment = {"environment": context.environment} if context.environment else {}
-    return {
-        name: [console.finding_to_json(item) | environment for item in found]
-        for name, found in (
-            groups if _should_compare(context) else {"findings": comparison.introduced}
-        ).items()
-    }
-
-
-def _merge_json(documents: list[dict[str, list[Any]]]) -> dict[str, list[Any]]:
-    """Join the results of the environments. A new one has no baseline to compare with."""
-    merged: dict[str, list[Any]] = {}
-    has_baseline = any("introduced" in document for document in documents)
-    for name, found in (item for document in documents for item in document.items()):
-        merged.setdefault("introduced" if has_baseline and name == "findings" else name, []).extend(
-            found
-        )
-    return merged
-
-
-def _format_lines(
-    comparison: Comparison, context: CommandContext, paint: console.Colorizer
-) -> Iterator[str]:
-    is_partial = any(item.code in UNCHECKED_CODES for item in comparison.introduced)
-    caveat = "; some changes are not checked" if is_partial else ""
-    if not _should_compare(context):
-        yield from _format_findings(comparison.introduced, paint, "")
-        yield _format_totals(comparison.introduced) + caveat
-        return
-    for name, title, found in _list_groups(comparison):
-        if name == "unchanged" and not finding_report.has_level(found, "warning"):
-            continue  # they are counted below, and listed by -o json
-        if found:
-            yield paint("bold", f"{title}:")
-            yield from _format_findings(found, paint, "  ")
-    counts = (_format_group_count(name, found) for name, _, found in _list_groups(comparison))
-    yield ", ".join(counts) + caveat
-
-
-def _format_findings(
-    found: tuple[Finding, ...], paint: console.Colorizer, indent: str
-) -> Iterator[str]:
-    return (f"{indent}{line}" for line in console.format_findings(found, paint))
-
-
-def _format_group_count(name: str, found: tuple[Finding, ...]) -> str:
-    """Format ``2 unchanged (1 error, 1 warning, 0 infos)``."""
-    number = len(finding_report.group_findings(found))
-    return f"{number} {name} ({_format_totals(found)})" if number else f"0 {name}"
-
-
-def _format_totals(found: tuple[Finding, ...]) -> str:
-    """Format ``1 error, 2 warnings, 0 infos``."""
-    return ", ".join(
-        console.pluralize(finding_report.count(found, level), level)
-        for level in reversed(finding_report.LEVELS)
-    )

@@ -11,6 +11,8 @@ from typing import Annotated, Literal
 import typer
 
 from ingressctl.cli import diagnostics, options, unchecked
+from ingressctl.cli.gate import project_flags
+from ingressctl.cli.gate.project_flags import Flags
 from ingressctl.cli.inputs import command_context, pruning
 from ingressctl.cli.output import console, layout, markdown, preview_format, traffic_format, verdict
 from ingressctl.cli.output.progress import Progress
@@ -35,6 +37,7 @@ _ROUTE_DIFFS = ("diff", "human")
 @options.command
 def command(
     *,
+    invocation: typer.Context,
     input_flags: options.InputFlags,
     output_format: Annotated[
         OutputFormat | None,
@@ -67,7 +70,7 @@ def command(
     state. The cluster is never modified. Each service is listed with the changes to its routes,
     and then with its objects that change. -o diff adds a unified diff of each object, -o traffic
     groups the effects on requests by kind, and -o html draws them on a route map. Files are
-    optional with --set.
+    optional with --set, and in a repository with an .ingressctl.yaml.
 
     Exits with 1 if anything would change or a finding reaches the --fail-on level, and with 2 if
     an object is rejected or fails to reconcile.
@@ -81,16 +84,15 @@ def command(
     output_format = output_format or ("human" if sys.stdout.isatty() else "diff")
     is_brief = output_format in _ROUTE_DIFFS and not show_all
     with diagnostics.handle_errors(output_flags) as printer:
+        given = Flags(input_flags, reconcile_flags, provider_flags, base, exit_flags, prune)
+        flags = project_flags.apply(given, invocation, printer)
         with (
             printer.join_assumptions() if is_brief else nullcontext(),
             Progress("Reading manifests", quiet=printer.quiet),
         ):
-            flags = (input_flags, reconcile_flags, provider_flags, base)
-            contexts = list(
-                _load(*flags, printer, prune=prune, use_all=output_format in _REPEATABLE)
-            )
+            contexts = list(_load(flags, printer, use_all=output_format in _REPEATABLE))
         statuses = [
-            _preview(item, output_format, exit_flags, printer, show_all=show_all)
+            _preview(item, output_format, flags.exit, printer, show_all=show_all)
             for item in contexts
         ]
         raise typer.Exit(max(statuses))
@@ -189,7 +191,13 @@ def _collect_findings(
         *url_traces.find_failures(result.simulation, context.settings, result.findings, shown),
         *traffic.failures,
         *report.iter_findings(traffic.changes),
-        *unchecked.find(context, result.simulation.snapshot, traffic.changes, exit_flags),
+        *unchecked.find(
+            context,
+            result.simulation.snapshot,
+            traffic.changes,
+            exit_flags,
+            result.simulation.steps,
+        ),
     )
     return tuple(
         finding
@@ -207,31 +215,23 @@ def _choose_switches(output_format: OutputFormat, *, show_all: bool) -> builder.
 
 
 def _load(
-    input_flags: options.InputFlags,
-    reconcile_flags: options.SimulationFlags,
-    provider_flags: options.ProviderFlags,
-    base: options.BaselineFlags,
-    printer: console.Printer,
-    *,
-    prune: bool,
-    use_all: bool,
+    flags: Flags, printer: console.Printer, *, use_all: bool
 ) -> Iterator[command_context.CommandContext]:
     """Load the change. --set alone is a change, but --prune needs files to compare with."""
-    need_files = prune or not reconcile_flags.set
     contexts = command_context.build_each(
-        input_flags,
-        reconcile_flags,
-        provider_flags,
-        base,
+        flags.input,
+        flags.reconcile,
+        flags.provider,
+        flags.base,
         printer,
-        need_files=need_files,
-        whole=prune,
+        need_files=flags.prune or not flags.reconcile.set,
+        whole=flags.prune,
         use_all=use_all,
     )
-    if not (input_flags.filename or input_flags.kustomize):
+    if not (flags.input.filename or flags.input.kustomize):
         return contexts
     return (
-        pruning.handle_missing(item, input_flags.namespace, printer, prune=prune)
+        pruning.handle_missing(item, flags.input.namespace, printer, prune=flags.prune)
         for item in contexts
     )
 

@@ -173,7 +173,7 @@ def test_one_warning_per_cause_names_the_files_that_are_not_suppressed():
         write({f"{name}.yaml": policy})
     assert ["a.yaml, b.yaml is" in text for text in list_unchecked()] == [True]
     assert "to b.yaml is" in list_unchecked("--ignore", "IC1701=AuthPolicy/lab/a")[0]
-    assert run("check", *GATE).out.endswith("; some changes are not checked\n")
+    assert "; some changes are not checked\n" in run("check", *GATE).out
     done = run("check", *GATE, "--ignore", "IC1701")
     assert (done.code, "not checked" in done.out) == (0, False)
 

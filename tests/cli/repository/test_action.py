@@ -143,7 +143,9 @@ def test_file_names_and_findings_stay_text(run_action):
     done, summary = run_action({"paths": ".", "args": "--ignore=IC1501"})
     assert (done.returncode, Path("ran").exists()) == (1, False)
     commands = [line for line in done.stdout.splitlines() if line.lstrip().startswith("::")]
-    assert commands == [commands[0], f"::{commands[0].removeprefix('::stop-commands::')}::"]
+    assert commands[1] == f"::{commands[0].removeprefix('::stop-commands::')}::"
+    assert commands[2:]
+    assert all(re.match(r"::(error|warning) title=IC\d+[^:]*::", line) for line in commands[2:])
     markup = re.sub(r"(?m)^    .*|(`+) .*? \1", "", summary)
     assert ("<img" in summary, "<img" in markup, "@team" in markup) == (True, False, False)
 
@@ -157,3 +159,15 @@ def test_the_pre_commit_hook_reads_the_whole_repository():
     assert run(*command).code == 1
     assert hook["always_run"], "a commit that only deletes files would skip it"
     assert re.search(hook["files"], "apps/elm.yaml")
+
+
+@pytest.mark.slow
+def test_the_description_of_a_pull_request_accepts_its_change(run_action):
+    base = commit_services("oak", "elm")
+    Path("apps/elm.yaml").unlink()
+    commit()
+    done, _ = run_action(BASE_SHA=base)
+    assert re.search(r"(?m)^::warning title=IC3501[^:]*,file=apps/elm.yaml::", done.stdout)
+    trailer = re.search(r"Ingressctl-Accept: \w+", done.stdout)[0]
+    done, summary = run_action({"accept": f"Retire elm.\r\n\r\n{trailer}\r\n"}, BASE_SHA=base)
+    assert (done.returncode, "accepted for this change" in summary) == (0, True), done.stdout

@@ -44,7 +44,7 @@ def test_string_functions(text, expected):
 
 
 def test_the_last_ignore_rule_wins():
-    rules = list(path_patterns.parse_ignore_rules("/*\n!/apps/\nold/\n"))
+    rules = tuple(path_patterns.parse_ignore_rules("/*\n!/apps/\nold/\n"))
     paths = ("apps/a.yaml", "apps/old/a.yaml", "docs/a.yaml")
     assert [path_patterns.is_ignored(path, rules) for path in paths] == [False, True, True]
 
@@ -74,7 +74,7 @@ def test_a_removal_by_exclusion_fails_the_gate():
 def test_a_change_to_unknown_objects_fails_the_gate():
     write({"app.yaml": argo("apps", plugin={"name": "vault"}), "apps/oak.yaml": ksvc()})
     commit()
-    done = run(*GATE)
+    done = run(*GATE, "--show-all")
     assert (done.code, "objects are unknown" in done.err) == (0, True)
     write({"apps/oak.yaml": ksvc("elm")})
     assert "IC1701" in run(*GATE).out

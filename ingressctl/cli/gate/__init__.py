@@ -1,0 +1,1 @@
+"""What `check` and `preview` need in a repository: the project file, and accepting a change."""

@@ -1,0 +1,118 @@
+"""Parse ``.ingressctl.yaml``, which holds the flags that every check of a repository needs."""
+
+from __future__ import annotations
+
+import os.path
+from collections.abc import Iterator, Mapping
+from typing import Any
+
+import msgspec
+
+from ingressctl.api.records import Record
+from ingressctl.cli import suggestions
+from ingressctl.cli.exit_status import CommandError, Problem
+from ingressctl.plan.checks import finding_report
+from ingressctl.plan.manifests import encoding, yaml_parser
+
+NAME = ".ingressctl.yaml"
+MAX_BYTES = 1 << 20
+
+_TYPES: Mapping[str, Any] = {
+    "controller": {
+        "beside": str,
+        "cluster-domain": str,
+        "compat": str,
+        "config-namespace": str,
+        "knative-serving": bool,
+        "provider": str,
+        "templates": str,
+        "write": str,
+    },
+    "enable-helm": bool,
+    "ignore": list,
+    "roots": list,
+}
+_DESCRIPTIONS = {
+    bool: "true or false",
+    dict: "a mapping",
+    list: "a list of strings",
+    str: "a string",
+}
+
+_Path = tuple[str | int, ...]
+_Mistake = tuple[_Path, str, str]
+"""A field, what is wrong with it, and the fix."""
+
+
+class Project(Record):
+    """The settings of a project file. Paths are relative to its directory."""
+
+    controller: Mapping[str, Any] = msgspec.field(default_factory=dict)
+    """The controller's flags, by their names without dashes in front."""
+    roots: tuple[str, ...] = ()
+    ignore: tuple[str, ...] = ()
+    enable_helm: bool = False
+
+
+def parse(data: bytes, name: str) -> Project:
+    """Return the settings in a file. `name` is for messages. Raises CommandError."""
+    if len(data) > MAX_BYTES:
+        raise CommandError.of("is larger than 1 MiB", "shorten it", name)
+    try:
+        documents = [
+            item for item in yaml_parser.load(encoding.to_utf8(data)) if item.value is not None
+        ]
+    except yaml_parser.YamlError as error:
+        where = f"{name}:{error.line}"
+        raise CommandError.of(f"is not valid YAML: {error}", "fix the syntax", where) from None
+    if not documents:
+        return Project()
+    if documents[1:]:
+        raise CommandError.of("has several documents", "merge them", f"{name}:{documents[1].line}")
+    content, node = documents[0].value, documents[0].node
+    problems = [
+        Problem(f"duplicate key {key!r}", "remove one of them", f"{name}:{line}")
+        for key, line in documents[0].duplicates
+    ]
+    for path, cause, remedy in list(_check_types(content, _TYPES, ())) or _check_entries(content):
+        field = ".".join(part for part in path if isinstance(part, str))
+        where = f"{name}:{yaml_parser.find_line(node, path)}"
+        problems.append(Problem(cause, remedy, f"{where}: {field}" if field else where))
+    if problems:
+        raise CommandError(problems)
+    controller = content.get("controller") or {}
+    return Project(
+        {key: value for key, value in controller.items() if value is not None},
+        tuple(content.get("roots") or ()),
+        tuple(content.get("ignore") or ()),
+        content.get("enable-helm") is True,
+    )
+
+
+def _check_types(value: Any, expected: Any, path: _Path) -> Iterator[_Mistake]:
+    kind = dict if isinstance(expected, dict) else expected
+    if value is None and not isinstance(path[-1], int):
+        return
+    if not isinstance(value, kind):
+        yield path, f"must be {_DESCRIPTIONS[kind]}", "correct the value"
+    elif kind is list:
+        for index, item in enumerate(value):
+            yield from _check_types(item, str, (*path, index))
+    elif kind is dict:
+        for key, item in value.items():
+            if key in expected:
+                yield from _check_types(item, expected[key], (*path, key))
+            else:
+                yield (*path, key), "unknown setting", suggestions.format_choices(key, expected)
+
+
+def _check_entries(content: Mapping[str, Any]) -> Iterator[_Mistake]:
+    for index, root in enumerate(content.get("roots") or ()):
+        if os.path.isabs(root) or os.path.normpath(root).split("/")[0] == "..":
+            cause = f"{root!r} is outside the repository"
+            yield ("roots", index), cause, "use a path relative to this file"
+    for index, text in enumerate(content.get("ignore") or ()):
+        try:
+            finding_report.parse_ignore(text)
+        except finding_report.SuppressionError as error:
+            yield ("ignore", index), str(error), "use IC2001 or IC2001=Kind/namespace/name"

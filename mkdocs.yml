@@ -82,6 +82,7 @@ nav:
       - reference/rbac.md
       - reference/findings.md
       - reference/switches.md
+      - reference/repositories.md
       - reference/limits.md
       - reference/kubeconfig.md
       - reference/compatibility.md

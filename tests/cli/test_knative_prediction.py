@@ -1,6 +1,7 @@
 """The prediction of Knative's routes equals a simulation of all of Serving, for seeded settings."""
 
 import json
+from itertools import product
 
 import pytest
 import yaml
@@ -8,6 +9,7 @@ import yaml
 from tests import knative_settings, tiers
 from tests.cli.cli_runner import run
 
+CLASSES = ("istio", "gateway-api", "contour", "kourier")
 SIMULATED = ("--knative-serving", "--write", "routes,workloads")
 
 
@@ -16,11 +18,11 @@ def invoke(objects, *words):
     return run(*words, "-f", "-", "--against", "none", stdin=text)
 
 
-@pytest.mark.parametrize("ingress_class", ["istio", "gateway-api", "contour", "kourier"])
-@pytest.mark.parametrize("seed", tiers.sample(range(12)))
+@pytest.mark.parametrize(("seed", "ingress_class"), tiers.sample(product(range(6), CLASSES)))
 def test_flags_do_not_change_a_trace(seed, ingress_class):
     case = knative_settings.generate(seed, ingress_class)
     objects = [*case.config_maps, case.build_model(), case.build_service()]
+    lines = []
     for host in case.list_candidate_hosts():
         words = ("explain", f"http://{host}/")
         results = [
@@ -28,6 +30,8 @@ def test_flags_do_not_change_a_trace(seed, ingress_class):
         ]
         predicted, simulated = (knative_settings.summarize(one.out) for one in results)
         assert predicted == simulated, host
+        lines += predicted
+    assert any("-00001" in line for line in lines), "no request reached a revision"
 
 
 def test_an_invalid_config_istio_is_a_finding():

@@ -25,7 +25,7 @@ ADMISSION_ONLY = {
         "storageUris",
     },
     "Canary": set(),
-    "Spec": set(),
+    "Spec": {"tracing"},
     "Metadata": set(),
 }
 GRAPH_PAIRS: list[tuple[type[msgspec.Struct], type[BaseModel]]] = [

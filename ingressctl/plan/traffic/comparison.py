@@ -12,10 +12,16 @@ from dataclasses import replace
 from typing import Literal
 
 from ingressctl.api.kserve import inferencegraphs, inferenceservices
-from ingressctl.api.refs import controller_ref, is_alias
+from ingressctl.api.refs import Ref, controller_ref, is_alias
 from ingressctl.core import values
 from ingressctl.core.access import policy
-from ingressctl.core.kinds import KNATIVE_INGRESS, KNATIVE_SERVICE, LLM_INFERENCE_SERVICE
+from ingressctl.core.kinds import (
+    GATEWAY,
+    ISTIO_GATEWAY,
+    KNATIVE_INGRESS,
+    KNATIVE_SERVICE,
+    LLM_INFERENCE_SERVICE,
+)
 from ingressctl.core.model import PathMatch
 from ingressctl.core.table import Request, TableMatch, TableRule, VirtualHost, host_matches
 from ingressctl.plan.describe.route_rows import HOST_HEADERS
@@ -141,6 +147,8 @@ class _Comparison:
         # What a wildcard answers for a model's own host is no URL of the wildcard's owner.
         old_gateways = [] if is_added else old_gateways
         new_gateways = [] if is_removed else new_gateways
+        if host == "*":  # any host was only assumed for a Gateway that the files lacked
+            old_gateways = [name for name in old_gateways if not self._is_newly_defined(name)]
         for request in requests:
             before = self._resolve(self.before, request, old_gateways)
             after = self._resolve(self.after, request, new_gateways)
@@ -166,6 +174,14 @@ class _Comparison:
                 change.kind == "lost" and change.before and change.before.match in still_served
             )
             yield values.replace(change, detail="some requests only") if is_partial else change
+
+    def _is_newly_defined(self, gateway: str) -> bool:
+        namespace, _, name = gateway.rpartition("/")
+        refs = [Ref(*kind, namespace, name) for kind in (GATEWAY, ISTIO_GATEWAY)]
+        old, new = (
+            any(map(state.reader.snapshot.get, refs)) for state in (self.before, self.after)
+        )
+        return new and not old
 
     def _is_models_host(self, state: RoutingState, other: RoutingState, host: str) -> bool:
         """Return whether only one of the states names a host, and only in the routes of models."""

@@ -5,7 +5,7 @@ The requests carry whatever credentials a policy asks for, so that authenticatio
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection, Iterable, Iterator
+from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
 from datetime import UTC, datetime
 from functools import partial
 from http import HTTPStatus
@@ -37,7 +37,7 @@ from ingressctl.plan.explain import (
     partial_protection,
     policy_rules,
 )
-from ingressctl.plan.explain.model import Explanation, Leaf, iter_leaves
+from ingressctl.plan.explain.model import Attempt, Explanation, Leaf, iter_leaves
 from ingressctl.plan.explain.pools import checks as pool_checks
 from ingressctl.plan.explain.pools import members
 from ingressctl.plan.explain.tracer import Tracer
@@ -219,15 +219,8 @@ class _UrlChecker:
 
     def check(self, url: TracedUrl) -> Iterator[Finding]:
         request, explanation = self._trace(url)
-        # For an in-cluster URL, explain also shows why the public gateways do not serve it.
-        private = self._tracer.topology.private
-        attempts = [one for one in explanation.attempts if one.entry in private]
-        leaves = [
-            leaf
-            for one in attempts or explanation.attempts
-            for leaf in iter_leaves(one)
-            if leaf.share
-        ]
+        attempts = self._select_attempts(url, explanation.attempts)
+        leaves = [leaf for one in attempts for leaf in iter_leaves(one) if leaf.share]
         models = [found for leaf in leaves if (found := self._find_model(leaf))]
         if url.rule is not None:
             self.written.add(url, leaves)
@@ -255,6 +248,19 @@ class _UrlChecker:
                 break
         if url.rule is not None and request.entry not in self._tracer.topology.private:
             yield from self._check_exposure(url, explanation, models)
+
+    def _select_attempts(self, url: TracedUrl, attempts: Sequence[Attempt]) -> Sequence[Attempt]:
+        """Return the attempts at the gateways that a URL's clients reach."""
+        # For an in-cluster URL, explain also shows why the public gateways do not serve it.
+        if private := [one for one in attempts if one.entry in self._tracer.topology.private]:
+            return private
+        # A model's host resolves to a Service or to a gateway that names it, not to a catch-all.
+        host = url.request.bare_host
+        is_named = any(one.answer.virtual_host == host for one in attempts)
+        is_in_cluster = host.endswith(f".svc.{self._context.reader.settings.cluster_domain}")
+        if url.rule is None and (is_named or is_in_cluster):
+            return [one for one in attempts if one.answer.virtual_host != "*"]
+        return attempts
 
     def _trace(self, url: TracedUrl) -> tuple[Request, Explanation]:
         """A load balancer may map a URL's port to another, and terminate its TLS."""

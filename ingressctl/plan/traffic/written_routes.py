@@ -40,7 +40,10 @@ _INFERENCE = re.compile(
     r"|(/openai)?/v\d/(chat/completions|completions|embeddings|rerank|responses|messages|audio/\w+)"
     r"|/invocations|/predictions/.+|/\w+(\.\w+)+/\w+"
 )
-_OPERATIONAL = re.compile(r"metrics|health|ready|live|ping|docs|openapi|repository|/models/?$")
+_OPERATIONAL = re.compile(
+    r"/(?:metrics|health(?:z|y|check)?|ready(?:z)?|readiness|live(?:z|ness)?|ping|docs|openapi"
+    r"|repository)(?:[/._-]|$)|/models/?$"
+)
 
 
 class WrittenRoutes:

@@ -79,15 +79,10 @@ while IFS= read -r line; do
     if [[ -n $line ]]; then arguments+=("$line"); fi
 done <<<"${INPUT_ARGS:-}"
 
-accepted=()
-while IFS= read -r line; do
-    if [[ ${line,,} =~ ^[[:space:]]*ingressctl-accept:[[:space:]]*([0-9a-f]{12})[[:space:]]*$ ]]; then
-        accepted+=("--accept=${BASH_REMATCH[1]}")
-    fi
-done <<<"${INPUT_ACCEPT:-}"
+accepted=$(grep -iE '^\s*Ingressctl-Accept:\s*[0-9a-f]{12}\s*$' <<<"${INPUT_ACCEPT:-}" | cut -d: -f2 || true)
 
 status=0
-"$ingressctl" check --output=github "${arguments[@]}" "${accepted[@]}" </dev/null \
+INGRESSCTL_ACCEPT=$accepted "$ingressctl" check --output=github "${arguments[@]}" </dev/null \
     >"$work/output" 2>"$work/notices" || status=$?
 # Only annotations start with "::", and ingressctl has escaped them. The verdict stays last.
 grep '^::' "$work/output" >"$work/annotations" || true

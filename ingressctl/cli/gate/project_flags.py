@@ -56,6 +56,7 @@ def apply(flags: Flags, invocation: typer.Context, printer: Printer) -> Flags:
         if project is None and current and not has_input:
             project = _describe_controller(current)
         if current is not None and project != current:
+            _require_roots(current, directory)
             printer.info(f"notice: {NAME} differs from the baseline's, and applies once merged")
     return _merge(flags, project, directory, invocation) if project else flags
 
@@ -138,6 +139,13 @@ def _read_baseline(against: str, directory: str, printer: Printer) -> Project | 
         problem = error.problems[0]
         printer.warn(f"warning: {problem.where}: {problem.cause}; the file is not used")
         return None
+
+
+def _require_roots(project: Project, directory: str) -> None:
+    """Refuse a misspelled root before it is merged, because nothing in it would be checked."""
+    for name in project.roots:
+        if not os.path.exists(os.path.join(directory, name)):
+            raise CommandError.of(f"{name!r} does not exist", "correct the path", f"{NAME}: roots")
 
 
 def _describe_controller(project: Project) -> Project:

@@ -84,6 +84,8 @@ def read(
     may_skip: bool = False,
 ) -> InputFiles:
     """Read the input and, unless it is a cluster, the baseline. Raises CommandError."""
+    for root in (name for name in flags.root if not os.path.exists(name)):
+        printer.warn(f"warning: the root {root} does not exist, so nothing is deployed from it")
     with Progress("Reading manifests", quiet=printer.quiet):
         base: LoadedManifests | None
         if against.startswith(git_base.PREFIX):

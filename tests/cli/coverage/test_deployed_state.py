@@ -18,6 +18,7 @@ def application(name, path):
     return obj("argoproj.io/v1alpha1", "Application", name, "argocd", spec=spec)
 
 
+BROKEN_FLUX = "apiVersion: kustomize.toolkit.fluxcd.io/v1\nkind: Kustomization\n\tbroken"
 MODELS = {"models/oak.yaml": ksvc(namespace="lab"), "models/elm.yaml": ksvc("elm", "lab")}
 FLUX = {
     "clusters/west/sync.yaml": flux("flux-system", "./clusters/west"),
@@ -73,7 +74,9 @@ def test_renaming_a_root_and_adding_the_first_deployer_lose_nothing():
     assert run("check", *GATE, "--show-all").code == 0
 
 
-@pytest.mark.parametrize("content", [PRIVATE, "apiVersion: v1\nkind: Service\n\tbroken"])
+@pytest.mark.parametrize(
+    "content", [PRIVATE, "apiVersion: v1\nkind: Service\n\tbroken", BROKEN_FLUX]
+)
 def test_an_edit_of_what_nothing_deploys_passes(content):
     write(MODELS | FLUX | {"spare/ash.yaml": ksvc("ash", "lab")})
     commit()

@@ -98,6 +98,14 @@ def test_a_change_cannot_loosen_its_own_check(before, flags):
     assert (done.code, "applies once merged" in done.err) == (1, True)
 
 
+def test_a_misspelled_root_is_refused_before_it_is_merged():
+    start(MODELS | {PROJECT: ""})
+    write({PROJECT: {"roots": ["modles"]}})
+    assert "roots: 'modles' does not exist" in run("check").err
+    commit()
+    assert "the root modles does not exist" in run("check", "--against", "git:HEAD").err
+
+
 def test_deleting_the_project_file_does_not_disable_the_check():
     start(MODELS | {PROJECT: ""})
     git("rm", "-q", PROJECT, "elm.yaml")

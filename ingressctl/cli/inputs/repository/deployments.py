@@ -42,6 +42,8 @@ from ingressctl.plan.repository.layout import Unit
 MAX_DEPLOYERS = 10_000
 MAX_PROCESSES = 8
 
+_APPLICATION_CHART = "argocd-apps"
+"""Argo CD's chart that writes the Applications in its values."""
 _PATH_DEPLOYERS = (FLUX_KUSTOMIZATION, ARGO_APPLICATION, ARGO_APPLICATION_SET)
 
 
@@ -167,7 +169,10 @@ class Deployments:
             return False
         self.list_children(unit)
         loaded = self.render(unit)
-        is_unknown = any(item.form in ("Chart", "Unit") for item in loaded.unrendered)
+        is_unknown = any(
+            item.form in ("Chart", "Unit") or _APPLICATION_CHART in item.source
+            for item in loaded.unrendered
+        )
         uses_defaults = any(chart.uses_defaults for chart in unit.build.local_charts.values())
         return is_unknown or uses_defaults or bool(loaded.problems) or unit in self._unfollowed
 

@@ -102,7 +102,7 @@ def _iter_roots(entries: Sequence[Unit], deployments: Deployments) -> Iterator[U
         kinds = {ref.group_kind for ref in deployments.list_deployers(top)}
         is_in_bootstrap = folder_filter.is_below(top.path, directories)
         is_other_cluster = folder_filter.is_below(top.path, parents) and not is_in_bootstrap
-        needs_bootstrap = bool(bootstraps) and kinds == {FLUX_KUSTOMIZATION}
+        needs_bootstrap = bool(bootstraps) and kinds <= {FLUX_KUSTOMIZATION}
         if top in bootstraps or is_other_cluster or not needs_bootstrap:
             yield top
 

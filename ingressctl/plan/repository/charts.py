@@ -103,12 +103,23 @@ class Chart:
             self.options.append(f"--kube-version={version}")
         self.options += (f"--api-versions={name}" for name in get_list(settings, "apiVersions"))
 
-    def strip_remote(self) -> dict[str, bytes]:
-        """Return the files without the dependencies that would have to be downloaded."""
-        files = dict(self.files)
-        for name, dependency in self.remote:
+    def list_missing(self, *, may_download: bool) -> list[tuple[str, Raw]]:
+        """Return the remote dependencies that are left out. Helm downloads none for a subchart."""
+        return [item for item in self.remote if not (may_download and item[0] in _DEPENDENCY_LISTS)]
+
+    def stage(self, *, may_download: bool) -> dict[str, bytes]:
+        """Return the files for Helm, in which no dependency is missing or outside the copy."""
+        files, missing = dict(self.files), self.list_missing(may_download=may_download)
+        for name in {name for name, _ in self.remote}:
             content = values.parse_mapping(files[name])
-            kept = [item for item in get_list(content, "dependencies") if item != dependency]
+            listed = (
+                item for item in get_list(content, "dependencies") if (name, item) not in missing
+            )
+            # Without a repository, Helm takes a dependency from the charts/ folder.
+            kept = [
+                item if (name, item) in self.remote else {**get_mapping(item), "repository": ""}
+                for item in listed
+            ]
             files[name] = json.dumps({**content, "dependencies": kept}).encode()
         return files
 

@@ -113,10 +113,12 @@ def from_chart(chart: Chart, reason: str, locate: Locator, installer: Origin) ->
     return Unrendered("Chart", chart.name, parts, source, reason)
 
 
-def from_dependencies(chart: Chart, locate: Locator) -> Iterator[Unrendered]:
+def from_dependencies(
+    chart: Chart, missing: list[tuple[str, Raw]], locate: Locator
+) -> Iterator[Unrendered]:
     """Describe the dependencies that a chart was rendered without, each with its values."""
-    merged = chart.merge_values() if chart.remote else {}
-    for listing, dependency in chart.remote:
+    merged = chart.merge_values()
+    for listing, dependency in missing:
         name = get_text(dependency, "alias") or get_text(dependency, "name")
         origin = locate(chart.paths[listing])
         release = kserve_chart.Release(get_text(dependency, "name"), chart.namespace)

@@ -1,8 +1,12 @@
 """The repository's own charts are rendered on both sides, and judged like other objects."""
 
+import functools
+import http.server
 import json
 import os
 import shutil
+import subprocess
+import threading
 from pathlib import Path
 
 import pytest
@@ -166,3 +170,40 @@ def test_helm_is_limited_and_gets_no_credentials(script, message, tmp_path, monk
 def test_a_release_name_cannot_be_an_option():
     write(chart() | {"app.yaml": application(releaseName="--output-dir=out")})
     assert "invalid release name" in run("check", *ALL).err
+
+
+@pytest.fixture
+def chart_server(tmp_path, monkeypatch):
+    """Serve the chart `elm` from a local repository. Yield its URL and the requested paths."""
+    for name in ("HELM_CACHE_HOME", "HELM_CONFIG_HOME", "HELM_DATA_HOME"):
+        monkeypatch.setenv(name, str(tmp_path / "helm"))
+    write(chart(f"{tmp_path}/source/elm") | {f"{tmp_path}/source/elm/values.yaml": "name: elm"})
+    served, requests = tmp_path / "served", []
+
+    class Handler(http.server.SimpleHTTPRequestHandler):
+        def log_message(self, *_):
+            requests.append(self.path)
+
+    handler = functools.partial(Handler, directory=served)
+    with http.server.ThreadingHTTPServer(("127.0.0.1", 0), handler) as server:
+        url = f"http://127.0.0.1:{server.server_port}"
+        subprocess.run(["helm", "package", tmp_path / "source/elm", "-d", served], check=True)
+        subprocess.run(["helm", "repo", "index", served, "--url", url], check=True)
+        threading.Thread(target=server.serve_forever, daemon=True).start()
+        yield url, requests
+        server.shutdown()
+
+
+@pytest.mark.slow
+@needs_kustomize
+@pytest.mark.usefixtures("each_helm")
+def test_remote_charts_are_downloaded_only_on_request(chart_server):
+    url, requests = chart_server
+    local = {"name": "oak", "version": "1.0.0", "repository": "file://../oak"}
+    remote = {"name": "elm", "version": "1.0.0", "repository": url}
+    entry = {"name": "elm", "version": "1.0.0", "repo": url, "valuesInline": {"name": "ash"}}
+    write(chart() | chart("charts/all", ROLE, dependencies=[local, remote]))
+    write({"overlay/kustomization.yaml": {"helmCharts": [entry]}})
+    assert (list_hosts(), requests) == ({"all.default.example.com"}, [])
+    names = {host.partition(".")[0] for host in list_hosts(*ALL, "--enable-helm")}
+    assert names == {"all", "ash", "elm"}

@@ -40,8 +40,8 @@ def render(chart: Chart, *, may_download: bool) -> Rendered:
         return Rendered(error=chart.error)
     if not (program := shutil.which("helm")):
         return Rendered(error=NOT_INSTALLED)
-    downloads = may_download and bool(chart.remote)
-    content = chart.files if downloads else chart.strip_remote()
+    downloads = chart.list_missing(may_download=may_download) != chart.remote
+    content = chart.stage(may_download=may_download)
     files = {f"chart/{name}": data for name, data in content.items()}
     value_files = {f"values-{index}.yaml": data for index, data in enumerate(chart.values)}
     arguments = (

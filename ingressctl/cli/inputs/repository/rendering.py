@@ -153,8 +153,8 @@ class Renderer:
         rendered = helm.render(chart, may_download=self.enable_helm)
         if rendered.error:
             self._mark_unrendered(chart, rendered.error, unit, loaded)
-        elif chart.remote and not self.enable_helm:
-            left_out = list(unrendered.from_dependencies(chart, self._to_origin))
+        elif missing := chart.list_missing(may_download=self.enable_helm):
+            left_out = list(unrendered.from_dependencies(chart, missing, self._to_origin))
             loaded.unrendered += left_out
             text = "remote dependencies are not fetched, so their objects are unknown"
             origin, names = self._to_origin(unit.path), ", ".join(item.name for item in left_out)

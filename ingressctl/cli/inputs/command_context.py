@@ -159,6 +159,7 @@ def build_each(
         may_skip=may_skip and not reconcile_flags.set,
     )
     if files.current.is_unaffected:
+        printer.print_notices(files.current.notices)
         return
     is_offline = not _uses_cluster(base)
     names = files.choose_environments(

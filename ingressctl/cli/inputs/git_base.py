@@ -57,7 +57,8 @@ def read(
     if may_skip and len(old) == 1 and has_only_folders:
         new = manifest_files.open_repository(flags.filename, settings, old[0].index)
         if new and not impact.may_affect_routing(old[0], new):
-            return LoadedManifests(), LoadedManifests(is_unaffected=True)
+            notices = new.report_undeployed_edits(old[0])
+            return LoadedManifests(), LoadedManifests(notices=notices, is_unaffected=True)
     for repository in old:
         for found in repository.load(None).values():
             before.extend(found)

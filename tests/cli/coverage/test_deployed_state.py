@@ -92,6 +92,14 @@ def test_a_skipped_model_is_named_and_can_be_declared_as_a_root():
     assert len(list_hosts(*ALL, "--root", "manual", "--root", "clusters/west")) == 3
 
 
+def test_an_edit_of_a_skipped_model_gets_a_notice():
+    write(MODELS | FLUX | {"a/oak.yaml": ksvc(), "b/oak.yaml": ksvc("elm")})
+    commit()
+    write({"a/oak.yaml": PRIVATE})
+    notices = run("check", *GATE).err
+    assert "a/oak.yaml: skipped, because Flux or Argo CD does not deploy it" in notices
+
+
 def test_a_cluster_without_a_committed_bootstrap_is_deployed():
     east = {"clusters/east/ash.yaml": flux("ash", "./east"), "east/ash.yaml": ksvc("ash", "lab")}
     write(MODELS | FLUX | east)

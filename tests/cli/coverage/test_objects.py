@@ -213,3 +213,26 @@ def test_the_defaults_of_a_cluster_are_no_change():
     del objects["VirtualService/front"]["spec"]["http"][0]["fault"]
     write({"new/all.yaml": tuple(objects.values())})
     assert "spec.http.fault" in run("check", "-f", "new", "--against", "dump").out
+
+
+@pytest.mark.parametrize(
+    ("selector", "is_reported"),
+    [
+        ({"matchLabels": {"tier": "gold"}}, True),
+        ({"matchLabels": {"tier": "gold", "component": "predictor"}}, True),
+        ({"matchExpressions": [{"key": "tier", "operator": "NotIn", "values": ["gold"]}]}, True),
+        ({"matchExpressions": [{"key": "tier", "operator": "Exists"}]}, False),
+        ({"matchLabels": {"tier": "gold", "team": "other"}}, False),
+    ],
+)
+@pytest.mark.parametrize("key", ["InferenceService/elm", "HTTPRoute/api"])
+def test_a_label_that_a_policy_selects_by_is_not_checked(key, selector, is_reported):
+    policy = add("example.org/v1", "LoginPolicy", targetSelectors=[selector])
+    objects = repository.load()
+    write({"policy.yaml": policy})
+    objects[key]["metadata"]["labels"] = {"tier": "gold", "team": "ml"}
+    repository.save(objects)
+    commit()
+    objects[key]["metadata"]["labels"]["tier"] = "free"
+    repository.save(objects)
+    assert any("LoginPolicy" in text for text in list_unchecked()) == is_reported

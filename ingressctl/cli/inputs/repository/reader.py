@@ -83,9 +83,8 @@ class Repository:
         """Return what each folder deploys. What is broken in the `baseline` too is no error."""
         files, tree, deployments = self.files, self.tree, self.deployments
         result = {folder: LoadedManifests() for folder in files.values()}
-        for top in self._layout.units:
-            if top not in self.units and top.path not in self._used:
-                result[files[top.path]].notices += self._report_undeployed(top)
+        for top in self._list_undeployed():
+            result[files[top.path]].notices += self._report_undeployed(top)
         needed = _build_relevant(self.units, deployments)
         for unit, top in self.units.items():
             loaded = result[files[top.path]]
@@ -179,10 +178,22 @@ class Repository:
         for chart in found:
             yield from unrendered.from_unused_values(chart, candidates)
 
+    def report_undeployed_edits(self, baseline: Repository) -> list[Diagnostic]:
+        """Return the notices for the skipped units with routes that differ from the baseline."""
+        old = {top.digest for top in baseline.deployments.tops}
+        edited = (top for top in self._list_undeployed() if top.digest not in old)
+        return [notice for top in edited for notice in self._report_undeployed(top)]
+
+    def _list_undeployed(self) -> list[Unit]:
+        tops = self._layout.units
+        return [top for top in tops if top not in self.units and top.path not in self._used]
+
     def _report_undeployed(self, top: Unit) -> Iterator[Diagnostic]:
         contents = (*top.build.list_contents(), *(item.data for item in top.build.resources))
         if any(map(folder_filter.mentions_routing, contents)):
             text = "skipped, because Flux or Argo CD does not deploy it"
+            if self.settings.roots or not self._selection.deployed:
+                text = "skipped, because no root reaches it"
             remedy = "if it is deployed in another way, declare it as a root"
             yield Diagnostic(text, remedy, Origin(self.tree.format_path(top.path)))
 

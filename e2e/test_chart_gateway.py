@@ -287,7 +287,8 @@ def test_chart_bootstrap_matches_that_of_up() -> None:
 
 
 def _without_reports(value: Any) -> Any:
-    """`up` deletes nothing, so it need not know of requests under way."""
+    """`up` deletes nothing and runs one Envoy, so it needs neither load reports nor peers."""
     if isinstance(value, dict):
-        return {key: item for key, item in value.items() if key != "load_stats_config"}
+        unneeded = ("load_stats_config", "local_cluster_name")
+        return {key: item for key, item in value.items() if key not in unneeded}
     return value

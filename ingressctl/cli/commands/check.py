@@ -4,17 +4,17 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from dataclasses import replace
-from typing import Annotated, Any, Literal
+from typing import Annotated, Any
 
 import typer
 
 from ingressctl.cli import diagnostics, options, unchecked
 from ingressctl.cli.exit_status import CommandError
-from ingressctl.cli.gate import acceptance, gate_findings, project_flags
+from ingressctl.cli.gate import acceptance, gate_findings, project_flags, results
 from ingressctl.cli.gate.project_flags import Flags
-from ingressctl.cli.inputs import command_context, git_base, installation_reader, pruning
+from ingressctl.cli.inputs import command_context, installation_reader, pruning
 from ingressctl.cli.inputs.command_context import CommandContext
-from ingressctl.cli.output import check_format, console
+from ingressctl.cli.output import console
 from ingressctl.cli.output.check_format import Report
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.settings import Settings
@@ -29,8 +29,6 @@ from ingressctl.plan.simulate import dry_run, engine, rollout
 from ingressctl.plan.traffic import report, url_traces
 from ingressctl.reconcile.resources import kinds
 
-OutputFormat = Literal["text", "json", "github"]
-
 
 @options.command
 def command(
@@ -38,7 +36,7 @@ def command(
     invocation: typer.Context,
     input_flags: options.InputFlags,
     output_format: Annotated[
-        OutputFormat,
+        results.OutputFormat,
         typer.Option(
             "-o", "--output", help="Output format; github adds annotations for GitHub Actions."
         ),
@@ -91,11 +89,13 @@ def command(
             tokens = acceptance.parse_tokens(accept or ())
             # Only a simulation yields the old findings, which JSON always lists.
             may_skip = not (show_all or output_format == "json")
-            results = list(_check_each(flags, printer, may_skip=may_skip))
-            reports, token = _accept(results, tokens, flags, printer)
-            _print_reports(reports, token, flags, output_format, printer, show_all=show_all)
-        if output_format != "json" and (_has_file_baseline(flags) or reports[1:]):
-            _print_verdict(reports, token, flags, printer, is_on_github=output_format == "github")
+            checked = list(_check_each(flags, printer, may_skip=may_skip))
+            reports, token = results.accept(checked, tokens, flags, printer)
+            results.print_reports(reports, token, flags, output_format, printer, show_all=show_all)
+        if output_format != "json" and (results.has_file_baseline(flags) or reports[1:]):
+            results.print_verdict(
+                reports, token, flags, printer, is_on_github=output_format == "github"
+            )
         introduced = [item for one in reports for item in one.comparison.introduced]
         diagnostics.exit_command(
             failed=False, has_changes=False, findings=introduced, exit_flags=flags.exit
@@ -126,96 +126,9 @@ def _check_each(
             context = pruning.handle_missing(context, namespace, printer, prune=flags.prune)
         comparison = _check(context, flags.base, flags.exit, printer)
         comparison = gate_findings.adjust(comparison, context, flags.standing)
-        found = _list_acceptable(comparison, flags)
+        found = results.list_acceptable(comparison, flags)
         facts = list(acceptance.describe_change(context, found)) if found else []
         yield Report(context.environment, comparison, _should_compare(context)), facts
-
-
-def _list_acceptable(comparison: Comparison, flags: Flags) -> list[Finding]:
-    level: options.Level = "info" if flags.exit.fail_on == "info" else "warning"
-    return [item for item in comparison.introduced if finding_report.has_level((item,), level)]
-
-
-def _accept(
-    results: list[tuple[Report, list[str]]],
-    tokens: set[str],
-    flags: Flags,
-    printer: console.Printer,
-) -> tuple[list[Report], str]:
-    """Return the reports after applying the author's token, and the token of the change, or ""."""
-    reports = [item for item, _ in results]
-    if not (facts := [fact for _, found in results for fact in found]):
-        return reports, ""
-    token = acceptance.compute_token(facts)
-    tokens = tokens | acceptance.read_trailers(flags.input, flags.base.against)
-    if token not in tokens:
-        if tokens:
-            names = ", ".join(sorted(tokens))
-            printer.warn(f"notice: {names} accepted another version of the change, not this one")
-        return reports, token
-    accepted = []
-    for item in reports:
-        found = _list_acceptable(item.comparison, flags)
-        rest = tuple(finding for finding in item.comparison.introduced if finding not in found)
-        comparison = replace(item.comparison, introduced=rest)
-        accepted.append(replace(item, comparison=comparison, accepted=tuple(found)))
-    return accepted, token
-
-
-def _has_file_baseline(flags: Flags) -> bool:
-    has_input = bool(flags.input.filename or flags.input.kustomize)
-    return has_input and flags.base.against not in ("", "none", "cluster")
-
-
-def _print_reports(
-    reports: list[Report],
-    token: str,
-    flags: Flags,
-    output_format: OutputFormat,
-    printer: console.Printer,
-    *,
-    show_all: bool,
-) -> None:
-    if output_format == "json":
-        printer.print_json(check_format.to_json(reports, token))
-        return
-    lines = (
-        []
-        if reports
-        else ["0 introduced; the change cannot affect routing, so it was not simulated"]
-    )
-    for item in reports:
-        # The old problems of a cluster are current ones, so they stay visible.
-        is_severe = finding_report.has_level(item.comparison.unchanged, "warning")
-        lists_old = show_all or (is_severe and not _has_file_baseline(flags))
-        lines += check_format.format_report(item, printer.paint, lists_old=lists_old)
-    if output_format == "github":
-        against = flags.base.against
-        prefix = (
-            f"{against.removeprefix(git_base.PREFIX)}:"
-            if against.startswith(git_base.PREFIX)
-            else ""
-        )
-        annotations = check_format.format_annotations(reports, flags.exit.fail_on, prefix)
-        printer.print_raw("".join(f"{line}\n" for line in annotations))
-    printer.print_lines(lines)
-
-
-def _print_verdict(
-    reports: list[Report], token: str, flags: Flags, printer: console.Printer, *, is_on_github: bool
-) -> None:
-    """Print how to accept the change, and then the verdict as the last line."""
-    threshold = flags.exit.fail_on
-    if token and any(
-        finding_report.has_level(one.comparison.introduced, threshold) for one in reports
-    ):
-        if flags.base.against.startswith(git_base.PREFIX):
-            place = "a commit message" + (" or the pull request" if is_on_github else "")
-            advice = f"If the change is intended, add this line to {place}:"
-            printer.print_lines([advice, f"  {acceptance.TRAILER}: {token}"])
-        else:
-            printer.print_lines([f"If the change is intended, pass --accept {token}"])
-    printer.print_lines([check_format.format_verdict(reports, threshold, printer.paint)])
 
 
 def _require_permission(context: CommandContext) -> None:

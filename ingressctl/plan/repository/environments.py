@@ -2,8 +2,8 @@
 
 Directories are environments if they define the same routing object differently, because they
 cannot be deployed to one cluster. An environment is named after the path components that tell
-them apart. A path without any such component belongs to every environment. Destination clusters
-are environments too.
+them apart. A path without any such component belongs to every environment. Destination clusters,
+and the folders directly below ``clusters``, are environments too.
 """
 
 from __future__ import annotations
@@ -23,6 +23,7 @@ _STAGE = re.compile(
     _PRODUCTION.pattern
     + r"|(?<![a-z])(?:dev|development|local|preprod|qa|sandbox|stage|staging|stg|test|uat)(?![a-z])"
 )
+_SHARED = frozenset(("all", "base", "common", "components", "overlays", "shared"))
 _PARENTS = frozenset(("clusters", "env", "environments", "envs", "overlays"))
 
 
@@ -73,6 +74,17 @@ def find(*versions: Sequence[Document]) -> Environments:
     markers = frozenset(
         marker for group in conflicts for pair in pairwise(group) for marker in _find_markers(*pair)
     ).union(clusters if len(clusters) > 1 else ())
+    # Cluster folders that deploy the same objects are environments too, since one may lose them.
+    in_folders = [
+        item
+        for documents in versions
+        for item in documents
+        if _get_cluster_folder(item) and folder_filter.defines_routing(item.obj)
+    ]
+    folders = set(map(_get_cluster_folder, in_folders))
+    if len(folders) > 1:
+        markers |= folders
+        conflicts.append(in_folders)
     labels: dict[frozenset[str], str] = {}
     deployed = set()
     for item in chain(*conflicts, routed if len(clusters) > 1 else ()):
@@ -85,6 +97,13 @@ def find(*versions: Sequence[Document]) -> Environments:
         names, key=lambda name: (name not in deployed, not _PRODUCTION.search(name), name)
     )
     return Environments(tuple(ordered), markers)
+
+
+def _get_cluster_folder(item: Document) -> str:
+    """Return NAME if an object's outermost deployer is below ``clusters/NAME``, or else ""."""
+    names = (name for parent, name in pairwise(item.location) if parent == "clusters")
+    name = next(reversed(list(names)), "")
+    return "" if name in _SHARED or item.is_undeployed else name
 
 
 def _list_labels(item: Document | Unrendered) -> tuple[str, ...]:

@@ -1,7 +1,7 @@
 """Decide which kustomizations are worth building. Most of a repository has no effect on routing.
 
 Those with routes, deployers or a gateway's pods are always built. Any other is built only if the
-routes name one of its objects or the namespace of its NetworkPolicies, or may have meant one of its
+routes name one of its objects or the namespace of its policies, or may have meant one of its
 Services.
 """
 
@@ -30,6 +30,7 @@ _SUPPORTING_KINDS = (
     *("NetworkPolicy", "Secret", "Service"),
 )
 _SUPPORTING = re.compile(rf"kind[\"']?: *[\"']?(?:{'|'.join(_SUPPORTING_KINDS)})\b".encode())
+_POLICY = re.compile(rb"kind[\"']?: *[\"']?\w*(?:Network|Auth\w*|Security|Access)Policy\b")
 _ROUTE_KINDS = frozenset(
     ("GRPCRoute", "HTTPProxy", "HTTPRoute", "Ingress", "IngressRoute", "Route", "VirtualService")
 )
@@ -140,6 +141,11 @@ class References:
 
     def may_reach(self, unit: Unit) -> bool:
         """Return whether a unit without routes has an object that matters to these routes."""
+        contents = (
+            data for chart in unit.build.local_charts.values() for data in chart.list_contents()
+        )
+        if self.owners and any(map(_POLICY.search, contents)):
+            return True
         for obj, namespace in _iter_supporting(unit):
             kind, name = obj["kind"], get_text(obj, "metadata", "name")
             if name in self.names or "${" in name or obj.get("type") == "kubernetes.io/tls":
@@ -149,7 +155,7 @@ class References:
                 or any(name[: found.start()] in self.owners for found in re.finditer("-", name))
             ):
                 return True
-            if kind == "NetworkPolicy" and (not namespace or namespace in self.names):
+            if kind.endswith("Policy") and (not namespace or namespace in self.names):
                 return True
             is_near = not namespace or not self.namespaces.isdisjoint((namespace, ""))
             if kind == "Service" and self.namespaces and is_near:
@@ -160,8 +166,10 @@ class References:
 def _iter_supporting(unit: Unit) -> Iterator[tuple[Raw, str]]:
     """Yield the unpatched objects that routes can depend on, each with its namespace."""
     for _, data, namespace in unit.build.resources:
-        for obj in values.iter_objects(data) if _SUPPORTING.search(data) else ():
-            if obj["kind"] in _SUPPORTING_KINDS:
+        for obj in (
+            values.iter_objects(data) if _SUPPORTING.search(data) or _POLICY.search(data) else ()
+        ):
+            if obj["kind"] in _SUPPORTING_KINDS or obj["kind"].endswith("Policy"):
                 own = get_text(obj, "metadata", "namespace")
                 yield obj, namespace or own or unit.default_namespace
     for content in unit.build.kustomizations.values():

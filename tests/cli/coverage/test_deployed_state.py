@@ -56,6 +56,14 @@ def test_what_moves_to_an_archive_is_lost(deployers, path):
     assert ("IC1760" in done.out) == (path == "models")
 
 
+def test_a_model_that_one_of_two_clusters_drops_is_lost_there():
+    east = {"clusters/east/sync.yaml": flux("flux-system", "./clusters/east")}
+    write(MODELS | FLUX | east | {"clusters/east/models.yaml": flux("models", "./models")})
+    commit()
+    move("clusters/east/models.yaml", "archive/models.yaml")
+    assert run("check", *GATE).out.endswith(" in east (1 of 2 environments)\n")
+
+
 def test_deleting_the_last_deployer_loses_its_models():
     write(MODELS | {"app.yaml": application("models", "models")})
     commit()
@@ -103,7 +111,7 @@ def test_an_edit_of_a_skipped_model_gets_a_notice():
 def test_a_cluster_without_a_committed_bootstrap_is_deployed():
     east = {"clusters/east/ash.yaml": flux("ash", "./east"), "east/ash.yaml": ksvc("ash", "lab")}
     write(MODELS | FLUX | east)
-    assert "ash.lab.example.com" in list_hosts()
+    assert "ash.lab.example.com" in list_hosts(*ALL, "--environment", "east")
 
 
 def test_nothing_is_skipped_while_some_deployers_are_unknown():

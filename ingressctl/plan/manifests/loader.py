@@ -81,6 +81,7 @@ class _Collector:
     file: str
     prepare: Callable[[Raw], Raw] | None
     is_optional: Callable[[Any], bool] | None
+    is_repeated: bool = False
     documents: list[Document] = field(default_factory=list)
     notices: list[Diagnostic] = field(default_factory=list)
     errors: list[Diagnostic] = field(default_factory=list)
@@ -100,13 +101,14 @@ def parse(
     *,
     prepare: Callable[[Raw], Raw] | None = None,
     is_optional: Callable[[Any], bool] | None = None,
+    is_repeated: bool = False,
 ) -> ParseResult:
     """Parse the contents of a file into objects, in order.
 
     `prepare` transforms each object before it is validated. An invalid object that `is_optional`
-    is left out with a notice.
+    is left out with a notice. A document that `is_repeated` in other builds is parsed only once.
     """
-    collector = _Collector(file, prepare, is_optional)
+    collector = _Collector(file, prepare, is_optional, is_repeated)
     text = encoding.to_utf8(data)
     if error := encoding.describe_error(text):
         collector.add_error(error, "provide YAML or JSON manifests in UTF-8", 0)
@@ -207,7 +209,7 @@ def _find_json_line(data: bytes, path: FieldPath) -> int:
 
 def _parse_yaml(data: bytes, collector: _Collector) -> None:
     """Parse the stream. On a syntax error, parse each document to report all errors."""
-    whole = _Collector(collector.file, collector.prepare, collector.is_optional)
+    whole = replace(collector, documents=[], notices=[], errors=[])
     try:
         _read_yaml(data, 0, whole)
     except yaml_parser.YamlError:
@@ -236,7 +238,7 @@ def _suggest_yaml_fix(chunk: bytes) -> str:
 
 
 def _read_yaml(data: bytes, offset: int, collector: _Collector) -> None:
-    for parsed in yaml_parser.load(data):
+    for parsed in _load_once(data) if collector.is_repeated else yaml_parser.load(data):
         for key, line in parsed.duplicates:
             collector.notices.append(
                 Diagnostic(
@@ -249,6 +251,11 @@ def _read_yaml(data: bytes, offset: int, collector: _Collector) -> None:
         if parsed.value is not None:
             node, line = parsed.node, parsed.line + offset
             _add(parsed.value, line, collector, _build_line_finder(node, offset))
+
+
+@lru_cache(maxsize=4096)
+def _load_once(data: bytes) -> tuple[yaml_parser.YamlDocument, ...]:
+    return tuple(yaml_parser.load(data))
 
 
 def _build_line_finder(node: Any, offset: int) -> LineFinder:

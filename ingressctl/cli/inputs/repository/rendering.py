@@ -215,6 +215,7 @@ class Renderer:
             origin.file,
             prepare=partial(_prepare, unit, ""),
             is_optional=folder_filter.is_optional,
+            is_repeated=True,
         )
         loaded.documents += (replace(item, origin=origin) for item in parsed.documents)
         loaded.notices += (replace(item, origin=origin) for item in parsed.notices)

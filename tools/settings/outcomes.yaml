@@ -9,6 +9,7 @@
 - settings: "ingress:pathTemplate"
   cells: Standard/ingress Standard/contour
   reported: true
+- {settings: "ingress:jwtKeyServers", cells: Standard/ingress, reported: true}
 - settings: "ingress:cors"
   cells: ingress
   reported: true
@@ -63,7 +64,7 @@
 - settings: "ingress:modelHost modelMaxRequestMiB modelExtraPaths"
   cells: ingress
   inert: *unsupported
-- settings: "ingress:jwtKeyServers secondHop"
+- settings: "ingress:secondHop"
   cells: Standard/ingress
   inert: *unsupported
 
@@ -187,7 +188,7 @@
   inert: It applies to the validation of a model that spans several nodes.
 - settings: "annotation:*/disable-auto-update"
   cells: Standard
-  inert: It applies only after a service has become ready.
+  reported: true
 - settings: "annotation:serving.kserve.io/inferenceservice"
   cells: "*"
   inert: It is a label that selects a service's pods.

@@ -97,7 +97,7 @@ def test_more_traffic_for_a_revision_that_is_not_ready_warns(path, words, warns)
     )
     done = canary(path, words)
     assert done.code == 0, done.err
-    assert ("new is not ready, so latest is iris-predictor-00002" in done.err) == warns
+    assert ("new is not ready, and has no traffic yet" in done.err) == warns
 
 
 ERRORS = [

@@ -272,11 +272,10 @@ DIFFERENCES = (
     ),
     Difference(
         (Switch.SKIP_ROLLED_BACK_REVISION,),
-        "A second canary sends its share to the rolled-back revision until its own revision is "
-        "ready.",
-        "Traffic names the newest revision explicitly while the latest ready revision is one that"
-        " was rolled back.",
-        "A rolled-back revision must not receive traffic again.",
+        "Until a new revision is ready, its traffic goes to the latest ready one, even if that is "
+        "a canary which was just reverted.",
+        "That traffic stays with the last rolled-out revision.",
+        "A revision must not gain traffic unless the manifest asks for it.",
     ),
     Difference(
         (Switch.SKIP_OVERLONG_TAGS, "Q40"),

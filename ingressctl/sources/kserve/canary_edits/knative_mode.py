@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
+from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.kserve import rollouts
 from ingressctl.api.kserve.inferenceservices import PREVIOUS_TAG, InferenceService
 from ingressctl.api.refs import Raw
@@ -35,6 +36,14 @@ def apply(obj: Raw, service: InferenceService, request: Request, reader: Reader)
         return _warn_about_lag(_set(obj, service, request, names, reader), service, names)
     for word in request.words:
         canary_weights.resolve_name(word, (LATEST,))
+    if request.action == "abort":
+        active += (
+            name
+            for name in components
+            if name not in active
+            and request.component in ("", name)
+            and _is_updating(service, name)
+        )
     if not active:
         raise CanaryError(
             f"there is no canary: {_FIELD} is not set",
@@ -50,6 +59,13 @@ def apply(obj: Raw, service: InferenceService, request: Request, reader: Reader)
         warning = f"canary {LATEST} ({progress.canary}) was rolled back: {progress.message}"
         edit = Edit(edit.obj, edit.summary, (warning, *edit.warnings))
     return overrides.remove_plan(edit, service, active)
+
+
+def _is_updating(service: InferenceService, component: str) -> bool:
+    """Return whether a component's newest revision is still to replace the rolled-out one."""
+    status = get_mapping(service.status.get("components"), component)
+    rolled_out = status.get("latestRolledoutRevision")
+    return bool(rolled_out) and status.get("latestCreatedRevision") not in (None, rolled_out)
 
 
 def _set(
@@ -73,13 +89,13 @@ def _set(
 
 
 def _warn_about_lag(edit: Edit, service: InferenceService, names: Sequence[str]) -> Edit:
-    """`latest` is the latest ready revision, so its traffic may still reach the old model."""
+    """The newest revision gets its traffic only once it is ready."""
     warnings = list(edit.warnings)
     for name in names:
         status = (service.status.get("components") or {}).get(name) or {}
         newest, ready = status.get("latestCreatedRevision"), status.get("latestReadyRevision")
         if ready and newest and newest != ready and edit.obj["spec"][name].get(_FIELD) != 0:
-            warnings.append(f"the newest revision {newest} is not ready, so latest is {ready}")
+            warnings.append(f"the newest revision {newest} is not ready, and has no traffic yet")
     return Edit(edit.obj, edit.summary, tuple(warnings))
 
 

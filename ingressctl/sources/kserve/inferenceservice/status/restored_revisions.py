@@ -32,7 +32,8 @@ def recover(scope: ServiceScope) -> None:
         if stored is None or not service.owner.controls(stored):
             continue
         _, *others = get_mapping(stored, "spec").get("traffic") or ({},)
-        if len(others) == 1 and (stable := others[0].get("revisionName")):
+        serving = [target for target in others if target.get("percent")]
+        if len(serving) == 1 and (stable := serving[0].get("revisionName")):
             set_stable(scope, component, stable)
 
 

@@ -24,12 +24,15 @@ REVISION_FIELDS = (
 Status = Mapping[str, Any]
 
 
-def track(stored: Status, knative: Status) -> dict[str, Any]:
-    """Return the component status updated from the Knative Service's status."""
+def track(stored: Status, knative: Status, *, is_wanted: bool = True) -> dict[str, Any]:
+    """Return the component status updated from the Knative Service's status.
+
+    Unless its split `is_wanted`, it counts neither as a rollout nor as a rollback.
+    """
     traffic = knative.get("traffic") or ()
     tracked = {
         **stored,
-        **_track_rollout(stored, knative, traffic),
+        **(track_rollout(stored, knative) if is_wanted else {}),
         "latestCreatedRevision": knative.get("latestCreatedRevisionName") or "",
         "latestReadyRevision": knative.get("latestReadyRevisionName") or "",
         "traffic": [dict(target) for target in traffic],
@@ -39,8 +42,9 @@ def track(stored: Status, knative: Status) -> dict[str, Any]:
     return {key: value for key, value in tracked.items() if value not in ("", [], None)}
 
 
-def _track_rollout(stored: Status, knative: Status, traffic: Iterable[Raw]) -> dict[str, str]:
+def track_rollout(stored: Status, knative: Status) -> dict[str, str]:
     """Return the new latestRolledoutRevision and previousRolledoutRevision."""
+    traffic = knative.get("traffic") or ()
     latest = str(stored.get("latestRolledoutRevision") or "")
     previous = str(stored.get("previousRolledoutRevision") or "")
     ready = str(knative.get("latestReadyRevisionName") or "")

@@ -11,6 +11,7 @@ from collections.abc import Container, Mapping
 from typing import Any
 from urllib.parse import urlsplit
 
+from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.knative.names import build_revision_name
 from ingressctl.api.kserve.inferenceservices import Canary
 from ingressctl.api.refs import Raw, Ref, controller_of, uid_of
@@ -28,6 +29,7 @@ from ingressctl.sources.kserve.inferenceservice.status import (
 )
 from ingressctl.sources.kserve.inferenceservice.status.deployment_status import Readiness
 from ingressctl.sources.kserve.inferenceservice.workload import Workload
+from ingressctl.sources.kserve.inferenceservice.workloads import knative_traffic
 
 ROUTE_READY = {
     "predictor": "PredictorRouteReady",
@@ -139,10 +141,39 @@ def update_knative_status(scope: ServiceScope, component: str, desired: Raw | No
     if not status:
         _reset_stale_readiness(scope, component, exists=stored is not None)
         return
-    _update(scope, component, revisions.track(scope.get_component_status(component), status))
+    is_wanted = _is_split_wanted(scope, component, stored, status)
+    tracked = revisions.track(scope.get_component_status(component), status, is_wanted=is_wanted)
+    _update(scope, component, tracked)
     _track_visibility(scope, component, str(status.get("url") or ""))
     _copy_observed_generation(scope, {"status": status})
     _copy_knative_conditions(scope, component, status)
+
+
+def track_rollout(scope: ServiceScope, component: str, stored: Raw | None) -> None:
+    """Update only the rolled-out revisions, from the component's stored Knative Service."""
+    status = get_mapping(stored, "status")
+    if _is_split_wanted(scope, component, stored, status):
+        tracked = revisions.track_rollout(scope.get_component_status(component), status)
+        if known := {key: name for key, name in tracked.items() if name}:
+            _update(scope, component, known)
+
+
+def _is_split_wanted(
+    scope: ServiceScope, component: str, stored: Raw | None, status: Mapping[str, Any]
+) -> bool:
+    """Return whether the split in a Knative Service's status may change what is rolled out.
+
+    It may not if the spec has taken the latest revision's traffic back already. Nor may a split
+    that only holds traffic back, which looks like a rollback that the manifest does not ask for.
+    """
+    if stored is None or not scope.reader.is_enabled(Switch.SKIP_ROLLED_BACK_REVISION):
+        return True
+    if not scope.get_component_status(component).get("latestRolledoutRevision"):
+        return True
+    if knative_traffic.get_latest_percent({"spec": status}) == revisions.FULL:
+        return knative_traffic.get_latest_percent(stored) == revisions.FULL
+    percent = dict(scope.service.components)[component].canaryTrafficPercent
+    return percent is not None and percent < revisions.FULL
 
 
 def _track_visibility(scope: ServiceScope, component: str, url: str) -> None:

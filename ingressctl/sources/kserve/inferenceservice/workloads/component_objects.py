@@ -219,12 +219,15 @@ def _add_knative_service(scope: ServiceScope, result: ComponentsResult, work: Wo
         result.stopped.append(ref)
         return
     typed = dict(scope.service.components)[work.component]
-    percent, stable = (
-        typed.canaryTrafficPercent,
-        restored_revisions.get_stable(scope, work.component),
-    )
+    percent, stored = typed.canaryTrafficPercent, scope.reader.get(ref)
     lacks_stable = restored_revisions.is_stable_missing(scope, work.component, percent)
-    table = _build_traffic_targets(scope, work, None if lacks_stable and percent else percent)
+    may_hold = _skips_unwanted_revisions(scope) and not lacks_stable
+    if may_hold:  # a revision may have been rolled out since the status was written
+        workload_status.track_rollout(scope, work.component, stored)
+    stable = restored_revisions.get_stable(scope, work.component)
+    table = knative_traffic.build_targets(
+        None if lacks_stable and percent else percent, stable, work.annotations
+    )
     private = visibility.has_local_label(scope.service, "Knative", scope.reader)
     body = knative_services.build_service(work, typed, table, config=scope.config, private=private)
     if scope.reader.is_enabled(Switch.SKIP_OVERLONG_TAGS) and any(
@@ -236,8 +239,8 @@ def _add_knative_service(scope: ServiceScope, result: ComponentsResult, work: Wo
         result.findings.extend(findings)
         body["spec"]["traffic"] = table
     body = stream_timeouts.apply(scope, _avoid_restart(body, scope), typed.timeout)
-    if _skips_rolled_back(scope) and stable and (stored := scope.reader.get(ref)):
-        body = knative_traffic.keep_rollback(body, stored, stable)
+    if may_hold and stable and stored:
+        body = knative_traffic.hold_until_ready(body, stored, stable)
     result.add(body, ref, assumed=next_revision.predict_status(scope, work.component, body))
     workload_status.update_knative_status(scope, work.component, body)
     chosen_urls.publish(scope, work.component, body)
@@ -246,17 +249,5 @@ def _add_knative_service(scope: ServiceScope, result: ComponentsResult, work: Wo
         restored_revisions.report_missing(scope, result, work.component, percent)
 
 
-def _build_traffic_targets(
-    scope: ServiceScope, work: Workload, percent: int | None
-) -> list[knative_traffic.Target]:
-    status = scope.get_component_status(work.component)
-    return knative_traffic.build_targets(
-        percent,
-        str(status.get("latestRolledoutRevision") or ""),
-        work.annotations,
-        newest=knative_traffic.find_pending_revision(status) if _skips_rolled_back(scope) else "",
-    )
-
-
-def _skips_rolled_back(scope: ServiceScope) -> bool:
+def _skips_unwanted_revisions(scope: ServiceScope) -> bool:
     return scope.reader.is_enabled(Switch.SKIP_ROLLED_BACK_REVISION) and not scope.assumes_ready

@@ -29,16 +29,11 @@ Target = dict[str, Any]
 
 
 def build_targets(
-    percent: int | None, rolled_out: str, annotations: Mapping[str, str], *, newest: str = ""
+    percent: int | None, rolled_out: str, annotations: Mapping[str, str]
 ) -> list[Target]:
-    """Return the traffic targets for canaryTrafficPercent and the rolled-out revision.
-
-    If `newest` is set, the canary share goes to that revision instead of the latest ready one.
-    """
+    """Return the traffic targets for canaryTrafficPercent and the rolled-out revision."""
     split = percent is not None and bool(rolled_out)
     latest: Target = {"latestRevision": True, "percent": percent if split else FULL}
-    if split and newest and 0 < (percent or 0) < FULL:
-        latest = {"latestRevision": False, "percent": percent, "revisionName": newest}
     if annotations.get(TAG_ANNOTATION) == "true":
         latest["tag"] = LATEST
     if not split or percent is None or percent >= FULL:
@@ -52,42 +47,50 @@ def build_targets(
     return [latest, previous]
 
 
-def find_pending_revision(component: Mapping[str, Any]) -> str:
-    """Return the newest revision if an abandoned canary is still the latest ready one.
+def hold_until_ready(desired: Raw, stored: Raw, rolled_out: str) -> Raw:
+    """Keep all traffic on the rolled-out revision while `latest` could be an unwanted one.
 
-    A `latestRevision` target would send traffic to that abandoned canary. Naming the new revision
-    makes Knative leave traffic unchanged until it is ready. Returns "" in all other cases.
+    Knative sends a `latestRevision` target to the latest *ready* revision. After a revert, that is
+    the canary which was just abandoned. The target stays in the block at 0%, so that the new
+    revision starts with its minimum scale.
     """
-    created, ready, rolled_out = (
-        str(component.get(key) or "")
-        for key in ("latestCreatedRevision", "latestReadyRevision", "latestRolledoutRevision")
-    )
-    return created if ready and ready not in (created, rolled_out) else ""
-
-
-def keep_rollback(desired: Raw, stored: Raw, rolled_out: str) -> Raw:
-    """Keep the traffic of a rollback until a revision of the desired template can take it.
-
-    `find_pending_revision` protects only a partial share for a revision that already has a name,
-    so not the write of a new template, nor a promotion.
-    """
-    status, traffic = get_mapping(stored, "status"), list_items(stored.get("spec"), "traffic")
-    ready = status.get("latestReadyRevisionName")
-    shares = (
-        one.get("percent")
-        for one in traffic
-        if one.get("latestRevision") or one.get("revisionName") == ready
-    )
-    is_rolled_back = bool(traffic) and ready not in (None, rolled_out) and not any(shares)
-    latest = desired["spec"]["traffic"][0]
-    if not (is_rolled_back and latest["latestRevision"] and latest["percent"]):
+    if not can_reach_unwanted_revision(desired, stored, rolled_out):
         return desired
-    is_current = (
-        status.get("observedGeneration") in (None, stored["metadata"].get("generation"))
-        and conditions.get_status(status, "ConfigurationsReady") in ("True", "")
-        and workloads.has_desired_template(stored, desired)
-    )
-    return desired if is_current else {**desired, "spec": {**desired["spec"], "traffic": traffic}}
+    latest, *previous = desired["spec"]["traffic"]
+    stable = previous[0] if previous else {"latestRevision": False, "revisionName": rolled_out}
+    traffic = [{**latest, "percent": 0}, {**stable, "percent": FULL}]
+    return {**desired, "spec": {**desired["spec"], "traffic": traffic}}
+
+
+def can_reach_unwanted_revision(desired: Raw, stored: Raw, rolled_out: str) -> bool:
+    """Return whether `latest` could become a revision other than the desired or rolled-out one."""
+    status = get_mapping(stored, "status")
+    is_observed = status.get("observedGeneration") in (None, stored["metadata"].get("generation"))
+    newest = conditions.get_status(status, "ConfigurationsReady") if is_observed else "Unknown"
+    if not workloads.has_desired_template(stored, desired):
+        # The revision of the stored template is being abandoned. It may still become ready.
+        return newest == "Unknown" or status.get("latestCreatedRevisionName") != rolled_out
+    if newest in ("True", ""):
+        return False  # the desired revision is ready
+    if status.get("latestReadyRevisionName") not in (None, rolled_out):
+        return not _is_released(stored)
+    # The status does not list the abandoned revisions that are starting, so a hold continues.
+    return not get_latest_percent(stored)
+
+
+def _is_released(stored: Raw) -> bool:
+    """Return whether `latest` has traffic, and the newest revision is the latest ready one."""
+    status = get_mapping(stored, "status")
+    is_newest = status.get("latestReadyRevisionName") == status.get("latestCreatedRevisionName")
+    return is_newest and bool(get_latest_percent(stored))
+
+
+def get_latest_percent(knative_service: Raw) -> int:
+    """Return the share that a Knative Service's spec gives to the latest ready revision."""
+    traffic = list_items(knative_service.get("spec"), "traffic")
+    if not traffic:
+        return FULL
+    return sum(target.get("percent") or 0 for target in traffic if target.get("latestRevision"))
 
 
 def drop_long_tags(

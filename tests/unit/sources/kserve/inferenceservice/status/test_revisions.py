@@ -97,27 +97,39 @@ def test_url_and_address_stay_while_the_service_is_not_ready() -> None:
     assert revisions.track(stored, status) == stored
 
 
-def newest_named(created: str, ready: str, rolled_out: str) -> str:
-    """Which revision a second canary names, by what the component's status holds."""
-    return knative_traffic.find_pending_revision(
-        {
-            "latestCreatedRevision": created,
-            "latestReadyRevision": ready,
-            "latestRolledoutRevision": rolled_out,
-        }
-    )
+def build_knative_service(image, percent, created, ready, *, is_ready):
+    condition = {"type": "ConfigurationsReady", "status": "True" if is_ready else "Unknown"}
+    return {
+        "metadata": {"name": "m"},
+        "spec": {
+            "template": {"spec": {"containers": [{"image": image}]}},
+            "traffic": knative_traffic.build_targets(percent, "r1", {}),
+        },
+        "status": {
+            "latestCreatedRevisionName": created,
+            "latestReadyRevisionName": ready,
+            "conditions": [condition],
+        },
+    }
 
 
-def test_a_rejected_revision_gets_no_share_while_the_next_one_is_not_ready() -> None:
-    newest = newest_named("r3", "r2", "r1")
-    canary, stable = knative_traffic.build_targets(20, "r1", {}, newest=newest)
-    assert canary == {"latestRevision": False, "percent": 20, "revisionName": "r3"}
-    assert (stable["revisionName"], stable["percent"]) == ("r1", 80)
-
-
-def test_no_revision_is_named_where_none_was_rejected() -> None:
-    assert newest_named("r3", "r3", "r1") == "", "the newest is ready"
-    assert newest_named("r2", "r1", "r1") == "", "the newest ready one is rolled out"
-    assert newest_named("", "", "") == "", "nothing is known yet"
-    (canary, _) = knative_traffic.build_targets(0, "r1", {}, newest="r3")
-    assert canary["latestRevision"], "a share of 0 reaches nobody"
+@pytest.mark.parametrize(
+    ("stored", "is_held"),
+    [
+        pytest.param(("old", None, "r1", "r1", True), False, id="a plain update"),
+        pytest.param(("new", None, "r2", "r1", False), False, id="a plain update is starting"),
+        pytest.param(("bad", 10, "r2", "r2", True), True, id="a canary is reverted"),
+        pytest.param(("bad", 10, "r2", "r1", False), True, id="a starting canary is reverted"),
+        pytest.param(("bad", 10, "r1", "r1", False), True, id="before the canary has a revision"),
+        pytest.param(("new", 0, "r3", "r2", False), True, id="the revert is starting"),
+        pytest.param(("new", 0, "r3", "r1", False), True, id="both are starting"),
+        pytest.param(("new", None, "r3", "r2", False), True, id="another controller reverted it"),
+        pytest.param(("new", 0, "r3", "r3", True), False, id="the revert is ready"),
+    ],
+)
+def test_traffic_stays_with_the_rolled_out_revision_while_latest_may_be_unwanted(stored, is_held):
+    desired = build_knative_service("new", None, "", "", is_ready=False)
+    stored = build_knative_service(*stored[:4], is_ready=stored[4])
+    traffic = knative_traffic.hold_until_ready(desired, stored, "r1")["spec"]["traffic"]
+    shares = {target.get("revisionName", "latest"): target["percent"] for target in traffic}
+    assert shares == ({"latest": 0, "r1": 100} if is_held else {"latest": 100})

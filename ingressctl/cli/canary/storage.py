@@ -16,7 +16,7 @@ from ingressctl.cli import options
 from ingressctl.cli.exit_status import CommandError
 from ingressctl.cli.inputs import cluster_reader
 from ingressctl.cli.inputs.command_context import CommandContext
-from ingressctl.plan.manifests import yaml_editor
+from ingressctl.plan.manifests import last_applied, yaml_editor
 from ingressctl.reconcile.resources import kind_names
 
 FIELD_MANAGER = "ingressctl-canary"
@@ -90,9 +90,12 @@ def save_to_cluster(ref: Ref, transform: Callable[[Raw], Raw], base: options.Bas
     selection = cluster_reader.to_kubeconfig_selection(base)
     seconds = cluster_reader.parse_duration(base.request_timeout) or 30.0
 
+    def transform_live(live: Raw) -> Raw:
+        return last_applied.record_edit(live, transform(live))
+
     async def save() -> None:
         async with rest.RestClient(selection, seconds=seconds) as client:
-            await object_patch.patch(client, path, transform, manager=FIELD_MANAGER)
+            await object_patch.patch(client, path, transform_live, manager=FIELD_MANAGER)
 
     try:
         asyncio.run(save())

@@ -1,4 +1,4 @@
-"""Keep the fields of a live object that `kubectl apply` or `helm upgrade` would leave alone."""
+"""Tell which fields of a live object `kubectl apply` or `helm upgrade` would leave alone."""
 
 from __future__ import annotations
 
@@ -6,6 +6,7 @@ from typing import Any
 
 import orjson
 
+from ingressctl.api.formats.merge_patch import apply_merge_patch, build_merge_patch
 from ingressctl.api.refs import Raw, annotations_of, kind_of, ref_of, uid_of
 from ingressctl.core.drift import server_defaults
 
@@ -48,6 +49,19 @@ def keep_unmanaged_fields(live: Raw, manifest: Raw) -> Raw:
     if "spec" in live and keeps_fields and _is_subset(manifest_spec, live["spec"]):
         result["spec"] = live["spec"]
     return result
+
+
+def record_edit(live: Raw, edited: Raw) -> Raw:
+    """Return an edited object whose spec the next `kubectl apply` resets to its manifest.
+
+    kubectl removes only the fields that its annotation lists, so those that were added join it.
+    """
+    applied = read_applied(live)
+    patch = build_merge_patch(_get_mapping(edited, "spec"), _get_mapping(live, "spec"))
+    if not (patch and applied and "spec" in applied):
+        return edited
+    text = orjson.dumps(apply_merge_patch(applied, {"spec": patch})).decode()
+    return apply_merge_patch(edited, {"metadata": {"annotations": {ANNOTATION: text}}})
 
 
 def _adds_only_defaults(live: Raw, spec: Any) -> bool:

@@ -44,7 +44,7 @@ _INSTALLED_SERVICES = frozenset(
 
 def is_complete(kind: Kind, namespace: str, reader: Reader) -> bool:
     """Return whether the snapshot has a cluster's objects of a kind, listed or exported."""
-    if reader.snapshot.probes is not None or kind in reader.settings.listed:
+    if reader.snapshot.is_live or kind in reader.settings.listed:
         return True
     return reader.derived(
         ("has exported", kind, namespace),

@@ -57,6 +57,13 @@ def has_service_reference(value: Any, name: str) -> bool:
     return any(text.partition(".")[0] == name for text, _ in _iter_strings(value, None))
 
 
+def is_generation_observed(obj: Raw, conditions: Iterable[Raw]) -> bool | None:
+    """Return whether any of the conditions is for the object's generation, or None if unknown."""
+    generation = obj["metadata"].get("generation")
+    observed = {condition.get("observedGeneration") for condition in conditions} - {None}
+    return generation in observed if observed and generation else None
+
+
 def omit_hosts(parent: Raw, field: str, removed: Set[str]) -> Raw:
     """Return a copy whose list `field` lacks these hosts."""
     return {**parent, field: [name for name in parent.get(field) or () if name not in removed]}
@@ -102,6 +109,10 @@ class RouteFormat:
     def is_pinned(self, rule: Raw) -> bool:
         """Return whether a rule selects one variant by tag or cookie, instead of splitting."""
         return VARIANT_HEADER in _dump((rule.get("headers"), rule.get("filters")))
+
+    def is_status_current(self, obj: Raw) -> bool | None:
+        """Return whether its gateways have reported on this generation, or None if unknown."""
+        return None
 
     def stage(self, desired: Raw, stored: Raw, reader: Reader, now: datetime | None) -> Stage:
         """Return the next version on the way to the desired object, or without `now` the last."""

@@ -73,6 +73,7 @@ class Snapshot:
         "digests",
         "get",
         "get_proxied",
+        "is_live",
         "memo",
         "previous",
         "probes",
@@ -88,8 +89,10 @@ class Snapshot:
         self.derivations: Derivations = {}
         self.previous: Snapshot | None = None
         """The snapshot before the change that is simulated, if there is one."""
+        self.is_live = False
+        """Whether this is a controller's cache, which has every object and in which time passes."""
         self.probes: ProbeLog | None = None
-        """The controller's probe results, or None in a snapshot that is only simulated."""
+        """The controller's probe results, or None if nothing is probed."""
         self.autoscaler: AutoscalerView | None = None
         """The controller's running autoscaler, if it has one."""
         self.digests: DigestLog | None = None
@@ -250,6 +253,7 @@ class Reader:
         "_front",
         "budget",
         "claimants",
+        "delays",
         "is_enabled",
         "lookups",
         "providers",
@@ -274,6 +278,8 @@ class Reader:
         self.budget = Budget()
         """Bounds the templates of the object that is reconciled."""
         self.lookups: dict[Lookup, None] = {}
+        self.delays: list[float] = []
+        """The seconds after which time alone may change the result; see `core.waits`."""
         self._front = _NO_OVERLAY
         self._derivations = world.derivations
 
@@ -344,6 +350,11 @@ class Reader:
         self.lookups[Lookup("claims", (host,), True)] = None
         return self.snapshot.claims(host, settings=self.settings, claimants=self.claimants)
 
+    def requeue_after(self, seconds: float) -> None:
+        """Record that the object must be reconciled again within this time, unless it is 0."""
+        if seconds > 0:
+            self.delays.append(seconds)
+
     def assumes_ready(self, ref: Ref) -> bool:
         """Return whether the object's children are assumed ready regardless of status."""
         return self.settings.assume == "ready" or ref in self.settings.fresh
@@ -369,7 +380,7 @@ class Reader:
             self.snapshot, self.settings, providers=self.providers, claimants=self.claimants
         )
         reader._front, reader._derivations = self._front, self._derivations
-        reader.budget = self.budget
+        reader.budget, reader.delays = self.budget, self.delays
         return reader
 
 

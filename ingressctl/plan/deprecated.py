@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Mapping
+from datetime import timedelta
 from typing import Any
 
 from ingressctl.api.refs import Raw
-from ingressctl.core import route_format
+from ingressctl.core import route_format, waits
 from ingressctl.core.provider import Traits, get_traits
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.settings import Settings
@@ -17,6 +18,7 @@ from ingressctl.plan.simulate.engine import Simulation
 from ingressctl.reconcile import registry
 from ingressctl.sources.kserve.checks import gateway_settings, renames
 from ingressctl.sources.kserve.checks.context import KServeContext, extend_context
+from ingressctl.sources.kserve.inferenceservice.workloads import knative_traffic
 
 _TRAITS = [
     (name, get_traits(registry.load_providers().get(name)))
@@ -75,3 +77,24 @@ def has_backend(routes: Iterable[Raw], name: str) -> bool:
 def format_reports() -> str:
     """Return the table of upstream problem reports, which findings no longer list."""
     return doc_tables.format_table(("report", "found as"), ())
+
+
+HANDOVER_REQUEUE_SECONDS = 10.0
+SCALE_UP_TIMEOUT = timedelta(seconds=waits.HANDOVER_SECONDS)
+
+
+def build_traffic_targets(
+    percent: int | None, rolled_out: str, annotations: Mapping[str, str], *, newest: str = ""
+) -> list[dict[str, Any]]:
+    """Return the traffic targets, with a partial share for `newest` instead of the latest."""
+    latest, *others = knative_traffic.build_targets(percent, rolled_out, annotations)
+    if newest and others and percent:
+        latest = {**latest, "latestRevision": False, "revisionName": newest}
+    return [latest, *others]
+
+
+def find_pending_revision(component: Mapping[str, Any]) -> str:
+    """Return the newest revision if an abandoned canary is still the latest ready one, or ""."""
+    created, ready = component.get("latestCreatedRevision"), component.get("latestReadyRevision")
+    is_abandoned = ready and ready not in (created, component.get("latestRolledoutRevision"))
+    return str(created or "") if is_abandoned else ""

@@ -89,8 +89,10 @@ class ReconcileResult(Value, frozen=True):
     """The stored objects that must stop serving public hosts before anything else is written."""
     providers: Mapping[str, Provider] = {}
     """The providers, which can read the owner's stored routes."""
-    next_stage_after: float | None = None
-    """The seconds until a route object that takes several writes needs the next one."""
+    has_more_stages: bool = False
+    """Whether a route object takes several writes, and these are not the last."""
+    requeue_after: float | None = None
+    """The seconds until the first of the reconcile's waits is over."""
 
     def has_read_any(self, changes: Changes) -> bool:
         """Return whether the reconcile looked up any changed object, even a missing one."""
@@ -168,7 +170,7 @@ def reconcile_one(
         served = served.with_outcome(shared=served.outcome.shared.merge(output.shared))
     exposing = exposure.find_exposing(served, output.objects, reader)
     served, output = _add_retained(served.exclude(exposing) if exposing else served, output, reader)
-    output, next_stage = staging.select_stages(obj, output, reader, now)
+    output, has_more_stages = staging.select_stages(obj, output, reader, now)
 
     outcome = served.outcome
     if outcome.status is not None and (record := route_record.get_text(obj)) is not None:
@@ -188,7 +190,8 @@ def reconcile_one(
         served=served,
         exposing=exposing | served.misplaced,
         providers=providers,
-        next_stage_after=next_stage,
+        has_more_stages=has_more_stages,
+        requeue_after=min(reader.delays, default=None),
     )
 
 

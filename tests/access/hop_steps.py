@@ -14,6 +14,7 @@ KINDS = registry.list_routing_kinds(PROVIDERS)
 
 def go_live(cluster):
     """Make the snapshot a controller's, whose probes have no results yet."""
+    cluster.snapshot.is_live = True
     cluster.snapshot.probes = SimpleNamespace(get_results=lambda _: {})
 
 

@@ -8,10 +8,10 @@ import pytest
 from ingressctl.api.access import settings
 from ingressctl.api.knative import ingresses
 from ingressctl.api.refs import Ref, ref_of
-from ingressctl.core import findings
+from ingressctl.core import findings, waits
 from ingressctl.core.drift import managed_fields
 from ingressctl.core.model import External
-from ingressctl.core.second_hop import envoy_hop, hop_usage
+from ingressctl.core.second_hop import envoy_hop
 from ingressctl.core.serving.resources import ENDPOINT_SLICE
 from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.core.status import conditions, route_record, stored_routes
@@ -102,7 +102,7 @@ def test_envoy_serves_a_former_host_until_the_gateways_have_left(provider, monke
     )
     step, plan = reconcile(cluster, opened, NOW + timedelta(seconds=45))
     assert step.output.routes
-    assert plan.requeue_after == hop_usage.LINGER_SECONDS - 45
+    assert plan.requeue_after == waits.LINGER_SECONDS - 45
     assert not reconcile(cluster, opened, NOW + timedelta(seconds=61))[0].output.routes
 
 

@@ -129,7 +129,7 @@ ERRORS = [
     (annotate(STANDARD, PLAN), "set green=60", "more than 100"),
     (annotate(STANDARD, EXTERNAL), "set blue=5", "managed externally"),
     (KNATIVE, "set 5 --component explainer", "no explainer"),
-    (KNATIVE.replace(PERCENT, ""), "abort", "set latest=0"),
+    (KNATIVE.replace(PERCENT, "").replace("-00001", "-00002"), "abort", "set latest=0"),
 ]
 
 

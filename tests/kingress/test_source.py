@@ -182,7 +182,7 @@ def test_the_last_generation_is_read_from_shortened_revision_names_too(length):
 
 def test_envoy_keeps_its_routes_while_the_next_class_is_not_ready():
     world = edit(simulate(kingress(ingress_class="kourier")), kingress())
-    world.probes = PodProber(print)
+    world.is_live, world.probes = True, PodProber(print)
     reconcile = pipeline.SOURCES[ingresses.KIND]
     old, new = (
         pipeline.reconcile_one(obj, reconcile, snapshot, Settings(), now=NOW).outcome

@@ -3,6 +3,7 @@
 PREFIX = "ingressctl.dev/"
 
 APPROVE_CHANGE = "ingressctl.dev/approve-change"
+GRAPH_CHECKSUM = "ingressctl.dev/graph-checksum"
 HTTPS_REDIRECT = "ingressctl.dev/https-redirect"
 IGNORE = "ingressctl.dev/ignore"
 MIRROR = "ingressctl.dev/mirror"

@@ -268,6 +268,7 @@ INTERNAL_KEYS = frozenset(
         "keeps-image-names",
         "local-gateway-for",
         "pod-inputs",
+        "port-name",
         "provisional-hosts",
         "rollout-progress",
         "route-ready",

@@ -10,11 +10,10 @@ def format_timestamp(when: datetime) -> str:
     return when.strftime("%Y-%m-%dT%H:%M:%SZ")
 
 
-def compute_remaining(seconds: float, start: datetime, now: datetime) -> float:
-    """Return the remaining seconds of a delay that began at a timestamp from the control plane.
-
-    The result tolerates clock skew. It is 0 if `start` is `seconds` or more in the future, so that
-    a wrong clock cannot cause a long wait.
-    """
-    age = (now - start).total_seconds()
-    return seconds - age if abs(age) < seconds else 0.0
+def parse_timestamp(text: object) -> datetime | None:
+    """Parse an RFC 3339 time. Return None if it is missing or malformed."""
+    try:
+        when = datetime.fromisoformat(str(text))
+    except ValueError:
+        return None
+    return when if when.tzinfo else None

@@ -74,7 +74,7 @@ class ClusterCache:
         self._unwatched = settings.absent
         """Kinds without an informer, which reconcilers treat as not installed."""
         self.store = ObjectStore(settings, claimants)
-        self._sources = frozenset(sources)
+        self._sources = dict.fromkeys(sources)
         self._enqueue = enqueue
         self._observer = observer
         self._states: dict[tuple[Kind, str], InformerState] = {}
@@ -349,7 +349,7 @@ class ClusterCache:
                 self._claims_task = asyncio.create_task(self._refresh_claims())
         else:
             priority = Priority.CHANGE if len(dependents) <= BULK_THRESHOLD else Priority.BULK
-            for dependent in dependents:
+            for dependent in sorted(dependents):
                 self._enqueue(dependent, priority)
 
     async def _refresh_claims(self) -> None:
@@ -363,7 +363,7 @@ class ClusterCache:
             await asyncio.sleep(0)
         self._claims_task = None
         deferred, self._deferred = self._deferred, set()
-        for dependent in deferred if self.running else ():
+        for dependent in sorted(deferred) if self.running else ():
             self._enqueue(dependent, Priority.BULK)
 
 

@@ -83,7 +83,7 @@ class RestClient:
         self._reloaded_at = -RELOAD_EVERY
         self._reload_lock = asyncio.Lock()
         self._clock_due = 0.0
-        self._clock_offset = timedelta()
+        self._clock_origin = datetime.now(UTC) - timedelta(seconds=time.monotonic())
         self.host = ""
         self.namespace = ""
 
@@ -109,8 +109,9 @@ class RestClient:
         """Return the API server's time, for comparison with timestamps in objects.
 
         The Date header has whole seconds, so the result may lag by a second but is never ahead.
+        It advances with the monotonic clock, so setting the node's clock does not affect it.
         """
-        return datetime.now(UTC) + self._clock_offset
+        return self._clock_origin + timedelta(seconds=time.monotonic())
 
     async def get(self, path: str, query: Mapping[str, str] | None = None) -> Raw:
         """Get one object. Raises ApiStatusError or TransportError."""
@@ -240,7 +241,7 @@ class RestClient:
             return
         self._clock_due = time.monotonic() + CLOCK_SYNC_SECONDS
         with contextlib.suppress(ValueError):
-            self._clock_offset = parsedate_to_datetime(date) - datetime.now(UTC)
+            self._clock_origin = parsedate_to_datetime(date) - timedelta(seconds=time.monotonic())
 
     async def _build_headers(
         self, method: str, path: str, content_type: str

@@ -43,9 +43,9 @@ class _Probing:
 
     uid: str
     results: dict[ProbeRequest, ProbeResult | None]
+    reported_at: float
     task: asyncio.Task[None] | None = None
     wake: asyncio.Event = field(default_factory=asyncio.Event)
-    reported_at: float = field(default_factory=time.monotonic)
 
     def list_pending(self) -> list[ProbeRequest]:
         return [request for request, one in self.results.items() if not (one and one.passed)]
@@ -73,7 +73,7 @@ class PodProber(PerOwnerTask[_Probing]):
             return
         self.forget(ref)
         if results:
-            probing = self._owners[ref] = _Probing(uid_of(owner), results)
+            probing = self._owners[ref] = _Probing(uid_of(owner), results, time.monotonic())
             probing.task = asyncio.create_task(self._probe_until_passed(ref, probing))
 
     def after_write(

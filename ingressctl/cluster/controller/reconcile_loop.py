@@ -11,6 +11,7 @@ import math
 import time
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from dataclasses import dataclass, field
+from datetime import datetime
 
 from ingressctl.api.refs import Kind, Raw, Ref, labels_of
 from ingressctl.cluster.background_task import BackgroundTask
@@ -122,7 +123,7 @@ class Controller:
             on_add=self._reporter.count_add,
             on_retry=self._reporter.count_retry,
         )
-        self._status_delay = StatusDelay()
+        self._status_delay = StatusDelay(time.monotonic)
         self.cache = ClusterCache(
             settings,
             claimants=pipeline.CLAIMANTS,
@@ -142,7 +143,7 @@ class Controller:
             hosts=self._list_served_hosts,
         )
         self.cache.store.get_proxied = self._publisher.get_routes
-        self.cache.store.settle = options.settle
+        self.cache.store.is_live, self.cache.store.settle = True, options.settle
         self._configured_kinds = frozenset(
             kind for kind in sources if source_registry.reads_main_config(kind, settings)
         )
@@ -153,6 +154,7 @@ class Controller:
         if isinstance(route_sink, SecretUser):
             route_sink.report_secrets(self._secrets.record_gateway)
         self._now = client.now
+        self._started: datetime | None = None
         self._prober = GatewayProber(self.requeue, self._list_probes if options.probes else None)
         self._rollouts = RolloutDriver(
             options.prometheus_url, self.requeue, options.prometheus_credentials, metrics.rollouts
@@ -212,6 +214,7 @@ class Controller:
         for _, kind in self._sources:
             self.metrics.register_controller(kind.lower(), self._options.workers)
         await self.cache.start()
+        self._started = self._now()
         self._publisher.expect(ref for ref in self.queue.waiting if self._serves_routes(ref))
         try:
             async with asyncio.TaskGroup() as group:
@@ -244,6 +247,7 @@ class Controller:
 
     def take_over(self) -> None:
         """Catch up on the writes and Events skipped while this replica was not the leader."""
+        self._started = self._now()
         self._reporter.forget_events()
         for task in self._tasks:
             task.take_over()
@@ -443,6 +447,7 @@ class Controller:
             unacknowledged=self._publisher.find_unacknowledged(result),
             held=self._publisher.find_draining(result),
             probed=self._prober.get_result(result.ref),
+            started=self._started,
             removed=frozenset(
                 scope
                 for scope in self.cache.incomplete

@@ -14,6 +14,7 @@ from ingressctl.cluster.background_task import PerOwnerTask
 from ingressctl.cluster.client import prometheus
 from ingressctl.cluster.fairness import NestedLimiter
 from ingressctl.cluster.telemetry.rollout_metrics import RolloutCollector
+from ingressctl.core import waits
 from ingressctl.core.control_annotations import is_paused
 from ingressctl.core.values import replace
 from ingressctl.reconcile.pipeline import ReconcileResult
@@ -64,7 +65,7 @@ class RolloutDriver(PerOwnerTask[_PendingCheck]):
             task.add_done_callback(lambda done: None if done.cancelled() else self._requeue(ref))
             self._owners[ref] = _PendingCheck(state, task)
         remaining = (decision.due - now).total_seconds() if decision.due else None
-        requeue_after = min(filter(None, (plan.requeue_after, delay, remaining)), default=None)
+        requeue_after = waits.select_earliest(plan.requeue_after, delay, remaining)
         return replace(
             rollout_writes.add_progress(plan, obj, decision.progress), requeue_after=requeue_after
         )

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from dataclasses import dataclass, field
-from datetime import UTC, datetime
+from datetime import datetime
 from typing import Any
 
 from ingressctl.api.formats.timestamps import format_timestamp
@@ -33,6 +33,8 @@ class WriteResult:
     writes: int = 0
     skipped_ports: list[Ref] = field(default_factory=list)
     """Services whose ports were not updated because of a conflict with another writer."""
+    reports_outages: bool = False
+    """Whether a write that is merely to be retried counts as rejected, so that it is reported."""
 
     def reject(self, ref: Ref, text: str) -> None:
         """Record a write that the API server rejected."""
@@ -40,15 +42,19 @@ class WriteResult:
         self.findings.append(Finding.of(codes.WRITE_REJECTED, ref, object=str(ref), text=text))
 
 
-def select_status(plan: WritePlan, obj: Raw, result: WriteResult) -> Mapping[str, Any] | None:
+def select_status(
+    plan: WritePlan, obj: Raw, result: WriteResult, now: datetime
+) -> Mapping[str, Any] | None:
     """Return the status to write. Beside KServe, only its annotations can differ."""
     if not plan.beside_kserve:
-        return _build_status(plan, obj, result)
-    status = _build_status(plan, route_status.decode(obj, beside_kserve=True), result)
+        return _build_status(plan, obj, result, now)
+    status = _build_status(plan, route_status.decode(obj, beside_kserve=True), result, now)
     return None if status is None else route_status.encode(obj, status)
 
 
-def _build_status(plan: WritePlan, obj: Raw, result: WriteResult) -> Mapping[str, Any] | None:
+def _build_status(
+    plan: WritePlan, obj: Raw, result: WriteResult, now: datetime
+) -> Mapping[str, Any] | None:
     """Return the planned status, marked as not ready if any write was rejected."""
     status, stored = plan.status, obj.get("status") or {}
     if not (result.refused and (plan.ready_condition or plan.report_rejection)):
@@ -58,6 +64,7 @@ def _build_status(plan: WritePlan, obj: Raw, result: WriteResult) -> Mapping[str
         for finding in result.findings
         if finding.code in REJECTION_REASONS and finding.refs[0] in result.refused
     ]
+    causes.sort(key=lambda finding: finding.refs)  # a changing message would cause another write
     if plan.report_rejection and causes[0].code == codes.WRITE_REJECTED:
         new_status = plan.report_rejection(causes[0].refs[0], dict(causes[0].args)["text"])
     else:
@@ -68,6 +75,4 @@ def _build_status(plan: WritePlan, obj: Raw, result: WriteResult) -> Mapping[str
             message="; ".join(map(findings.format_message, causes)),
         )
     new_status = dict(conditions.restore_transition_times(new_status, stored))
-    return conditions.stamp_transition_times(
-        new_status, stored, format_timestamp(datetime.now(UTC))
-    )
+    return conditions.stamp_transition_times(new_status, stored, format_timestamp(now))

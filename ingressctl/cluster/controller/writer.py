@@ -45,6 +45,9 @@ MAX_CONCURRENT_WRITES = 32
 MAX_CONCURRENT_BULK_WRITES = MAX_CONCURRENT_WRITES - 4
 """Bulk work leaves a few slots free for user edits."""
 
+REPORT_FAILURES_AFTER_SECONDS = 10.0
+"""A server error that lasts this long, as when a webhook is down, is shown in the status."""
+
 MAX_TRACKED_DELETES = 10_000
 """The number of deletions remembered to avoid sending them twice."""
 
@@ -85,6 +88,7 @@ class PlanWriter:
         self._slots = asyncio.Semaphore(MAX_CONCURRENT_WRITES)
         self._bulk_slots = asyncio.Semaphore(MAX_CONCURRENT_BULK_WRITES)
         self._deleted: dict[Ref, str] = {}
+        self._failing_since: dict[Ref, float] = {}
         self._in_flight: set[asyncio.Timeout] = set()
         self._closed = False
 
@@ -103,9 +107,24 @@ class PlanWriter:
     async def execute(self, plan: WritePlan, obj: Raw, *, bulk: bool = False) -> WriteResult:
         """Execute the plan for `obj`, with lower concurrency if it is `bulk` work.
 
-        Raises ApiStatusError or TransportError for retryable failures, and NotLeaderError.
+        Raises ApiStatusError or TransportError for retryable failures, and NotLeaderError. Such a
+        failure is reported in the status instead if it leaves access open, or if it persists.
         """
-        result = WriteResult()
+        ref, now = ref_of(obj), time.monotonic()
+        since = self._failing_since.pop(ref, now)
+        is_persistent = now - since >= REPORT_FAILURES_AFTER_SECONDS
+        result = WriteResult(reports_outages=plan.revokes_access or is_persistent)
+        try:
+            await self._execute(plan, obj, result, bulk=bulk)
+        except ApiStatusError as error:
+            if error.status >= HTTPStatus.INTERNAL_SERVER_ERROR:
+                self._failing_since[ref] = since
+            raise
+        if result.refused and is_persistent:
+            self._failing_since[ref] = since
+        return result
+
+    async def _execute(self, plan: WritePlan, obj: Raw, result: WriteResult, *, bulk: bool) -> None:
         manager = managed_fields.get_manager_name(ref_of(obj).kind)
         limiter = self._bulk_slots if bulk else contextlib.nullcontext()
         run_all = partial(_run_all, limiter=limiter)
@@ -126,7 +145,7 @@ class PlanWriter:
         if plan.edits and not result.refused:
             await run_all(partial(self._edit, edit, manager, result) for edit in plan.edits)
         if plan.status is not None or result.refused:
-            new_status = select_status(plan, obj, result)
+            new_status = select_status(plan, obj, result, self._client.now())
             async with limiter:
                 obj = await self._patch_status(obj, new_status, manager, result) or obj
         if not result.refused:
@@ -135,7 +154,6 @@ class PlanWriter:
             )
         if plan.finalizers.remove and not result.refused:
             await self._patch_finalizers(obj, (), plan.finalizers.remove, result)
-        return result
 
     async def adopt(self, owner: Raw, orphans: Iterable[Raw]) -> bool:
         """Give unchanged objects their owner reference, and return whether any got it."""
@@ -147,6 +165,7 @@ class PlanWriter:
 
     def forget(self, ref: Ref) -> None:
         """Drop the conflict history of a deleted owner."""
+        self._failing_since.pop(ref, None)
         self._status_conflicts.forget(ref)
         self._conflicts.forget_all(ref)
 
@@ -193,7 +212,7 @@ class PlanWriter:
         try:
             stored = await self._merge(patch, manager)
         except ApiStatusError as error:
-            if error.is_transient:
+            if error.is_transient and not result.reports_outages:
                 raise
             if error.status in (api_errors.CONFLICT, api_errors.NOT_FOUND):
                 await self.refresh(patch.ref, "")
@@ -230,7 +249,7 @@ class PlanWriter:
             stored = await self._write_object(apply, action, manager)
         except ApiStatusError as error:
             self._conflicts.forget(apply.ref)
-            if error.is_transient:
+            if error.is_transient and not result.reports_outages:
                 raise
             await self._handle_apply_error(apply, error, result)
             return
@@ -407,7 +426,7 @@ class PlanWriter:
             if error.status in (api_errors.NOT_FOUND, api_errors.CONFLICT):
                 await self.refresh(delete.ref, "")
                 return
-            if error.is_transient:
+            if error.is_transient and not result.reports_outages:
                 raise
             result.reject(delete.ref, f"deletion: {error.message}")
             return

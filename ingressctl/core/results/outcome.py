@@ -74,6 +74,11 @@ class Child(Value, frozen=True):
     after: tuple[Ref, ...] = ()
     assumed: Mapping[str, Any] | None = None
     is_pinned: bool = False
+    interim: Raw | None = None
+    """The update that a controller writes for now, if `body` would fail requests.
+
+    If it is the stored object, nothing is written.
+    """
 
 
 class Patch(Value, frozen=True):

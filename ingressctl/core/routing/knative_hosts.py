@@ -159,7 +159,7 @@ def load_valid_network_config(reader: Reader) -> NetworkConfig:
 
 def _is_serving_cluster(reader: Reader) -> bool:
     """Deleting config-domain must not publish every Route, and previews must predict that."""
-    is_controller = reader.settings.replaces_serving and reader.snapshot.probes is not None
+    is_controller = reader.settings.replaces_serving and reader.snapshot.is_live
     return is_controller or reader.settings.has_serving_config
 
 

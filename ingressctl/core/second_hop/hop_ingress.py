@@ -19,6 +19,7 @@ from ingressctl.core.kingress import adapter as adapters
 from ingressctl.core.second_hop import envoy_hop, hop_routes, hop_usage
 from ingressctl.core.second_hop.envoy_hop import EnvoyHop
 from ingressctl.core.snapshot import Reader
+from ingressctl.core.status import route_record
 from ingressctl.core.values import Value, replace
 
 _PARENTS = {
@@ -33,7 +34,6 @@ class Forwarding(Value, frozen=True):
     outer: KIngress
     probed: KIngress
     routes: tuple[model.Route, ...] = ()
-    requeue_after: float | None = None
     pending: adapters.Pending | None = None
     """Set while the hop cannot answer. A KIngress that was Ready is not probed again."""
 
@@ -52,14 +52,13 @@ def split(
     if hop is None:
         return Forwarding(ingress, ingress)
     if hop_usage.select(obj, access, provider, reader) is None:
-        linger = hop_usage.compute_linger(obj, hop, reader, now)
         is_served = (
-            linger
+            hop_usage.is_lingering(obj, hop, reader, now)
             or _has_parent_at_hop(ingress, hop, reader)
             or (hop_usage.is_served(obj, hop) and _is_mapped_at_hop(ingress, hop, reader))
         )
         routes = (_build_inner(ingress, hop, reader),) if is_served else ()
-        return Forwarding(ingress, ingress, routes, requeue_after=linger or None)
+        return Forwarding(ingress, ingress, routes)
     services = {ingresses.EXTERNAL: hop.public}
     if access and access.in_cluster:
         services[ingresses.CLUSTER_LOCAL] = hop.local
@@ -67,10 +66,8 @@ def split(
     probed = replace(ingress, hash=version)
     rules = tuple(_forward_rule(rule, services.get(rule.visibility)) for rule in ingress.rules)
     needed = {services[rule.visibility] for rule in rules if rule.visibility in services}
-    is_closing = bool(access and access.requires_credentials) and not needed.issubset(
-        hop_usage.list_forwarded(obj, reader)
-    )
-    if is_closing:  # the spec is unchanged, but it must be probed again
+    if needed and access and access.requires_credentials and _is_open(obj, needed, reader):
+        # The spec is unchanged, but it must be probed again.
         probed = replace(probed, is_ready=False)
     outage = hop_usage.describe_outage(hop, reader) if needed else ""
     return Forwarding(
@@ -79,6 +76,13 @@ def split(
         (_build_inner(probed, hop, reader),),
         pending=adapters.Pending(hop_usage.UNAVAILABLE, outage, is_failed=True) if outage else None,
     )
+
+
+def _is_open(obj: Raw, needed: set[Ref], reader: Reader) -> bool:
+    """Return whether a KIngress's routes, or its status after a restart, predate its policy."""
+    if not needed.issubset(hop_usage.list_forwarded(obj, reader)):
+        return True
+    return reader.snapshot.is_live and not route_record.is_protected(obj)
 
 
 def _has_parent_at_hop(ingress: KIngress, hop: EnvoyHop, reader: Reader) -> bool:

@@ -24,7 +24,7 @@ def share_all(
 
     A controller outlives that Service during an uninstall, and must not recreate them without it.
     """
-    if reader.snapshot.probes is not None and not reader.exists(hop.public):
+    if reader.snapshot.is_live and not reader.exists(hop.public):
         return ()
     return tuple(share_at_hop(obj, purpose, hop, reader) for obj in objects)
 

@@ -5,9 +5,10 @@ from __future__ import annotations
 from datetime import datetime
 
 from ingressctl.api.formats.mappings import list_items
-from ingressctl.api.formats.timestamps import compute_remaining
+from ingressctl.api.formats.timestamps import parse_timestamp
 from ingressctl.api.model_host import lists_models
 from ingressctl.api.refs import Owner, Raw, Ref, owner_of
+from ingressctl.core import waits
 from ingressctl.core.access import policy
 from ingressctl.core.drift import managed_fields
 from ingressctl.core.installed import find_traits
@@ -21,12 +22,6 @@ from ingressctl.core.second_hop.envoy_hop import EnvoyHop
 from ingressctl.core.serving.resources import ENDPOINT_SLICE
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.status import route_record, stored_routes
-
-LINGER_SECONDS = 60.0
-"""How long Envoy keeps an object's routes after its last route object stopped forwarding."""
-
-WARMUP_SECONDS = 2.0
-"""How long a new backend waits for its first request. Timestamps omit up to 1 s of it."""
 
 UNAVAILABLE = "SecondHopUnavailable"
 
@@ -81,30 +76,33 @@ def is_bypassed(owner: Owner, hop: EnvoyHop, reader: Reader) -> bool:
     )
 
 
-def compute_linger(obj: Raw, hop: EnvoyHop, reader: Reader, now: datetime) -> float:
-    """Return for how many more seconds a gateway may forward an object that has left the hop."""
+def is_lingering(obj: Raw, hop: EnvoyHop, reader: Reader, now: datetime) -> bool:
+    """Return whether a gateway may still forward an object that has left the hop."""
     if not is_served(obj, hop):
-        return 0.0
+        return False
     if list_forwarded(obj, reader):
-        return LINGER_SECONDS
-    objects = stored_routes.list_objects(owner_of(obj), reader)
-    written = max(filter(None, map(managed_fields.get_last_write_time, objects)), default=None)
-    return max(0.0, LINGER_SECONDS - (now - written).total_seconds()) if written else 0.0
+        reader.requeue_after(waits.LINGER_SECONDS)
+        return True
+    routes = stored_routes.list_objects(owner_of(obj), reader)
+    written = max(filter(None, map(managed_fields.get_last_write_time, routes)), default=None)
+    if waits.wait(waits.LINGER_SECONDS, written, reader, now):
+        return True
+    return waits.wait_for_gateways(routes, reader, now)
 
 
-def compute_warmup(obj: Raw, deployment: Raw, reader: Reader, now: datetime) -> float:
-    """Return for how many more seconds the hop may not know a Deployment's pods.
+def is_warming(obj: Raw, deployment: Raw, reader: Reader, now: datetime) -> bool:
+    """Return whether the hop may not know a Deployment's pods yet.
 
     Envoy gets new weights from the controller at once, but its sidecar gets the endpoints later,
     from the mesh.
     """
-    hop = envoy_hop.load(reader) if reader.snapshot.probes is not None else None
+    hop = envoy_hop.load(reader) if reader.snapshot.is_live else None
     if hop is None or not is_served(obj, hop):
-        return 0.0
+        return False
     found = list_items(deployment.get("status"), "conditions")
-    times = filter(None, (one.get("lastUpdateTime") for one in found))
-    starts = map(datetime.fromisoformat, times)
-    return max((compute_remaining(WARMUP_SECONDS, one, now) for one in starts), default=0.0)
+    updates = (parse_timestamp(condition.get("lastUpdateTime")) for condition in found)
+    updated = max(filter(None, updates), default=None)
+    return bool(waits.wait(waits.WARMUP_SECONDS, updated, reader, now))
 
 
 def check_readiness(obj: Raw, route: Route, provider: str, reader: Reader) -> Readiness:

@@ -45,6 +45,11 @@ def read(obj: Raw) -> tuple[Route, ...] | None:
     return _read(obj, owner_of(obj))
 
 
+def is_protected(obj: Raw) -> bool:
+    """Return whether the recorded routes demand credentials."""
+    return any(route.access and route.access.requires_credentials for route in read(obj) or ())
+
+
 def read_restored(obj: Raw) -> tuple[Route, ...] | None:
     """Return the routes that a restored object had under its earlier UID, or None.
 

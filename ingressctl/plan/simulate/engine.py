@@ -102,6 +102,7 @@ class ChangeSet:
         if (
             owner not in self.settled
             or step.outcome.requeue_after is not None
+            or step.requeue_after is not None
             or any(child.assumed for child in step.outcome.children)
         ):
             return owner in self.refs or step.has_read_any(self)

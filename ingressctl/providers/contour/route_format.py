@@ -9,9 +9,9 @@ from itertools import filterfalse
 from ingressctl.api.formats.mappings import get_mapping, list_items
 from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.api.switches import Switch
-from ingressctl.core import naming
+from ingressctl.core import naming, waits
 from ingressctl.core.kinds import SERVICE
-from ingressctl.core.route_format import Backend, RouteFormat
+from ingressctl.core.route_format import Backend, RouteFormat, is_generation_observed
 from ingressctl.core.routing.stages import Stage
 from ingressctl.core.snapshot import Reader
 from ingressctl.providers.contour import forwarding, status, warming
@@ -49,10 +49,15 @@ class HttpProxyFormat(RouteFormat):
                     Ref(*SERVICE, namespace, str(item.get("name"))), weight, headers, hosts
                 )
 
+    def is_status_current(self, obj: Raw) -> bool | None:
+        """Read the generation of the Valid condition."""
+        return is_generation_observed(obj, list_items(obj.get("status"), "conditions"))
+
     def stage(self, desired: Raw, stored: Raw, reader: Reader, now: datetime | None) -> Stage:
         """Load new backends first. KServe's comparison would miss that an include is removed."""
         if now and status.is_reported(stored) and reader.is_enabled(Switch.EXACT_ROUTE_UPDATES):
-            return warming.stage(desired, stored, now)
+            is_loading = waits.compute_load(stored, self.is_status_current(stored), now)
+            return warming.stage(desired, stored, is_loaded=not is_loading)
         return Stage(desired)
 
 

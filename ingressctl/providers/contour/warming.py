@@ -4,9 +4,9 @@ Envoy has a cluster only while a route refers to it, and responds with 503 to a 
 has none. A change of backends therefore takes up to three writes, each of which waits until the one
 before is loaded:
 
-1. The routes and includes that need new clusters are added, inactive.
-2. The new ones become active, and those that lead to other clusters inactive.
-3. The inactive ones are removed.
+1. Preload: the routes and includes that need new clusters are added, inactive.
+2. Switch: the new ones become active, and those that lead to other clusters inactive.
+3. Release: the inactive ones are removed.
 
 The current step is read from the stored HTTPProxy, so an update survives a restart.
 """
@@ -14,12 +14,11 @@ The current step is read from the stored HTTPProxy, so an update survives a rest
 from __future__ import annotations
 
 from collections.abc import Hashable, Iterable
-from datetime import datetime
 
 from ingressctl.api.formats.mappings import get_mapping, list_items
 from ingressctl.api.refs import Raw
 from ingressctl.core.routing import stages
-from ingressctl.core.routing.stages import Stage
+from ingressctl.core.routing.stages import Stage, Step
 from ingressctl.providers.contour import http_proxy
 
 _FIELDS = ("routes", "includes")
@@ -34,21 +33,21 @@ def is_inactive(item: Raw) -> bool:
     return any(one.get("name") == stages.INACTIVE_HEADER for one in headers)
 
 
-def stage(desired: Raw, stored: Raw, now: datetime) -> Stage:
-    """Return the next version of the HTTPProxy."""
+def stage(desired: Raw, stored: Raw, *, is_loaded: bool) -> Stage:
+    """Return the next version of the HTTPProxy. `is_loaded` refers to the stored one."""
     if _get_attachment(desired) != _get_attachment(stored):
         return Stage(desired)
-    wait = stages.compute_wait(stored, list_items(stored.get("status"), "conditions"), now)
     old, new = _list_entries(stored), _list_entries(desired)
-    active = [one for one in old if not is_inactive(one[1])]
-    if _select_uncovered(new, old) or (wait and _select_uncovered(new, active)):
-        inactive = [one for one in old if is_inactive(one[1])]
-        serving, loaded = active, [*inactive, *_select_uncovered(new, old)]
-    else:
-        serving, loaded = new, _select_uncovered(old if wait else active, new)
-    if not loaded:
-        return Stage(desired)
-    return Stage(_build(desired, serving, loaded), wait or stages.LOAD_SECONDS)
+    active = [entry for entry in old if not is_inactive(entry[1])]
+    inactive = [entry for entry in old if is_inactive(entry[1])]
+    # Envoy is sure to have the clusters of the inactive entries only once it has loaded them.
+    if _select_uncovered(new, old if is_loaded else active):
+        preloaded = [*inactive, *_select_uncovered(new, old)]
+        return Stage(_build(desired, active, preloaded), Step.PRELOAD)
+    # Until then, it may also still send requests to the clusters of those entries.
+    if draining := _select_uncovered(active if is_loaded else old, new):
+        return Stage(_build(desired, new, draining), Step.SWITCH)
+    return Stage(desired)
 
 
 def _get_attachment(proxy: Raw) -> tuple[str, Raw]:

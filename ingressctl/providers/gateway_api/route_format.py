@@ -8,9 +8,10 @@ from itertools import filterfalse
 
 from ingressctl.api.formats.mappings import get_mapping, list_items
 from ingressctl.api.refs import Raw, Ref, ref_of
+from ingressctl.core import waits
 from ingressctl.core.kinds import SERVICE
 from ingressctl.core.model import VARIANT_HEADER, GatewayRef
-from ingressctl.core.route_format import Backend, RouteFormat, omit_hosts
+from ingressctl.core.route_format import Backend, RouteFormat, is_generation_observed, omit_hosts
 from ingressctl.core.routing.stages import Stage
 from ingressctl.core.snapshot import Reader
 from ingressctl.providers.gateway_api import emit
@@ -46,11 +47,28 @@ class HttpRouteFormat(RouteFormat):
         """A pinned rule sets the variant header itself, whereas a split sets it per backend."""
         return any(name == VARIANT_HEADER for name, _ in _iter_set(rule, "responseHeaderModifier"))
 
+    def is_status_current(self, obj: Raw) -> bool | None:
+        """Read the status of each current parent. That of a former one is never updated."""
+        namespace = ref_of(obj).namespace
+        reports: dict[tuple[str, str], list[Raw]] = {
+            _identify_parent(parent, namespace): []
+            for parent in list_items(obj.get("spec"), "parentRefs")
+        }
+        for entry in list_items(obj.get("status"), "parents"):
+            parent = _identify_parent(get_mapping(entry, "parentRef"), namespace)
+            if parent in reports:
+                reports[parent] += list_items(entry, "conditions")
+        verdicts = {is_generation_observed(obj, found) for found in reports.values()} - {None}
+        return all(verdicts) if verdicts else None
+
     def stage(self, desired: Raw, stored: Raw, reader: Reader, now: datetime | None) -> Stage:
         """Envoy Gateway fails requests if the rules change places."""
-        if rule_positions.is_staged(stored, reader):
-            return rule_positions.stage(desired, stored, now)
-        return Stage(desired)
+        if not rule_positions.is_staged(stored, reader):
+            return Stage(desired)
+        if now is None:
+            return Stage(rule_positions.finish(desired, stored))
+        is_loading = waits.compute_load(stored, self.is_status_current(stored), now)
+        return rule_positions.stage(desired, stored, is_loaded=not is_loading)
 
     def remove_hosts(self, spec: Raw, removed: Set[str], remaining: str) -> Raw:
         """Remove the hosts from `hostnames`."""
@@ -68,6 +86,10 @@ class HttpRouteFormat(RouteFormat):
             return {**spec, "parentRefs": kept}
         added = (GatewayRef("gateway", name) for name in names if name not in stored)
         return {**spec, "parentRefs": [*kept, *map(emit.build_parent_ref, added)]}
+
+
+def _identify_parent(parent: Raw, namespace: str) -> tuple[str, str]:
+    return str(parent.get("namespace") or namespace), str(parent.get("name"))
 
 
 def _list(parent: Raw, field: str) -> list[Raw]:

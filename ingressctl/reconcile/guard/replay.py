@@ -35,7 +35,7 @@ class Replay(Snapshot):
         config_maps = inputs.build_config_maps(cache, settings)
         objects = _Overlay(cache, config_maps, self.settings, predict_urls=predict_urls)
         super().__init__(objects, cache.index)
-        self.probes = cache.probes  # a simulation has none, and assumes a default domain
+        self.is_live, self.probes = cache.is_live, cache.probes
         self.get_proxied = cache.get_proxied
         self._claims_by_host: dict[str, list[Claim]] | None = None
 

@@ -8,8 +8,8 @@ from __future__ import annotations
 
 from datetime import datetime
 
-from ingressctl.api.formats.timestamps import compute_remaining
 from ingressctl.api.refs import Raw
+from ingressctl.core import waits
 from ingressctl.core.drift import managed_fields
 from ingressctl.core.model import Host, HostGroup
 from ingressctl.core.snapshot import Reader
@@ -23,10 +23,7 @@ def compute_grace(obj: Raw, reader: Reader, now: datetime | None) -> float:
     if now is None or not reader.snapshot.settle or not route_record.get_text(obj):
         return 0.0
     written = managed_fields.get_last_status_time(obj)
-    if written is None:
-        return 0.0
-    grace = reader.snapshot.settle + 1  # managedFields times are truncated to seconds
-    return compute_remaining(grace, written, now)
+    return waits.compute_settling(reader.snapshot.settle, written, now)
 
 
 def add_recorded(obj: Raw, routes: Routes, reader: Reader) -> Routes:

@@ -9,9 +9,8 @@ from __future__ import annotations
 
 from datetime import datetime
 
-from ingressctl.api.refs import Raw, kind_of, owner_of
+from ingressctl.api.refs import Raw
 from ingressctl.core.control_annotations import is_paused
-from ingressctl.core.kinds import DEPLOYMENT
 from ingressctl.core.kingress import adapter as adapters
 from ingressctl.core.results.outcome import Outcome
 from ingressctl.core.second_hop import envoy_hop, hop_routes, hop_usage
@@ -60,7 +59,8 @@ def _add_former_hosts(served: Served, reader: Reader, now: datetime | None) -> S
     routes = former_hosts.add_recorded(served.obj, served.outcome.routes, reader)
     if routes == served.outcome.routes:
         return served
-    return served.with_outcome(routes=routes).with_recheck(grace)
+    reader.requeue_after(grace)
+    return served.with_outcome(routes=routes)
 
 
 def _add_hop_routes(served: Served, reader: Reader, now: datetime | None) -> Served:
@@ -69,23 +69,11 @@ def _add_hop_routes(served: Served, reader: Reader, now: datetime | None) -> Ser
     hop = envoy_hop.load(reader) if outcome.provider else None
     if hop is None:
         return served
-    # A canary waits whenever the record has routes at the hop, even if the owner has left it.
-    if hop_usage.is_served(obj, hop):
-        served = served.with_recheck(_find_warmup(obj, reader, now))
     if hop_usage.select_declared(obj, outcome.provider, reader):
         served = replace(served, hop=hop)
-    elif now and (linger := hop_usage.compute_linger(obj, hop, reader, now)):
-        served = served.with_recheck(linger)
-    else:
+    elif not (now and hop_usage.is_lingering(obj, hop, reader, now)):
         return served
     return replace(served, proxied=hop_routes.build_inner(outcome.routes, hop))
-
-
-def _find_warmup(obj: Raw, reader: Reader, now: datetime | None) -> float | None:
-    """Return when a canary that waits for the hop can get its weight."""
-    deployments = (one for one in reader.owned(owner_of(obj)) if kind_of(one) == DEPLOYMENT)
-    delays = (hop_usage.compute_warmup(obj, one, reader, now) for one in deployments if now)
-    return min(filter(None, delays), default=None)
 
 
 def should_record(served: Served, reader: Reader, policy: WritePolicy) -> bool:

@@ -49,8 +49,6 @@ class Served(Value, frozen=True):
     """Features that the provider lacks. They are reported with the provider's own findings."""
     hop: EnvoyHop | None = None
     """The second hop, if the public hosts of `outcome.routes` are forwarded to it."""
-    recheck_after: float | None = None
-    """The seconds after which time alone changes what is served."""
 
     @property
     def is_exposed(self) -> bool:
@@ -86,11 +84,6 @@ class Served(Value, frozen=True):
     def with_outcome(self, **changes: object) -> Served:
         """Return a copy with other fields in the outcome."""
         return replace(self, outcome=replace(self.outcome, **changes))
-
-    def with_recheck(self, seconds: float | None) -> Served:
-        """Return a copy that is decided again after `seconds` at the latest."""
-        delays = filter(None, (self.recheck_after, seconds))
-        return replace(self, recheck_after=min(delays, default=None))
 
     def map_routes(self, change: Callable[[Route], Route]) -> Served:
         """Change every route, and drop those that lose all their hosts."""

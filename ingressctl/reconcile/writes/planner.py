@@ -12,15 +12,16 @@ from datetime import datetime
 from functools import partial
 
 from ingressctl.api.refs import Kind, Raw, Ref, ref_of, uid_of, version_of
-from ingressctl.core import control_annotations
+from ingressctl.core import control_annotations, waits
 from ingressctl.core.control_annotations import is_paused
 from ingressctl.core.finding_codes import codes
 from ingressctl.core.results.outcome import Finding, Outcome, ReportRejection
 from ingressctl.core.settings import Settings
-from ingressctl.core.snapshot import Snapshot
+from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.core.status import conditions, route_record, route_status
 from ingressctl.core.values import replace
 from ingressctl.reconcile.admission import annotation_checks, visibility
+from ingressctl.reconcile.diff import sync_and_prune
 from ingressctl.reconcile.pipeline import ReconcileResult
 from ingressctl.reconcile.writes import (
     event_selection,
@@ -34,13 +35,11 @@ from ingressctl.reconcile.writes import (
 )
 from ingressctl.reconcile.writes.propagation import ApplyContext as ApplyContext  # noqa: PLC0414 - re-export
 from ingressctl.reconcile.writes.safe_pruning import PruneSet
+from ingressctl.reconcile.writes.usage import Usage
 from ingressctl.reconcile.writes.write_plan import Apply as Apply  # noqa: PLC0414 - re-export
 from ingressctl.reconcile.writes.write_plan import WritePlan as WritePlan  # noqa: PLC0414 - re-export
 
 SETTLED = conditions.TRAFFIC_SETTLED
-
-HANDOVER_REQUEUE_SECONDS = 10.0
-"""The requeue interval during a traffic handover, which may end by timeout alone."""
 
 
 def build_plan(
@@ -70,8 +69,11 @@ def build_plan(
         )
     else:
         plan = _plan(obj, step, snapshot, settings, kinds=kinds, context=context, now=now)
-    for delay in filter(None, (step.served.recheck_after, step.next_stage_after)):
-        plan = replace(plan, requeue_after=min(plan.requeue_after or delay, delay))
+    if step.requeue_after:
+        delay = waits.select_earliest(plan.requeue_after, step.requeue_after)
+        plan = replace(plan, requeue_after=delay)
+    if step.closing:
+        plan = replace(plan, revokes_access=True)
     if warnings := (
         *visibility.build_events(obj, snapshot, settings),
         *annotation_checks.build_events(obj),
@@ -222,16 +224,21 @@ def _plan(
         )
         if apply.ref not in paused_refs and not apply.is_unsafe_create(context)
     ]
-    routed = bool(result.next_stage_after) or _has_route_writes(result, applies)
-    prune_set = PruneSet(obj, result, snapshot, settings, kinds)
+    routed = result.has_more_stages or _has_route_writes(result, applies)
+    prune_set = PruneSet(result, snapshot, settings, kinds)
     get_delay = partial(propagation.compute_delay, obj, result, snapshot, context, now)
     pruned_routes = prune_set.select_routes(paused_refs, context, get_delay(routed=routed))
     delay = get_delay(routed=routed or bool(pruned_routes))
     traffic_pending = routed or delay or paused or result.errors or result.outcome.keep.names
-    allowed = list(scale_downs.defer(obj, applies, settings)) if traffic_pending else applies
-    deletes, waiting = prune_set.partition(pruned_routes, paused_refs, context, delay)
+    reader = Reader(snapshot, settings, providers=result.providers)
+    usage = Usage(obj, result, reader, kinds, context, is_propagating=delay > 0)
+    allowed = list(_substitute_interim(applies, result, usage, reader))
+    if traffic_pending:
+        allowed = list(scale_downs.defer(obj, allowed, settings))
+    deletes, waiting = prune_set.partition(pruned_routes, paused_refs, context, usage)
+    is_due = not (routed or propagation.is_within_settle_time(result, snapshot, context, now))
     reported = status_writes.adjust_for_propagation(
-        obj, result, settings, context, delay, routed=routed
+        obj, result, settings, context, delay, routed=routed, is_report_due=is_due
     )
     is_waiting = reported.is_waiting or waiting or allowed != applies
     desired_status = reported.status
@@ -263,7 +270,7 @@ def _plan(
         events=event_selection.select_events(obj, result, status),
         findings=findings,
         waiting=waiting,
-        requeue_after=_compute_requeue_delay(result, delay if is_waiting else 0.0),
+        requeue_after=delay if is_waiting and delay else None,
         ready_condition=result.outcome.ready_condition,
         delays_ready=reported.delays_ready,
         writes_routes=routed,
@@ -272,16 +279,31 @@ def _plan(
     )
 
 
-def _compute_requeue_delay(result: ReconcileResult, seconds: float) -> float | None:
-    """Requeue only for time-based waits. Watch events cover everything that was read."""
-    return seconds or (HANDOVER_REQUEUE_SECONDS if result.outcome.serving else None)
+def _substitute_interim(
+    applies: Iterable[Apply], result: ReconcileResult, usage: Usage, reader: Reader
+) -> Iterator[Apply]:
+    """Replace each update that would fail requests now with the step on the way to it, if any."""
+    interim = {child.ref: child.interim for child in result.outcome.children}
+    for apply in applies:
+        if apply.stored is None:
+            yield apply
+            continue
+        step = interim.get(apply.ref)
+        if step == apply.stored:
+            continue
+        body = usage.keep_tags(step or apply.body, apply.stored)
+        if body is apply.body:
+            yield apply
+        elif whole := sync_and_prune.compute_update(apply.stored, body, reader):
+            yield replace(apply, body=body, whole=whole)
 
 
 def _is_up_to_date(obj: Raw, result: ReconcileResult) -> bool:
     """Return whether objects and status match and no deletion is pending."""
     stored = obj.get("status") or {}
-    is_written = result.changes.is_empty and not (result.patches or result.next_stage_after)
-    same = is_written and result.status == stored
+    is_written = result.changes.is_empty and not (result.patches or result.has_more_stages)
+    is_closing = propagation.is_closing_unreported(obj, result)
+    same = is_written and result.status == stored and not is_closing
     is_updating = conditions.get_status(stored, progress.CONDITION)
     return same and not is_updating and conditions.get_status(stored, SETTLED) != "False"
 

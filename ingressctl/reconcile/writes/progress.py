@@ -10,11 +10,10 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from ingressctl.api.formats.mappings import get_mapping
-from ingressctl.api.refs import Raw, Ref, ref_of
+from ingressctl.api.refs import Raw, ref_of
 from ingressctl.core.kinds import DEPLOYMENT, KNATIVE_SERVICE
 from ingressctl.core.snapshot import Snapshot
-from ingressctl.core.status import conditions
+from ingressctl.core.status import conditions, workload_progress
 from ingressctl.reconcile.pipeline import ReconcileResult
 
 CONDITION = "Reconciling"
@@ -66,19 +65,10 @@ def _list_pending(
 ) -> Iterator[str]:
     written = {*map(ref_of, result.changes.created), *map(ref_of, result.changes.changed)}
     for ref in (child.ref for child in result.outcome.children):
-        if ref.group_kind in (DEPLOYMENT, KNATIVE_SERVICE) and (
-            ref in written or not _is_rolled_out(ref, snapshot.get(ref))
-        ):
+        if ref.group_kind not in (DEPLOYMENT, KNATIVE_SERVICE):
+            continue
+        stored = snapshot.get(ref)
+        if ref in written or (stored and not workload_progress.is_rolled_out(stored)):
             yield f"{ref} is being updated"
     if conditions.get_status(status, _CANARIES_READY) == "False":
         yield "a canary is not ready"
-
-
-def _is_rolled_out(ref: Ref, workload: Raw | None) -> bool:
-    status = get_mapping(workload, "status")
-    observed = status.get("observedGeneration")
-    if observed is not None and observed < get_mapping(workload, "metadata").get("generation", 0):
-        return False
-    if ref.group_kind == KNATIVE_SERVICE:
-        return conditions.get_status(status, "Ready") in ("True", "")
-    return bool(status.get("replicas", 0) <= status.get("updatedReplicas", 0))

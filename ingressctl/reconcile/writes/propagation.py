@@ -1,24 +1,25 @@
 """Wait for route changes to reach the gateways.
 
-Three things wait: an owner's first Ready, a status URL with a new host, and the deletion of old
+Three things wait: an owner's first Ready, a URL or address with a new host, and the deletion of old
 backends. A successful probe only shows that the gateway knows the host, so it ends the first wait.
-The others wait for the settle time or an xDS acknowledgement.
+The others wait for an xDS acknowledgement, or for the gateway's report and the settle time.
 """
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping
-from datetime import datetime, timedelta
+from collections.abc import Callable, Container, Mapping
+from datetime import datetime
 from typing import Any
 from urllib.parse import urlsplit
 
 from ingressctl.api.formats.mappings import get_mapping
-from ingressctl.api.refs import Raw, Ref, ref_of
+from ingressctl.api.refs import Raw, Ref, owner_of, ref_of
 from ingressctl.api.switches import Switch
-from ingressctl.core.drift import managed_fields
+from ingressctl.core import waits
+from ingressctl.core.kinds import SERVICE
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Snapshot
-from ingressctl.core.status import conditions
+from ingressctl.core.status import conditions, route_record, stored_routes
 from ingressctl.core.store.dependencies import KindScope
 from ingressctl.core.values import Value
 from ingressctl.reconcile.pipeline import ReconcileResult
@@ -41,6 +42,8 @@ class ApplyContext(Value, frozen=True):
     probed: ProbeResult | None = None
     removed: frozenset[KindScope] = frozenset()
     """The part of `incomplete` whose CRD was removed, so that no such object can exist."""
+    started: datetime | None = None
+    """When this replica began to write."""
 
     def is_incomplete(self, space: KindScope) -> bool:
         """Return whether a kind's list is incomplete in a namespace (None means any)."""
@@ -62,25 +65,37 @@ def compute_delay(
     """Return the seconds until the owner's routes reach the gateways, or 0 if they have.
 
     `routed` means that routes are being written or deleted now. The time of an earlier deletion is
-    only recorded in the owner's status.
+    only recorded in the owner's status. Closing a service also changes the routes of its Knative
+    Services, which a previous controller may not have reached, so a restart begins that wait anew.
     """
     if result.ref in context.unacknowledged:
-        return max(context.settle, 1.0)
-    if routed or not context.settle:
+        return max(context.settle, waits.POLL_SECONDS)
+    if routed and context.settle:
         return context.settle
-    times = [
-        when
-        for ref in map(ref_of, result.output.objects)
-        if (stored := snapshot.get(ref)) is not None
-        and (when := managed_fields.get_last_write_time(stored))
-    ]
-    if since := conditions.get_unsettled_since(obj.get("status") or {}):
-        times.append(since)
-    if not times:
-        return 0.0
-    # managedFields times are truncated to seconds, so add one.
-    deadline = max(times) + timedelta(seconds=context.settle + 1)
-    return max(0.0, (deadline - now).total_seconds())
+    routes = _list_stored_routes(result, snapshot)
+    deleted = conditions.get_unsettled_since(obj.get("status") or {})
+    restarted = context.started if _may_be_closing(obj, result) else None
+    return max(
+        waits.compute_propagation(routes, result.providers, context.settle, now),
+        waits.compute_settling(context.settle, restarted, now),
+        waits.compute_settling(context.settle, deleted, now),
+    )
+
+
+def is_within_settle_time(
+    result: ReconcileResult, snapshot: Snapshot, context: ApplyContext, now: datetime
+) -> bool:
+    """Return whether one of the owner's route objects was written within the settle time."""
+    routes = _list_stored_routes(result, snapshot)
+    return bool(waits.compute_since_write(routes, context.settle, now))
+
+
+def _list_stored_routes(result: ReconcileResult, snapshot: Snapshot) -> list[Raw]:
+    """Return the stored versions of the desired route objects, and the retained ones."""
+    if result.outcome.keep.retains_any and result.served.obj:
+        others = stored_routes.OtherKinds({*result.served.kinds} - {SERVICE})
+        return list(snapshot.owned(owner_of(result.served.obj), but=others))
+    return list(filter(None, map(snapshot.get, map(ref_of, result.output.objects))))
 
 
 def should_delay_ready(
@@ -104,12 +119,30 @@ def should_delay_ready(
     if conditions.get_status(result.status or {}, kind) != "True":
         return False
     if conditions.get_status(obj.get("status") or {}, kind) == "True":
-        return result.served.is_forwarded and bool(result.closing) and delay > 0
+        return result.served.is_forwarded and delay > 0 and _is_closing(obj, result)
     probed = None if routed or result.served.is_forwarded else context.probed
     is_served = probed.follows if probed else None
     if is_served is None or result.ref in context.unacknowledged:
         return delay > 0
     return not is_served
+
+
+def _is_closing(obj: Raw, result: ReconcileResult) -> bool:
+    return bool(result.closing) or is_closing_unreported(obj, result)
+
+
+def is_closing_unreported(obj: Raw, result: ReconcileResult) -> bool:
+    """Return whether the routes demand credentials, but the record in the status does not yet."""
+    return _is_guarded(result) and result.records_routes and not route_record.is_protected(obj)
+
+
+def _may_be_closing(obj: Raw, result: ReconcileResult) -> bool:
+    is_ready = conditions.get_status(obj.get("status") or {}, result.outcome.ready_condition)
+    return is_closing_unreported(obj, result) or (_is_guarded(result) and is_ready != "True")
+
+
+def _is_guarded(result: ReconcileResult) -> bool:
+    return result.served.is_protected and result.served.is_exposed
 
 
 OUTDATED = "StatusOutdated"
@@ -134,7 +167,7 @@ def keep_ready(status: Mapping[str, Any], result: ReconcileResult) -> Mapping[st
 
 
 def has_pending_host(obj: Raw, result: ReconcileResult, settings: Settings, delay: float) -> bool:
-    """Return whether a status URL has a new host that gateways may not serve yet."""
+    """Return whether a URL or the address has a new host that gateways may not serve yet."""
     if not delay or not settings.compat.is_enabled(Switch.WAIT_FOR_GATEWAY):
         return False
     status = result.status or {}
@@ -146,15 +179,17 @@ def keep_old_urls(
 ) -> Mapping[str, Any]:
     """Keep the previous URLs in the status if their hosts changed but are still served.
 
-    A cluster-local URL needs no route, so a Ready owner that becomes public keeps that too. An
-    owner that is not Ready waits in `should_delay_ready` instead.
+    A cluster-local URL needs no route, so a Ready owner that becomes public keeps that too, and its
+    new components have no URL yet. An owner that is not Ready waits in `should_delay_ready`.
     """
     stored = obj.get("status") or {}
     served = {host.name for route in result.outcome.routes for host in route.hosts()}
     is_ready = conditions.get_status(stored, result.outcome.ready_condition) == "True"
     local = f".svc.{settings.cluster_domain}"
 
-    def should_keep(old_host: str, new_host: str) -> bool:
+    def should_keep(old_host: str | None, new_host: str) -> bool:
+        if not old_host:
+            return is_ready and new_host in served
         becomes_public = old_host.endswith(local) and not new_host.endswith(local)
         return old_host in served or (is_ready and becomes_public)
 
@@ -162,19 +197,37 @@ def keep_old_urls(
         name: _keep_old_url(part, get_mapping(stored.get("components"), name), should_keep)
         for name, part in get_mapping(status, "components").items()
     }
-    status = _keep_old_url(status, stored, should_keep)
+    status = _keep_old_address(_keep_old_url(status, stored, should_keep), stored, served)
     return {**status, "components": parts} if parts else status
 
 
+def _keep_old_address(
+    new: Mapping[str, Any], stored: Mapping[str, Any], served: Container[str]
+) -> Mapping[str, Any]:
+    """Hold back an address that only a gateway answers, because callers use it at once."""
+    address, old = get_mapping(new, "address"), get_mapping(stored, "address")
+    if address == old or urlsplit(str(address.get("url") or "")).hostname not in served:
+        return new
+    return _restore(new, stored, "address")
+
+
 def _keep_old_url(
-    new: Mapping[str, Any], stored: Mapping[str, Any], should_keep: Callable[[str, str], bool]
+    new: Mapping[str, Any],
+    stored: Mapping[str, Any],
+    should_keep: Callable[[str | None, str], bool],
 ) -> Mapping[str, Any]:
     if new.get("url") == stored.get("url"):
         return new
     new_host, old_host = (urlsplit(str(part.get("url") or "")).hostname for part in (new, stored))
-    if not (new_host and old_host) or new_host == old_host or not should_keep(old_host, new_host):
+    if not new_host or new_host == old_host or not should_keep(old_host, new_host):
         return new
-    return {**new, "url": stored["url"]}
+    return _restore(new, stored, "url")
+
+
+def _restore(new: Mapping[str, Any], stored: Mapping[str, Any], key: str) -> Mapping[str, Any]:
+    if stored.get(key):
+        return {**new, key: stored[key]}
+    return {name: value for name, value in new.items() if name != key}
 
 
 def mark_waiting(

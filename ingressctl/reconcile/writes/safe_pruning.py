@@ -2,7 +2,7 @@
 
 A stale route is deleted immediately, so that a renamed or newly private host stops being served.
 The exception is a route that another provider replaces, which is kept until the new one has reached
-the gateway. A backend is kept until no gateway routes to it. While a relevant list is incomplete,
+the gateway. A backend is kept while it is in use (`usage`). While a relevant list is incomplete,
 only the routes that expose a private or protected owner are deleted.
 """
 
@@ -10,18 +10,19 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 
-from ingressctl.api.refs import Kind, Raw, Ref, is_terminating, kind_of, owner_of, ref_of, uid_of
+from ingressctl.api.refs import Kind, Raw, Ref, is_terminating, kind_of, ref_of, uid_of
 from ingressctl.api.switches import Switch
 from ingressctl.core.control_annotations import is_paused
 from ingressctl.core.route_format import get_format
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Snapshot
-from ingressctl.core.status import conditions, stored_routes
+from ingressctl.core.status import conditions
 from ingressctl.core.store.dependencies import KindScope
 from ingressctl.core.values import Value
 from ingressctl.reconcile.diff import sync_and_prune
 from ingressctl.reconcile.pipeline import ReconcileResult
 from ingressctl.reconcile.writes.propagation import ApplyContext
+from ingressctl.reconcile.writes.usage import Usage
 
 
 class Delete(Value, frozen=True):
@@ -52,7 +53,6 @@ class PruneSet:
 
     def __init__(
         self,
-        obj: Raw,
         result: ReconcileResult,
         snapshot: Snapshot,
         settings: Settings,
@@ -67,14 +67,9 @@ class PruneSet:
             if sync_and_prune.is_routing(stale, kinds)
         }
         self._domain = settings.cluster_domain
-        protect_backends = settings.compat.is_enabled(
-            Switch.WAIT_FOR_GATEWAY
-        )  # KServe leaves routes without backends
-        self._retained_routes = (
-            self._find_retained_routes(obj, snapshot, kinds) if protect_backends else ()
-        )
+        waits_for_gateway = settings.compat.is_enabled(Switch.WAIT_FOR_GATEWAY)
         route_status = conditions.get_status(result.status or {}, result.outcome.ready_condition)
-        self._unserved = protect_backends and route_status in ("False", "Unknown")
+        self._unserved = waits_for_gateway and route_status in ("False", "Unknown")
 
     def select_routes(
         self, paused: frozenset[Ref], context: ApplyContext, propagation_delay: float
@@ -101,7 +96,7 @@ class PruneSet:
         pruned_routes: frozenset[Ref],
         paused: frozenset[Ref],
         context: ApplyContext,
-        propagation_delay: float,
+        usage: Usage,
     ) -> tuple[tuple[Delete, ...], tuple[Ref, ...]]:
         """Return the deletions to run now, routes first, and the objects to delete later."""
         now = [Delete(ref, uid_of(self._objects[ref]), first=True) for ref in sorted(pruned_routes)]
@@ -109,7 +104,7 @@ class PruneSet:
         for ref, stored in {} if self.has_incomplete_input(context) else self._objects.items():
             if ref in pruned_routes or ref in paused or _is_retained(stored):
                 continue
-            if ref in self._routes or self._can_receive_traffic(ref, context, propagation_delay):
+            if ref in self._routes or usage.is_in_use(ref.name):
                 later.append(ref)
             else:
                 now.append(Delete(ref, uid_of(stored)))
@@ -118,36 +113,6 @@ class PruneSet:
     def has_incomplete_input(self, context: ApplyContext) -> bool:
         """Return whether the reconcile read a list that is incomplete."""
         return has_incomplete_input(self._step, context)
-
-    def _can_receive_traffic(
-        self, ref: Ref, context: ApplyContext, propagation_delay: float
-    ) -> bool:
-        backends = stored_routes.iter_object_backends(self._retained_routes, self._step.providers)
-        in_use = (ref.namespace, ref.name) in context.held or ref.name in self._step.outcome.serving
-        return (
-            propagation_delay > 0
-            or in_use
-            or any(backend.leads_to(ref.name) for backend in backends)
-        )
-
-    def _find_retained_routes(
-        self, obj: Raw, snapshot: Snapshot, kinds: tuple[Kind, ...]
-    ) -> tuple[Raw, ...]:
-        """Return the owner's routes that this reconcile does not change.
-
-        A route is retained while its new backend is not ready, while it is paused, or while a
-        finalizer blocks its deletion.
-        """
-        if not self._objects:
-            return ()
-        desired = {ref_of(route) for route in self._step.output.objects}
-        changing = {*desired, *self._objects}
-        return tuple(
-            item
-            for item in snapshot.owned(owner_of(obj))
-            if sync_and_prune.is_routing(item, kinds)
-            and (ref_of(item) not in changing or _is_retained(item))
-        )
 
     def _is_replaced(self, ref: Ref, stored: Raw) -> bool:
         """Return whether desired routes of another kind cover all of a route's public hosts."""

@@ -34,15 +34,19 @@ def adjust_for_propagation(
     delay: float,
     *,
     routed: bool,
+    is_report_due: bool = False,
 ) -> PropagatedStatus:
-    """Hold back status changes for routes that need `delay` more seconds to reach the gateways."""
+    """Hold back status changes for routes that need `delay` more seconds to reach the gateways.
+
+    `is_report_due` means that the gateway has had the settle time to report on the routes.
+    """
     status = result.status
     if status is None:
         return PropagatedStatus(None, delays_ready=False, is_waiting=False)
     delay_ready = propagation.should_delay_ready(
         obj, result, settings, context, delay, routed=routed
     )
-    stay_ready = propagation.should_stay_ready(obj, result, delay)
+    stay_ready = not is_report_due and propagation.should_stay_ready(obj, result, delay)
     host_pending = propagation.has_pending_host(obj, result, settings, delay)
     if delay_ready:
         status = propagation.mark_waiting(status, result, context)
@@ -139,7 +143,7 @@ def _set_settled_condition(
         names = ", ".join(map(str, waiting))
         text = (
             f"{names} will be deleted once replaced (settle time {context.settle:g} s) "
-            "and no longer referenced by any route"
+            "and no longer referenced by any route or caller"
         )
         return conditions.set_informational(
             status, conditions.TRAFFIC_SETTLED, "False", reason="WaitingForGateway", message=text

@@ -81,6 +81,8 @@ class WritePlan(Value, frozen=True):
     """Builds the status for a rejected write, instead of setting `ready_condition` to False."""
     is_starting: bool = False
     """Whether `status` only reports the progress of an owner that has no URL yet."""
+    revokes_access: bool = False
+    """Whether requests that the owner now forbids get through until these writes succeed."""
 
     def without_status(self) -> WritePlan:
         """Return the plan without status and Events, for a caller that will requeue soon."""

@@ -178,8 +178,10 @@ DIFFERENCES = (
     ),
     Difference(
         (Switch.GRACEFUL_PROMOTION,),
-        "A promotion deletes the previous backend before routes have moved.",
-        "The previous backend keeps its share until the promoted predictor has rolled out.",
+        "A promotion deletes the previous backend before routes and callers have moved, and a "
+        "Service changes its target port before the pods do.",
+        "The previous pods keep serving until their successors have rolled out. Pods with a "
+        "preStop hook get the time to finish their requests.",
         "Traffic must not return to the old version or reach too few pods.",
     ),
     Difference(

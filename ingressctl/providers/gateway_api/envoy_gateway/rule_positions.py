@@ -9,9 +9,9 @@ whose protocol changes can even keep the whole Gateway from loading others for 1
 So a rule keeps its position for as long as it needs the same clusters. Any other change takes three
 writes, each of which waits until the one before is loaded:
 
-1. The new rules are added at free positions, inactive.
-2. The new rules become active and the old ones inactive, which changes only Envoy's routes.
-3. The old rules become placeholders, whose positions later updates reuse.
+1. Preload: the new rules are added at free positions, inactive.
+2. Switch: the new rules become active and the old ones inactive. Only Envoy's routes change.
+3. Release: the old rules become placeholders, whose positions later updates reuse.
 
 The current step is read from the stored HTTPRoute, so an update survives a restart.
 """
@@ -20,15 +20,13 @@ from __future__ import annotations
 
 import itertools
 from collections.abc import Hashable, Sequence
-from datetime import datetime
 
 from ingressctl.api.formats.mappings import get_mapping, list_items
 from ingressctl.api.gateway_features import ENVOY_GATEWAY
 from ingressctl.api.knative.ingresses import HASH_HEADER
 from ingressctl.api.refs import Raw
 from ingressctl.api.switches import Switch
-from ingressctl.core.routing import stages
-from ingressctl.core.routing.stages import Stage
+from ingressctl.core.routing.stages import Stage, Step
 from ingressctl.core.snapshot import Reader
 from ingressctl.providers.gateway_api import inactive_rules
 from ingressctl.providers.gateway_api.inactive_rules import PLACEHOLDER, deactivate, is_inactive
@@ -46,46 +44,62 @@ def is_staged(stored: Raw, reader: Reader) -> bool:
     return bool(_list_parents(stored)) and reader.is_enabled(Switch.EXACT_ROUTE_UPDATES)
 
 
-def stage(desired: Raw, stored: Raw, now: datetime | None) -> Stage:
-    """Return the next version of the route. Without `now`, return the last one."""
+def stage(desired: Raw, stored: Raw, *, is_loaded: bool) -> Stage:
+    """Return the next version of the route. `is_loaded` refers to the stored one."""
+    if _get_attachment(desired) != _get_attachment(stored):
+        return Stage(finish(desired, stored))
     old, new = list_items(stored.get("spec"), "rules"), desired["spec"]["rules"]
-    wait = None
-    if now is not None and _get_attachment(desired) == _get_attachment(stored):
-        wait = _compute_wait(stored, now)
-    rules, is_final = _select_rules(old, new, wait)
-    route = {**desired, "spec": {**desired["spec"], "rules": rules}}
-    return Stage(route, None if is_final else wait or stages.LOAD_SECONDS)
+    step, layout = _select_step(dict(enumerate(old)), new, is_loaded=is_loaded)
+    return Stage(_with_rules(desired, layout), step)
 
 
-def _select_rules(
-    old: Sequence[Raw], new: Sequence[Raw], wait: float | None
-) -> tuple[list[Raw], bool]:
-    """Return the rules to write, and whether they are final. Probes need no care."""
-    layout, stored = _assign_positions(old, new), dict(enumerate(old))
+def finish(desired: Raw, stored: Raw) -> Raw:
+    """Return the route as it is after the last step."""
+    new = desired["spec"]["rules"]
+    layout = _assign_positions(list_items(stored.get("spec"), "rules"), new)
+    return _with_rules(desired, layout if _fits(layout) else dict(enumerate(new)))
+
+
+def _select_step(stored: Layout, new: Sequence[Raw], *, is_loaded: bool) -> tuple[Step, Layout]:
+    """Return the next step and its rules.
+
+    Knative's probe rules carry no client traffic, so they are replaced without staging.
+    """
+    layout = _assign_positions(list(stored.values()), new)
     unused = {
-        at: rule
-        for at, rule in stored.items()
-        if at not in layout and not (_is_placeholder(rule) or _is_probe(rule))
+        position: rule
+        for position, rule in stored.items()
+        if position not in layout and not (_is_placeholder(rule) or _is_probe(rule))
     }
-    if max(layout, default=0) >= MAX_RULES:
-        spare = {at: PLACEHOLDER for at, rule in unused.items() if is_inactive(rule)}
-        if wait is None or not spare:
-            return list(new), True
-        return _to_list(stored if wait else stored | spare), False
-    if wait is None:
-        return _to_list(layout), True
-    serving = {at: rule for at, rule in layout.items() if not _is_probe(rule)}
+    if not _fits(layout):
+        # Free the positions of an earlier update. If there are none, staging is impossible.
+        freed = {position: PLACEHOLDER for position, rule in unused.items() if is_inactive(rule)}
+        if not freed:
+            return Step.RELEASE, dict(enumerate(new))
+        return Step.PRELOAD, stored | freed if is_loaded else stored
+
+    serving = {position: rule for position, rule in layout.items() if not _is_probe(rule)}
     added = {
-        at: deactivate(rule)
-        for at, rule in serving.items()
-        if _is_placeholder(stored.get(at, PLACEHOLDER))
+        position: deactivate(rule)
+        for position, rule in serving.items()
+        if _is_placeholder(stored.get(position, PLACEHOLDER))
     }
-    if added or (wait and any(is_inactive(stored[at]) for at in serving)):
-        return _to_list(stored | added), False
+    if added:
+        return Step.PRELOAD, stored | added
+    if not is_loaded and any(is_inactive(stored[position]) for position in serving):
+        return Step.PRELOAD, stored
+
+    # An old rule keeps its clusters until Envoy has loaded a version in which it is inactive.
     draining = {
-        at: deactivate(rule) for at, rule in unused.items() if wait or not is_inactive(rule)
+        position: deactivate(rule)
+        for position, rule in unused.items()
+        if not (is_loaded and is_inactive(rule))
     }
-    return _to_list(layout | draining), not draining
+    return Step.SWITCH if draining else Step.RELEASE, layout | draining
+
+
+def _fits(layout: Layout) -> bool:
+    return max(layout, default=0) < MAX_RULES
 
 
 def _assign_positions(old: Sequence[Raw], new: Sequence[Raw]) -> Layout:
@@ -150,8 +164,10 @@ def _is_placeholder(rule: Raw) -> bool:
     return is_inactive(rule) and not (rule.get("backendRefs") or rule.get("filters"))
 
 
-def _to_list(layout: Layout) -> list[Raw]:
-    return [layout.get(at, PLACEHOLDER) for at in range(max(layout, default=-1) + 1)]
+def _with_rules(route: Raw, layout: Layout) -> Raw:
+    positions = range(max(layout, default=-1) + 1)
+    rules = [layout.get(position, PLACEHOLDER) for position in positions]
+    return {**route, "spec": {**route["spec"], "rules": rules}}
 
 
 def _get_attachment(route: Raw) -> Hashable:
@@ -164,8 +180,3 @@ def _get_attachment(route: Raw) -> Hashable:
 def _list_parents(stored: Raw) -> list[Raw]:
     parents = list_items(stored.get("status"), "parents")
     return [one for one in parents if one.get("controllerName") == ENVOY_GATEWAY.controller]
-
-
-def _compute_wait(stored: Raw, now: datetime) -> float:
-    reports = (one for parent in _list_parents(stored) for one in list_items(parent, "conditions"))
-    return stages.compute_wait(stored, reports, now)

@@ -4,15 +4,14 @@ from __future__ import annotations
 
 from datetime import datetime
 
+from ingressctl.api.formats.timestamps import parse_timestamp
 from ingressctl.api.refs import Raw, owner_of, ref_of
+from ingressctl.core import waits
 from ingressctl.core.kingress import adapter as adapters
 from ingressctl.core.results.outcome import Outcome
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.status import conditions
 from ingressctl.core.values import replace
-
-GRACE_SECONDS = 60.0
-"""Time for which the previous class keeps serving once the new one is Ready, for DNS caches."""
 
 
 def retire_previous_routes(obj: Raw, outcome: Outcome, reader: Reader, now: datetime) -> Outcome:
@@ -25,24 +24,22 @@ def retire_previous_routes(obj: Raw, outcome: Outcome, reader: Reader, now: date
         return outcome
     kinds = sorted({kind for one in others for kind in one.access.owned} - {*outcome.route_kinds})
     outcome = replace(outcome, route_kinds=(*outcome.route_kinds, *kinds))
-    remaining = GRACE_SECONDS - _get_ready_seconds(obj, outcome, now)
-    if remaining <= 0 or reader.assumes_ready(owner.ref):
+    remaining = _compute_grace(obj, outcome, now)
+    if not remaining or reader.assumes_ready(owner.ref):
         return outcome
     names = {ref.name for ref in map(ref_of, reader.owned(owner)) if ref.group_kind in kinds}
-    if reader.snapshot.probes is not None and any(not one.access.owned for one in others):
+    if reader.snapshot.is_live and any(not one.access.owned for one in others):
         names.add(owner.ref.name)  # no object shows whether proxies have a route of this name
     if not names:
         return outcome
-    return replace(
-        outcome, keep=replace(outcome.keep, names=frozenset(names)), requeue_after=remaining
-    )
+    reader.requeue_after(remaining)
+    return replace(outcome, keep=replace(outcome.keep, names=frozenset(names)))
 
 
-def _get_ready_seconds(obj: Raw, outcome: Outcome, now: datetime) -> float:
+def _compute_grace(obj: Raw, outcome: Outcome, now: datetime) -> float:
+    """Return for how long the previous class must serve. The wait starts when the new is Ready."""
     stored = conditions.get_condition(obj.get("status") or {}, "Ready")
     if not stored.get("status") == conditions.get_status(outcome.status or {}, "Ready") == "True":
-        return 0.0
-    try:
-        return (now - datetime.fromisoformat(stored["lastTransitionTime"])).total_seconds()
-    except (KeyError, TypeError, ValueError):
-        return GRACE_SECONDS
+        return waits.DNS_SECONDS
+    since = parse_timestamp(stored.get("lastTransitionTime"))
+    return waits.compute_remaining(waits.DNS_SECONDS, since, now)

@@ -133,7 +133,6 @@ class _Reconciler:
             self._base,
             objects=translation.objects,
             routes=(*translation.routes, *parts.routes),
-            requeue_after=parts.requeue_after,
             shared=translation.shared,
             finalizers=Finalizers(add=() if translation.shared.is_empty else (FINALIZER,)),
             keep=PrunePolicy(

@@ -11,12 +11,13 @@ import hashlib
 import json
 from typing import Any
 
+from ingressctl.api.annotations import keys
 from ingressctl.api.refs import Raw, annotations_of
 from ingressctl.core.kinds import CONFIG_MAP, DEPLOYMENT, KNATIVE_SERVICE
 from ingressctl.sources.kserve.inferencegraph import graph_json, router_pod
 from ingressctl.sources.kserve.inferencegraph.scope import GraphScope
 
-CHECKSUM = "ingressctl.dev/graph-checksum"
+CHECKSUM = keys.GRAPH_CHECKSUM
 
 _SCALING_FIELDS = frozenset({"minReplicas", "maxReplicas", "scaleTarget", "scaleMetric"})
 

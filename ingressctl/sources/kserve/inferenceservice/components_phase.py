@@ -41,6 +41,7 @@ from ingressctl.sources.kserve.inferenceservice.status import (
 from ingressctl.sources.kserve.inferenceservice.workload import Workload
 from ingressctl.sources.kserve.inferenceservice.workloads import (
     canaries,
+    canary_updates,
     component_objects,
     handover,
     stale_workloads,
@@ -88,6 +89,8 @@ def _reconcile_components(scope: ServiceScope, result: ComponentsResult, now: da
     else:
         _reconcile_predictor(scope, result, now)
         scope.draft.former = handover.find_former_predictor(scope, result, now)
+        if scope.draft.former:  # if it is a canary now, it must not change while it has all traffic
+            result.keep_stored(scope.draft.former, scope.reader)
     for name, typed in scope.service.components[1:]:
         raw = scope.get_component_spec(name)
         storage_uris.check(scope, result, name, raw)
@@ -118,6 +121,8 @@ def _reconcile_predictor(scope: ServiceScope, result: ComponentsResult, now: dat
         ready = _list_ready_canaries(scope, unbuilt=result.kept)
         ready = tuple(one for one in ready if not _is_warming(scope, one, now))
         workload_status.update_canary_statuses(scope, ready)
+        if ready and scope.reader.snapshot.is_live and handover.is_graceful(scope):
+            canary_updates.order(scope, result, now)
         model_status.update_canaries(scope, built)
     replicas = canaries.compute_stable_replicas(scope.service, ready, reader=scope.reader)
     runtime = selected.choice.serves.spec if selected.choice else None
@@ -131,7 +136,7 @@ def _is_warming(scope: ServiceScope, canary: Canary, now: datetime) -> bool:
         return False
     service, reader = scope.service, scope.reader
     deployment = reader.get(Ref(*DEPLOYMENT, service.namespace, service.canary_name(canary)))
-    return bool(hop_usage.compute_warmup(service.raw, deployment or {}, reader, now))
+    return hop_usage.is_warming(service.raw, deployment or {}, reader, now)
 
 
 def _list_ready_canaries(scope: ServiceScope, unbuilt: Container[str] = ()) -> tuple[Canary, ...]:

@@ -6,9 +6,11 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from typing import Any
 
-from ingressctl.api.refs import Raw, Ref
+from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.core.kinds import SERVICE
 from ingressctl.core.results.outcome import Child, Event, Finding, ReconcileFailure
+from ingressctl.core.snapshot import Reader
+from ingressctl.core.values import replace
 
 
 @dataclass(slots=True)
@@ -38,6 +40,22 @@ class ComponentsResult:
     ) -> None:
         """Add a desired workload object."""
         self.children.append(Child(ref, body, "workloads", after, assumed))
+
+    def set_interim(self, *bodies: Raw) -> None:
+        """Give children that were added the versions to write on the way to the desired ones."""
+        by_ref = {ref_of(body): body for body in bodies}
+        self.children = [
+            replace(child, interim=by_ref.get(child.ref, child.interim)) for child in self.children
+        ]
+
+    def keep_stored(self, name: str, reader: Reader) -> None:
+        """Leave the existing children of this name as they are for now."""
+        refs = (child.ref for child in self.children if child.ref.name == name)
+        self.set_interim(*filter(None, map(reader.get, refs)))
+
+    def find_body(self, ref: Ref) -> Raw | None:
+        """Return a desired object, or None."""
+        return next((child.body for child in self.children if child.ref == ref), None)
 
     def list_services(self) -> tuple[tuple[Ref, Raw], ...]:
         """Return the desired component Services."""

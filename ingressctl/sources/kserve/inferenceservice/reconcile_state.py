@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from typing import Any
 from urllib.parse import urlsplit, urlunsplit
 
@@ -16,7 +16,7 @@ from ingressctl.core.provider import Traits
 from ingressctl.core.results.outcome import Finding, PrunePolicy, ReconcileFailure
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.status.conditions import Conditions
-from ingressctl.core.values import Value
+from ingressctl.core.values import Value, replace
 from ingressctl.sources.kserve.common import gateway_choice, gateways
 from ingressctl.sources.kserve.common.configuration import KServeConfig
 from ingressctl.sources.kserve.inferenceservice import readiness
@@ -36,6 +36,8 @@ class StatusDraft:
     fields: dict[str, Any]
     leaving: tuple[Canary, ...] = ()
     former: str = ""
+    weight_limits: Mapping[str, int] = field(default_factory=dict)
+    """The canaries that get less than their percentage until their update has finished."""
 
     @classmethod
     def of(cls, service: InferenceService, reader: Reader) -> StatusDraft:
@@ -99,6 +101,22 @@ class RoutingContext(Value, frozen=True):
     def traits(self) -> Traits:
         """The provider's traits."""
         return find_traits(self.provider, self.reader)
+
+    def omit_new_components(self) -> RoutingContext:
+        """Return the context without the added components that have never been ready.
+
+        The routes of a running service must be able to change while those start.
+        """
+        new = [
+            name
+            for name, _ in self.service.components[1:]
+            if not self.draft.get_component_url(name)
+        ]
+        if not new or "address" not in self.draft.fields:
+            return self
+        raw = self.service.raw
+        spec = {key: value for key, value in raw["spec"].items() if key not in new}
+        return replace(self, service=InferenceService({**raw, "spec": spec}))
 
     def select_standard_gateways(self) -> tuple[GatewayRef, ...]:
         """Return the public gateways in Standard mode: the chosen ones, or the configured ones."""

@@ -1,19 +1,16 @@
 """No write to an HTTPProxy creates or removes a cluster that has traffic."""
 
 import random
-from datetime import timedelta
 
 import pytest
 
 from ingressctl.core.drift import managed_fields
-from ingressctl.core.routing import stages
+from ingressctl.core.routing.stages import Stage, Step
 from ingressctl.providers.contour import provider, warming
 from ingressctl.providers.contour.route_format import HttpProxyFormat
 from tests.access.builders import NOW
 from tests.kingress.builders import build
 from tests.unit.providers.objects import read
-
-LATER = NOW + timedelta(seconds=stages.LOAD_SECONDS)
 
 
 def build_proxy(*names, host="iris.example.com"):
@@ -48,19 +45,19 @@ def test_any_sequence_of_interrupted_updates_keeps_the_clusters_that_have_traffi
     for _ in range(20):
         desired, writes = build_proxy(*rng.sample("abc", rng.randint(0, 2))), rng.randint(1, 3)
         for _ in range(writes):
-            stage = warming.stage(desired, store(stored), LATER)
+            stage = warming.stage(desired, store(stored), is_loaded=True)
             assert list_serving(stage.obj) <= list_loaded(stored)
             assert list_serving(stored) <= list_loaded(stage.obj)
             stored = stage.obj
-        assert writes < 3 or (stage.obj, stage.wait) == (desired, None)
+        assert writes < 3 or stage == Stage(desired, Step.RELEASE)
 
 
 def test_each_write_waits_for_the_one_before():
     desired, stored = build_proxy("b"), build_proxy("a")
-    for serving in ({"a"}, {"b"}):
-        stored = warming.stage(desired, store(stored), LATER).obj
-        early = warming.stage(desired, store(stored), NOW)
-        assert (early.obj["spec"], early.wait) == (stored["spec"], stages.LOAD_SECONDS)
+    for step, serving in ((Step.PRELOAD, {"a"}), (Step.SWITCH, {"b"})):
+        stored = warming.stage(desired, store(stored), is_loaded=True).obj
+        early = warming.stage(desired, store(stored), is_loaded=False)
+        assert (early.obj["spec"], early.step) == (stored["spec"], step)
         assert list_serving(stored) == serving
         (host,) = read(provider, stored).hosts
         assert [rule.name for rule in host.rules] == ["routes[0]"]
@@ -68,4 +65,4 @@ def test_each_write_waits_for_the_one_before():
 
 def test_the_old_routes_are_never_served_at_a_new_host():
     desired = build_proxy("b", host="new.example.com")
-    assert warming.stage(desired, store(build_proxy("a")), LATER).obj == desired
+    assert warming.stage(desired, store(build_proxy("a")), is_loaded=True).obj == desired

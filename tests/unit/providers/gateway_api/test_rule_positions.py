@@ -6,20 +6,24 @@ from datetime import timedelta
 import pytest
 
 from ingressctl.api.refs import ref_of
+from ingressctl.core import waits
 from ingressctl.core.drift import managed_fields
 from ingressctl.core.kinds import HTTP_ROUTE
-from ingressctl.core.routing import stages
+from ingressctl.core.routing.stages import Stage, Step
+from ingressctl.core.settings import Settings
+from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.core.status import conditions
 from ingressctl.providers.gateway_api.envoy_gateway import rule_positions
 from ingressctl.providers.gateway_api.inactive_rules import PLACEHOLDER, is_inactive
 from ingressctl.providers.gateway_api.overflow import MAX_RULES
+from ingressctl.providers.gateway_api.route_format import HttpRouteFormat
 from tests.access import builders
 from tests.access.builders import NOW
 from tests.access.hop_steps import go_live, reconcile
 from tests.properties.exposure_cluster import HOP, Cluster
 from tests.unit.providers.gateway_api.envoy_gateway import CONTROLLER
 
-LATER = NOW + timedelta(seconds=stages.LOAD_SECONDS)
+LATER = NOW + timedelta(seconds=waits.LOAD_SECONDS)
 
 
 def build_rule(*backends, header="", rewrite=""):
@@ -34,7 +38,8 @@ def build_rule(*backends, header="", rewrite=""):
 
 
 def build_route(*rules, host="iris.example.com"):
-    return {"metadata": {"name": "iris"}, "spec": {"hostnames": [host], "rules": list(rules)}}
+    spec = {"parentRefs": [{"name": "gateway"}], "hostnames": [host], "rules": list(rules)}
+    return {"metadata": {"name": "iris"}, "spec": spec}
 
 
 def store(route, *, is_reported=True):
@@ -63,7 +68,7 @@ def get_cluster(route, at):
 
 def write_next(desired, stored):
     """Return the next stage. Envoy may combine its routes and clusters with the stored ones."""
-    stage = rule_positions.stage(desired, store(stored), LATER)
+    stage = rule_positions.stage(desired, store(stored), is_loaded=True)
     for at in {*list_active(stored), *list_active(stage.obj)}:
         assert get_cluster(stored, at) == get_cluster(stage.obj, at)
     return stage
@@ -89,7 +94,7 @@ def test_any_sequence_of_interrupted_updates_keeps_the_clusters_that_have_traffi
         for _ in range(3):
             stage = write_next(desired, stored)
             stored = stage.obj
-        assert stage.wait is None
+        assert stage.step is Step.RELEASE
         assert sorted(map(str, list_active(stored).values())) == sorted(
             map(str, desired["spec"]["rules"])
         )
@@ -99,36 +104,37 @@ def test_any_sequence_of_interrupted_updates_keeps_the_clusters_that_have_traffi
 
 @pytest.mark.parametrize(
     ("is_reported", "seconds"),
-    [(True, stages.LOAD_SECONDS), (False, stages.MAX_WAIT_SECONDS)],
+    [(True, waits.LOAD_SECONDS), (False, waits.UNREPORTED_LOAD_SECONDS)],
 )
 def test_traffic_moves_once_the_new_rule_is_loaded(is_reported, seconds):
     old, new = build_route(build_rule("a")), build_route(build_rule("a", "b"))
     stored = store(write_next(new, old).obj, is_reported=is_reported)
-    early = rule_positions.stage(new, stored, NOW + timedelta(seconds=seconds - 1))
-    assert (early.obj["spec"], early.wait) == (stored["spec"], 1)
-    due = rule_positions.stage(new, stored, NOW + timedelta(seconds=seconds))
+    reader, route_format = Reader(Snapshot({}), Settings(), providers={}), HttpRouteFormat()
+    before = NOW + timedelta(seconds=seconds - 1)
+    early = route_format.stage(new, stored, reader, before)
+    assert (early.obj["spec"], early.step) == (stored["spec"], Step.PRELOAD)
+    assert waits.compute_load(stored, route_format.is_status_current(stored), before) == 1
+    due = route_format.stage(new, stored, reader, NOW + timedelta(seconds=seconds))
     assert list_active(due.obj) == {1: build_rule("a", "b")}
 
 
 def test_a_change_of_weights_is_one_write():
     old, new = build_route(build_rule("a", "b")), build_route(build_rule("a", "b"))
     new["spec"]["rules"][0]["backendRefs"][0]["weight"] = 9
-    stage = rule_positions.stage(new, store(old), NOW)
-    assert (stage.obj, stage.wait) == (new, None)
+    stage = rule_positions.stage(new, store(old), is_loaded=False)
+    assert stage == Stage(new, Step.RELEASE)
 
 
 def test_the_old_rules_are_never_served_at_a_new_host():
     old, new = build_route(build_rule("a")), build_route(build_rule("b"), host="new.example.com")
-    stage = rule_positions.stage(new, store(old), LATER)
+    stage = rule_positions.stage(new, store(old), is_loaded=True)
     assert stage.obj["spec"]["rules"] == [PLACEHOLDER, build_rule("b")]
 
 
 def test_rules_that_tie_keep_their_order():
     first, second = build_rule("a", header="one"), build_rule("b", header="two")
-    stage = rule_positions.stage(
-        build_route(second, first), store(build_route(first, second)), None
-    )
-    assert list(list_active(stage.obj).values()) == [second, first]
+    route = rule_positions.finish(build_route(second, first), store(build_route(first, second)))
+    assert list(list_active(route).values()) == [second, first]
 
 
 def test_a_route_without_room_for_both_versions_is_replaced_at_once():
@@ -136,8 +142,8 @@ def test_a_route_without_room_for_both_versions_is_replaced_at_once():
         build_route(*(build_rule(name, header=f"h{at}") for at in range(MAX_RULES - 1)))
         for name in "ab"
     )
-    stage = rule_positions.stage(new, store(old), LATER)
-    assert (stage.obj, stage.wait) == (new, None)
+    stage = rule_positions.stage(new, store(old), is_loaded=True)
+    assert stage == Stage(new, Step.RELEASE)
 
 
 def test_a_service_that_gets_keys_is_not_ready_before_its_open_rules_are_gone(monkeypatch):
@@ -155,7 +161,7 @@ def test_a_service_that_gets_keys_is_not_ready_before_its_open_rules_are_gone(mo
         active = (rule for one in routes for rule in list_active(one).values())
         backends = {one["name"] for rule in active for one in rule["backendRefs"]}
         history.append(
-            (backends, conditions.get_reason(plan.status, "Ready"), bool(step.next_stage_after))
+            (backends, conditions.get_reason(plan.status, "Ready"), step.has_more_stages)
         )
     assert history[:2] == [
         ({"iris-predictor"}, "GatewaySettling", True),

@@ -8,6 +8,7 @@ import pytest
 
 from ingressctl.api.refs import Raw
 from ingressctl.core.snapshot import Snapshot
+from ingressctl.core.status import conditions
 from ingressctl.reconcile import registry
 from ingressctl.reconcile.writes import planner
 from ingressctl.reconcile.writes.planner import ApplyContext, WritePlan
@@ -202,12 +203,12 @@ def written(plan: WritePlan) -> set[str]:
     [{"observedGeneration": 1}, {"updatedReplicas": 0}, {"replicas": 2}, {"availableReplicas": 0}],
 )
 def test_a_canary_serves_until_the_predictor_has_rolled(told: dict[str, int]) -> None:
-    """It does so with a settle time of zero too, and the next reconcile is scheduled."""
+    """It does so with a settle time of zero too. The status records when the wait began."""
     plan = in_place(**told)
     assert not plan.deletes
     assert led_to(plan) == {"iris-next-predictor"}
     assert plan.waiting
-    assert plan.requeue_after
+    assert conditions.get_unsettled_since(plan.status)
 
 
 def test_the_predictor_takes_over_when_it_has_rolled() -> None:

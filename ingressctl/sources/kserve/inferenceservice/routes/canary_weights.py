@@ -19,7 +19,12 @@ def list_ready_canaries(context: RoutingContext) -> tuple[Canary, ...]:
     """
     statuses = context.draft.fields.get("canaryStatuses") or ()
     ready = {str(item.get("name")) for item in statuses if item.get("ready")}
-    active = [canary for canary in context.service.canaries if canary.predictor.name in ready]
+    limits = context.draft.weight_limits
+    active = [
+        replace(canary, trafficPercent=limits.get(name, canary.trafficPercent))
+        for canary in context.service.canaries
+        if (name := str(canary.predictor.name)) in ready
+    ]
     for canary in context.draft.leaving:
         remaining = max(100 - sum(other.trafficPercent for other in active), 0)
         active.append(replace(canary, trafficPercent=min(canary.trafficPercent, remaining)))

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from urllib.parse import urlsplit, urlunsplit
 
+from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.refs import Ref, owner_of
 from ingressctl.api.switches import Switch
 from ingressctl.core import naming
@@ -31,6 +32,9 @@ def reconcile_routes(context: RoutingContext) -> RoutingResult:
     if context.ingress.disableIstioVirtualHost:
         return _publish_component_url(context)
     waiting = _check_components(context)
+    if waiting and context.reader.is_enabled(Switch.READY_REQUIRES_ROUTE):
+        context = context.omit_new_components()
+        service = context.service
     try:
         path = knative_routes.render_path(context)
         _check_path(context, path)
@@ -86,7 +90,7 @@ def _update_visibility(context: RoutingContext, exposure: knative_routes.Exposur
     if "address" not in context.draft.fields or not reader.is_enabled(Switch.PRUNE_STALE_ROUTES):
         return False
     if visibility.has_local_label(service, "Knative", reader):  # pruning removes the public hosts
-        _set_urls(context, exposure)
+        _set_urls(context, exposure, keeps_address=True)
     served = stored_routes.list_served_hosts(service.raw, reader)
     if not reader.providers[context.provider].kinds and stored_routes.XDS not in served:
         return False  # without a route record, the served hosts are unknown
@@ -99,7 +103,7 @@ def _update_visibility(context: RoutingContext, exposure: knative_routes.Exposur
     if is_outdated and not _has_serving_revisions(context):
         return False
     if is_outdated or exposure.local or exposure.host in public:
-        _set_urls(context, exposure)
+        _set_urls(context, exposure, keeps_address=True)
     return is_outdated or (bool(public) and _must_move_to_hop(context))
 
 
@@ -178,8 +182,14 @@ def _select_internal_host(context: RoutingContext) -> str:
     return domain_templates.format_internal_host(service, name, context.reader)
 
 
-def _set_urls(context: RoutingContext, exposure: knative_routes.Exposure) -> None:
+def _set_urls(
+    context: RoutingContext, exposure: knative_routes.Exposure, *, keeps_address: bool = False
+) -> None:
+    """Set url and address. A service that waits keeps its address, as a new one may not answer."""
     internal = _select_internal_host(context)
+    if keeps_address:
+        published = get_mapping(context.draft.fields, "address").get("url")
+        internal = urlsplit(str(published or "")).hostname or internal
     scheme = context.ingress.urlScheme
     url = f"{scheme}://{exposure.host}"
     if exposure.local and context.reader.is_enabled(Switch.NO_PRIVATE_PATH_ROUTES):

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.api.switches import Switch
 from ingressctl.core import naming
@@ -125,6 +126,7 @@ def _reconcile_per_component(context: RoutingContext) -> RoutingResult:
         else:
             desired[name] = standard_routes.build_component_route(context, name)
     requeue_after = _check_route_readiness(context, components, desired)
+    interim = () if TOP_LEVEL in desired else _build_interim_routes(context)
     errors: tuple[ReconcileFailure, ...] = ()
     if requeue_after is None:
         errors = _publish(context)
@@ -134,10 +136,25 @@ def _reconcile_per_component(context: RoutingContext) -> RoutingResult:
         and context.reader.is_enabled(Switch.PATH_PREFIX_ROUTING)
     ):
         context.draft.fields["url"] = _build_public_url(context)
+    routes = (*desired.values(), *interim)
     keep = PrunePolicy(
         names=frozenset((*waiting, *_stored_route_names(context, components)) if waiting else ())
     )
-    return RoutingResult(tuple(desired.values()), keep, errors=errors, requeue_after=requeue_after)
+    return RoutingResult(routes, keep, errors=errors, requeue_after=requeue_after)
+
+
+def _build_interim_routes(context: RoutingContext) -> tuple[Route, ...]:
+    """Return the top-level route without the new components, if it waits only for those.
+
+    A rollback or a new access policy must not wait for a transformer that may never start.
+    """
+    served = context.omit_new_components()
+    if served is context or not context.reader.is_enabled(Switch.UPDATE_UNREADY_WEIGHTS):
+        return ()
+    awaited = _list_awaited_components(served, [name for name, _ in served.service.components])
+    if readiness.find_first_unready(awaited, context.draft.conditions):
+        return ()
+    return (standard_routes.build_top_level_route(served),)
 
 
 def _stored_route_names(context: RoutingContext, components: list[str]) -> list[str]:
@@ -161,6 +178,8 @@ def _list_awaited_components(context: RoutingContext, components: list[str]) -> 
     Canary weights must be able to change while a component is down. With canaries and the switch
     on, only components that have never been ready (and so have no URL) are awaited.
     """
+    if context.draft.former:  # it serves in place of the predictor
+        components = [name for name in components if name != "predictor"]
     if not (
         context.service.knows_canaries and context.reader.is_enabled(Switch.UPDATE_UNREADY_WEIGHTS)
     ):
@@ -238,9 +257,21 @@ def _publish(context: RoutingContext, *, private: bool = False) -> tuple[Reconci
         return (ReconcileFailure(f"failed to get entry point service: {name} not found", "routes"),)
     internal_host = domain_templates.format_internal_host(service, name, reader)
     address = f"http://{internal_host}{_format_headless_port(backend)}"
+    if _is_unanswered(context):
+        address = str(get_mapping(context.draft.fields, "address").get("url") or "")
+    if not address:
+        readiness.mark_route_waiting(context.draft.conditions, service.entry, "False", reader)
+        return ()
     context.draft.publish(address if private else _select_url(context, address), address)
     context.draft.conditions.set("IngressReady", "True")
     return ()
+
+
+def _is_unanswered(context: RoutingContext) -> bool:
+    """Return whether the entry component's address must not be published yet."""
+    is_serving = context.draft.former and context.service.entry == "predictor"
+    is_ready = is_serving or readiness.is_ready(context.service.entry, context.draft.conditions)
+    return not is_ready and context.reader.is_enabled(Switch.READY_REQUIRES_ROUTE)
 
 
 def _select_url(context: RoutingContext, address: str) -> str:

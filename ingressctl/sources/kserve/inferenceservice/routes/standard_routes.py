@@ -39,13 +39,13 @@ from ingressctl.sources.kserve.inferenceservice.routes import (
     patterns,
     tag_hosts,
 )
+from ingressctl.sources.kserve.inferenceservice.workloads.grace_periods import DEFAULT_TIMEOUT
 
 ROLES: dict[str, Role] = {
     "predictor": "stable",
     "transformer": "transformer",
     "explainer": "explainer",
 }
-DEFAULT_TIMEOUT = 60
 
 
 def build_component_route(context: RoutingContext, component: str) -> Route:

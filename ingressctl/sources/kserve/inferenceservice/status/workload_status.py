@@ -19,6 +19,7 @@ from ingressctl.api.switches import Switch
 from ingressctl.core import naming
 from ingressctl.core.kinds import DEPLOYMENT, KNATIVE_SERVICE, SERVICE
 from ingressctl.core.routing import knative_hosts
+from ingressctl.core.status import conditions
 from ingressctl.sources.kserve.common import domain_templates
 from ingressctl.sources.kserve.inferenceservice import readiness
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
@@ -26,6 +27,7 @@ from ingressctl.sources.kserve.inferenceservice.status import (
     deployment_status,
     next_revision,
     revisions,
+    served_traffic,
 )
 from ingressctl.sources.kserve.inferenceservice.status.deployment_status import Readiness
 from ingressctl.sources.kserve.inferenceservice.workload import Workload
@@ -142,11 +144,26 @@ def update_knative_status(scope: ServiceScope, component: str, desired: Raw | No
         _reset_stale_readiness(scope, component, exists=stored is not None)
         return
     is_wanted = _is_split_wanted(scope, component, stored, status)
-    tracked = revisions.track(scope.get_component_status(component), status, is_wanted=is_wanted)
+    previous = scope.get_component_status(component)
+    tracked = revisions.track(previous, status, is_wanted=is_wanted)
+    stays_ready = False
+    if stored and desired and _waits_for_gateways(scope):
+        if "traffic" in tracked:
+            tracked["traffic"] = served_traffic.select_served(previous, stored, desired)
+        was_ready = conditions.get_status(scope.service.status, "Ready") == "True"
+        stays_ready = was_ready and served_traffic.is_only_reweighted(previous, stored, desired)
     _update(scope, component, tracked)
     _track_visibility(scope, component, str(status.get("url") or ""))
     _copy_observed_generation(scope, {"status": status})
-    _copy_knative_conditions(scope, component, status)
+    if not stays_ready:
+        _copy_knative_conditions(scope, component, status)
+
+
+def _waits_for_gateways(scope: ServiceScope) -> bool:
+    """Return whether this is a controller that writes the Knative Services and their routes."""
+    reader = scope.reader
+    is_writer = reader.snapshot.is_live and "workloads" in reader.settings.write
+    return is_writer and reader.is_enabled(Switch.WAIT_FOR_GATEWAY)
 
 
 def track_rollout(scope: ServiceScope, component: str, stored: Raw | None) -> None:

@@ -36,12 +36,15 @@ from ingressctl.sources.kserve.inferenceservice.workloads import (
     canaries,
     collectors,
     deployments,
+    grace_periods,
+    handover,
     image_names,
     knative_services,
     knative_traffic,
     model_list,
     model_mounts,
     multi_node,
+    port_changes,
     services,
     stream_timeouts,
 )
@@ -188,12 +191,28 @@ def _add_standard_objects(
         )
         _add_collector(scope, result, work)
         body = deployments.build_deployment(work, rollout, replicas=replicas)
-        result.add(_avoid_restart(body, scope), deployment, ref)
+        _add_deployment(scope, result, service, _avoid_restart(body, scope))
         scaler = autoscalers.build_autoscaler(work, reader=scope.reader)
         if scaler is not None:
             result.add(scaler[1], scaler[0], deployment)
     if lacks_metrics and not fixed:
         _raise_if_invalid(work, api_validation.format_missing_triggers(work.name))
+
+
+def _add_deployment(scope: ServiceScope, result: ComponentsResult, service: Raw, body: Raw) -> None:
+    """Add the Deployment of a Service, and the steps that replace its pods without failures."""
+    stored, stored_service = scope.reader.get(ref_of(body)), scope.reader.get(ref_of(service))
+    if handover.is_graceful(scope):
+        body = grace_periods.add_default(body, stored)
+    if not (stored and stored_service and handover.is_graceful(scope)):
+        result.add(body, ref_of(body), ref_of(service))
+        return
+    running = port_changes.Pair(stored_service, stored)
+    desired = port_changes.Pair(service, port_changes.add_name(body, running))
+    result.add(desired.deployment, ref_of(body), ref_of(service))
+    step = port_changes.select_step(desired, running)
+    if step != desired:
+        result.set_interim(*step)
 
 
 def _avoid_restart(workload: Raw, scope: ServiceScope) -> Raw:

@@ -10,7 +10,7 @@ regains traffic nor is mistaken for a former predictor.
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
-from datetime import datetime, timedelta
+from datetime import datetime
 
 from ingressctl.api.kserve.inferenceservices import Canary, Component
 from ingressctl.api.refs import Raw, Ref, kind_of, labels_of, owner_of, ref_of
@@ -20,16 +20,14 @@ from ingressctl.core.kinds import DEPLOYMENT
 from ingressctl.core.route_format import has_service_reference
 from ingressctl.core.second_hop import hop_usage
 from ingressctl.core.source import scaling
-from ingressctl.core.status import conditions, stored_routes
+from ingressctl.core.status import stored_routes, workload_progress
 from ingressctl.core.values import replace
 from ingressctl.sources.kserve.inferenceservice import readiness
 from ingressctl.sources.kserve.inferenceservice.phase_result import ComponentsResult
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
 from ingressctl.sources.kserve.inferenceservice.status import workload_status
 from ingressctl.sources.kserve.inferenceservice.workload import COMPONENT_LABEL
-
-SCALE_UP_TIMEOUT = timedelta(minutes=5)
-"""Maximum wait for the predictor to scale up. The canary may hold the GPUs it needs."""
+from ingressctl.sources.kserve.inferenceservice.workloads import used_backends
 
 
 def find_former_predictor(scope: ServiceScope, result: ComponentsResult, now: datetime) -> str:
@@ -38,9 +36,8 @@ def find_former_predictor(scope: ServiceScope, result: ComponentsResult, now: da
     Of several, the newest is returned; older ones are only draining. `result` must contain the
     predictor and canaries, but not yet the transformer or explainer.
     """
-    service = scope.service
-    if not (service.knows_canaries or service.components[1:]) or not _is_enabled(scope):
-        return ""  # predictor-only routes stay unchanged until the new one is ready
+    if not _is_enabled(scope):
+        return ""
     found = [name for name in _list_former_predictors(scope, result) if _is_serving(scope, name)]
     if not found or _has_taken_over(scope) or _can_take_over(scope, result, now):
         return ""
@@ -49,16 +46,20 @@ def find_former_predictor(scope: ServiceScope, result: ComponentsResult, now: da
 
 def reconcile(scope: ServiceScope, result: ComponentsResult, now: datetime) -> None:
     """Record which stale workloads still serve. Call after building all components."""
-    if not (result.deletes or scope.service.knows_canaries) or not _is_enabled(scope):
+    if not (result.deletes or scope.service.knows_canaries) or not is_graceful(scope):
         return
-    _update_removed_canaries(scope, result, now)
+    if scope.is_standard:
+        _update_removed_canaries(scope, result, now)
     leaving = map(scope.service.canary_name, scope.draft.leaving)
-    called = (
-        _list_former_predictors(scope, result)
-        if result.deletes and _has_rolling_callers(scope, result, now)
-        else ()
-    )
-    result.serving = tuple(filter(None, (scope.draft.former, *leaving, *called)))
+    stale = (scope.reader.get(ref) for ref in result.deletes if ref not in result.stopped)
+    called = used_backends.list_used(scope, filter(None, stale), now)
+    result.serving = tuple(filter(None, (scope.draft.former, *leaving, *sorted(called))))
+
+
+def is_graceful(scope: ServiceScope) -> bool:
+    """Return whether ingressctl keeps old pods serving until new ones can take over."""
+    manages_workloads = "workloads" in scope.reader.settings.write
+    return manages_workloads and scope.reader.is_enabled(Switch.GRACEFUL_PROMOTION)
 
 
 def list_stored_leaving_canaries(scope: ServiceScope) -> tuple[Canary, ...]:
@@ -80,12 +81,7 @@ def iter_predictor_names(objects: Iterable[Raw]) -> Iterator[str]:
 
 
 def _is_enabled(scope: ServiceScope) -> bool:
-    manages_workloads = "workloads" in scope.reader.settings.write
-    return (
-        manages_workloads
-        and scope.is_standard
-        and scope.reader.is_enabled(Switch.GRACEFUL_PROMOTION)
-    )
+    return scope.is_standard and is_graceful(scope)
 
 
 def _update_removed_canaries(scope: ServiceScope, result: ComponentsResult, now: datetime) -> None:
@@ -158,41 +154,39 @@ def _add_canary_statuses(scope: ServiceScope, canaries: list[tuple[Canary, bool]
 
 
 def _list_former_predictors(scope: ServiceScope, result: ComponentsResult) -> list[str]:
-    """Return the names of stale predictor Deployments that were not canaries."""
-    others = {*result.kept, *map(scope.service.canary_name, _list_removed_canaries(scope))}
+    """Return the stale predictor Deployments that were not canaries, and a demoted predictor.
+
+    Undoing a promotion by name makes the predictor a canary again, while callers still use it.
+    """
+    removed = _list_removed_canaries(scope)
+    others = {*result.kept, *map(scope.service.canary_name, removed)}
     decided = {*result.stopped, *(child.ref for child in result.children)}
-    found = iter_predictor_names(scope.reader.owned(scope.service.owner, but=decided))
-    return [name for name in found if name not in others]
-
-
-def _list_callers(scope: ServiceScope) -> list[str]:
-    """Return the transformer and explainer, whose arguments name the predictor."""
-    return [scope.service.object_name(name) for name, _ in scope.service.components[1:]]
-
-
-def _has_rolling_callers(scope: ServiceScope, result: ComponentsResult, now: datetime) -> bool:
-    running = (
-        name
-        for name in _list_callers(scope)
-        if _get_status_count(_get_deployment(scope, name), "replicas")
-    )
-    return not all(_is_rolled_out(scope, result, name, now) for name in running)
+    stale = iter_predictor_names(scope.reader.owned(scope.service.owner, but=decided))
+    canaries = map(scope.service.canary_name, (*scope.service.canaries, *removed))
+    current = scope.service.object_name("predictor")
+    return [
+        *(name for name in stale if name not in others),
+        *(name for name in canaries if name != current and _is_called(scope, name)),
+    ]
 
 
 def _has_taken_over(scope: ServiceScope) -> bool:
     """Return whether callers already point at the new predictor, which is irreversible."""
+    return _is_called(scope, scope.service.object_name("predictor"))
+
+
+def _is_called(scope: ServiceScope, name: str) -> bool:
+    """Return whether the service's address, transformer or explainer names a Service."""
     address = str((scope.service.status.get("address") or {}).get("url")).partition("://")[2]
-    references = [
-        address,
-        *(_get_deployment(scope, name).get("spec") for name in _list_callers(scope)),
-    ]
-    return has_service_reference(references, scope.service.object_name("predictor"))
+    components = (scope.service.object_name(item) for item, _ in scope.service.components[1:])
+    references = [address, *(_get_deployment(scope, item).get("spec") for item in components)]
+    return has_service_reference(references, name)
 
 
 def _is_serving(scope: ServiceScope, name: str) -> bool:
     """Check for available pods and a Service, which is not recreated for stale workloads."""
     return (
-        _get_status_count(_get_deployment(scope, name), "availableReplicas") > 0
+        workload_progress.count_pods(_get_deployment(scope, name)) > 0
         and scope.reader.exists(Ref("", "Service", scope.service.namespace, name))
         and not workload_status.is_terminating(scope, name)
     )
@@ -209,7 +203,7 @@ def _can_take_over(scope: ServiceScope, result: ComponentsResult, now: datetime)
         return ready
     size = _get_target_replicas(scope, result)
     return _count_updated_pods(scope, result, now) >= (
-        _compute_min_available(size) if _has_timed_out(scope, now) else size
+        _compute_min_available(size) if used_backends.has_timed_out(scope, now) else size
     )
 
 
@@ -227,7 +221,7 @@ def _has_enough_pods(scope: ServiceScope, result: ComponentsResult, now: datetim
         return True
     return _count_updated_pods(scope, result, now) >= (
         1
-        if _has_timed_out(scope, now)
+        if used_backends.has_timed_out(scope, now)
         else _compute_min_available(_get_target_replicas(scope, result))
     )
 
@@ -237,15 +231,10 @@ def _compute_min_available(pods: int) -> int:
     return max(pods * 3 // 4, 1)
 
 
-def _has_timed_out(scope: ServiceScope, now: datetime) -> bool:
-    since = conditions.get_unsettled_since(scope.service.status)
-    return since is not None and now - since >= SCALE_UP_TIMEOUT
-
-
 def _count_updated_pods(scope: ServiceScope, result: ComponentsResult, now: datetime) -> int:
     """Return the predictor's available pods, or 0 while old pods may remain."""
     name = scope.service.object_name("predictor")
-    available = _get_status_count(_get_deployment(scope, name), "availableReplicas")
+    available = workload_progress.count_pods(_get_deployment(scope, name))
     return available if _is_rolled_out(scope, result, name, now) else 0
 
 
@@ -255,22 +244,13 @@ def _is_rolled_out(scope: ServiceScope, result: ComponentsResult, name: str, now
     The spec check is skipped after the timeout, because a mutating webhook may prevent a match.
     """
     stored = _get_deployment(scope, name)
-    desired = next(
-        (
-            child.body
-            for child in result.children
-            if child.ref == _build_deployment_ref(scope, name)
-        ),
-        None,
-    )
+    desired = result.find_body(_build_deployment_ref(scope, name))
     if not stored or desired is None:
         return False
-    return (
-        (workloads.has_desired_spec(stored, desired) or _has_timed_out(scope, now))
-        and _get_status_count(stored, "observedGeneration")
-        >= int(stored["metadata"].get("generation") or 0)
-        and _get_status_count(stored, "replicas") <= _get_status_count(stored, "updatedReplicas")
+    has_spec = workloads.has_desired_spec(stored, desired) or used_backends.has_timed_out(
+        scope, now
     )
+    return has_spec and bool(stored.get("status")) and workload_progress.is_rolled_out(stored)
 
 
 def _get_target_replicas(scope: ServiceScope, result: ComponentsResult) -> int:
@@ -288,7 +268,3 @@ def _build_deployment_ref(scope: ServiceScope, name: str) -> Ref:
 
 def _get_deployment(scope: ServiceScope, name: str) -> Raw:
     return scope.reader.get(_build_deployment_ref(scope, name)) or {}
-
-
-def _get_status_count(deployment: Raw, field: str) -> int:
-    return int((deployment.get("status") or {}).get(field) or 0)

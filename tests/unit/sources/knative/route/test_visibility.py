@@ -97,5 +97,5 @@ def test_the_controller_publishes_nothing_without_config_domain():
     world = cluster.snapshot.overlay((), without=[config])
     reads = Reader(world, cluster.settings, providers={})
     assert not hosts.is_private(cluster.get(ROUTE), "", reads)
-    world.probes = object()
+    world.is_live = True
     assert hosts.is_private(cluster.get(ROUTE), "", reads)

@@ -1,0 +1,56 @@
+"""Read from the status of a Deployment or Knative Service whether an update has finished."""
+
+from __future__ import annotations
+
+from datetime import datetime
+
+from ingressctl.api.formats.mappings import get_mapping, list_items
+from ingressctl.api.formats.timestamps import parse_timestamp
+from ingressctl.api.refs import Raw, kind_of
+from ingressctl.core.kinds import KNATIVE_SERVICE
+from ingressctl.core.status import conditions
+
+
+def is_observed(workload: Raw) -> bool:
+    """Return whether the status, if it has a generation, describes the current spec."""
+    observed = get_mapping(workload, "status").get("observedGeneration")
+    return observed is None or observed >= (workload["metadata"].get("generation") or 0)
+
+
+def is_rolled_out(workload: Raw) -> bool:
+    """Return whether no pod of an earlier template is left, or Knative has moved the traffic."""
+    status = get_mapping(workload, "status")
+    if not is_observed(workload):
+        return False
+    if kind_of(workload) == KNATIVE_SERVICE:
+        return conditions.get_status(status, "Ready") in ("True", "")
+    return count_old_pods(workload) <= 0
+
+
+def may_serve_earlier_template(workload: Raw) -> bool:
+    """Return whether requests may reach a pod that was not created from the current template."""
+    status = get_mapping(workload, "status")
+    latest = status.get("latestReadyRevisionName")
+    if kind_of(workload) == KNATIVE_SERVICE and not latest:
+        return False
+    serving = (target for target in list_items(status, "traffic") if target.get("percent"))
+    is_split = any(target.get("revisionName") != latest for target in serving)
+    return is_split or not is_rolled_out(workload)
+
+
+def get_finish_time(workload: Raw) -> datetime | None:
+    """Return when the last update made progress, which for a finished one is its end."""
+    status = get_mapping(workload, "status")
+    if kind_of(workload) == KNATIVE_SERVICE:
+        return parse_timestamp(conditions.get_condition(status, "Ready").get("lastTransitionTime"))
+    return parse_timestamp(conditions.get_condition(status, "Progressing").get("lastUpdateTime"))
+
+
+def count_old_pods(deployment: Raw) -> int:
+    """Return the number of pods with an earlier template."""
+    return count_pods(deployment, "replicas") - count_pods(deployment, "updatedReplicas")
+
+
+def count_pods(deployment: Raw, field: str = "availableReplicas") -> int:
+    """Return one of the counts in a Deployment's status."""
+    return int(get_mapping(deployment, "status").get(field) or 0)

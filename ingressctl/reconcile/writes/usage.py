@@ -1,0 +1,102 @@
+"""Decide whether one of an owner's Services, or the workload or host of that name, is still in use.
+
+It is while anything that serves refers to it:
+
+- a version of the owner's routes that a gateway may still have loaded,
+- a route that stays, as its backend or in a host rewrite,
+- a proxy that has requests in flight, or
+- a caller, such as a graph's router. The source finds those, and names them in `Outcome.serving`.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from functools import cached_property
+
+from ingressctl.api.formats.mappings import list_items
+from ingressctl.api.refs import Kind, Raw, is_terminating, owner_of, ref_of
+from ingressctl.api.switches import Switch
+from ingressctl.core import naming
+from ingressctl.core.control_annotations import is_paused
+from ingressctl.core.kinds import KNATIVE_SERVICE
+from ingressctl.core.route_format import Backend
+from ingressctl.core.routing import knative_hosts
+from ingressctl.core.snapshot import Reader
+from ingressctl.core.status import stored_routes
+from ingressctl.reconcile.diff import sync_and_prune
+from ingressctl.reconcile.pipeline import ReconcileResult
+from ingressctl.reconcile.writes.propagation import ApplyContext
+
+
+class Usage:
+    """What refers to an owner's backends. `is_propagating` means that its routes are changing."""
+
+    def __init__(
+        self,
+        obj: Raw,
+        result: ReconcileResult,
+        reader: Reader,
+        kinds: tuple[Kind, ...],
+        context: ApplyContext,
+        *,
+        is_propagating: bool,
+    ) -> None:
+        self._obj, self._result, self._reader = obj, result, reader
+        self._kinds, self._context = kinds, context
+        self._is_propagating = is_propagating
+
+    def is_in_use(self, name: str) -> bool:
+        """Return whether a request may still be sent to the Service of this name."""
+        if self._is_propagating or name in self._result.outcome.serving:
+            return True
+        if (self._result.ref.namespace, name) in self._context.held:
+            return True
+        return any(backend.leads_to(name) for backend in self._backends)
+
+    def keep_tags(self, desired: Raw, stored: Raw) -> Raw:
+        """Return a Knative Service with the removed tags whose hosts are in use, at 0%."""
+        if ref_of(desired).group_kind != KNATIVE_SERVICE or not self._protects_backends:
+            return desired
+        traffic = list_items(desired["spec"], "traffic")
+        tags = {None, *(target.get("tag") for target in traffic)}
+        kept = [
+            {**target, "percent": 0}
+            for target in list_items(stored.get("spec"), "traffic")
+            if target.get("tag") not in tags and self._is_tag_in_use(desired, target["tag"])
+        ]
+        if not (kept and traffic):
+            return desired
+        return {**desired, "spec": {**desired["spec"], "traffic": [*traffic, *kept]}}
+
+    def _is_tag_in_use(self, service: Raw, tag: str) -> bool:
+        try:
+            name = knative_hosts.render_tagged_name(ref_of(service).name, tag, reader=self._reader)
+        except naming.InvalidNameError:  # Knative cannot serve this tag either
+            return False
+        return self.is_in_use(name)
+
+    @property
+    def _protects_backends(self) -> bool:
+        """KServe deletes a backend even if that leaves a route without one."""
+        return self._reader.is_enabled(Switch.WAIT_FOR_GATEWAY)
+
+    @cached_property
+    def _backends(self) -> tuple[Backend, ...]:
+        if not self._protects_backends:
+            return ()
+        return (
+            *stored_routes.iter_object_backends(self._iter_retained(), self._result.providers),
+            *stored_routes.iter_route_backends(self._result.output.routes),
+        )
+
+    def _iter_retained(self) -> Iterator[Raw]:
+        """Yield the owner's route objects that this reconcile does not change.
+
+        A route is retained while its new backend is not ready, while it is paused, or while a
+        finalizer blocks its deletion.
+        """
+        changing = {*map(ref_of, self._result.output.objects), *self._result.changes.deleted}
+        for item in self._reader.owned(owner_of(self._obj)):
+            is_kept = ref_of(item) not in changing or is_paused(item) or is_terminating(item)
+            if is_kept and sync_and_prune.is_routing(item, self._kinds):
+                yield item

@@ -425,6 +425,15 @@ def find_second_hop(text: str | None) -> str:
 
 
 @lru_cache(maxsize=64)
+def find_url_scheme(text: str | None) -> str:
+    """Return `urlScheme` in the `ingress` key, or "" if it is unset or unreadable."""
+    try:
+        return parse_ingress(text, gateway_optional=True).urlScheme
+    except ConfigError:
+        return ""
+
+
+@lru_cache(maxsize=64)
 def find_gateway_implementation(text: str | None, gateway: str) -> str:
     """Return the implementation that the `ingress` key names for a Gateway, or "".
 

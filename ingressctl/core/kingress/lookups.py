@@ -5,17 +5,24 @@ from __future__ import annotations
 from ingressctl.api.refs import Kind, Ref
 from ingressctl.core import presence
 from ingressctl.core.kingress.adapter import read_config
+from ingressctl.core.routing import knative_hosts
 from ingressctl.core.snapshot import Reader
 
 
 def is_listed(kind: Kind, reader: Reader) -> bool:
     """Return whether the snapshot has every object of the kind, as the controller's cache does."""
-    return reader.snapshot.probes is not None or kind in reader.settings.listed
+    return reader.snapshot.is_live or kind in reader.settings.listed
 
 
 def is_missing(ref: Ref, reader: Reader) -> bool:
     """Return whether an object is known not to exist."""
     return presence.is_missing(ref, reader)
+
+
+def needs_gateway_certificate(reader: Reader) -> bool:
+    """Return whether public URLs use HTTPS without Knative requesting their certificates."""
+    network = knative_hosts.load_network_config(reader)
+    return network.scheme == "https" and not network.tls
 
 
 def has_internal_tls(reader: Reader) -> bool:

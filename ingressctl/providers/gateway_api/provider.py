@@ -36,6 +36,7 @@ from ingressctl.providers.gateway_api import (
     downgrade,
     emit,
     forwarding,
+    https_hosts,
     https_redirect,
     implementations,
     meter,
@@ -123,7 +124,7 @@ class GatewayAPI:
             )
             if verdict.ready is not True:
                 return verdict
-        return Readiness(True)
+        return https_hosts.check_readiness(route, reads)
 
 
 def _adapt_to_gateways(route: Route, reader: Reader, findings: list[Finding]) -> Route:

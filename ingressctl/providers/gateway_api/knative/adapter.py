@@ -9,13 +9,13 @@ from ingressctl.api.knative.ingresses import KIngress
 from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.api.switches import Switch
 from ingressctl.core.kinds import GATEWAY, HTTP_ROUTE, REFERENCE_GRANT
-from ingressctl.core.kingress import routes
+from ingressctl.core.kingress import lookups, routes
 from ingressctl.core.kingress.adapter import Access, HasPassed, LoadBalancer, Pending, Translation
 from ingressctl.core.results.shared_objects import SharedChanges
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.status import conditions
 from ingressctl.core.values import replace
-from ingressctl.providers.gateway_api import forwarding
+from ingressctl.providers.gateway_api import forwarding, https_hosts
 from ingressctl.providers.gateway_api.knative import (
     addresses,
     config,
@@ -46,7 +46,7 @@ class GatewayAPIAdapter:
         private = addresses.find_load_balancer(settings.local, reader)
         pending = None
         if not reader.assumes_ready(ingress.owner.ref):
-            pending = _check_routes(parts, reader)
+            pending = _check_routes(parts, reader) or _check_hosts(ingress, settings, edited)
             if not (pending or (public and private)):
                 pending = _report_no_address(settings.local if public else settings.public, reader)
         targets = set(map(routes.get_service_ref, ingress.iter_splits()))
@@ -94,6 +94,17 @@ def _check_routes(parts: Sequence[RuleRoutes], reader: Reader) -> Pending | None
     if problems or not all(part.is_settled for part in parts):
         return Pending(is_configured=is_configured)
     return None
+
+
+def _check_hosts(ingress: KIngress, settings: GatewayConfig, reader: Reader) -> Pending | None:
+    """Report a host whose HTTPS URL no listener serves. Its probes pass over plain HTTP."""
+    if not reader.is_enabled(Switch.KINGRESS_CONDITIONS):
+        return None
+    hosts = ingress.list_hosts(ingresses.EXTERNAL)
+    if not (hosts and lookups.needs_gateway_certificate(reader)):
+        return None
+    problem = https_hosts.describe_unserved(settings.public.entry.name, hosts, reader)
+    return Pending(https_hosts.REASON, problem, is_failed=True) if problem else None
 
 
 def _find_problem(route: Raw) -> str:

@@ -7,10 +7,11 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
 
-from ingressctl.api.knative.ingresses import CLUSTER_LOCAL, EXTERNAL, KIngress, Visibility
+from ingressctl.api.knative.ingresses import EXTERNAL, KIngress, Visibility
 from ingressctl.api.knative.istio_config import ConfiguredGateway
 from ingressctl.api.refs import Raw, Ref
 from ingressctl.api.switches import Switch
+from ingressctl.core.kingress import lookups
 from ingressctl.core.kingress.adapter import Pending, Probe
 from ingressctl.core.snapshot import Reader
 from ingressctl.providers.istio import gateways
@@ -45,17 +46,22 @@ def find_unbound_host(
     created: Iterable[Raw],
     reader: Reader,
 ) -> Pending | None:
-    """Report a KIngress that no server exposes at all, since there is then nothing to probe."""
+    """Report a public host that no server exposes with its scheme, since no probe would fail."""
     hosts = ingress.list_hosts(EXTERNAL)
-    if not (hosts and configured) or ingress.list_hosts(CLUSTER_LOCAL):
+    if not (hosts and configured):
         return None
     servers = [server for obj in created for server in gateways.list_servers(obj)]
     servers += (server for gateway in configured for server in _list_servers(gateway, reader))
-    if any(server.can_bind(host, ingress.namespace) for server in servers for host in hosts):
-        return None
-    names = ", ".join(gateway.name for gateway in configured)
-    text = f"no server of Gateway {names} has the host {hosts[0]}; add it to a server's hosts"
-    return Pending("HostNotOnGateway", text, is_failed=True)
+    # Gateways without any HTTPS server may be behind a load balancer that terminates TLS.
+    secure = [server for server in servers if server.scheme == "https"]
+    needs_https = bool(secure) and lookups.needs_gateway_certificate(reader)
+    title, candidates = ("HTTPS server", secure) if needs_https else ("server", servers)
+    for host in hosts:
+        if not any(server.can_bind(host, ingress.namespace) for server in candidates):
+            names = ", ".join(gateway.name for gateway in configured)
+            text = f"no {title} of Gateway {names} has the host {host}; add it to a server's hosts"
+            return Pending("HostNotOnGateway", text, is_failed=True)
+    return None
 
 
 def _list_servers(gateway: ConfiguredGateway, reader: Reader) -> tuple[GatewayServer, ...]:

@@ -111,9 +111,10 @@ def test_each_gateway_is_probed_on_the_service_port_of_its_server():
         (["*.example.org"], "kserve", False),
     ],
 )
-def test_a_domain_outside_the_gateways_hosts_is_not_ready(hosts, compat, is_reported):
+@pytest.mark.parametrize("ingress", [kingress(rule(HOST)), kingress()], ids=["mapping", "route"])
+def test_a_domain_outside_the_gateways_hosts_is_not_ready(ingress, hosts, compat, is_reported):
     stored = builders.gateway(PUBLIC, server(80, hosts=hosts))
-    pending = translate(kingress(rule(HOST)), stored, compat=compat).pending
+    pending = translate(ingress, stored, compat=compat).pending
     assert (pending and pending.reason) == ("HostNotOnGateway" if is_reported else None)
 
 

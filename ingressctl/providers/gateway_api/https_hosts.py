@@ -1,0 +1,55 @@
+"""Find a host that is published with HTTPS, but that no HTTPS listener of its Gateway serves.
+
+The route's status does not show this, because it is accepted as soon as any listener matches.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+
+from ingressctl.api.formats.mappings import get_mapping
+from ingressctl.api.kserve import configmaps
+from ingressctl.api.refs import Ref
+from ingressctl.api.switches import Switch
+from ingressctl.core.kinds import GATEWAY
+from ingressctl.core.model import Route
+from ingressctl.core.provider import Readiness
+from ingressctl.core.snapshot import Reader
+from ingressctl.core.table import host_matches
+from ingressctl.providers.gateway_api import listeners
+
+REASON = "HostNotOnGateway"
+_PUBLISHED = ("url", "template", "shared")
+
+
+def check_readiness(route: Route, reader: Reader) -> Readiness:
+    """Return whether the Gateways serve the hosts of the owner's own URL with its scheme."""
+    if route.ref.name != route.owner.ref.name or not reader.is_enabled(Switch.READY_REQUIRES_ROUTE):
+        return Readiness(True)
+    text = reader.config(reader.settings.config_namespace, configmaps.NAME, "ingress")
+    if configmaps.find_url_scheme(text) != "https":
+        return Readiness(True)
+    for group in route.groups if route.is_exposed else ():
+        public = (host for host in group.hosts if (host.kind, host.reach) == ("exact", "public"))
+        hosts = [host.name for host in public if host.origin in _PUBLISHED]
+        for entry in group.entries:
+            if problem := describe_unserved(entry.name, hosts, reader):
+                return Readiness(False, REASON, problem, 1.0)
+    return Readiness(True)
+
+
+def describe_unserved(entry: str, hosts: Iterable[str], reader: Reader) -> str:
+    """Return a message about the first host without an HTTPS listener, or "".
+
+    A Gateway without any may be behind a load balancer that terminates TLS, and one that allows
+    ListenerSets may have more listeners.
+    """
+    namespace, _, name = entry.partition("/")
+    gateway = reader.get(Ref(*GATEWAY, namespace, name))
+    if gateway is None or get_mapping(gateway, "spec").get("allowedListeners"):
+        return ""
+    patterns = [item.hostname for item in listeners.merge(gateway, ()) if item.protocol == "HTTPS"]
+    for host in hosts if patterns else ():
+        if not any(host_matches(pattern, host.lower()) for pattern in patterns):
+            return f"no HTTPS listener of Gateway {entry} has the host {host}; add one for it"
+    return ""

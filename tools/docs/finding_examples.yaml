@@ -1478,6 +1478,30 @@ IC7203:
     problem: Gateway kserve/kserve-ingress-gateway is not known to be Envoy Gateway or Istio, so it may find no data
     remedy: 'on Envoy Gateway, set "gatewayImplementation": "envoy-gateway" in the ingress configuration; otherwise give the gate a query for your gateway''s or model server''s metrics'
 
+IC7290:
+  test: tests/simulator/test_reports.py::test_a_revert_is_a_warning_only_with_upstreams_behavior
+  subject: InferenceService team-a/m
+  path: spec.predictor
+  args:
+    revision: m-predictor-00002
+    percent: 100
+
+IC7291:
+  test: tests/simulator/test_reports.py::test_replacing_pods_warns_of_a_short_grace_period[fields0-True]
+  subject: InferenceService team-a/m
+  path: spec.predictor.terminationGracePeriodSeconds
+  args:
+    component: predictor
+    grace: 30
+    timeout: 300
+
+IC7292:
+  test: tests/simulator/test_reports.py::test_a_port_change_is_a_warning_only_during_another_update
+  subject: InferenceService team-a/m
+  args:
+    name: m-predictor
+    cause: its old and new pods cannot have one name for their ports
+
 IC8001:
   test: tests/access/test_mistakes.py::test_a_gateway_that_cannot_deny_requests_loses_the_route_and_the_pods_stay
   subject: InferenceService team-a/iris

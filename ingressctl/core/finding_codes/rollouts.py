@@ -66,4 +66,30 @@ DEFINITIONS = (
         "gate {gate} cannot measure the canary: {problem}",
         "{remedy}",
     ),
+    FindingDefinition(
+        codes.ABANDONED_REVISION_GAINS_TRAFFIC,
+        "warning",
+        "abandoned revision gains traffic",
+        "revision {revision} was never rolled out, but gets {percent}% of the traffic until the "
+        "new revision is ready",
+        "set canaryTrafficPercent to 0 until the new revision is ready, or let ingressctl manage "
+        "the workloads with --compat better",
+    ),
+    FindingDefinition(
+        codes.GRACE_PERIOD_CUTS_REQUESTS,
+        "warning",
+        "grace period cuts requests",
+        "this change replaces pods of the {component}, which are killed after {grace} s, although "
+        "a request may take {timeout} s",
+        "set terminationGracePeriodSeconds above {timeout}; it protects the pods that replace "
+        "these, so make that change when no long request is running",
+    ),
+    FindingDefinition(
+        codes.PORT_CHANGE_FAILS_REQUESTS,
+        "warning",
+        "port change fails requests",
+        "requests to Service {name} may fail while its pods are replaced, because {cause}",
+        "let any running update finish and keep the port's name, or move the traffic to a canary "
+        "with the new port and promote it by name",
+    ),
 )

@@ -27,6 +27,7 @@ from ingressctl.sources.kserve.checks import (
     scaling,
     tenants,
     timeouts,
+    transitions,
     visibility,
 )
 from ingressctl.sources.kserve.checks.context import extend_context
@@ -40,6 +41,7 @@ _CHECKS = (
     canaries.check,
     in_cluster_split.check,
     timeouts.check,
+    transitions.check,
     language_models.check,
     scaling.check,
     gateway_settings.check,

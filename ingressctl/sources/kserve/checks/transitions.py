@@ -1,0 +1,137 @@
+"""Check for changes between two valid states that lose requests or misdirect them on the way."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from ingressctl.api.formats.mappings import get_mapping, list_items
+from ingressctl.api.kserve.inferenceservices import FieldTypeError, InferenceService
+from ingressctl.api.refs import Raw, Ref
+from ingressctl.api.switches import Switch
+from ingressctl.core.drift import workloads
+from ingressctl.core.finding_codes import codes
+from ingressctl.core.kinds import DEPLOYMENT, KNATIVE_SERVICE, SERVICE
+from ingressctl.core.results.outcome import Finding
+from ingressctl.sources.kserve.checks.context import KServeContext
+from ingressctl.sources.kserve.inferenceservice.workloads import (
+    grace_periods,
+    knative_traffic,
+    port_changes,
+)
+
+_NOT_IN_PODS = frozenset(
+    {"minReplicas", "maxReplicas", "scaleTarget", "scaleMetric", "autoScaling", "timeout"}
+)
+
+
+def check(context: KServeContext) -> Iterator[Finding]:
+    """Compare each service with its version before the change."""
+    for service in context.services:
+        stored = context.base.get(service.ref)
+        if stored is None or stored is service.raw:
+            continue
+        try:
+            before = InferenceService(stored)
+        except FieldTypeError:
+            continue
+        if context.get_mode(service) == "Standard":
+            yield from _check_grace_periods(before, service, context)
+            yield from _check_ports(service, context)
+        elif not _holds_traffic(context):
+            yield from _check_revisions(before, service, context)
+
+
+def _holds_traffic(context: KServeContext) -> bool:
+    is_enabled = context.reader.is_enabled(Switch.SKIP_ROLLED_BACK_REVISION)
+    return is_enabled and not context.settings.beside_kserve
+
+
+def _check_grace_periods(
+    before: InferenceService, after: InferenceService, context: KServeContext
+) -> Iterator[Finding]:
+    """Report each component whose replaced pods are killed before a request has timed out."""
+    new_specs = _list_pod_specs(after)
+    reported: set[str] = set()
+    for (component, name), spec in _list_pod_specs(before).items():
+        own = get_mapping(before.raw["spec"], component)
+        if component in reported or not {"timeout", grace_periods.FIELD} & {*own, *spec}:
+            continue
+        ref = Ref(*DEPLOYMENT, before.namespace, name)
+        old, new = context.base.get(ref), context.snapshot.get(ref)
+        if old and new and "workloads" in context.settings.write:
+            is_replaced = not workloads.has_desired_template(old, new)
+        else:
+            is_replaced = spec != new_specs.get((component, name))
+        pod = get_mapping(get_mapping((old or {}).get("spec"), "template"), "spec") or {
+            **own,
+            **spec,
+        }
+        grace = pod.get(grace_periods.FIELD, grace_periods.KUBERNETES_DEFAULT)
+        timeout = own.get("timeout") or grace_periods.DEFAULT_TIMEOUT
+        if is_replaced and isinstance(grace, int) and grace < timeout:
+            reported.add(component)
+            yield Finding.of(
+                codes.GRACE_PERIOD_CUTS_REQUESTS,
+                before.ref,
+                path=f"spec.{component}.{grace_periods.FIELD}",
+                component=component,
+                grace=grace,
+                timeout=timeout,
+            )
+
+
+def _list_pod_specs(service: InferenceService) -> dict[tuple[str, str], dict[str, object]]:
+    """Return the fields that shape each Deployment's pods, by component and Deployment name."""
+    spec = service.raw.get("spec") or {}
+    parts = {(name, service.object_name(name)): spec.get(name) for name, _ in service.components}
+    for canary, raw in zip(service.canaries, list_items(spec, "canary"), strict=False):
+        parts["predictor", service.canary_name(canary)] = raw.get("predictor")
+    return {
+        key: {field: value for field, value in (part or {}).items() if field not in _NOT_IN_PODS}
+        for key, part in parts.items()
+    }
+
+
+def _check_ports(service: InferenceService, context: KServeContext) -> Iterator[Finding]:
+    for _, name in _list_pod_specs(service):
+        refs = [Ref(*kind, service.namespace, name) for kind in (SERVICE, DEPLOYMENT)]
+        old = [obj for ref in refs if (obj := context.base.get(ref))]
+        new = [obj for ref in refs if (obj := context.snapshot.get(ref))]
+        if not len(old) == len(new) == len(refs):
+            continue
+        takes_steps = context.reader.is_enabled(Switch.GRACEFUL_PROMOTION)
+        pairs = port_changes.Pair(*new), port_changes.Pair(*old)
+        if cause := port_changes.explain_loss(*pairs, takes_steps=takes_steps):
+            yield Finding.of(codes.PORT_CHANGE_FAILS_REQUESTS, service.ref, name=name, cause=cause)
+
+
+def _check_revisions(
+    before: InferenceService, after: InferenceService, context: KServeContext
+) -> Iterator[Finding]:
+    """Report a revision that Knative would give more traffic while the new one starts."""
+    for component, _ in before.components:
+        ref = Ref(*KNATIVE_SERVICE, before.namespace, before.object_name(component))
+        status = get_mapping(before.status.get("components"), component)
+        stable, newest = status.get("latestRolledoutRevision"), status.get("latestCreatedRevision")
+        old, new = context.base.get(ref), _find_desired(ref, before, context)
+        if not (old and new and stable and newest != stable):
+            continue
+        spec = get_mapping(after.raw["spec"], component)
+        percent = spec.get("canaryTrafficPercent")
+        percent = percent if isinstance(percent, int) else knative_traffic.FULL
+        is_raised = percent > knative_traffic.get_latest_percent(old)
+        if is_raised and not workloads.has_desired_template(old, new):
+            yield Finding.of(
+                codes.ABANDONED_REVISION_GAINS_TRAFFIC,
+                before.ref,
+                path=f"spec.{component}",
+                difference=Switch.SKIP_ROLLED_BACK_REVISION,
+                revision=newest,
+                percent=percent,
+            )
+
+
+def _find_desired(ref: Ref, service: InferenceService, context: KServeContext) -> Raw | None:
+    step = context.steps.get(service.ref)
+    children = step.outcome.children if step else ()
+    return next((child.body for child in children if child.ref == ref), None)

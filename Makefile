@@ -104,10 +104,13 @@ llama-files: $(STAMP)
 
 SOAK_SECONDS ?= 3600
 SOAK_SEED ?= 1
-SOAKS = soak-fuzz soak-oversized soak-envoy soak-controller soak-chaos soak-crashes
+SOAKS = soak-histories soak-fuzz soak-oversized soak-envoy soak-controller soak-chaos soak-crashes
 .PHONY: $(SOAKS)
 soak: $(STAMP)
 	$(MAKE) --jobs=1 --keep-going $(SOAKS)
+
+soak-histories: $(STAMP)
+	INGRESSCTL_HISTORY_SEED=$(SOAK_SEED) $(BIN)/python -m pytest -n 2 --dist worksteal -m soak tests/simulator
 
 soak-fuzz: $(STAMP)
 	INGRESSCTL_FUZZ=40000 $(BIN)/python -m pytest -n 2 --dist worksteal tests/fuzz tests/unit/api/formats/test_gjson.py

@@ -7,9 +7,10 @@ Deployments.
 
 from __future__ import annotations
 
-import copy
 from collections.abc import Iterator, Mapping
 from typing import Any
+
+import orjson
 
 from tests.apiserver.statuses import StatusError
 
@@ -18,6 +19,11 @@ Object = dict[str, Any]
 
 _DEEP = ("spec", "data", "status")
 _MERGED = ("labels", "annotations")
+
+
+def clone(value: Any) -> Any:
+    """Copy a JSON value. This is many times faster than `copy.deepcopy`."""
+    return orjson.loads(orjson.dumps(value))
 
 
 def flatten_fields(obj: Mapping[str, Any]) -> dict[Path, Any]:
@@ -50,7 +56,7 @@ def set_field(obj: Object, path: Path, value: Any) -> None:
         inner = obj.get(key)
         obj[key] = inner if isinstance(inner, dict) else {}
         obj = obj[key]
-    obj[path[-1]] = copy.deepcopy(value)
+    obj[path[-1]] = clone(value)
 
 
 def remove_field(obj: Object, path: Path) -> None:
@@ -74,6 +80,13 @@ class FieldManagers:
         self._sets: dict[tuple[str, str, str], set[Path]] = {}
         self._times: dict[tuple[str, str, str], str] = {}
 
+    def copy(self) -> FieldManagers:
+        """Return an independent copy."""
+        result = FieldManagers()
+        result._sets = {key: set(owned) for key, owned in self._sets.items()}
+        result._times = dict(self._times)
+        return result
+
     def apply(
         self, stored: Object, desired: Mapping[str, Any], manager: str, *, force: bool, when: str
     ) -> Object:
@@ -89,7 +102,7 @@ class FieldManagers:
                     raise StatusError(409, f"conflict with {other_keys[0][0]!r}: .{'.'.join(path)}")
                 for key in other_keys:
                     self._sets[key].discard(path)
-        result = copy.deepcopy(stored)
+        result = clone(stored)
         for path in self._sets.get(own_key, set()) - new.keys():
             if not any(path in owned for key, owned in self._sets.items() if key != own_key):
                 remove_field(result, path)
@@ -146,12 +159,16 @@ def _to_fields_v1(paths: set[Path]) -> dict[str, Any]:
 
 def merge_patch(stored: Any, patch: Any) -> Any:
     """Apply a JSON merge patch (RFC 7386) to a copy of `stored`."""
+    return clone(_merge(stored, patch))
+
+
+def _merge(stored: Any, patch: Any) -> Any:
     if not isinstance(patch, Mapping):
-        return copy.deepcopy(patch)
-    result = copy.deepcopy(dict(stored)) if isinstance(stored, Mapping) else {}
+        return patch
+    result = dict(stored) if isinstance(stored, Mapping) else {}
     for key, value in patch.items():
         if value is None:
             result.pop(key, None)
         else:
-            result[key] = merge_patch(result.get(key), value)
+            result[key] = _merge(result.get(key), value)
     return result

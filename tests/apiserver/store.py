@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import asyncio
 import bisect
-import copy
 import itertools
 import uuid
 from collections.abc import Callable, Iterable
@@ -15,7 +14,7 @@ from typing import Any, NamedTuple
 from ingressctl.sources import registry
 from tests.apiserver import api_resources
 from tests.apiserver.api_resources import GroupResource, Kind
-from tests.apiserver.field_ownership import FieldManagers, Object
+from tests.apiserver.field_ownership import FieldManagers, Object, clone
 from tests.apiserver.statuses import StatusError
 
 Key = tuple[GroupResource, str, str]
@@ -104,7 +103,7 @@ class Storage:
             )
         entry = _Entry({})
         owners_of = {"apiVersion": obj["apiVersion"], "kind": obj["kind"], **obj}
-        entry.owners.record_update({}, owners_of, manager, subresource="", when=_now())
+        entry.owners.record_update({}, owners_of, manager, subresource="", when=self._format_now())
         return self._create(kind, key, entry, obj)
 
     def apply(
@@ -117,13 +116,13 @@ class Storage:
             if meta.get("uid"):
                 raise StatusError(409, f"{kind.plural} {key[2]!r}: UID precondition failed")
             entry = _Entry({})
-            result = entry.owners.apply({}, obj, manager, force=force, when=_now())
+            result = entry.owners.apply({}, obj, manager, force=force, when=self._format_now())
             result = {**result, "apiVersion": obj["apiVersion"], "kind": kind.kind}
             result.setdefault("metadata", {}).update(namespace=key[1], name=key[2])
             return self._create(kind, key, entry, result), True
         _check_preconditions(entry.obj, meta)
-        owners = copy.deepcopy(entry.owners)
-        result = owners.apply(entry.obj, obj, manager, force=force, when=_now())
+        owners = entry.owners.copy()
+        result = owners.apply(entry.obj, obj, manager, force=force, when=self._format_now())
         entry.owners, before = owners, entry.obj
         return self._replace(kind, key, entry, before, result), False
 
@@ -134,7 +133,9 @@ class Storage:
             raise StatusError(404, f"{kind.plural} {key[2]!r} not found")
         _check_preconditions(entry.obj, obj.get("metadata") or {})
         result = _restrict_to_subresource(kind, entry.obj, obj, subresource)
-        entry.owners.record_update(entry.obj, result, manager, subresource=subresource, when=_now())
+        entry.owners.record_update(
+            entry.obj, result, manager, subresource=subresource, when=self._format_now()
+        )
         return self._replace(kind, key, entry, entry.obj, result)
 
     def delete(self, key: Key, preconditions: dict[str, Any]) -> Object:
@@ -156,12 +157,12 @@ class Storage:
 
     def get_managers(self, key: Key) -> FieldManagers:
         """Return a copy of an object's field managers."""
-        return copy.deepcopy(self._entries[key].owners)
+        return self._entries[key].owners.copy()
 
     def set_managers(self, key: Key, managers: FieldManagers) -> None:
         """Replace an object's field managers, as a patch of managedFields does."""
         entry = self._entries[key]
-        entry.owners = copy.deepcopy(managers)
+        entry.owners = managers.copy()
         self._replace(api_resources.get_kind(entry.obj), key, entry, entry.obj, entry.obj)
 
     def vanish(self, resources: Iterable[GroupResource]) -> None:
@@ -175,12 +176,16 @@ class Storage:
         self.history = []
 
     def _create(self, kind: Kind, key: Key, entry: _Entry, obj: Object) -> Object:
-        result = copy.deepcopy(obj)
+        result = clone(obj)
         result = self.defaulting.get(kind.place, _identity)(result)
         meta = result["metadata"]
         if kind.place in WITH_STATUS:
             result.pop("status", None)
-        meta |= {"uid": str(uuid.uuid4()), "creationTimestamp": _now(), "generation": 1}
+        meta |= {
+            "uid": self._create_uid(),
+            "creationTimestamp": self._format_now(),
+            "generation": 1,
+        }
         meta |= {"managedFields": entry.owners.to_managed_fields(), **self._bump_version()}
         if not kind.namespaced:
             meta.pop("namespace", None)
@@ -192,7 +197,7 @@ class Storage:
     def _replace(
         self, kind: Kind, key: Key, entry: _Entry, before: Object, after: Object
     ) -> Object:
-        result = self.defaulting.get(kind.place, _identity)(copy.deepcopy(after))
+        result = self.defaulting.get(kind.place, _identity)(clone(after))
         old = before["metadata"]
         meta = {**result["metadata"], "name": old["name"], "uid": old["uid"]}
         meta["creationTimestamp"] = old["creationTimestamp"]
@@ -212,7 +217,7 @@ class Storage:
         return result
 
     def _mark_terminating(self, key: Key, obj: Object) -> Object:
-        meta = {"deletionTimestamp": _now(), **obj["metadata"], **self._bump_version()}
+        meta = {"deletionTimestamp": self._format_now(), **obj["metadata"], **self._bump_version()}
         result = self._entries[key].obj = {**obj, "metadata": meta}
         self._record_event("MODIFIED", key, result)
         return result
@@ -222,6 +227,12 @@ class Storage:
             owners = entry.obj["metadata"].get("ownerReferences") or ()
             if any(owner.get("uid") == uid for owner in owners) and key in self._entries:
                 self.delete(key, {})
+
+    def _format_now(self) -> str:
+        return datetime.now(UTC).strftime("%Y-%m-%dT%H:%M:%SZ")
+
+    def _create_uid(self) -> str:
+        return str(uuid.uuid4())
 
     def _bump_version(self) -> dict[str, Any]:
         self.version = next(self._versions)
@@ -264,7 +275,3 @@ def _restrict_to_subresource(kind: Kind, stored: Object, new: Object, subresourc
         return new
     rest = {key: value for key, value in new.items() if key != "status"}
     return {**rest, "status": stored["status"]} if "status" in stored else rest
-
-
-def _now() -> str:
-    return datetime.now(UTC).strftime("%Y-%m-%dT%H:%M:%SZ")

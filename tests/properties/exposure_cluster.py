@@ -1,10 +1,9 @@
-"""A simulated cluster with pauses, crashes and held changes, and a walk through its gateways."""
+"""The settled state of a cluster with every provider, and a walk through its gateways."""
 
 from dataclasses import replace as replace_settings
 
 from ingressctl.api.knative import ingresses
 from ingressctl.api.refs import Ref, is_alias, ref_of
-from ingressctl.core.control_annotations import is_paused
 from ingressctl.core.model import External, Service
 from ingressctl.core.provider import ProviderOutput
 from ingressctl.core.settings import Settings
@@ -14,10 +13,6 @@ from ingressctl.core.table import Hop, Request
 from ingressctl.core.values import replace
 from ingressctl.plan.simulate import engine, serving_storage
 from ingressctl.reconcile import pipeline, registry
-from ingressctl.reconcile.diff.sync_and_prune import SyncResult
-from ingressctl.reconcile.guard import baseline
-from ingressctl.reconcile.guard.protection import Protector
-from ingressctl.reconcile.writes import planner
 from tests.access import builders
 from tests.access.builders import NOW
 from tests.kingress.builders import build, istio_gateways
@@ -55,20 +50,28 @@ def _separate(obj):
     return {**obj, "spec": {**obj["spec"], "servers": [server]}}
 
 
+def build_settings(provider):
+    return Settings(
+        write=frozenset({"routes", "workloads", "serving"}),
+        provider=provider,
+        assume="ready",
+        ingress_classes=frozenset(map(ingresses.expand_class, CLASSES.values())),
+    )
+
+
+def build_installed(provider, **ingress):
+    gateways = (*map(_separate, istio_gateways()), *map(_build_gateway, GATEWAYS))
+    return (*configure(provider, **ingress), *gateways, builders.secret())
+
+
 class Cluster:
-    """Every workload becomes ready. `held` has the settings that the guard has accepted."""
+    """What `preview` predicts. The reconcilers of the objects in `crashed` fail."""
 
     def __init__(self, provider, monkeypatch, **ingress):
         self.ingress = ingress
-        self.settings = Settings(
-            write=frozenset({"routes", "workloads", "serving"}),
-            provider=provider,
-            assume="ready",
-            ingress_classes=frozenset(map(ingresses.expand_class, CLASSES.values())),
-        )
-        gateways = (*map(_separate, istio_gateways()), *map(_build_gateway, GATEWAYS))
-        self.snapshot = Snapshot.of((*configure(provider, **ingress), *gateways, builders.secret()))
-        self.crashed, self.held = set(), None
+        self.settings = build_settings(provider)
+        self.snapshot = Snapshot.of(build_installed(provider, **ingress))
+        self.crashed = set()
         monkeypatch.setattr(engine, "reconcile_one", self._reconcile)
 
     def apply(self, *objects):
@@ -83,23 +86,14 @@ class Cluster:
         assert result.passes < engine.MAX_PASSES
         self.snapshot = result.snapshot
 
-    def switch(self, provider, *, is_held=False, **ingress):
-        if is_held:
-            self.held = self.held or baseline.read_inputs(self.snapshot, self.settings, "")
+    def switch(self, provider, **ingress):
         self.settings = replace_settings(self.settings, provider=provider)
         self.apply(*configure(provider, **self.ingress | ingress))
 
     def _reconcile(self, obj, reconcile, snapshot, settings, **options):
-        """Do what the controller does beyond a simulation. Only the record survives a restart."""
+        """Record the xDS routes in the status, as the controller does."""
         reconcile = pipeline.reconcile_after_crash if ref_of(obj) in self.crashed else reconcile
         step = pipeline.reconcile_one(obj, reconcile, snapshot, settings, **options)
-        if self.held and obj["kind"] in ("InferenceService", "InferenceGraph", "Route"):
-            current = baseline.read_inputs(snapshot, settings, "")
-            guard = Protector(snapshot, settings, PROVIDERS, accepted=self.held, current=current)
-            if protection := guard.protect(obj, step, reconcile, NOW):
-                step = replace(protection.step, lookups=(*step.lookups, *protection.step.lookups))
-        if is_paused(obj):
-            step = _limit_to_plan(obj, step, snapshot, settings)
         text = route_record.build_update(obj, step.output.routes) if step.records_routes else None
         status = route_record.with_text(step.outcome.status or obj.get("status") or {}, text)
         return step if text is None else replace(step, outcome=replace(step.outcome, status=status))
@@ -178,16 +172,3 @@ def _spell(host):
 
 def _is_internal(entry):
     return any(word in entry for word in ("local", "internal", "mesh"))
-
-
-def _limit_to_plan(obj, step, snapshot, settings):
-    kinds, context = registry.list_routing_kinds(PROVIDERS), planner.ApplyContext()
-    plan = planner.build_plan(obj, step, snapshot, settings, kinds=kinds, context=context, now=NOW)
-    changes = SyncResult(
-        changed=tuple(one.whole or one.body for stage in plan.stages for one in stage),
-        deleted=tuple(one.ref for one in plan.deletes),
-    )
-    outcome = replace(step.outcome, status=None)
-    return replace(
-        step, changes=changes, patches=plan.patches, shared=SyncResult(), outcome=outcome
-    )

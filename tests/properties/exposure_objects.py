@@ -81,7 +81,10 @@ def list_ways_to(owner, cluster, *, has_key=False):
 
 
 def start(provider, monkeypatch, *more, **ingress):
-    cluster = Cluster(provider, monkeypatch, **ingress)
+    return deploy(Cluster(provider, monkeypatch, **ingress), *more)
+
+
+def deploy(cluster, *more):
     mapping = build_mapping(
         "mapped.example.org", NAMESPACE, "rt", ("serving.knative.dev/v1", "Route")
     )

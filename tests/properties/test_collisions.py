@@ -10,19 +10,19 @@ import itertools
 import json
 from collections import defaultdict
 from collections.abc import Iterable, Mapping
+from contextlib import ExitStack
 from random import Random
 from typing import Any
 
 import pytest
 
 from ingressctl.api.refs import Raw, Ref
-from ingressctl.core.settings import Settings
+from ingressctl.core.kinds import HTTP_ROUTE
 from ingressctl.core.status import conditions
 from tests import tiers
-from tests.properties import loop
-from tests.properties.loop import Loop
+from tests.simulator.cluster import Cluster
+from tests.simulator.installations import WITHOUT_KNATIVE
 
-SETTINGS = Settings(write=frozenset({"routes", "workloads"}))
 ISVC = ("serving.kserve.io", "InferenceService")
 FOUR = (
     ("team-a", "iris"),
@@ -86,9 +86,9 @@ def ref(place: Place) -> Ref:
     return Ref(*ISVC, *place)
 
 
-def holders(cluster: Loop) -> Mapping[str, set[Place]]:
+def holders(cluster: Cluster) -> Mapping[str, set[Place]]:
     found: dict[str, set[Place]] = defaultdict(set)
-    for route in cluster.picture.list(loop.ROUTE):
+    for route in cluster.api.list_kind(HTTP_ROUTE):
         (owner,) = route["metadata"]["ownerReferences"]
         for host in route["spec"]["hostnames"]:
             if host.endswith(".example.com"):
@@ -96,18 +96,18 @@ def holders(cluster: Loop) -> Mapping[str, set[Place]]:
     return found
 
 
-def told(cluster: Loop, place: Place) -> str:
-    status = (cluster.picture.get(ref(place)) or {}).get("status") or {}
+def told(cluster: Cluster, place: Place) -> str:
+    status = (cluster.api.objects.get(ref(place)) or {}).get("status") or {}
     items = {item["type"]: item for item in status.get("conditions") or ()}
     return str(items.get("IngressReady"))
 
 
-def is_ready(cluster: Loop, place: Place) -> bool:
-    status = (cluster.picture.get(ref(place)) or {}).get("status") or {}
+def is_ready(cluster: Cluster, place: Place) -> bool:
+    status = (cluster.api.objects.get(ref(place)) or {}).get("status") or {}
     return conditions.get_status(status, "IngressReady") == "True"
 
 
-def check(cluster: Loop, wanted: Iterable[Place]) -> None:
+def check(cluster: Cluster, wanted: Iterable[Place]) -> None:
     """Require one owner for each host, and that every other claimant names it."""
     hosts = holders(cluster)
     assert all(len(owners) == 1 for owners in hosts.values()), hosts
@@ -121,40 +121,59 @@ def check(cluster: Loop, wanted: Iterable[Place]) -> None:
             assert "HostInUse" in text or "ObjectNotOwned" in text, text
 
 
-def started(choose: Random) -> Loop:
-    return Loop(SETTINGS, base(), choose)
+@pytest.fixture
+def start():
+    """Return a function that starts a cluster, and stops the previous one."""
+    with ExitStack() as stack:
+
+        def start_next(choose, objects):
+            stack.close()
+            return stack.enter_context(Cluster(WITHOUT_KNATIVE, choose.random(), objects))
+
+        yield start_next
 
 
-@pytest.mark.parametrize("order", [*itertools.permutations(FOUR)], ids=str)
-def test_four_one_after_the_other(order: tuple[Place, ...]) -> None:
+def create(cluster: Cluster, obj: Raw, second: int) -> None:
+    """Create an object with this age, whatever the time, as a restore from backup would."""
+    cluster.api.skew = second - cluster.loop.time()
+    cluster.apply(obj)
+    cluster.api.skew = 0
+
+
+@pytest.mark.parametrize("order", tiers.sample(map(list, itertools.permutations(FOUR)), 6), ids=str)
+def test_four_one_after_the_other(order: list[Place], start) -> None:
     """The first service keeps the host, which passes to the next one when it is deleted."""
-    cluster = started(Random(str(order)))
+    cluster = start(Random(str(order)), base())
     there: list[Place] = []
     for second, place in enumerate(order):
         before = holders(cluster)
-        cluster.put(loop.with_creation_time(service(place), second))
-        cluster.rest()
+        create(cluster, service(place), second)
+        cluster.settle()
         there.append(place)
         check(cluster, there)
         assert before.items() <= holders(cluster).items()
     for place in order:
-        cluster.delete(ref(place))
-        cluster.rest()
+        cluster.api.remove(ref(place))
+        cluster.settle()
         there.remove(place)
         check(cluster, there)
     assert not holders(cluster)
 
 
-@pytest.mark.parametrize("times", ["apart", "at once"])
-def test_four_at_the_same_time(times: str) -> None:
+@pytest.mark.parametrize("times", tiers.sample(["apart", "at once"]))
+def test_four_at_the_same_time(times: str, start) -> None:
     """The oldest wins, then the first by namespace and name, in any order of reconciles."""
     ends = set()
     for order in itertools.permutations(FOUR):
-        cluster = started(Random(str(order)))
+        cluster = start(Random(str(order)), base())
+        cluster.crash()
         for place in order:
             second = FOUR[::-1].index(place) if times == "apart" else 0
-            cluster.put(loop.with_creation_time(service(place), second))
-        cluster.rest()
+            create(cluster, service(place), second)
+        cluster.start()
+        for place in order:
+            cluster.process.requeue(ref(place))
+        cluster.settle()
         check(cluster, FOUR)
         ends.add(frozenset((host, *owners) for host, owners in holders(cluster).items()))
     (end,) = ends
@@ -162,28 +181,28 @@ def test_four_at_the_same_time(times: str) -> None:
     assert {owner for _, owner in end} <= {(first, "iris"), (first, "iris-predictor")}
 
 
-@pytest.mark.parametrize("seed", tiers.sample(range(ORDERS), 20))
-def test_ten_in_any_order(seed: int) -> None:
+@pytest.mark.parametrize("seed", tiers.sample(range(ORDERS), 5))
+def test_ten_in_any_order(seed: int, start) -> None:
     """Services are created and deleted between reconciles, and every stable state is checked."""
     choose = Random(f"ten {seed}")
-    cluster = started(choose)
+    cluster = start(choose, base())
     there: set[Place] = set()
     for second in range(16):
-        before = holders(cluster) if not cluster.busy else {}
+        before = holders(cluster) if cluster.is_quiet else {}
         place = choose.choice(TEN)
         gone = {place} if place in there else set()
         if gone:
-            cluster.delete(ref(place))
+            cluster.api.remove(ref(place))
         else:
-            cluster.put(loop.with_creation_time(service(place), second))
+            create(cluster, service(place), second)
         there ^= {place}
         if choose.random() < 0.5:
             continue
-        cluster.rest()
+        cluster.settle()
         check(cluster, there)
         kept = {host: owners for host, owners in before.items() if not owners & gone}
         assert kept.items() <= holders(cluster).items()
-    cluster.rest()
+    cluster.settle()
     check(cluster, there)
 
 
@@ -203,8 +222,8 @@ def graph(place: Place) -> Raw:
     return _object("serving.kserve.io/v1alpha1", "InferenceGraph", *place, spec=spec)
 
 
-@pytest.mark.parametrize("seed", tiers.sample(range(ORDERS // 4), 10))
-def test_graphs_and_services_want_the_same_hosts(seed: int) -> None:
+@pytest.mark.parametrize("seed", tiers.sample(range(ORDERS // 4), 4))
+def test_graphs_and_services_want_the_same_hosts(seed: int, start) -> None:
     """A host has one owner of either kind, and all other claimants name it.
 
     A graph's Deployment can have the same name as a component's. It belongs to the object that
@@ -213,27 +232,27 @@ def test_graphs_and_services_want_the_same_hosts(seed: int) -> None:
     choose = Random(f"graphs {seed}")
     maps, *others = base()
     maps = {**maps, "data": {**maps["data"], "router": json.dumps(ROUTER)}}
-    cluster = Loop(SETTINGS, [maps, *others], choose)
+    cluster = start(choose, [maps, *others])
     there: set[tuple[str, Place]] = set()
     for second in range(10):
         kind, place = choose.choice((ISVC, GRAPHS)), choose.choice(FOUR)
         if (kind[1], place) in there:
-            cluster.delete(Ref(*kind, *place))
+            cluster.api.remove(Ref(*kind, *place))
         else:
             make = service if kind == ISVC else graph
-            cluster.put(loop.with_creation_time(make(place), second))
+            create(cluster, make(place), second)
         there ^= {(kind[1], place)}
         if choose.random() < 0.5:
             continue
-        cluster.rest()
+        cluster.settle()
         _check_kinds(cluster, there)
-    cluster.rest()
+    cluster.settle()
     _check_kinds(cluster, there)
 
 
-def _check_kinds(cluster: Loop, there: Iterable[tuple[str, Place]]) -> None:
+def _check_kinds(cluster: Cluster, there: Iterable[tuple[str, Place]]) -> None:
     found: dict[str, set[tuple[str, Place]]] = defaultdict(set)
-    for route in cluster.picture.list(loop.ROUTE):
+    for route in cluster.api.list_kind(HTTP_ROUTE):
         (owner,) = route["metadata"]["ownerReferences"]
         place = (route["metadata"]["namespace"], owner["name"])
         for host in route["spec"]["hostnames"]:
@@ -242,6 +261,6 @@ def _check_kinds(cluster: Loop, there: Iterable[tuple[str, Place]]) -> None:
     for kind, place in there:
         own, what = f"{place[1]}.example.com", "IngressReady" if kind == ISVC[1] else "RouteReady"
         if found[own] != {(kind, place)}:
-            obj = cluster.picture.get(Ref("serving.kserve.io", kind, *place)) or {}
+            obj = cluster.api.objects.get(Ref("serving.kserve.io", kind, *place)) or {}
             reason = conditions.get_reason(obj.get("status") or {}, what)
             assert reason in ("HostInUse", "ObjectNotOwned"), (kind, place, obj.get("status"))

@@ -4,6 +4,7 @@ Requests are walked through the route tables of all providers, and judged by the
 arrive at. A namespace may publish its own private service, so those chains are left out for it.
 """
 
+from contextlib import ExitStack
 from random import Random
 
 import pytest
@@ -16,6 +17,7 @@ from tests import tiers
 from tests.access.builders import KEYS, NAMESPACE
 from tests.kingress.builders import rule, split
 from tests.properties.exposure_cluster import CLASSES, FORWARDING, HOP, LOCAL_GATEWAY
+from tests.properties.exposure_history import ControlledCluster
 from tests.properties.exposure_objects import (
     OTHER,
     OWNERS,
@@ -24,6 +26,7 @@ from tests.properties.exposure_objects import (
     build_ingress,
     build_mapping,
     build_owner,
+    deploy,
     list_ways_to,
     start,
 )
@@ -32,6 +35,15 @@ PAUSED = {"ingressctl.dev/paused": "true"}
 PRIVATE = dict.fromkeys(
     ("networking.knative.dev/visibility", "networking.kserve.io/visibility"), "cluster-local"
 )
+
+
+@pytest.fixture
+def run():
+    """Return a function that starts a controller and deploys the owners."""
+    with ExitStack() as stack:
+        yield lambda provider, *more, **ingress: deploy(
+            ControlledCluster(provider, stack, **ingress), *more
+        )
 
 
 def is_own_publication(host):
@@ -49,10 +61,10 @@ def is_own_publication(host):
         *(pytest.param(seed, marks=pytest.mark.soak) for seed in range(2, 40)),
     ],
 )
-def test_no_anonymous_request_reaches_a_private_or_protected_pod(provider, hop, seed, monkeypatch):
+def test_no_anonymous_request_reaches_a_private_or_protected_pod(provider, hop, seed, run):
     random = Random(f"{provider}{hop} {seed}")
     chains = [obj for number in range(6) for obj in build_chain(random, number, provider)]
-    cluster = start(provider, monkeypatch, *chains, secondHop=hop)
+    cluster = run(provider, *chains, secondHop=hop)
     assert all(list_ways_to(owner, cluster) for owner in ("iris", "app"))
     closed = {}
     for step in range(8):
@@ -60,7 +72,8 @@ def test_no_anonymous_request_reaches_a_private_or_protected_pod(provider, hop, 
         if event == "crash":
             sources = [ref_of(obj) for obj in cluster.snapshot if "status" in obj]
             kinds = ("InferenceService", "Ingress", "DomainMapping")
-            cluster.crashed = set(random.sample([ref for ref in sources if ref.kind in kinds], 3))
+            cluster.crashed.clear()
+            cluster.crashed.update(random.sample([ref for ref in sources if ref.kind in kinds], 3))
         elif event == "chain":
             cluster.apply(*build_chain(random, 6 + step, provider))
         elif event != "edit":
@@ -141,8 +154,8 @@ def test_a_rewrite_to_a_protected_public_host_gets_its_policy(monkeypatch):
     assert get_policy(cluster, "c.example.org").holder == ref_of(build_owner("app"))
 
 
-def test_keys_close_an_istio_route_that_the_guard_holds(monkeypatch):
-    cluster = start("istio", monkeypatch)
+def test_keys_close_an_istio_route_that_the_guard_holds(run):
+    cluster = run("istio")
     cluster.switch("envoy", is_held=True, ingressDomain="example.net")
     assert any(host.endswith(".com") for host in list_ways_to("iris", cluster))
     cluster.apply(build_owner("iris", KEYS))
@@ -151,8 +164,8 @@ def test_keys_close_an_istio_route_that_the_guard_holds(monkeypatch):
 
 @pytest.mark.parametrize("name", OWNERS)
 @pytest.mark.parametrize(("annotations", "labels"), [(KEYS, {}), ({}, PRIVATE)])
-def test_a_pause_does_not_keep_a_closed_service_open(name, annotations, labels, monkeypatch):
-    cluster = start("istio", monkeypatch)
+def test_a_pause_does_not_keep_a_closed_service_open(name, annotations, labels, run):
+    cluster = run("istio")
     cluster.apply(build_owner(name, PAUSED))
     assert list_ways_to(name, cluster)
     cluster.apply(build_owner(name, PAUSED | annotations, labels))

@@ -24,8 +24,8 @@ from tests.apiserver import builders
 from tests.controller.objects import graph
 from tests.controller.xds_cluster import config
 from tests.kingress.builders import build, istio_gateways, kingress, rule, service, split
-from tests.properties.loop import START
 from tests.serving.cluster import config_map, kservice
+from tests.simulator.api import START
 
 CLASSES = {
     "envoy": "kourier",

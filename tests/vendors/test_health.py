@@ -4,6 +4,8 @@ import json
 import os
 import re
 import subprocess
+from contextlib import ExitStack
+from dataclasses import replace
 from functools import partial
 from pathlib import Path
 from random import Random
@@ -12,13 +14,15 @@ import pytest
 import yaml
 
 from ingressctl.api.refs import Ref, ref_of
-from ingressctl.core.settings import Settings
+from ingressctl.core.kinds import COLLECTOR, DEPLOYMENT
 from ingressctl.sources.kserve.pods import download_failures, names
 from tests.access import builders
 from tests.apiserver.replica import eventually
-from tests.properties import loop
 from tests.serving import cluster as serving
 from tests.serving.fixtures import cluster as serving_cluster
+from tests.simulator import cluster as simulator
+from tests.simulator.installations import WITHOUT_KNATIVE
+from tests.simulator.pods import NEVER
 from tests.unit.plan.checks import objects
 from tests.vendors import modules
 
@@ -28,8 +32,10 @@ __all__ = ["serving_cluster"]
 
 HERE = Path(__file__).parent
 GUIDE = HERE.parents[1] / "docs/guides/deployers.md"
-SETTINGS = Settings(write=frozenset({"routes", "workloads"}), provider="gateway_api")
-DEPLOYMENT = Ref("apps", "Deployment", builders.NAMESPACE, "iris-predictor")
+INSTALLATION = replace(
+    WITHOUT_KNATIVE, changes={**WITHOUT_KNATIVE.changes, "absent": frozenset({COLLECTOR})}
+)
+PREDICTOR = Ref(*DEPLOYMENT, builders.NAMESPACE, "iris-predictor")
 RUNTIME = objects.obj(
     "serving.kserve.io/v1alpha1",
     "ServingRuntime",
@@ -60,45 +66,39 @@ def judge(tmp_path_factory):
         yield ask
 
 
-class Cluster(loop.Loop):
-    """Counts generations, and keeps a changed Deployment's old pod until `finish` is called."""
+class Cluster(simulator.Cluster):
+    """The pods of an update start only when `finish` is called."""
 
-    def __init__(self, manifests, rng):
-        self.rolling = set()
-        super().__init__(
-            SETTINGS, [*builders.configure(kserveIngressGateway="a/b"), *manifests], rng
-        )
-        self.rest()
-
-    def put(self, obj):
-        ref = ref_of(obj)
-        stored = self.picture.get(ref) or {}
-        generation = stored.get("metadata", {}).get("generation", 0)
-        generation += stored.get("spec") != obj.get("spec")
-        obj = {**obj, "metadata": {**obj["metadata"], "generation": generation}}
-        super().put(obj | ({"status": stored["status"]} if "status" in stored else {}))
-        if ref[:2] == loop.DEPLOYMENT:
-            if stored and stored["spec"]["template"] != obj["spec"]["template"]:
-                self.rolling.add(ref)
-            self._report(ref)
-
-    def _report(self, ref, scaled=0):
-        obj = self.picture.get(ref)
-        generation = obj["metadata"]["generation"] + scaled
-        status = {"observedGeneration": generation, "replicas": 1 + (ref in self.rolling)}
-        metadata = {**obj["metadata"], "generation": generation}
-        self._change(ref, {**obj, "metadata": metadata, "status": loop.AVAILABLE | status})
+    @property
+    def rolling(self):
+        return not self.pods.are_all_ready
 
     def scale(self):
-        for obj in self.picture.list(loop.DEPLOYMENT):
-            self._report(ref_of(obj), scaled=1)
+        """Give each Deployment a new generation, as an autoscaler does."""
+        for obj in self.api.list_kind(DEPLOYMENT):
+            replicas = obj["spec"].get("replicas", 1) + 1
+            self.api.put({**obj, "spec": {**obj["spec"], "replicas": replicas}}, "autoscaler")
 
     def finish(self):
+        self.settle()
         while self.rolling:
-            self._report(self.rolling.pop())
+            self.pods.finish_starting()
+            self.settle()
 
-    def get(self, obj):
-        return self.picture.get(ref_of(obj))
+
+@pytest.fixture
+def start():
+    """Return a function that starts a cluster with some manifests, and waits for their pods."""
+
+    def start_with(manifests, seed=0):
+        cluster = stack.enter_context(Cluster(INSTALLATION, seed))
+        cluster.pods.default_start_seconds = NEVER
+        cluster.apply(*manifests)
+        cluster.finish()
+        return cluster
+
+    with ExitStack() as stack:
+        yield start_with
 
 
 def build_service(version=0, percent=10, replicas=1):
@@ -111,9 +111,9 @@ def build_service(version=0, percent=10, replicas=1):
 
 
 @pytest.mark.parametrize("seed", range(8))
-def test_a_service_is_current_exactly_when_its_latest_spec_is_served(judge, seed):
+def test_a_service_is_current_exactly_when_its_latest_spec_is_served(judge, start, seed):
     rng, spec = Random(seed), {"version": 0, "percent": 10, "replicas": 1}
-    cluster = Cluster([build_service()], rng)
+    cluster = start([build_service()], seed)
     for _ in range(25):
         before = cluster.get(build_service())["metadata"]["generation"]
         match rng.choice(
@@ -124,15 +124,15 @@ def test_a_service_is_current_exactly_when_its_latest_spec_is_served(judge, seed
             case "finish":
                 cluster.finish()
             case "runtime" if cluster.get(RUNTIME) and rng.random() < 0.3:
-                cluster.delete(ref_of(RUNTIME))
+                cluster.api.remove(ref_of(RUNTIME))
             case "runtime":
-                cluster.put(RUNTIME)
+                cluster.apply(RUNTIME)
             case field:
                 spec[field] = rng.choice((1, 1, 1, -1) if field == "replicas" else range(1, 50))
-                cluster.put(build_service(**spec))
+                cluster.apply(build_service(**spec))
         if (edited := cluster.get(build_service()))["metadata"]["generation"] != before:
             assert judge(edited)["kstatus"] == "InProgress"
-        cluster.rest()
+        cluster.settle()
         verdict = judge(cluster.get(build_service()))
         if spec["replicas"] < 0 or not cluster.get(RUNTIME):
             assert (verdict["kstatus"], verdict["override"]) == ("InProgress", "Degraded")
@@ -143,26 +143,26 @@ def test_a_service_is_current_exactly_when_its_latest_spec_is_served(judge, seed
 
 
 @pytest.mark.parametrize("seed", range(3))
-def test_a_graph_is_current_exactly_when_its_latest_spec_is_served(judge, seed):
+def test_a_graph_is_current_exactly_when_its_latest_spec_is_served(judge, start, seed):
     def build_graph(url):
         return builders.graph("chain", {}, step={"serviceUrl": url})
 
     rng = Random(seed)
-    cluster = Cluster([graph := build_graph("http://a.team-a/")], rng)
+    cluster = start([graph := build_graph("http://a.team-a/")], seed)
     for number in range(15):
-        edit = partial(cluster.put, build_graph(f"http://a.team-a/{number}"))
+        edit = partial(cluster.apply, build_graph(f"http://a.team-a/{number}"))
         rng.choice([edit, cluster.scale, cluster.finish])()
-        cluster.rest()
+        cluster.settle()
         verdict = judge(cluster.get(graph))
         expected = ("InProgress", "Progressing") if cluster.rolling else ("Current", "Healthy")
         assert (verdict["kstatus"], verdict["override"]) == expected
 
 
-def test_an_update_to_a_crashing_model_is_degraded_until_the_pod_is_gone(judge):
-    cluster = Cluster([RUNTIME, build_service()], Random(0))
-    cluster.put(service := build_service(version=1))
-    cluster.rest()
-    template = cluster.picture.get(DEPLOYMENT)["spec"]["template"]["metadata"]
+def test_an_update_to_a_crashing_model_is_degraded_until_the_pod_is_gone(judge, start):
+    cluster = start([RUNTIME, build_service()])
+    cluster.apply(service := build_service(version=1))
+    cluster.settle()
+    template = cluster.api.objects[PREDICTOR]["spec"]["template"]["metadata"]
     assert names.SOURCE_URI in template["annotations"]
     server = {
         "name": "kserve-container",
@@ -173,16 +173,16 @@ def test_an_update_to_a_crashing_model_is_degraded_until_the_pod_is_gone(judge):
     pod = download_failures.trim_pod(
         {"metadata": metadata, "status": {"containerStatuses": [server]}}
     )
-    cluster.put(pod)
-    cluster.rest()
+    cluster.apply(pod)
+    cluster.settle()
     assert judge(cluster.get(service)) == {
         "kstatus": "InProgress",
         "argo": "Degraded",
         "override": "Degraded",
     }
-    cluster.delete(ref_of(pod))
+    cluster.api.remove(ref_of(pod))
     cluster.finish()
-    cluster.rest()
+    cluster.settle()
     assert judge(cluster.get(service)) == {
         "kstatus": "Current",
         "argo": "Healthy",
@@ -190,10 +190,10 @@ def test_an_update_to_a_crashing_model_is_degraded_until_the_pod_is_gone(judge):
     }
 
 
-def test_only_the_override_sees_past_an_informational_condition(judge):
+def test_only_the_override_sees_past_an_informational_condition(judge, start):
     service = build_service()
     service["metadata"]["annotations"]["ingressctl.dev/models"] = "iris"
-    verdict = judge(Cluster([RUNTIME, service], Random(0)).get(service))
+    verdict = judge(start([RUNTIME, service]).get(service))
     assert verdict == {"kstatus": "Current", "argo": "Progressing", "override": "Healthy"}
 
 

@@ -1,0 +1,1 @@
+"""A deterministic cluster around the real controller. CONTRIBUTING.md describes its use."""

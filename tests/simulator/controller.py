@@ -1,0 +1,167 @@
+"""One process of the real controller, with its watches, and without its network I/O."""
+
+import asyncio
+import contextlib
+from collections import defaultdict, deque
+from datetime import datetime, timedelta
+from unittest import mock
+
+import orjson
+
+from ingressctl.api.refs import version_of
+from ingressctl.cluster.client import codec, rest
+from ingressctl.cluster.controller import (
+    mass_change_guard,
+    probe_client,
+    serving_gate,
+    serving_runtime,
+)
+from ingressctl.cluster.controller.reconcile_loop import Controller
+from ingressctl.cluster.telemetry.metrics import Metrics
+from ingressctl.core.autoscaling.decision import Decision
+from ingressctl.core.autoscaling.runtime import ScalingState
+from ingressctl.core.store.serialization import ObjectScanner
+from ingressctl.reconcile import pipeline
+from tests.simulator.api import START, Client
+
+
+class IdleAutoscaler:
+    """Measures no load, so that each revision has its minimum size, behind the activator."""
+
+    def __init__(self, *_, **__):
+        pass
+
+    async def run(self):
+        pass
+
+    def get_state(self, autoscaler):
+        return ScalingState(Decision(0, "no load"), needs_activator=True)
+
+    def get_scrape_failure(self, metric):
+        return None
+
+    def watch(self, autoscaler, request):
+        pass
+
+    def forget(self, ref):
+        pass
+
+
+@contextlib.contextmanager
+def replace_io(loop, send_probe):
+    """Replace what the controller would measure or ask outside of the API server."""
+
+    class LocalClock(datetime):
+        @classmethod
+        def now(cls, _=None):
+            return START + timedelta(seconds=loop.time())
+
+    with (
+        mock.patch.object(rest, "datetime", LocalClock),
+        mock.patch.object(probe_client, "send", send_probe),
+        mock.patch.object(serving_runtime, "AutoscalerRuntime", IdleAutoscaler),
+        # These only poll, which would take most of the CPU time of an idle minute.
+        mock.patch.object(mass_change_guard, "POLL_SECONDS", 2.0),
+        mock.patch.object(serving_gate, "POLL_SECONDS", 600.0),
+    ):
+        yield
+
+
+class _Recorder:
+    """Stands in for the Event recorder and the cache's observer."""
+
+    def __init__(self, events):
+        self._events = events
+
+    def record(self, obj, event, **_):
+        self._events.append(event)
+
+    def __getattr__(self, name):
+        return lambda *_, **__: None
+
+
+class Process(Controller):
+    """A controller that runs from its creation until `kill`, as the only replica."""
+
+    def __init__(self, cluster):
+        installation, recorder = cluster.installation, _Recorder(cluster.events)
+        serving = pipeline.SERVING if installation.settings.replaces_serving else {}
+        sources = [*pipeline.SOURCES.items(), *serving.items()]
+        cluster.timing.shuffle(sources)  # the order in which a new controller reaches the kinds
+        super().__init__(
+            Client(cluster.api, cluster.timing.draw_request),
+            installation.settings,
+            providers=installation.providers,
+            sources=dict(sources),
+            options=installation.options,
+            metrics=Metrics(),
+            observer=recorder,
+            recorder=recorder,
+            may_write=lambda: self._is_alive,
+            route_sink=cluster.envoy.connect(self.requeue),
+        )
+        self.retrying = set()
+        """The objects whose last reconcile failed."""
+        self._cluster, self._is_alive = cluster, True
+        self._in_transit = defaultdict(deque)
+        self._reporter.report_internal_error = self._handle_bug
+        for obj in cluster.api.objects.values():
+            self.cache.put(_scan(obj))
+        cluster.api.watchers.append(self._watch)
+        self.task = cluster.loop.create_task(self.run())
+
+    @property
+    def is_idle(self):
+        """Whether only a timer or a new change can cause the next reconcile."""
+        is_behind = any(self._in_transit.values())
+        return self.cache.running and self.queue.idle and not is_behind
+
+    def kill(self):
+        """Stop at once. Requests that have not reached the API server are lost."""
+        self._is_alive = False
+        self._cluster.api.watchers.remove(self._watch)
+        self._cluster.envoy.disconnect()
+        self.task.cancel()
+
+    def _watch(self, ref, obj, is_deleted):
+        """Each kind has its own watch, so events keep their order only within a kind."""
+        events = self._in_transit[ref.group_kind]
+        events.append((ref, obj, is_deleted))
+        self._cluster.loop.call_later(self._cluster.timing.draw_watch(), self._deliver, events)
+
+    def _deliver(self, events):
+        ref, obj, is_deleted = events.popleft()
+        if self._is_alive and is_deleted:
+            self.cache.remove(ref, version_of(obj))
+        elif self._is_alive:
+            self.cache.put(_scan(obj))
+
+    async def _process(self, ref):
+        stored = self.cache.store.get_serialized(ref)
+        self.retrying.discard(ref)
+        await super()._process(ref)
+        if stored is not None and self._is_alive:
+            self._cluster.record_reconcile(ref, int(stored.version))
+
+    def _schedule_retry(self, ref, *args, **options):
+        self.retrying.add(ref)
+        return super()._schedule_retry(ref, *args, **options)
+
+    def _run_reconciler(self, ref, obj, reconcile):
+        if ref in self._cluster.crashing and reconcile is not pipeline.reconcile_after_crash:
+            raise InjectedBugError(ref)
+        return super()._run_reconciler(ref, obj, reconcile)
+
+    def _handle_bug(self, ref, bug, delay):
+        if isinstance(bug, InjectedBugError):
+            self.retrying.discard(ref)  # its retries change nothing, so they must not be awaited
+        else:
+            asyncio.get_running_loop().call_exception_handler({"exception": bug})
+
+
+class InjectedBugError(Exception):
+    """Raised in place of the reconciler of an object in `Cluster.crashing`."""
+
+
+def _scan(obj):
+    return codec.decode_item(orjson.dumps(obj), ObjectScanner(obj["apiVersion"], obj["kind"]))

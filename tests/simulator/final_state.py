@@ -1,0 +1,97 @@
+"""Check a cluster after its faults have ended and all its versions can start."""
+
+from dataclasses import replace
+
+from ingressctl.api.knative import keys
+from ingressctl.api.refs import controller_ref, labels_of, ref_of
+from ingressctl.core.snapshot import Snapshot
+from ingressctl.plan.simulate import engine
+from tests.kingress.builders import NAMESPACE
+from tests.simulator.invariants import ViolationError
+from tests.simulator.manifests import PREREQUISITES, SERVICE, Call
+
+LONGEST_WAIT_SECONDS = 70
+"""The second hop keeps a route for a minute, and an unused revision its pod for less."""
+
+
+def check(cluster, desired, invariants):
+    """Raise ViolationError unless the cluster is at rest, serves the manifests and is tidy."""
+    cluster.run(LONGEST_WAIT_SECONDS)
+    cluster.settle()
+    _check_restart(cluster)
+    _check_requests(desired, invariants)
+    _check_leftovers(cluster, desired)
+    _check_preview(cluster)
+
+
+def _check_restart(cluster):
+    """A new controller reconciles everything, so this also finds a missing requeue."""
+    count, routes = len(cluster.api.writes), cluster.envoy.loaded
+    cluster.crash()
+    cluster.run(1)
+    cluster.start()
+    cluster.settle()
+    if writes := cluster.api.writes[count:]:
+        raise ViolationError("at rest", f"a restart causes {writes[0]}")
+    if cluster.envoy.loaded.keys() != routes.keys():
+        raise ViolationError("at rest", "a restart changes the xDS routes")
+
+
+def _check_requests(desired, invariants):
+    if desired.is_deleted:
+        return
+    for failure in filter(None, map(invariants.find_failure, desired.list_calls())):
+        raise ViolationError("final", failure)
+    for ref, manifest in desired.build().items():
+        if manifest and not invariants.is_ready(ref):
+            raise ViolationError("final", f"{ref} is not Ready")
+    for call in desired.list_own_calls() if desired.is_private else ():
+        if invariants.count_shares(call):
+            raise ViolationError("final", f"{call} is answered for a private service")
+    if desired.is_private:
+        return
+    shares = invariants.count_shares(Call(desired.format_host(f"{SERVICE.name}-predictor")))
+    version = (desired.canary or desired.stable).version
+    expected = {desired.max_percent if desired.canary else 100}
+    if desired.mode == "Knative":  # the rolled-out revision may run the canary's version too
+        expected.add(100)
+    if round(shares[version]) not in expected:
+        raise ViolationError("final", f"the shares are {dict(shares)}")
+
+
+def _check_leftovers(cluster, desired):
+    """The cluster has the objects of a new installation, apart from earlier revisions."""
+    installation = cluster.installation
+    config = (*installation.build_objects(), *installation.build_domain_config(desired.domain))
+    manifests = filter(None, desired.build().values())
+    fresh = _simulate(Snapshot.of((*config, *PREREQUISITES, *manifests)), cluster, assume="ready")
+    extra = _list_children(cluster.snapshot) - _list_children(fresh.snapshot)
+    if desired.canary:
+        extra = {ref for ref in extra if not ref.name.startswith("prev-")}
+    if extra and not desired.is_deleted:
+        raise ViolationError("leftover", str(min(extra)))
+
+
+def _list_children(snapshot):
+    return {
+        ref_of(obj)
+        for obj in snapshot
+        if ref_of(obj).namespace == NAMESPACE and controller_ref(obj)
+        if obj["kind"] not in ("Revision", "EndpointSlice") and keys.REVISION not in labels_of(obj)
+    }
+
+
+def _check_preview(cluster):
+    """A preview of the stored manifests predicts no change to the stored objects."""
+    before = cluster.snapshot
+    after = _simulate(before, cluster).snapshot
+    for ref in sorted({*map(ref_of, before), *map(ref_of, after)}):
+        old, new = ((snapshot.get(ref) or {}).get("spec") for snapshot in (before, after))
+        if old != new:
+            raise ViolationError("preview", f"it predicts a change of {ref}")
+
+
+def _simulate(snapshot, cluster, **changes):
+    installation = cluster.installation
+    settings = replace(installation.settings, watched_namespaces=None, **changes)
+    return engine.run(snapshot, settings, now=cluster.api.now(), providers=installation.providers)

@@ -1,0 +1,200 @@
+"""Run a sequence of steps on a simulated cluster, and shrink one that breaks an invariant."""
+
+from dataclasses import dataclass, replace
+from random import Random
+
+from ingressctl.cluster.client.api_errors import ApiStatusError
+from ingressctl.core.kinds import HTTP_ROUTE, VIRTUAL_SERVICE
+from tests.simulator import final_state, installations, steps
+from tests.simulator.cluster import Cluster
+from tests.simulator.invariants import Invariants, ViolationError
+from tests.simulator.manifests import PREREQUISITES, Desired, Model
+from tests.simulator.pods import NEVER
+from tests.simulator.steps import Step
+
+LENGTH = 12
+TICK_SECONDS = 2.0
+MAX_RECONCILES = 1500
+"""Several times what one step needs, even with the overlapping steps before it."""
+MODES = ("Standard", "Knative")
+
+
+@dataclass(frozen=True)
+class History:
+    """Everything that determines a run. Its `repr` is a valid test case."""
+
+    gateway: str
+    first: Desired
+    steps: tuple[Step, ...]
+    seed: int = 0
+    """Determines the delays, and the skew of the API server's clock."""
+
+    @classmethod
+    def draw(cls, seed):
+        """Return a random history. Any eight seeds in a row cover each gateway in both modes."""
+        random, gateways = Random(seed), list(installations.BY_NAME)
+        first = Desired(
+            MODES[seed % 2],
+            random.choice(MODES),
+            graph_timeout=random.randrange(2),
+            has_tags=random.random() < 0.5,
+            has_mapping=random.random() < 0.3,
+        )
+        gateway = gateways[seed // 2 % len(gateways)]
+        return cls(gateway, first, tuple(steps.draw(random, LENGTH)), seed)
+
+    def run(self):
+        """Return the cluster after the last step has settled. Raises ViolationError."""
+        cluster = Cluster(installations.BY_NAME[self.gateway], self.seed)
+        cluster.api.skew = Random(self.seed).choice((0, 0, 300, -300, 3, -3))
+        with cluster:
+            run = Run(cluster, self.first)
+            for step in self.steps:
+                run.take(step)
+            run.finish()
+        return cluster
+
+    def find_violation(self):
+        try:
+            self.run()
+        except ViolationError as error:
+            return error
+        return None
+
+    def shrink(self, rule):
+        """Return a history that breaks the same rule, from which no step can be dropped."""
+        for candidate in self._iter_simpler():
+            violation = candidate.find_violation()
+            if violation and violation.rule == rule:
+                return candidate.shrink(rule)
+        return self
+
+    def check(self):
+        """Raise AssertionError with the seed and the shrunk steps if an invariant breaks."""
+        if violation := self.find_violation():
+            shrunk = self.shrink(violation.rule)
+            raise AssertionError(f"seed {self.seed}: {shrunk.find_violation()}\n{shrunk}")
+
+    def _iter_simpler(self):
+        for size in (4, 1):
+            for start in reversed(range(len(self.steps) - size + 1)):
+                yield replace(self, steps=self.steps[:start] + self.steps[start + size :])
+        for field in ("graph_timeout", "has_tags", "has_mapping"):
+            if getattr(self.first, field):
+                yield replace(self, first=replace(self.first, **{field: False}))
+
+
+class Run:
+    """A user who edits the manifests, and the faults that are active."""
+
+    def __init__(self, cluster, first):
+        self.cluster, self.invariants = cluster, Invariants(cluster, first)
+        self.states = [first]
+        self._faults, self._writes_until_crash = {}, None
+        self._reconciles_before = 0
+        cluster.api.intercept = self._intercept
+        cluster.apply(*PREREQUISITES)
+        self._tick()
+        self._apply(first)
+        self._settle()
+
+    def take(self, step):
+        desired, self._reconciles_before = self.states[-1], self.cluster.reconciles
+        if step.name in steps.FAULTS:
+            self._begin_fault(step)
+        elif step.name == steps.REVERT:
+            distance = (1, 1, 2, 1 + step.number // 4)[step.number % 4]
+            self._apply(self.states[-1 - distance % len(self.states)])
+        else:
+            version = f"v{len(self.states)}"
+            self.cluster.pods.start_seconds[version] = step.start_seconds
+            self._apply(steps.EDITS[step.name](desired, step, version))
+        if step.pause == steps.SETTLED:
+            self._settle()
+        else:
+            self.cluster.run(step.pause)
+
+    def finish(self):
+        """Replace the versions that never start, wait, and check the final state."""
+        self._writes_until_crash = None
+        self._apply(self._replace_broken(self.states[-1]))
+        self._settle()
+        final_state.check(self.cluster, self.states[-1], self.invariants)
+
+    def _replace_broken(self, desired):
+        def fix(version):
+            is_broken = self.cluster.pods.start_seconds.get(version) == NEVER
+            return f"{version}-fixed" if is_broken else version
+
+        def fix_model(model):
+            return model and Model(fix(model.version), model.name, model.port)
+
+        return replace(
+            desired,
+            stable=fix_model(desired.stable),
+            canary=fix_model(desired.canary),
+            transformer=fix(desired.transformer),
+            explainer=fix(desired.explainer),
+        )
+
+    def _apply(self, desired):
+        cluster = self.cluster
+        self.invariants.begin_edit(desired)
+        if self._faults or self._writes_until_crash is not None:
+            self.invariants.excuse_readiness()
+        self.states.append(desired)
+        cluster.apply(*cluster.installation.build_domain_config(desired.domain))
+        for ref, manifest in desired.build().items():
+            if manifest:
+                cluster.apply(manifest)
+            else:
+                cluster.api.remove(ref)
+        self.invariants.finish_edit()
+
+    def _settle(self):
+        self.cluster.settle()
+        self.invariants.tick()
+
+    def _tick(self):
+        if self.cluster.reconciles > self._reconciles_before + MAX_RECONCILES:
+            raise ViolationError("at rest", f"it keeps reconciling: {self.cluster.api.writes[-1]}")
+        self.invariants.tick()
+        self.cluster.loop.call_later(TICK_SECONDS, self._tick)
+
+    def _begin_fault(self, step):
+        """Faults last beyond their step, so that the next edits happen during them."""
+        self.invariants.excuse_readiness()
+        if step.name == "crash":
+            self._writes_until_crash = step.number % 12
+            return
+        has_status = self.cluster.installation.provider == "gateway_api"
+        if step.name == "gateway-outage" and not has_status:
+            return  # nothing would show the controller that this gateway is away
+        self._faults[step.name] = step
+        self.cluster.gateway.is_away = "gateway-outage" in self._faults
+        self.cluster.loop.call_later(step.pause + 15 + step.number % 100, self._end_fault, step)
+
+    def _end_fault(self, step):
+        if self._faults.get(step.name) is step:
+            del self._faults[step.name]
+            if step.name == "gateway-outage":
+                self.cluster.gateway.come_back()
+
+    def _intercept(self, write):
+        """Crash before a write, or make it fail."""
+        cluster, is_status = self.cluster, write.subresource == "status"
+        if self._writes_until_crash == 0:
+            self._writes_until_crash = None
+            cluster.crash()
+            cluster.loop.call_later(cluster.timing.choice((1, 20)), cluster.start)
+        elif self._writes_until_crash:
+            self._writes_until_crash -= 1
+        is_failed = "failed-writes" in self._faults and cluster.timing.random() < 0.3
+        if is_failed or not cluster.process:
+            self.invariants.unreported.update([write.ref] if is_status else [])
+            raise ApiStatusError(503, "etcd is unavailable")
+        is_route = write.ref.group_kind in (HTTP_ROUTE, VIRTUAL_SERVICE)
+        if "rejected-routes" in self._faults and is_route and write.method != "DELETE":
+            raise ApiStatusError(500, "failed calling webhook")
+        if is_status:
+            self.invariants.unreported.discard(write.ref)

@@ -1,0 +1,250 @@
+"""What must hold at every moment of a history, judged by where requests end.
+
+The controller needs time to act on an edit. So the checks allow for every manifest since the
+cluster was last quiet, and from then on only for the current one.
+"""
+
+from collections import Counter
+from urllib.parse import urlsplit
+
+from ingressctl.api.refs import version_of
+from ingressctl.core.status import conditions
+from tests.simulator.manifests import GRAPH, MAPPING, MIN_REPLICAS, SERVICE, Call
+from tests.simulator.network import CLOSED_PORT
+
+_ROUNDING = 1e-6
+
+
+class ViolationError(AssertionError):
+    """A broken invariant. Shrinking keeps the `rule`."""
+
+    def __init__(self, rule, text):
+        super().__init__(f"{rule}: {text}")
+        self.rule = rule
+
+
+class Invariants:
+    """Checks a cluster after each change to its routes, Services, pods or statuses."""
+
+    def __init__(self, cluster, desired):
+        self.unreported = set()
+        """The objects whose status the controller could not write."""
+        self._cluster, self._desired = cluster, desired
+        self._calls, self._answers = desired.list_calls(), {}
+        self._promised = set()
+        """The requests that have been answered, and have been wanted ever since."""
+        self._withdrawn = set()
+        """The requests that a recent manifest did not want, so they may still fail for a while."""
+        self._recent = [desired]
+        self._quiet_shares = Counter()
+        self._rolled_out, self._ever_rolled_out = {}, set()
+        self._edited = {}
+        self._is_closed = False
+        self._must_stay_ready = False
+        self._may_miss_port = False
+        """Whether a port changed during another update, of which `preview` warns."""
+        cluster.on_change = self._handle_change
+        cluster.api.watchers.append(self._watch)
+
+    def begin_edit(self, desired):
+        """Judge by a new manifest from now on."""
+        before, self._calls = set(self._calls), desired.list_calls()
+        self._withdrawn |= before - set(self._calls)
+        self._promised &= set(self._calls)
+        self._must_stay_ready = self._is_weight_change(desired)
+        if desired.ports != self._desired.ports and not self._is_idle():
+            self._may_miss_port = True
+        self._is_closed &= desired.has_keys
+        self._desired = desired
+        self._recent.append(desired)
+        self._edited = dict.fromkeys((SERVICE, GRAPH, MAPPING), float("inf"))
+
+    def finish_edit(self):
+        """Record which versions of the objects have the edit."""
+        objects = self._cluster.api.objects
+        self._edited = {
+            ref: int(version_of(objects[ref])) for ref in self._edited if ref in objects
+        }
+
+    def excuse_readiness(self):
+        """A fault may end Ready, whatever the edit."""
+        self._must_stay_ready = False
+
+    def tick(self):
+        """Forget the earlier manifests once the cluster is quiet."""
+        if self._cluster.is_quiet:
+            self._recent, self._withdrawn = [self._desired], set()
+            self._may_miss_port &= not self._is_idle()
+            self._forget_idle_versions()
+            self._check_capacity()
+        self.check()
+
+    def check(self):
+        self._check_promises()
+        self._check_shares()
+        self._check_ready()
+
+    def _watch(self, ref, obj, is_deleted):
+        if ref.kind in ("Service", "Deployment") and ref.group in ("", "apps"):
+            self._handle_change()
+        elif ref in self._edited:
+            self._schedule(self._check_ready)
+
+    def _handle_change(self):
+        self._answers = {}
+        self._schedule(self.check)
+
+    def _schedule(self, check):
+        """A deletion removes dependents too, so a check waits until the write is complete."""
+        self._cluster.loop.call_soon(check)
+
+    def send(self, call, has_key=True):
+        key = call, has_key
+        if key not in self._answers:
+            network = self._cluster.network
+            self._answers[key] = network.send(call.host, call.path, call.headers, has_key=has_key)
+        return self._answers[key]
+
+    def find_failure(self, call):
+        excused = (200, CLOSED_PORT) if self._may_miss_port else (200,)
+        failed = (answer for answer in self.send(call) if answer.status not in excused)
+        return next((f"{call} gets {answer.status}: {answer.text}" for answer in failed), "")
+
+    def count_shares(self, call):
+        shares = Counter()
+        for answer in self.send(call):
+            shares[answer.text] += 100 * answer.share if answer.status == 200 else 0
+        return +shares
+
+    def _check_promises(self):
+        """What was answered before an edit, and is still wanted after it, is always answered."""
+        for call in self._calls:
+            failure = self.find_failure(call)
+            if failure and call in self._promised:
+                raise ViolationError("lost request", failure)
+            if not failure and call not in self._withdrawn:
+                self._promised.add(call)
+
+    def _check_shares(self):
+        """A version's share rises only if a manifest asks for it, or it is the rolled-out one."""
+        for call in (call for call in self._calls if call.is_split):
+            for version, share in self.count_shares(call).items():
+                if share <= self._get_canary_limit(version) + _ROUNDING:
+                    continue
+                if not self._may_have_all(version):
+                    raise ViolationError("share", f"{version} gets {share:.0f}% of {call}")
+                self._rolled_out[version] = None
+                self._ever_rolled_out.add(version)
+
+    def _get_canary_limit(self, version):
+        canaries = (item for item in self._recent if item.canary)
+        asked = [item.max_percent for item in canaries if item.canary.version == version]
+        return max([self._quiet_shares[version], *(percent for percent in asked if percent < 100)])
+
+    def _may_have_all(self, version):
+        return version in self._rolled_out or any(
+            self._gives_all(desired, version) for desired in self._recent
+        )
+
+    def _gives_all(self, desired, version):
+        canary = desired.canary
+        if canary and canary.version == version and desired.max_percent == 100:
+            return True
+        if desired.mode == "Standard" or canary is None:
+            return desired.stable.version == version
+        if canary.version == version:  # with no earlier revision, the first one gets everything
+            return not self._rolled_out or any(item.is_deleted for item in self._recent)
+        # Lowering the share of the rolled-out revision returns to the one before it.
+        return canary.version in self._ever_rolled_out and version in self._ever_rolled_out
+
+    def _forget_idle_versions(self):
+        if self._desired.is_deleted:
+            self._rolled_out, self._quiet_shares = {}, Counter()
+            return
+        shares = Counter()
+        for call in (call for call in self._calls if call.is_split):
+            shares |= self.count_shares(call)
+        serving = {version: None for version in self._rolled_out if shares[version]}
+        self._rolled_out = serving or self._rolled_out
+        self._quiet_shares = Counter({v: n for v, n in shares.items() if v not in serving})
+
+    def _check_capacity(self):
+        """A predictor that gets all of a caller's requests is not scaled down for its canary."""
+        desired, pods = self._desired, self._cluster.pods
+        if desired.mode != "Standard" or not desired.percent:
+            return
+        for call in (call for call in self._calls if call.is_split and "explain" not in str(call)):
+            answers = self.send(call)
+            if {answer.text for answer in answers} == {desired.stable.version}:
+                size = pods.count_replicas(answers[0].deployment)
+                if size < MIN_REPLICAS:
+                    raise ViolationError("capacity", f"{size} pod gets all of {call}")
+
+    def _check_ready(self):
+        """While an object is Ready, its URLs answer, and a protected one needs the key."""
+        if self._must_stay_ready and not self.is_ready(SERVICE, is_current=False):
+            raise ViolationError("ready", "a weight change ended Ready")
+        for ref in self._edited:
+            if not self._is_reported(ref) or not self.is_ready(ref):
+                continue
+            calls = self._list_published(ref)
+            for failure in filter(None, map(self.find_failure, calls)):
+                raise ViolationError("ready", f"{ref.kind} is Ready, but {failure}")
+            if ref == SERVICE and self._has_had_keys() and self._cluster.is_caught_up:
+                self._is_closed = True
+        if self._is_closed:
+            self._check_closed()
+
+    def _check_closed(self):
+        for call in self._desired.list_own_calls():
+            if any(answer.status == 200 for answer in self.send(call, has_key=False)):
+                raise ViolationError("access", f"{call} is answered without a key")
+
+    def _has_had_keys(self):
+        """Return whether the service has keys, and no recent manifest has removed them."""
+        values = [desired.has_keys for desired in self._recent]
+        return values[-1] and values == sorted(values)
+
+    def _is_reported(self, ref):
+        return (
+            ref not in self.unreported and self._cluster.reconciled.get(ref, 0) >= self._edited[ref]
+        )
+
+    def is_ready(self, ref, is_current=True):
+        obj = self._cluster.api.objects.get(ref) or {}
+        status = obj.get("status") or {}
+        if is_current and status.get("observedGeneration") != obj.get("metadata", {}).get(
+            "generation"
+        ):
+            return False
+        return conditions.get_status(status, "Ready") == "True"
+
+    def _list_published(self, ref):
+        """Return the requests for the status's URLs, except those that an edit has withdrawn."""
+        if any(desired.is_deleted for desired in self._recent):
+            return []
+        status = self._cluster.api.objects[ref]["status"]
+        hosts = dict.fromkeys(_iter_hosts(status))
+        if status.get("url", "").endswith(".local"):  # KServe gives components public URLs anyway
+            hosts = [host for host in hosts if host.endswith(".local")]
+        known = {call.host: call for call in reversed(self._calls)}
+        calls = [Call(host) if host.endswith(".local") else known.get(host) for host in hosts]
+        return [call for call in calls if call and call not in self._withdrawn]
+
+    def _is_weight_change(self, desired):
+        before = self._desired
+        is_split = before.canary and max(before.percent, desired.percent) < 100
+        is_same = vars(desired) | {"percent": before.percent} == vars(before)
+        return bool(is_split and is_same and self._is_idle() and self.is_ready(SERVICE))
+
+    def _is_idle(self):
+        return self._cluster.is_quiet and self._cluster.pods.are_all_ready
+
+
+def _iter_hosts(value):
+    if isinstance(value, dict):
+        if isinstance(value.get("url"), str):
+            yield urlsplit(value["url"]).hostname
+        value = list(value.values())
+    for child in value if isinstance(value, list) else ():
+        yield from _iter_hosts(child)

@@ -1,0 +1,153 @@
+"""Follow a request through the gateways, Services and pods as they are at this moment."""
+
+from typing import NamedTuple
+
+from ingressctl.api.knative import ingresses, keys
+from ingressctl.api.refs import Ref, is_alias, labels_of
+from ingressctl.core.kinds import DEPLOYMENT, SERVICE
+from ingressctl.core.model import External
+from ingressctl.core.results.probes import ProbeResult
+from ingressctl.core.route_format import parse_service
+from ingressctl.core.table import Request
+from tests.simulator.pods import NEVER
+
+PREDICT = "/v1/models/m:predict"
+MAX_HOPS = 12
+CLOSED_PORT = 502
+
+
+class Answer(NamedTuple):
+    """What a share of the requests gets. `text` is the model's version, or the cause of failure."""
+
+    share: float
+    status: int
+    text: str
+    deployment: Ref | None = None
+
+
+class _Message(NamedTuple):
+    """A share of the requests on its way."""
+
+    host: str
+    path: str
+    headers: dict
+    has_key: bool
+    share: float = 1.0
+    hops: int = 0
+
+    def fail(self, status, text):
+        return [Answer(self.share, status, text)]
+
+
+class Network:
+    def __init__(self, cluster):
+        self._cluster, self._api, self._pods = cluster, cluster.api, cluster.pods
+        self._listeners = cluster.installation.listeners
+        self._by_service = {listener.service: listener for listener in self._listeners}
+        self._by_address = {listener.address: listener for listener in self._listeners}
+
+    def send(self, host, path=PREDICT, headers=(), *, has_key=True):
+        """Return the answers to a request. One for an in-cluster host comes from a pod."""
+        message = _Message(host, path, dict(headers), has_key)
+        if host.endswith(".svc.cluster.local"):
+            return self._enter_service(parse_service(host, ""), 80, message)
+        return self._enter_gateway(self._listeners[0], message)
+
+    async def send_probe(self, probe):
+        """Answer one of Knative's probes, whose version the gateway's route puts in a header."""
+        if probe.component:
+            return ProbeResult(True)
+        headers = {name.lower(): value for name, value in probe.headers}
+        headers[ingresses.HASH_HEADER.lower()] = ingresses.HASH_OVERRIDE
+        message = _Message(probe.host, probe.path, headers, has_key=False)
+        answers = self._enter_gateway(self._by_address[probe.address], message)
+        answer = self._cluster.timing.choose(answers)
+        if answer.status == 401 and probe.accepts_denial:
+            return ProbeResult(True)
+        is_passed = answer.status == 200 and answer.text in (probe.version, "")
+        return ProbeResult(is_passed, "" if is_passed else f"answered {answer.status}")
+
+    def _enter_gateway(self, listener, message):
+        gateway = self._cluster.envoy if listener.is_envoy else self._cluster.gateway
+        request = Request("POST", message.host, message.path, message.headers, listener.entry)
+        hop = gateway.find_table(message.host).find_hop(request)
+        if hop is None:
+            return message.fail(404, f"{listener.entry} has no route for {message.host}")
+        access = hop.rule.access
+        if access and access.requires_credentials and not message.has_key:
+            return message.fail(401, "no key")
+        if hop.rule.status or message.hops > MAX_HOPS:
+            return message.fail(hop.rule.status or 508, f"from {hop.rule.source}")
+        answers = []
+        for index, (split, share) in enumerate(hop.rule.shares()):
+            sent = hop.for_backend(index)
+            headers = {**sent.headers, **{name.lower(): text for name, text in split.headers}}
+            forwarded = message._replace(
+                host=headers.pop("host", sent.host),
+                path=sent.path,
+                headers=headers,
+                share=message.share * share,
+                hops=message.hops + 1,
+            )
+            answers += self._forward(split, forwarded) if share else ()
+        return answers
+
+    def _forward(self, split, message):
+        target = split.target
+        if not isinstance(target, External):
+            return self._enter_service(Ref(*SERVICE, target.namespace, target.name), 80, message)
+        for listener in self._listeners:
+            if listener.is_envoy and listener.entry == target.entry:  # it stays inside Envoy
+                return self._enter_gateway(listener, message)
+        return self._enter_service(parse_service(target.host, ""), split.port, message)
+
+    def _enter_service(self, ref, port, message):
+        if ref in self._by_service:
+            return self._enter_gateway(self._by_service[ref], message)
+        service = self._api.objects.get(ref)
+        if service is None:
+            return message.fail(503, f"{ref} does not exist")
+        if is_alias(service):
+            target = parse_service(service["spec"]["externalName"], "")
+            if message.hops > MAX_HOPS or not service["spec"]["externalName"].endswith(".local"):
+                return message.fail(503, f"{ref} does not lead to a gateway")
+            return self._enter_service(target, port, message._replace(hops=message.hops + 1))
+        if revision := labels_of(service).get(keys.REVISION):
+            return self._enter_activator(ref.namespace, revision, message)
+        serving = self._pods.list_serving(service)
+        targets = [item["targetPort"] for item in service["spec"]["ports"] if item["port"] == port]
+        if targets and isinstance(targets[0], str):  # a pod without the named port is no endpoint
+            serving = [pods for pods in serving if pods.program.port_name == targets[0]]
+        if not (serving and targets):
+            return message.fail(503, f"{ref} has no ready pod")
+        answers = []
+        for pods in serving:
+            part = message._replace(share=message.share / len(serving))
+            if targets[0] in (pods.program.port, pods.program.port_name):
+                answers += self._run(pods.program, pods.deployment, part)
+            else:
+                answers += part.fail(CLOSED_PORT, f"{ref} leads to the closed port {targets[0]}")
+        return answers
+
+    def _enter_activator(self, namespace, revision, message):
+        """The activator holds a request until the revision has a pod."""
+        ref = Ref(*DEPLOYMENT, namespace, f"{revision}-deployment")
+        deployment = self._api.objects.get(ref)
+        if deployment is None:
+            return message.fail(503, f"{ref} does not exist")
+        program = self._pods.get_revision_program(deployment)
+        if self._pods.start_seconds.get(program.version) == NEVER:
+            return message.fail(504, f"{revision} never starts")
+        return self._run(program, ref, message)
+
+    def _run(self, program, deployment, message):
+        if (echoed := message.headers.get(ingresses.HASH_HEADER.lower())) is not None:
+            is_revision = deployment.name.endswith("-deployment")
+            return [Answer(message.share, 200, echoed if is_revision else "")]
+        if not program.calls:
+            return [Answer(message.share, 200, program.version, deployment)]
+        answers = []
+        for host in program.calls:
+            call = _Message(host, PREDICT, {}, False, message.share, message.hops + 1)
+            answers += self._enter_service(parse_service(host, deployment.namespace), 80, call)
+        return answers

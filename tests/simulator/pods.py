@@ -1,0 +1,230 @@
+"""A model of the Deployment controller, the kubelet and the endpoints controllers.
+
+One `ReplicaSet` stands for all pods of a template. Old pods stay until the new ones are ready.
+"""
+
+import json
+import math
+from dataclasses import dataclass
+from itertools import count, pairwise
+from urllib.parse import urlsplit
+
+from ingressctl.api.formats.timestamps import format_timestamp
+from ingressctl.api.knative import keys
+from ingressctl.api.refs import Ref, controller_ref, is_alias, labels_of, owner_of, ref_of
+from ingressctl.core.kinds import DEPLOYMENT, HPA, SERVICE
+from tests.kingress.builders import build
+from tests.simulator.installations import ACTIVATOR_ADDRESS
+
+MANAGER = "kube-controller-manager"
+NEVER = math.inf
+PROGRESS_DEADLINE_SECONDS = 600
+DEFAULT_PORT = 8080
+
+
+@dataclass(frozen=True)
+class Program:
+    """What a pod runs. It listens on `port`, and forwards each request to the hosts in `calls`."""
+
+    version: str
+    port: int
+    port_name: str
+    calls: tuple[str, ...]
+
+
+@dataclass(eq=False)
+class ReplicaSet:
+    deployment: Ref
+    template: dict
+    program: Program
+    name: str
+    address: str
+    is_ready: bool = False
+
+    def is_selected(self, service):
+        selector = service["spec"].get("selector")
+        is_near = ref_of(service).namespace == self.deployment.namespace
+        return bool(selector) and is_near and selector.items() <= labels_of(self.template).items()
+
+
+class Pods:
+    """Runs the Deployments. `start_seconds` has the time that each version takes to start."""
+
+    def __init__(self, cluster):
+        self.start_seconds, self.default_start_seconds = {}, 0
+        self.draining = []
+        """Deleted routers and transformers, which still make calls for their last requests."""
+        self.starting = set()
+        """The pods that will become ready without further changes."""
+        self._cluster, self._api, self._loop = cluster, cluster.api, cluster.loop
+        self._sets, self._numbers = {}, count(1)
+        self._stalled = set()
+        self._api.watchers.append(self._watch)
+
+    @property
+    def are_all_ready(self):
+        return all(pods.is_ready for found in self._sets.values() for pods in found)
+
+    def list_serving(self, service):
+        """Return the pods that get a Service's requests."""
+        ready = (pods for found in self._sets.values() for pods in found if pods.is_ready)
+        return [pods for pods in (*ready, *self.draining) if pods.is_selected(service)]
+
+    def count_replicas(self, ref):
+        """Return a Deployment's size. An HPA sees no load."""
+        scaler = self._api.objects.get(Ref(*HPA, ref.namespace, ref.name)) or {"spec": {}}
+        minimum = scaler["spec"].get("minReplicas", 1)
+        return self._api.objects[ref]["spec"].get("replicas", minimum)
+
+    def get_revision_program(self, deployment):
+        """Return what a revision's pod runs, or would run if the activator started one."""
+        running = self._sets.get(ref_of(deployment))
+        return running[-1].program if running else self._read_program(deployment)
+
+    def finish_starting(self):
+        """Make every pod ready, even one that would never start."""
+        for pods in [pods for found in self._sets.values() for pods in found]:
+            self._loop.call_soon(self._become_ready, pods)
+
+    def _read_program(self, deployment):
+        pod = deployment["spec"]["template"]["spec"]
+        container = pod["containers"][0]
+        env = {item["name"]: item.get("value") for item in container.get("env") or ()}
+        port = (container.get("ports") or [{"containerPort": DEFAULT_PORT}])[0]
+        flags = dict(pairwise(container.get("args") or ()))
+        calls = [flags["--predictor_host"]] if "--predictor_host" in flags else []
+        if "--graph-file" in flags:
+            calls = self._read_graph(ref_of(deployment).namespace, pod)
+        version = env.get("VERSION") or container["image"]
+        return Program(version, port["containerPort"], port.get("name", ""), tuple(calls))
+
+    def _read_graph(self, namespace, pod):
+        (name,) = (item["configMap"]["name"] for item in pod["volumes"] if "configMap" in item)
+        mounted = self._api.objects.get(Ref("", "ConfigMap", namespace, name))
+        nodes = json.loads(mounted["data"]["graph.json"])["nodes"].values() if mounted else ()
+        return [urlsplit(step["serviceUrl"]).hostname for node in nodes for step in node["steps"]]
+
+    def _watch(self, ref, obj, is_deleted):
+        delay = self._cluster.timing.draw_watch
+        if ref.group_kind == DEPLOYMENT:
+            is_observed = obj.get("status", {}).get("observedGeneration")
+            if is_deleted or is_observed != obj["metadata"]["generation"]:
+                self._loop.call_later(delay(), self._sync_deployment, ref)
+        elif ref.group_kind == HPA:
+            deployment = Ref(*DEPLOYMENT, ref.namespace, ref.name)
+            self._loop.call_later(delay(), self._sync_deployment, deployment)
+        elif ref.group_kind == SERVICE and controller_ref(obj) and not is_deleted:
+            self._loop.call_later(delay(), self._sync_endpoints, ref)
+
+    def _sync_deployment(self, ref):
+        deployment = self._api.objects.get(ref)
+        before = self._sets.pop(ref, [])
+        if deployment is None or not self.count_replicas(ref):
+            kept = []
+        else:
+            template = deployment["spec"]["template"]
+            current = next((pods for pods in before if pods.template == template), None)
+            current = current or self._start(deployment)
+            old = [pods for pods in before if pods is not current and pods.is_ready]
+            kept = [current] if current.is_ready else [*old, current]
+            self._sets[ref] = kept
+        for pods in before:
+            if pods not in kept:
+                self._stop(pods)
+        if deployment is not None:
+            self._report(deployment, kept)
+            self._publish(deployment, kept)
+        self._cluster.record_change()
+
+    def _start(self, deployment):
+        ref, number = ref_of(deployment), next(self._numbers)
+        address = f"10.1.{number // 250}.{number % 250 + 1}"
+        program = self._read_program(deployment)
+        template = deployment["spec"]["template"]
+        pods = ReplicaSet(ref, template, program, f"{ref.name}-{number}", address)
+        seconds = self.start_seconds.get(program.version, self.default_start_seconds)
+        if seconds == NEVER:
+            self._loop.call_later(PROGRESS_DEADLINE_SECONDS, self._stall, pods)
+        else:
+            self.starting.add(pods)
+            seconds += self._cluster.timing.draw_start()
+            self._loop.call_later(seconds, self._become_ready, pods)
+        return pods
+
+    def _stall(self, pods):
+        self._stalled.add(pods)
+        self._sync_deployment(pods.deployment)
+
+    def _become_ready(self, pods):
+        self.starting.discard(pods)
+        if pods in self._sets.get(pods.deployment, ()):
+            pods.is_ready = True
+            self._sync_deployment(pods.deployment)
+
+    def _stop(self, pods):
+        self.starting.discard(pods)
+        self._api.remove(Ref("", "Pod", pods.deployment.namespace, pods.name))
+        if pods.is_ready and pods.program.calls:
+            self.draining.append(pods)
+            self._loop.call_later(self._cluster.timing.draw_drain(), self._finish_draining, pods)
+
+    def _finish_draining(self, pods):
+        self.draining.remove(pods)
+        self._cluster.record_change()
+
+    def _report(self, deployment, sets):
+        size = self.count_replicas(ref_of(deployment))
+        ready = size * sum(pods.is_ready for pods in sets)
+        if not sets or sets[-1].is_ready:
+            progress = {"status": "True", "reason": "NewReplicaSetAvailable"}
+        elif sets[-1] in self._stalled:
+            progress = {"status": "False", "reason": "ProgressDeadlineExceeded", "message": "late"}
+        else:
+            progress = {"status": "True", "reason": "ReplicaSetUpdated"}
+        status = {
+            "observedGeneration": deployment["metadata"]["generation"],
+            "replicas": size * len(sets),
+            "updatedReplicas": size,
+            "readyReplicas": ready,
+            "availableReplicas": ready,
+            "conditions": [
+                self._stamp(deployment, {"type": "Available", "status": str(ready >= size)}),
+                self._stamp(deployment, {"type": "Progressing", **progress}),
+            ],
+        }
+        self._api.set_status(deployment, status, MANAGER)
+
+    def _stamp(self, deployment, condition):
+        stored = deployment.get("status", {}).get("conditions") or ()
+        same = (item for item in stored if condition.items() <= item.items())
+        return next(same, {**condition, "lastUpdateTime": format_timestamp(self._api.now())})
+
+    def _publish(self, deployment, sets):
+        """Store the endpoints, and the Pods of a revision. The controller reads no other Pods."""
+        ref, revision = ref_of(deployment), labels_of(deployment).get(keys.REVISION)
+        for pods in (pods for pods in sets if pods.is_ready and revision):
+            ready = [{"type": "Ready", "status": "True"}]
+            status = {"phase": "Running", "podIP": pods.address, "conditions": ready}
+            meta = {"labels": labels_of(pods.template)}
+            self._api.put(build("v1", "Pod", pods.name, ref.namespace, meta=meta, status=status))
+        name = f"{revision}-private" if revision else ref.name
+        self._sync_endpoints(Ref(*SERVICE, ref.namespace, name))
+
+    def _sync_endpoints(self, ref):
+        service = self._api.objects.get(ref)
+        if service is None or is_alias(service):
+            return
+        ready = [pods.address for pods in self.list_serving(service) if pods not in self.draining]
+        meta = {"ownerReferences": [owner_of(service).reference()]}
+        ports = [{"name": "http", "port": 8012, "protocol": "TCP"}]
+        if keys.REVISION in labels_of(service) and service["spec"].get("selector"):
+            subsets = [{"addresses": [{"ip": address}], "ports": ports} for address in ready]
+            meta["labels"] = labels_of(service)
+            obj = build("v1", "Endpoints", ref.name, ref.namespace, meta=meta, subsets=subsets)
+        else:
+            addresses = [ACTIVATOR_ADDRESS] if keys.REVISION in labels_of(service) else ready
+            meta["labels"] = {"kubernetes.io/service-name": ref.name}
+            fields = {"endpoints": [{"addresses": [item]} for item in addresses], "ports": ports}
+            kind = ("discovery.k8s.io/v1", "EndpointSlice")
+            obj = build(*kind, ref.name, ref.namespace, meta=meta, addressType="IPv4", **fields)
+        self._api.put(obj, MANAGER)

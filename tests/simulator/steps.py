@@ -1,0 +1,139 @@
+"""The edits that a user makes, and the faults that happen meanwhile.
+
+Every step is valid in every state, so that any step can be dropped to shrink a history.
+"""
+
+from dataclasses import replace
+from functools import partial
+from random import Random
+from typing import NamedTuple
+
+from tests.simulator.manifests import Model
+from tests.simulator.pods import DEFAULT_PORT, NEVER
+
+SETTLED = -1.0
+"""The pause of a step that lasts until the cluster has settled."""
+
+
+class Step(NamedTuple):
+    """An edit or a fault, and the seconds until the next step. `number` varies what it does."""
+
+    name: str
+    number: int = 0
+    pause: float = SETTLED
+
+    @property
+    def start_seconds(self):
+        """How long the pods take to start, if the step adds a version."""
+        return (0, 0, 20, 20, NEVER)[self.number % 5]
+
+    @property
+    def percent(self):
+        return (10, 50, 0, 90, 10, 50, 100)[self.number % 7]
+
+
+def _add_canary(desired, step, version):
+    names = [name for name in ("blue", "green") if name != desired.stable.name]
+    canary = Model(version, names[step.number % 3 % len(names)], desired.stable.port)
+    return replace(desired, canary=canary, percent=step.percent, has_plan=False)
+
+
+def _add_plan(desired, step, version):
+    return replace(_add_canary(desired, step, version), percent=0, has_plan=True)
+
+
+def _set_weight(desired, step, version):
+    return replace(desired, percent=step.percent, has_plan=False) if desired.canary else desired
+
+
+def _remove_canary(desired, step, version):
+    return replace(desired, canary=None, percent=0, has_plan=False)
+
+
+def _promote(desired, step, version):
+    model = (desired.canary or desired.stable)._replace(name=desired.stable.name)
+    return replace(_remove_canary(desired, step, version), stable=model)
+
+
+def _promote_with_name(desired, step, version):
+    return replace(_remove_canary(desired, step, version), stable=desired.canary or desired.stable)
+
+
+def _replace_model(desired, step, version):
+    if desired.mode == "Knative":
+        desired = _remove_canary(desired, step, version)
+    return replace(desired, stable=desired.stable._replace(version=version))
+
+
+def _change_port(desired, step, version):
+    desired = _replace_model(desired, step, version)
+    port = 9000 if desired.stable.port == DEFAULT_PORT else DEFAULT_PORT
+    return replace(desired, stable=desired.stable._replace(port=port))
+
+
+def _toggle_component(name, desired, step, version):
+    return replace(desired, **{name: "" if getattr(desired, name) else version})
+
+
+def _toggle(name, desired, step, version):
+    return replace(desired, **{name: not getattr(desired, name)})
+
+
+def _edit_graph(desired, step, version):
+    is_removed = desired.graph_timeout and step.number % 4 == 3
+    return replace(desired, graph_timeout=0 if is_removed else desired.graph_timeout + 1)
+
+
+def _change_domain(desired, step, version):
+    domain = "example.net" if desired.domain == "example.com" else "example.com"
+    return replace(desired, domain=domain)
+
+
+EDITS = {
+    "canary": _add_canary,
+    "plan": _add_plan,
+    "weight": _set_weight,
+    "remove-canary": _remove_canary,
+    "promote": _promote,
+    "promote-with-name": _promote_with_name,
+    "model": _replace_model,
+    "port": _change_port,
+    "transformer": partial(_toggle_component, "transformer"),
+    "explainer": partial(_toggle_component, "explainer"),
+    "graph": _edit_graph,
+    "tags": partial(_toggle, "has_tags"),
+    "mapping": partial(_toggle, "has_mapping"),
+    "keys": partial(_toggle, "has_keys"),
+    "visibility": partial(_toggle, "is_private"),
+    "domain": _change_domain,
+    "delete": partial(_toggle, "is_deleted"),
+}
+"""Functions from the desired state, the step and a new version's name to the next state."""
+
+REVERT = "revert"
+FAULTS = ("crash", "gateway-outage", "failed-writes", "rejected-routes")
+
+_WEIGHTS = dict.fromkeys((*EDITS, *FAULTS), 2) | {
+    REVERT: 7,
+    "canary": 6,
+    "weight": 3,
+    "promote": 3,
+    "transformer": 3,
+    "plan": 1,
+    "explainer": 1,
+    "visibility": 1,
+    "domain": 1,
+    "delete": 0.5,
+}
+
+
+def draw(random: Random, count: int):
+    """Return random steps. Half of them are followed by the next one before they have settled."""
+    names = random.choices(list(_WEIGHTS), list(_WEIGHTS.values()), k=count)
+    return [Step(name, random.randrange(420), _draw_pause(random, name)) for name in names]
+
+
+def _draw_pause(random, name):
+    if name not in FAULTS and random.random() < 0.5:
+        return SETTLED
+    return round(random.uniform(0, random.choice((0.1, 3, 10, 25))), 2)

@@ -1,0 +1,56 @@
+"""Random histories of edits and faults keep every invariant. See `invariants` and `final_state`."""
+
+import os
+import subprocess
+import sys
+from dataclasses import replace
+from pathlib import Path
+
+import pytest
+
+from ingressctl.core import waits
+from tests.simulator.history import LENGTH, History
+
+QUICK = 16
+SOAK_STEPS = 20_000
+SOAK_SEED = int(os.environ.get("INGRESSCTL_HISTORY_SEED", "1"))
+_SOAK_COUNT = -(-SOAK_STEPS // LENGTH)
+_BATCH = 50
+
+
+@pytest.mark.parametrize("seed", range(QUICK))
+def test_a_history_keeps_the_invariants(seed):
+    History.draw(seed).check()
+
+
+@pytest.mark.soak
+@pytest.mark.parametrize("start", range(0, _SOAK_COUNT, _BATCH))
+def test_many_histories_keep_the_invariants(start):
+    first = (SOAK_SEED - 1) * _SOAK_COUNT + start
+    for seed in range(first, first + _BATCH):
+        History.draw(seed).check()
+
+
+def list_writes(seed):
+    history = History.draw(seed)
+    return replace(history, steps=history.steps[:7]).run().api.writes
+
+
+@pytest.mark.slow
+def test_a_seed_gives_the_same_writes_in_any_process():
+    """Each process orders its sets differently, and this history includes a restart."""
+    command = (sys.executable, "-c", f"from {__name__} import *; print(list_writes(49))")
+    outputs = {
+        subprocess.check_output(
+            command, cwd=Path(__file__).parents[2], env=os.environ | {"PYTHONHASHSEED": order}
+        )
+        for order in "13"
+    }
+    assert outputs == {f"{list_writes(49)}\n".encode()}
+
+
+@pytest.mark.slow
+def test_a_failure_names_its_seed_and_only_the_steps_that_matter(monkeypatch):
+    monkeypatch.setattr(waits, "compute_remaining", lambda *_: 0.0)
+    with pytest.raises(AssertionError, match=r"seed 0: ready: .* gets 404.*\n.*steps=\(\)"):
+        History.draw(0).check()

@@ -1,0 +1,149 @@
+"""What the controller and `preview` tell the user about a change that is on its way."""
+
+import json
+from dataclasses import replace
+
+import pytest
+
+from ingressctl.api.refs import Ref
+from ingressctl.cluster.client.api_errors import ApiStatusError
+from ingressctl.core.kinds import DEPLOYMENT, GATEWAY, HTTP_ROUTE
+from ingressctl.core.status import conditions
+from ingressctl.sources.kserve.inferenceservice.workloads.grace_periods import FIELD
+from tests.cli.cli_runner import run
+from tests.simulator import installations
+from tests.simulator.cluster import Cluster
+from tests.simulator.manifests import MAPPING, PREREQUISITES, SERVICE, Desired, Model
+from tests.simulator.pods import NEVER
+
+STANDARD, KNATIVE = Desired("Standard", "Standard"), Desired("Knative", "Knative")
+PREDICTOR = Ref(*DEPLOYMENT, SERVICE.namespace, "m-predictor")
+HOOK = {"lifecycle": {"preStop": {"sleep": {"seconds": 5}}}}
+
+
+@pytest.fixture
+def cluster():
+    with Cluster(installations.GATEWAY_API) as cluster:
+        cluster.apply(*PREREQUISITES)
+        yield cluster
+
+
+@pytest.fixture
+def preview(cluster, tmp_path):
+    """Return a function that gives the messages of a manifest's findings, by code."""
+
+    def list_findings(manifest, *flags):
+        dump, edited = tmp_path / "dump", tmp_path / "edited.json"
+        dump.mkdir(exist_ok=True)
+        stored = {"apiVersion": "v1", "kind": "List", "items": list(cluster.api.objects.values())}
+        (dump / "all.json").write_text(json.dumps(stored))
+        edited.write_text(json.dumps(manifest))
+        flags = (*flags, "--write", "routes,workloads", "-o", "traffic-json")
+        result = run("preview", "-f", edited, "--against", dump, *flags)
+        assert result.out, result.err
+        return {item["code"]: item["message"] for item in json.loads(result.out)["findings"]}
+
+    return list_findings
+
+
+def build(desired, model=None, **predictor):
+    manifest = desired.build()[SERVICE]
+    manifest["spec"]["predictor"] |= predictor
+    manifest["spec"]["predictor"]["model"] |= model or {}
+    return manifest
+
+
+def deploy(cluster, *manifests):
+    for manifest in manifests:
+        cluster.apply(manifest)
+        cluster.settle()
+
+
+def get_ready(cluster, ref=SERVICE):
+    return conditions.get_condition(cluster.api.objects[ref]["status"], "Ready")
+
+
+def test_a_revert_is_a_warning_only_with_upstreams_behavior(cluster, preview):
+    deploy(cluster, build(KNATIVE), build(replace(KNATIVE, canary=Model("v2"), percent=10)))
+    assert "IC7290" not in preview(build(KNATIVE))
+    message = preview(build(KNATIVE), "--compat", "kserve")["IC7290"]
+    assert "m-predictor-00002 was never rolled out, but gets 100%" in message
+
+
+@pytest.mark.parametrize(
+    ("fields", "is_reported"),
+    [({"timeout": 300}, True), ({"timeout": 300, FIELD: 310}, False), ({}, False)],
+)
+def test_replacing_pods_warns_of_a_short_grace_period(cluster, preview, fields, is_reported):
+    deploy(cluster, build(STANDARD, **fields))
+    assert "IC7291" not in preview(build(STANDARD, **fields, minReplicas=3))
+    updated = build(replace(STANDARD, stable=Model("v2")), **fields)
+    assert ("IC7291" in preview(updated)) == is_reported
+
+
+def test_a_pod_with_a_hook_gets_the_time_to_finish_a_request(cluster):
+    deploy(cluster, build(STANDARD, HOOK))
+    assert cluster.api.objects[PREDICTOR]["spec"]["template"]["spec"][FIELD] == 65
+
+
+def test_the_longer_grace_period_alone_replaces_no_pod(cluster):
+    deploy(cluster, build(STANDARD, HOOK, **{FIELD: 30}))
+    before = cluster.api.objects[PREDICTOR]["spec"]["template"]["spec"]
+    deploy(cluster, build(STANDARD, HOOK))
+    after = cluster.api.objects[PREDICTOR]["spec"]["template"]["spec"]
+    assert {FIELD: 30, **after} == before
+
+
+def test_a_port_change_is_a_warning_only_during_another_update(cluster, preview):
+    moved = build(replace(STANDARD, stable=Model("v3", port=9000)))
+    deploy(cluster, build(STANDARD))
+    assert "IC7292" not in preview(moved)
+    cluster.pods.start_seconds["v2"] = NEVER
+    deploy(cluster, build(replace(STANDARD, stable=Model("v2"))))
+    assert "cannot have one name for their ports" in preview(moved)["IC7292"]
+
+
+def test_a_domain_mapping_that_bypasses_the_split_is_a_warning(cluster, preview):
+    desired = replace(STANDARD, has_mapping=True)
+    deploy(cluster, build(desired), desired.build()[MAPPING])
+    findings = preview(build(replace(desired, canary=Model("v2", "blue"), percent=50)))
+    assert MAPPING.name in findings["IC3230"]
+
+
+@pytest.mark.parametrize(
+    ("change", "seconds"),
+    [({"has_keys": True}, 1), ({"canary": Model("v2", "blue"), "percent": 10}, 40)],
+    ids=["keys", "canary"],
+)
+def test_a_failing_webhook_is_reported_until_it_recovers(cluster, change, seconds):
+    def reject_routes(write):
+        if write.ref.group_kind == HTTP_ROUTE:
+            raise ApiStatusError(500, "failed calling webhook")
+
+    deploy(cluster, build(STANDARD))
+    cluster.api.intercept = reject_routes
+    cluster.apply(build(replace(STANDARD, **change)))
+    cluster.run(seconds)
+    assert "WriteRefused" in [event.reason for event in cluster.events]
+    if "has_keys" in change:
+        assert "failed calling webhook" in get_ready(cluster)["message"]
+    cluster.api.intercept = lambda _: None
+    cluster.settle()
+    assert get_ready(cluster)["status"] == "True"
+
+
+@pytest.mark.parametrize("desired", [STANDARD, KNATIVE], ids=lambda desired: desired.mode)
+def test_an_https_url_is_not_ready_until_a_listener_has_its_host(cluster, desired):
+    def serve_https(hostname):
+        gateway = cluster.api.objects[Ref(*GATEWAY, "gateways", "public")]
+        plain = gateway["spec"]["listeners"][0]
+        secure = {**plain, "name": "https", "port": 443, "protocol": "HTTPS", "hostname": hostname}
+        deploy(cluster, {**gateway, "spec": {**gateway["spec"], "listeners": [plain, secure]}})
+
+    cluster.apply(*cluster.installation.build_domain_config(urlScheme="https"))
+    serve_https("*.example.org")
+    deploy(cluster, build(desired))
+    assert get_ready(cluster)["status"] == "False"
+    assert "no HTTPS listener of Gateway gateways/public" in get_ready(cluster)["message"]
+    serve_https("*.example.com")
+    assert get_ready(cluster)["status"] == "True"

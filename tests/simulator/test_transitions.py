@@ -1,0 +1,63 @@
+"""Short histories for the changes that are easy to get wrong, so that no seed has to draw them."""
+
+import pytest
+
+from tests import tiers
+from tests.simulator import installations
+from tests.simulator.history import History
+from tests.simulator.manifests import Desired
+from tests.simulator.steps import Step
+
+STANDARD, KNATIVE = Desired("Standard", "Standard"), Desired("Knative", "Knative")
+CANARY_AT_10, CANARY_AT_50, SLOW_CANARY_AT_90 = (Step("canary", number) for number in (0, 1, 3))
+SLOW = 2
+"""The number of a step whose new pods take 20 s to start."""
+
+TRANSITIONS = {
+    "a reverted canary gains no traffic": (KNATIVE, CANARY_AT_10, Step("revert")),
+    "a replaced canary gains no traffic": (KNATIVE, CANARY_AT_10, SLOW_CANARY_AT_90),
+    "the tag prev outlives a promotion": (KNATIVE, CANARY_AT_10, Step("promote")),
+    "a graph outlives a transformer": (STANDARD, Step("graph"), *[Step("transformer")] * 2),
+    "a graph waits for a new transformer": (KNATIVE, Step("graph"), Step("transformer", SLOW)),
+    "a graph follows a promotion by name": (
+        STANDARD,
+        Step("graph"),
+        CANARY_AT_50,
+        Step("promote-with-name"),
+    ),
+    "a mapped domain keeps its pods": (STANDARD, Step("mapping"), CANARY_AT_50),
+    "the port changes with the pods": (STANDARD, Step("port", SLOW)),
+    "keys are not reported as enforced while routes are rejected": (
+        STANDARD,
+        Step("rejected-routes", 30, 0),
+        Step("keys"),
+    ),
+    "a canary stays while the gateway is away": (
+        STANDARD,
+        CANARY_AT_50,
+        Step("gateway-outage", 25, 0),
+        Step("remove-canary"),
+    ),
+    "a promotion by name can be undone": (
+        STANDARD,
+        Step("model", SLOW),
+        CANARY_AT_50,
+        Step("promote-with-name"),
+        Step("revert"),
+    ),
+    "a canary's old model does not get the new weight": (STANDARD, CANARY_AT_10, SLOW_CANARY_AT_90),
+    "a canary's new model does not get the old weight": (STANDARD, SLOW_CANARY_AT_90, CANARY_AT_10),
+    "keys arrive while a transformer starts": (
+        STANDARD,
+        Step("transformer", SLOW, 1),
+        Step("keys"),
+    ),
+}
+GATEWAYS = ("envoy_gateway", *sorted(installations.BY_NAME.keys() - {"envoy_gateway"}))
+
+
+@pytest.mark.parametrize("gateway", tiers.sample(GATEWAYS))
+@pytest.mark.parametrize("name", TRANSITIONS)
+def test_a_transition_keeps_the_invariants(name, gateway):
+    first, *steps = TRANSITIONS[name]
+    History(gateway, first, tuple(steps)).check()

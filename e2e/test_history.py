@@ -33,14 +33,14 @@ def run(bed, shell, layer):
 
 
 def test_a_short_history(run):
-    run("short", {3: ("canary", "keys", "promote", "keys")})
+    run("short", {3: ("canary", "revert", "canary", "keys", "promote", "keys")})
 
 
 @pytest.mark.full
 def test_every_step_in_seeded_orders(run):
     shares = {
         1: ("keys", "canary", "restart", "visibility", "visibility"),
-        2: ("keys", "move", "idle", "restore"),
+        2: ("keys", "move", "idle", "restore", "revert"),
         3: ("keys", "keys", "promote", "domain", "domain"),
     }
     run("seed", {seed: steps.shuffle(own, seed) for seed, own in shares.items()})

@@ -1,7 +1,7 @@
 """Send requests to every URL of a service, with and without its key, and judge each response.
 
 While a change is under way, a response may fit the state before it or any state since. Once the
-service is Ready, it must fit the latest state.
+service is Ready, it must fit the latest state. No version may get far more than its share.
 """
 
 from __future__ import annotations
@@ -9,7 +9,7 @@ from __future__ import annotations
 import asyncio
 import itertools
 import time
-from collections import Counter
+from collections import Counter, deque
 from collections.abc import Mapping, Sequence
 from typing import NamedTuple
 
@@ -24,6 +24,12 @@ RATE = 60
 """The requests per second that all services share."""
 SAMPLES_AT_ONCE = 10
 TIMEOUT_SECONDS = 90
+WINDOW = 50
+EXCESS = 40
+"""The percentage points by which a version may exceed its share of `WINDOW` responses in a row.
+
+That is seven standard deviations of a 20% share.
+"""
 
 
 class Response(NamedTuple):
@@ -49,10 +55,10 @@ class Failure(NamedTuple):
 def is_correct(response: Response, url: Url, has_key: bool, states: Sequence[State]) -> bool:
     """Return whether a response fits one of the states."""
     serving = [state for state in states if url.is_served(state)]
-    admitting = [state for state in serving if has_key or not state.has_keys]
+    admitting = [state for state in serving if has_key or not url.needs_key(state)]
     if response.pod:
-        versions = {version for state in states for version in state.versions}
-        return bool(admitting) and response.status == 200 and response.version in versions
+        is_wanted = any(state.get_limit(response.version) for state in states)
+        return bool(admitting) and response.status == 200 and is_wanted
     return len(serving) < len(states) or (response.status == 401 and admitting != serving)
 
 
@@ -63,6 +69,9 @@ class Load:
         self.sent = 0
         self.failures: list[Failure] = []
         self.is_paused = False
+        self.unready = {"domain", "graph"}
+        """The kinds of URLs that get no requests yet, because their own object may not be Ready."""
+        self._recent = deque[tuple[str, int]](maxlen=WINDOW)
         self._service, self._headers = service, headers
         self._states, self._settled, self._steps = [state], 0, ""
         self._tasks: set[asyncio.Task[object]] = set()
@@ -108,7 +117,7 @@ class Load:
     async def _send_steadily(self, rate: float) -> None:
         requests = itertools.product((True, True, False), self._service.list_urls())
         for has_key, url in itertools.cycle(requests):
-            if not self.is_paused:
+            if not self.is_paused and url.kind not in self.unready:
                 task = asyncio.create_task(self._send(url, has_key))
                 self._tasks.add(task)
                 task.add_done_callback(self._tasks.discard)
@@ -118,20 +127,34 @@ class Load:
         self.sent += 1
         first, began = self._settled, time.strftime("%H:%M:%S")
         response = await self._post(url, {"x-api-key": KEY} if has_key else {})
-        if not is_correct(response, url, has_key, self._states[first:]):
+        states = self._states[first:]
+        if response.pod and not url.tag:
+            response = self._check_share(response, states)
+        if not is_correct(response, url, has_key, states):
             steps = self._steps if first < len(self._states) - 1 else f"after {self._steps}"
             self.failures.append(Failure(self._service, began, steps, url, has_key, response))
+        return response
+
+    def _check_share(self, response: Response, states: Sequence[State]) -> Response:
+        """Turn a response into a failure if its version has answered too many recent requests."""
+        version = response.version
+        self._recent.append((version, max(state.get_limit(version) for state in states)))
+        limits = [limit for other, limit in self._recent if other == version]
+        if 100 * len(limits) / WINDOW > max(limits) + EXCESS:
+            return Response(0, f"far more than {max(limits)}% went to ", response.pod, version)
         return response
 
     async def _post(self, url: Url, key: Mapping[str, str]) -> Response:
         address = f"http://{manifests.LOAD_BALANCER}{url.prefix}{PATH}"
         headers = {"Host": url.host, **self._headers, **key}
+        headers |= {"Knative-Serving-Tag": url.tag} if url.tag else {}
         try:
             async with self._session.post(address, data=BODY, headers=headers) as response:
-                if "x-pod" not in response.headers:
+                is_relayed = url.kind == "graph" and response.status == 200
+                if not (is_relayed or "x-pod" in response.headers):
                     return Response(response.status, (await response.text())[:200])
                 echoed = await response.json()
-                if echoed["path"] != PATH:
+                if echoed["path"] != PATH and not is_relayed:
                     return Response(0, f"the model received {echoed['path']}", echoed["pod"])
                 return Response(response.status, "", echoed["pod"], echoed["version"])
         except (aiohttp.ClientError, TimeoutError) as error:
@@ -144,6 +167,6 @@ def summarize(failures: Sequence[Failure]) -> list[str]:
     for one in failures:
         client, response = "with the key" if one.has_key else "anonymous", one.response
         answer = f"{response.status} {response.text}{response.version}"
-        request = f"{one.url.host}{one.url.prefix}, {client}"
+        request = f"{one.url.kind} {one.url.host}{one.url.prefix}, {client}"
         groups.setdefault(f"{one.steps}: {request}: {answer}", []).append(one.time)
     return [f"{len(at)} from {min(at)} to {max(at)}: {text}" for text, at in groups.items()]

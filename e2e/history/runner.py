@@ -20,7 +20,7 @@ from e2e.bed.bed import Bed
 from e2e.history import steps
 from e2e.history.installations import Installation
 from e2e.history.load import RATE, TIMEOUT_SECONDS, Failure, Load
-from e2e.history.service import MODES, NAME, Service, Url
+from e2e.history.service import GRAPH, MODES, NAME, Service, Url
 from e2e.history.steps import FIRST, Change, State
 from e2e.load.loop import BackgroundLoop
 from e2e.mesh import scenarios
@@ -46,15 +46,17 @@ class History:
 
     @contextlib.contextmanager
     def serve(self, rate: float) -> Iterator[None]:
-        """Deploy the service, and send requests during the block. Afterward, delete it."""
+        """Deploy the service, send requests from Ready to the block's end, and then delete it."""
         self._service.installation.add_namespace(self._bed, self._namespace)
         manifests.apply(self._bed, self._service.build_prerequisites())
         self._preview(self._state)
         self._apply(self._state)
-        self._wait()
         with BackgroundLoop() as self._loop:
+            self._wait_until_ready(f"inferenceservice/{NAME}")
             self._loop.run(self.load.start(rate))
             try:
+                self._wait()
+                self.load.unready.clear()
                 yield
             finally:
                 self._loop.run(self.load.stop(), seconds=2 * TIMEOUT_SECONDS)
@@ -137,9 +139,12 @@ class History:
     def _wait(self) -> None:
         wait = f"wait -n {self._namespace} --timeout=4m"
         self._shell.run(f"ingressctl {wait} inferenceservice/{NAME} --for=rollout")
-        if self._state.has_domain:
-            mapping = f"domainmapping/{self._service.domain}"
-            self._shell.run(f"kubectl {wait} {mapping} --for=condition=Ready")
+        mappings = [f"domainmapping/{self._service.domain}"] if self._state.has_domain else []
+        self._wait_until_ready(f"inferencegraph/{GRAPH}", *mappings)
+
+    def _wait_until_ready(self, *objects: str) -> None:
+        flags = f"-n {self._namespace} --timeout=4m --for=condition=Ready"
+        self._shell.run(f"kubectl wait {' '.join(objects)} {flags}")
 
     def _preview(self, state: State) -> None:
         """Record the backends that `preview` predicts for each URL that changes."""
@@ -172,6 +177,8 @@ class History:
 
     def _compare_with_preview(self) -> None:
         for url in self._service.list_urls():
+            if url.kind in ("tag", "graph"):
+                continue  # the load checks which versions answer these
             predicted = self._predicted.get(url.host + url.prefix, {})
             if url.is_served(self._state):
                 self._compare_shares(url, predicted)

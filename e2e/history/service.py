@@ -13,20 +13,26 @@ from ingressctl.api.access import settings
 
 MODES = ("Standard", "Knative")
 NAME = "iris"
+GRAPH = "chain"
 KEY = "the-key-of-alice"
 
 
 class Url(NamedTuple):
-    """A public host and path prefix. `kind` tells what generates it."""
+    """A public host and path prefix, and a tag for its header. `kind` tells what generates it."""
 
     kind: str
     host: str
     prefix: str = ""
+    tag: str = ""
 
     def is_served(self, state: State) -> bool:
-        """Return whether it answers in a state. A mapped domain is public whatever its target."""
-        is_published = state.has_domain if self.kind == "domain" else not state.is_private
-        return is_published and not state.is_deleted
+        """Return whether it answers in a state. Only its own object makes a URL private."""
+        others = {"domain": state.has_domain, "graph": True}
+        return others.get(self.kind, not state.is_private) and not state.is_deleted
+
+    def needs_key(self, state: State) -> bool:
+        """Return whether it refuses anonymous requests. The graph has no keys of its own."""
+        return state.has_keys and self.kind != "graph"
 
 
 @dataclass(frozen=True, slots=True)
@@ -46,8 +52,11 @@ class Service:
         """Return every URL that it has in some state."""
         has_dots = self.mode == "Knative" and self.installation.has_login  # Knative's own template
         predictor = f"{NAME}-predictor{'.' if has_dots else '-'}{self.namespace}.example.com"
+        host = predictor.replace("-predictor", "")
         urls = [
-            Url("service", predictor.replace("-predictor", "")),
+            Url("service", host),
+            Url("tag", host, tag="prev" if self.mode == "Knative" else "stable"),
+            Url("graph", f"{GRAPH}-{self.namespace}.example.com"),
             Url("predictor", predictor),
             Url("domain", self.domain),
         ]
@@ -65,7 +74,7 @@ class Service:
         return [self._frame("v1", "Secret", "keys", stringData={"alice": KEY}), claim]
 
     def build(self, state: State) -> list[Object]:
-        """Return the InferenceService, and its DomainMapping if it has one."""
+        """Return the InferenceService, a graph that calls it, and its DomainMapping, if any."""
         version, kind = "serving.kserve.io/v1beta1", "InferenceService"
         obj = self._frame(version, kind, NAME, spec=self._build_spec(state))
         obj["metadata"]["annotations"] = {
@@ -80,7 +89,13 @@ class Service:
         mapping = self._frame(
             "serving.knative.dev/v1beta1", "DomainMapping", self.domain, spec=spec
         )
-        return [obj, mapping] if state.has_domain else [obj]
+        return [obj, self._build_graph(), *([mapping] if state.has_domain else [])]
+
+    def _build_graph(self) -> Object:
+        spec = {"nodes": {"root": {"routerType": "Sequence", "steps": [{"serviceName": NAME}]}}}
+        graph = self._frame("serving.kserve.io/v1alpha1", "InferenceGraph", GRAPH, spec=spec)
+        graph["metadata"]["annotations"] = {"serving.kserve.io/deploymentMode": "Standard"}
+        return graph
 
     def _build_spec(self, state: State) -> Object:
         stable, latest = _build_model(state.stable), _build_model(state.latest)

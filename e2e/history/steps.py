@@ -8,8 +8,12 @@ from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace
 from typing import NamedTuple
 
-STEPS = ("canary", "move", "promote", "keys", "domain", "visibility", "idle", "restart", "restore")
-"""`canary`, `keys`, `domain` and `visibility` add their feature if it is absent, or remove it."""
+_NEED_CANARY = ("move", "promote", "revert")
+STEPS = ("canary", *_NEED_CANARY, "keys", "domain", "visibility", "idle", "restart", "restore")
+"""`canary`, `keys`, `domain` and `visibility` add their feature if it is absent, or remove it.
+
+`revert` applies the models of the manifest before the canary.
+"""
 
 _LOW, _HIGH = 20, 80
 
@@ -26,10 +30,9 @@ class State:
     is_private: bool = False
     is_deleted: bool = False
 
-    @property
-    def versions(self) -> set[str]:
-        """The versions that get traffic."""
-        return {f"v{self.stable}", f"v{self.latest if self.percent else self.stable}"}
+    def get_limit(self, version: str) -> int:
+        """Return a version's largest share. The stable one takes over for an unready canary."""
+        return {f"v{self.latest}": self.percent, f"v{self.stable}": 100}.get(version, 0)
 
     @property
     def template(self) -> tuple[int, bool]:
@@ -38,7 +41,7 @@ class State:
 
     def allows(self, step: str) -> bool:
         """Return whether a step changes anything in this state."""
-        return bool(self.percent) or step not in ("move", "promote")
+        return bool(self.percent) or step not in _NEED_CANARY
 
     def after(self, step: str) -> State:
         """Return the state that a step leads to."""
@@ -47,6 +50,7 @@ class State:
             "canary": replace(self, percent=0) if self.percent else added,
             "move": replace(self, percent=_LOW + _HIGH - self.percent),
             "promote": replace(self, stable=self.latest, percent=0),
+            "revert": replace(self, latest=self.stable, percent=0),
             "keys": replace(self, has_keys=not self.has_keys),
             "domain": replace(self, has_domain=not self.has_domain),
             "visibility": replace(self, is_private=not self.is_private),
@@ -80,7 +84,8 @@ def shuffle(steps: Iterable[str], seed: int) -> list[str]:
 def cover_pairs(first: Sequence[str], seed: int) -> list[str]:
     """Return a sequence in which each of these steps is directly followed by each possible one."""
     rng, state, result = random.Random(seed), State(), list[str]()
-    missing = set(itertools.product(first, STEPS)) - {("promote", "move"), ("promote", "promote")}
+    missing = set(itertools.product(first, STEPS))
+    missing -= set(itertools.product(("promote", "revert"), _NEED_CANARY))
     while missing:
         for step in _find_shortest_extension(result[-1:], state, missing, rng):
             missing.discard((result[-1] if result else "", step))

@@ -119,3 +119,10 @@ def test_describe_does_not_call_a_service_ready_during_an_outage(api, ask, name,
     headline = ask("describe", "isvc/iris").out.splitlines()[0]
     assert headline.startswith(f"InferenceService team-a/iris may not be serving: the {name} (")
     assert "has no ready pod" in json.loads(ask("describe", "isvc/iris", "-ojson").out)["outage"]
+
+
+def test_a_permitted_kind_without_a_crd_is_no_error(api, ask):
+    """The cluster-wide list gets 403, and only the one in the team's namespace gets 404."""
+    api.has_reader_role = True
+    api.absent.add(("serving.kserve.io", "inferencegraphs"))
+    assert ask("describe", "isvc/iris").out.startswith("InferenceService team-a/iris is ready\n")

@@ -179,9 +179,14 @@ async def _list_kind(
                 return KindResult(absent=True)
             if error.status != FORBIDDEN:
                 raise
-            fallback = await _list_fallback(
-                reader, request, version, "" if namespace else default_namespace
-            )
+            try:
+                fallback = await _list_fallback(
+                    reader, request, version, "" if namespace else default_namespace
+                )
+            except ApiStatusError as fallback_error:
+                if fallback_error.status != NOT_FOUND:
+                    raise
+                return KindResult(absent=True)  # RBAC denies a request before its kind is looked up
             objects += fallback or ()
             fallback_namespace = default_namespace if fallback is not None else ""
             refused.append(AccessDenial(resource, namespace, error.message, fallback_namespace))

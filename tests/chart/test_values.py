@@ -14,6 +14,7 @@ import pytest
 import yaml
 
 from ingressctl import __version__
+from ingressctl.api.annotations.registry import INTERNAL_KEYS
 from ingressctl.core.settings import Part
 from ingressctl.reconcile.resources import rbac
 from tests.chart import files
@@ -141,3 +142,8 @@ def test_custom_resources_are_left_to_others() -> None:
     """Helm never upgrades the contents of crds/, and KServe may own these CRDs."""
     assert not (files.CHART / "crds").exists()
     assert "CustomResourceDefinition" not in TEMPLATES
+
+
+def test_check_knows_the_annotations_of_the_controllers_deployment() -> None:
+    text = (files.CHART / "templates" / "controller" / "deployment.yaml").read_text("utf-8")
+    assert set(re.findall(r"ingressctl\.dev/[a-z-]+", text)) <= INTERNAL_KEYS

@@ -260,6 +260,7 @@ INTERNAL_KEYS = frozenset(
     keys.PREFIX + name
     for name in (
         "claimed-by",
+        "components",
         "count-backends",
         "generation-offset",
         "graph-checksum",
@@ -275,6 +276,7 @@ INTERNAL_KEYS = frozenset(
         "route-status",
         "scale-reason",
         "second-hop",
+        "secret-namespaces",
         "served-routes",
         "start-timeout",
         "steered-weights",

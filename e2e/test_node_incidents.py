@@ -48,7 +48,7 @@ def build_model(name, namespace="team-a", annotations=(), canary=None, **env):
 
 def send(service="iris-team-a", address=manifests.LOAD_BALANCER, port=443):
     """Return the status of a request on a new connection, or 0 if there is none."""
-    host, context = f"{service}.{DOMAIN}", ssl.create_default_context()
+    host, context = f"{service}.{DOMAIN}", ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
     context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
     connection = http.client.HTTPSConnection(address, port, timeout=10, context=context)
     with contextlib.closing(connection), contextlib.suppress(OSError):

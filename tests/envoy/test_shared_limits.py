@@ -3,13 +3,17 @@
 import pytest
 
 from ingressctl.api.access import settings
+from ingressctl.api.refs import ref_of
 from ingressctl.core.access import policy
 from ingressctl.core.model import Access, RateLimit
+from ingressctl.core.snapshot import Snapshot
 from ingressctl.core.values import replace
+from ingressctl.providers.envoy import names
 from ingressctl.providers.envoy.options import GatewayOptions
 from ingressctl.proxy.local import bootstrap
 from tests.envoy.credentials import ALICE, BOB, HOLDER, KEYS, call, protect, put_secrets
 from tests.envoy.rig import Rig
+from tests.tls import Authority
 
 PODS = 3
 
@@ -68,3 +72,14 @@ async def test_a_proxy_without_a_local_cluster_applies_the_whole_limit(rig):
 def test_a_limit_is_described_as_it_is_written(text):
     parsed = settings.parse({settings.RATE_LIMIT: text})
     assert policy.describe(Access(HOLDER, limit=RateLimit(*parsed.limit))) == f"anonymous; {text}"
+
+
+async def test_the_https_listener_gets_the_filters_with_the_first_shared_limit():
+    secret = Authority().issue_secret("ns", "tls", "shared.org")
+    options = GatewayOptions(https_port=8443, certificates=(ref_of(secret),), max_replicas=PODS)
+    rig = Rig(options=options)
+    rig.book.configure(options, Snapshot.of([secret]))
+    route, key = limit("shared", 12, is_shared=True), (names.LISTENER, "public-https")
+    for routes in ((route,), ()):
+        listener = rig.book.update({route.owner.ref: routes})[key]
+        assert (names.SHARED_SERVICE_LIMIT_FILTER.encode() in listener) == bool(routes)

@@ -67,7 +67,8 @@ class ListenerSet:
 
     def build_updates(self) -> Iterator[Update]:
         """Yield the resources that may have changed since the last call."""
-        if self._is_stale:
+        was_stale = self._is_stale
+        if was_stale:
             self._is_stale, self._server_names = False, {}
             self._plain = dict(self._build_plain_listeners())
             yield from (((names.LISTENER, one.name), one) for one in self._plain.values())
@@ -83,6 +84,7 @@ class ListenerSet:
         selection = self.certificates.select_if_changed()
         if selection is not None:
             yield from self._update_secrets(selection)
+        if selection is not None or was_stale:  # an HTTPS listener copies the plain one's filters
             yield from self._update_https_listeners()
 
     def _get_https_port(self, listener: str) -> int:

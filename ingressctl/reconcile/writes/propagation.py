@@ -119,12 +119,28 @@ def should_delay_ready(
     if conditions.get_status(result.status or {}, kind) != "True":
         return False
     if conditions.get_status(obj.get("status") or {}, kind) == "True":
-        return result.served.is_forwarded and delay > 0 and _is_closing(obj, result)
+        is_closing = result.served.is_forwarded and _is_closing(obj, result)
+        return delay > 0 and (is_closing or _replaces_knative_host(obj, result, settings))
     probed = None if routed or result.served.is_forwarded else context.probed
     is_served = probed.follows if probed else None
     if is_served is None or result.ref in context.unacknowledged:
         return delay > 0
     return not is_served
+
+
+def _replaces_knative_host(obj: Raw, result: ReconcileResult, settings: Settings) -> bool:
+    """Return whether the URL of an owner with chosen gateways gets a new host at once.
+
+    In Knative mode, the old host is not kept, and Knative's Ready does not cover the new one.
+    """
+    if result.served.choice is None:
+        return False
+    statuses = (
+        get_mapping(obj, "status"),
+        keep_old_urls(result.status or {}, obj, result, settings),
+    )
+    old, new = (urlsplit(str(status.get("url") or "")).hostname for status in statuses)
+    return old != new
 
 
 def _is_closing(obj: Raw, result: ReconcileResult) -> bool:

@@ -176,7 +176,7 @@ def _build_outcome(
         if new_status is None and not errors
         else route_result.requeue_after,
         keep=route_result.keep,
-        ready_condition=_get_write_failure_condition(scope),
+        ready_condition=_get_write_failure_condition(scope, route_result),
     )
 
 
@@ -206,11 +206,11 @@ def _check_initial_scale(scope: GraphScope) -> tuple[Finding, ...]:
     )
 
 
-def _get_write_failure_condition(scope: GraphScope) -> str:
+def _get_write_failure_condition(scope: GraphScope, routing: GraphRoutingResult) -> str:
     """Return the condition to set to False if one of the objects cannot be written."""
     if not scope.reader.is_enabled(Switch.GRAPH_CONDITIONS):
         return "Ready"
-    return status.ROUTE if scope.is_standard else status.ROUTER
+    return status.ROUTE if scope.is_standard or routing.replaces_knative else status.ROUTER
 
 
 def _reconcile_blocked(
@@ -258,7 +258,7 @@ def _reconcile_blocked(
         status=None if _is_status_managed_elsewhere(scope) else new_status,
         events=status.build_events(scope.graph, new_status),
         findings=(*_build_target_findings(scope, problems), *_check_mode(scope)),
-        ready_condition=_get_write_failure_condition(scope),
+        ready_condition=_get_write_failure_condition(scope, route_result),
     )
 
 

@@ -8,7 +8,7 @@ from ingressctl.core.snapshot import Snapshot
 from ingressctl.plan.simulate import engine
 from tests.kingress.builders import NAMESPACE
 from tests.simulator.invariants import ViolationError
-from tests.simulator.manifests import PREREQUISITES, SERVICE, Call
+from tests.simulator.manifests import PREREQUISITES, SERVICE
 
 LONGEST_WAIT_SECONDS = 70
 """The second hop keeps a route for a minute, and an unused revision its pod for less."""
@@ -50,7 +50,8 @@ def _check_requests(desired, invariants):
             raise ViolationError("final", f"{call} is answered for a private service")
     if desired.is_private:
         return
-    shares = invariants.count_shares(Call(desired.format_host(f"{SERVICE.name}-predictor")))
+    host = desired.format_host(f"{SERVICE.name}-predictor")
+    shares = invariants.count_shares(next(one for one in desired.list_calls() if one.host == host))
     version = (desired.canary or desired.stable).version
     expected = {desired.max_percent if desired.canary else 100}
     if desired.mode == "Knative":  # the rolled-out revision may run the canary's version too
@@ -67,7 +68,7 @@ def _check_leftovers(cluster, desired):
     fresh = _simulate(Snapshot.of((*config, *PREREQUISITES, *manifests)), cluster, assume="ready")
     extra = _list_children(cluster.snapshot) - _list_children(fresh.snapshot)
     if desired.canary:
-        extra = {ref for ref in extra if not ref.name.startswith("prev-")}
+        extra = {ref for ref in extra if "prev" not in ref.name.split("-")}
     if extra and not desired.is_deleted:
         raise ViolationError("leftover", str(min(extra)))
 

@@ -45,7 +45,10 @@ class History:
 
     def run(self):
         """Return the cluster after the last step has settled. Raises ViolationError."""
-        cluster = Cluster(installations.BY_NAME[self.gateway], self.seed)
+        installation = installations.BY_NAME[self.gateway]
+        if any(step.name == steps.GATEWAYS for step in self.steps):
+            installation = replace(installation, has_choice=True)
+        cluster = Cluster(installation, self.seed)
         cluster.api.skew = Random(self.seed).choice((0, 0, 300, -300, 3, -3))
         with cluster:
             run = Run(cluster, self.first)

@@ -15,10 +15,12 @@ from tests.kingress.builders import build
 SETTLE_SECONDS = 5.0
 ACTIVATOR_ADDRESS = "10.0.1.1"
 ROUTER_IMAGE = "router"
+PUBLIC_GATEWAY, STAFF_GATEWAY = "gateways/public", "gateways/staff"
 
 _ENVOY = Ref(*SERVICE, "ingressctl", "ingressctl-gateway")
 _ENVOY_LOCAL = Ref(*SERVICE, "ingressctl", "ingressctl-gateway-internal")
 _PUBLIC, _LOCAL = Ref(*SERVICE, "gateways", "public"), Ref(*SERVICE, "gateways", "local")
+_STAFF = Ref(*SERVICE, "gateways", "staff")
 _CLASSES = {"istio": "istio", "gateway_api": "gateway-api", "envoy": "kourier"}
 
 
@@ -46,6 +48,8 @@ class Installation:
     changes: dict = field(default_factory=dict)
     """Replaces fields of `settings`."""
     more_providers: tuple[str, ...] = ()
+    has_choice: bool = False
+    """Whether there is a second public gateway for services to select."""
 
     def __str__(self):
         return self.name
@@ -67,17 +71,18 @@ class Installation:
 
     @cached_property
     def listeners(self):
-        """The public listener, the cluster-local one, and those of the second hop."""
+        """The public listener, the cluster-local one, the second hop's, and one to select."""
         if self.provider == "envoy":
             return (
                 Listener(_ENVOY, "10.0.0.1", "knative-serving/knative-ingress-gateway", True),
                 Listener(_ENVOY_LOCAL, "10.0.0.2", "knative-serving/knative-local-gateway", True),
             )
         return (
-            Listener(_PUBLIC, "10.0.0.1", "gateways/public"),
+            Listener(_PUBLIC, "10.0.0.1", PUBLIC_GATEWAY),
             Listener(_LOCAL, "10.0.0.2", "gateways/local"),
             Listener(_ENVOY, "10.0.0.3", "ingressctl/ingressctl-gateway", True),
             Listener(_ENVOY_LOCAL, "10.0.0.4", "ingressctl/ingressctl-gateway-internal", True),
+            *([Listener(_STAFF, "10.0.0.5", STAFF_GATEWAY)] if self.has_choice else []),
         )
 
     def build_objects(self):
@@ -106,6 +111,8 @@ class Installation:
         }
         if self.provider != "envoy":
             ingress["secondHop"] = f"{_ENVOY.namespace}/{_ENVOY.name}"
+        if self.has_choice:
+            ingress["ingressGateways"] = [PUBLIC_GATEWAY, STAFF_GATEWAY]
         if self.name == "envoy_gateway":
             ingress["gatewayImplementation"] = "envoy-gateway"
         router = {"image": ROUTER_IMAGE, "graphSource": "ConfigMap"}
@@ -119,12 +126,12 @@ class Installation:
     def _build_gateways(self):
         if self.provider == "envoy":
             return
+        build_gateway = _build_istio_gateway if self.provider == "istio" else _build_gateway
+        if self.has_choice:
+            yield build_gateway(self.listeners[-1])[0]
         config = {}
         for key, listener in zip(("external", "local"), self.listeners, strict=False):
-            if self.provider == "istio":
-                gateway, entry = _build_istio_gateway(listener)
-            else:
-                gateway, entry = _build_gateway(listener)
+            gateway, entry = build_gateway(listener)
             config[f"{key}-gateways"] = json.dumps([entry])
             yield gateway
         name = "config-istio" if self.provider == "istio" else "config-gateway"

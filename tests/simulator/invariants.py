@@ -9,6 +9,7 @@ from urllib.parse import urlsplit
 
 from ingressctl.api.refs import version_of
 from ingressctl.core.status import conditions
+from tests.simulator.installations import PUBLIC_GATEWAY, STAFF_GATEWAY
 from tests.simulator.manifests import GRAPH, MAPPING, MIN_REPLICAS, SERVICE, Call
 from tests.simulator.network import CLOSED_PORT
 
@@ -51,6 +52,8 @@ class Invariants:
         before, self._calls = set(self._calls), desired.list_calls()
         self._withdrawn |= before - set(self._calls)
         self._promised &= set(self._calls)
+        if desired.gateways != self._desired.gateways:
+            self._excuse_move(desired, before)
         self._must_stay_ready = self._is_weight_change(desired)
         if desired.ports != self._desired.ports and not self._is_idle():
             self._may_miss_port = True
@@ -58,6 +61,15 @@ class Invariants:
         self._desired = desired
         self._recent.append(desired)
         self._edited = dict.fromkeys((SERVICE, GRAPH, MAPPING), float("inf"))
+
+    def _excuse_move(self, desired, before):
+        """Allow for the requests that a change of gateways interrupts, as the manual says."""
+        # A URL names no gateway, so Ready does not wait for an added one.
+        self._withdrawn |= set(self._calls) - before
+        if not (desired.gateways and self._desired.gateways):
+            handed_over = desired.list_knative_calls()
+            self._withdrawn.update(handed_over)
+            self._promised.difference_update(handed_over)
 
     def finish_edit(self):
         """Record which versions of the objects have the edit."""
@@ -77,6 +89,7 @@ class Invariants:
             self._may_miss_port &= not self._is_idle()
             self._forget_idle_versions()
             self._check_capacity()
+            self._check_gateways()
         self.check()
 
     def check(self):
@@ -102,7 +115,9 @@ class Invariants:
         key = call, has_key
         if key not in self._answers:
             network = self._cluster.network
-            self._answers[key] = network.send(call.host, call.path, call.headers, has_key=has_key)
+            self._answers[key] = network.send(
+                call.host, call.path, call.headers, has_key=has_key, gateway=call.gateway
+            )
         return self._answers[key]
 
     def find_failure(self, call):
@@ -179,6 +194,16 @@ class Invariants:
                 size = pods.count_replicas(answers[0].deployment)
                 if size < MIN_REPLICAS:
                     raise ViolationError("capacity", f"{size} pod gets all of {call}")
+
+    def _check_gateways(self):
+        """A gateway that is not selected serves no host, even while pods are starting."""
+        desired = self._desired
+        others = {PUBLIC_GATEWAY, STAFF_GATEWAY} - set(desired.gateways)
+        for gateway in others if desired.gateways else ():
+            for call in (*desired.list_own_calls(), *desired.list_graph_calls()):
+                stray = call._replace(gateway=gateway)
+                if self.count_shares(stray):
+                    raise ViolationError("gateway", f"{stray} is answered")
 
     def _check_ready(self):
         """While an object is Ready, its URLs answer, and a protected one needs the key."""

@@ -10,12 +10,14 @@ from ingressctl.api.kserve.rollouts import PLAN_ANNOTATION
 from ingressctl.api.refs import Ref
 from tests.access import builders
 from tests.kingress.builders import NAMESPACE, build
+from tests.simulator.installations import PUBLIC_GATEWAY
 from tests.simulator.network import PREDICT
 from tests.simulator.pods import DEFAULT_PORT
 
 SERVICE = Ref("serving.kserve.io", "InferenceService", NAMESPACE, "m")
 GRAPH = Ref("serving.kserve.io", "InferenceGraph", NAMESPACE, "g")
 MAPPING = Ref("serving.knative.dev", "DomainMapping", NAMESPACE, "shop.example.org")
+GATEWAYS_ANNOTATION = "serving.kserve.io/ingress-gateways"
 MIN_REPLICAS = 2
 PLAN_WEIGHTS = (20, 60)
 
@@ -44,9 +46,11 @@ class Call(NamedTuple):
     headers: tuple[tuple[str, str], ...] = ()
     is_split: bool = True
     """Whether it is subject to the weights, unlike a request for a tag."""
+    gateway: str = PUBLIC_GATEWAY
 
     def __str__(self):
-        return " ".join((self.host + self.path, *(": ".join(header) for header in self.headers)))
+        headers = (": ".join(header) for header in self.headers)
+        return " ".join((self.host + self.path, *headers, f"at {self.gateway}"))
 
 
 @dataclass(frozen=True)
@@ -72,6 +76,8 @@ class Desired:
     is_private: bool = False
     is_deleted: bool = False
     domain: str = "example.com"
+    gateways: tuple[str, ...] = ()
+    """The gateways that the service and the graph select."""
 
     @property
     def max_percent(self):
@@ -85,7 +91,9 @@ class Desired:
     def build(self):
         """Return each object's manifest, or None if it must not exist."""
         target = ("serving.kserve.io/v1beta1", SERVICE.kind, SERVICE.name)
-        graph = builders.graph(GRAPH.name, {}, self.graph_mode, {"serviceName": SERVICE.name})
+        graph = builders.graph(
+            GRAPH.name, self._select_gateways(), self.graph_mode, {"serviceName": SERVICE.name}
+        )
         graph["spec"]["timeout"] = self.graph_timeout
         return {
             SERVICE: None if self.is_deleted else self._build_service(),
@@ -101,8 +109,18 @@ class Desired:
         if self.is_deleted:
             return []
         calls = [] if self.is_private else self.list_own_calls()
-        calls += [Call(self.format_host(GRAPH.name))] if self.graph_timeout else []
+        calls += self._send_to_gateways(self.list_graph_calls())
         return calls + ([Call(MAPPING.name)] if self.has_mapping else [])
+
+    def list_knative_calls(self):
+        """Return the requests that Knative's routes answer, unless gateways are selected."""
+        own = self.list_own_calls() if self.mode == "Knative" else []
+        graph = self.list_graph_calls() if self.graph_mode == "Knative" else []
+        main = self.format_host(SERVICE.name)
+        return [call for call in own if call.host != main] + self._send_to_gateways(graph)
+
+    def list_graph_calls(self):
+        return [Call(self.format_host(GRAPH.name))] if self.graph_timeout else []
 
     def list_own_calls(self):
         """Return the requests for the service's own hosts, whether or not they are public."""
@@ -115,7 +133,14 @@ class Desired:
         for tag in ("latest", "prev") if self.mode == "Knative" else ("blue",):
             calls.append(Call(host, headers=(("knative-serving-tag", tag),), is_split=False))
         hosts = (self.format_host(f"{tag}-m-predictor") for tag in self._list_tags())
-        return calls + [Call(name, is_split=False) for name in hosts]
+        return self._send_to_gateways(calls + [Call(name, is_split=False) for name in hosts])
+
+    def _send_to_gateways(self, calls):
+        names = self.gateways or (PUBLIC_GATEWAY,)
+        return [call._replace(gateway=name) for name in names for call in calls]
+
+    def _select_gateways(self):
+        return {GATEWAYS_ANNOTATION: ",".join(self.gateways)} if self.gateways else {}
 
     def _list_tags(self):
         if not self.has_tags:
@@ -125,7 +150,7 @@ class Desired:
         return ["latest"]
 
     def _build_service(self):
-        annotations = {MODE_ANNOTATION: self.mode}
+        annotations = {MODE_ANNOTATION: self.mode, **self._select_gateways()}
         annotations |= {TAG_ANNOTATION: "true"} if self.has_tags else {}
         annotations |= {API_KEYS: "keys"} if self.has_keys else {}
         if self.has_plan:

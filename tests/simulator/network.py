@@ -46,12 +46,13 @@ class Network:
         self._by_service = {listener.service: listener for listener in self._listeners}
         self._by_address = {listener.address: listener for listener in self._listeners}
 
-    def send(self, host, path=PREDICT, headers=(), *, has_key=True):
+    def send(self, host, path=PREDICT, headers=(), *, has_key=True, gateway=""):
         """Return the answers to a request. One for an in-cluster host comes from a pod."""
         message = _Message(host, path, dict(headers), has_key)
         if host.endswith(".svc.cluster.local"):
             return self._enter_service(parse_service(host, ""), 80, message)
-        return self._enter_gateway(self._listeners[0], message)
+        named = (listener for listener in self._listeners if listener.entry == gateway)
+        return self._enter_gateway(next(named, self._listeners[0]), message)
 
     async def send_probe(self, probe):
         """Answer one of Knative's probes, whose version the gateway's route puts in a header."""

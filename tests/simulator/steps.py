@@ -8,9 +8,11 @@ from functools import partial
 from random import Random
 from typing import NamedTuple
 
+from tests.simulator.installations import PUBLIC_GATEWAY, STAFF_GATEWAY
 from tests.simulator.manifests import Model
 from tests.simulator.pods import DEFAULT_PORT, NEVER
 
+GATEWAYS = "gateways"
 SETTLED = -1.0
 """The pause of a step that lasts until the cluster has settled."""
 
@@ -89,6 +91,12 @@ def _change_domain(desired, step, version):
     return replace(desired, domain=domain)
 
 
+def _select_gateways(desired, step, version):
+    choices = ((STAFF_GATEWAY,), (PUBLIC_GATEWAY, STAFF_GATEWAY), (), (PUBLIC_GATEWAY,))
+    others = [choice for choice in choices if choice != desired.gateways]
+    return replace(desired, gateways=others[step.number % len(others)])
+
+
 EDITS = {
     "canary": _add_canary,
     "plan": _add_plan,
@@ -106,6 +114,7 @@ EDITS = {
     "keys": partial(_toggle, "has_keys"),
     "visibility": partial(_toggle, "is_private"),
     "domain": _change_domain,
+    GATEWAYS: _select_gateways,
     "delete": partial(_toggle, "is_deleted"),
 }
 """Functions from the desired state, the step and a new version's name to the next state."""
@@ -124,6 +133,7 @@ _WEIGHTS = dict.fromkeys((*EDITS, *FAULTS), 2) | {
     "visibility": 1,
     "domain": 1,
     "delete": 0.5,
+    GATEWAYS: 0,  # it needs a provider with several gateways, so test_gateway_moves.py adds it
 }
 
 

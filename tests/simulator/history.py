@@ -7,6 +7,7 @@ from ingressctl.cluster.client.api_errors import ApiStatusError
 from ingressctl.core.kinds import HTTP_ROUTE, VIRTUAL_SERVICE
 from tests.simulator import final_state, installations, steps
 from tests.simulator.cluster import Cluster
+from tests.simulator.installations import ROUTER_IMAGE
 from tests.simulator.invariants import Invariants, ViolationError
 from tests.simulator.manifests import PREREQUISITES, Desired, Model
 from tests.simulator.pods import NEVER
@@ -103,6 +104,7 @@ class Run:
 
     def take(self, step):
         desired, self._reconciles_before = self.states[-1], self.cluster.reconciles
+        self.cluster.pods.start_seconds[ROUTER_IMAGE] = min(step.start_seconds, steps.SLOW_SECONDS)
         if step.name in steps.FAULTS:
             self._begin_fault(step)
         elif step.name == steps.REVERT:

@@ -15,6 +15,7 @@ from tests.simulator.pods import DEFAULT_PORT, NEVER
 GATEWAYS = "gateways"
 SETTLED = -1.0
 """The pause of a step that lasts until the cluster has settled."""
+SLOW_SECONDS = 20
 
 
 class Step(NamedTuple):
@@ -26,8 +27,8 @@ class Step(NamedTuple):
 
     @property
     def start_seconds(self):
-        """How long the pods take to start, if the step adds a version."""
-        return (0, 0, 20, 20, NEVER)[self.number % 5]
+        """How long a version that the step adds takes to start. Routers always start in the end."""
+        return (0, 0, SLOW_SECONDS, SLOW_SECONDS, NEVER)[self.number % 5]
 
     @property
     def percent(self):

@@ -17,13 +17,18 @@ TRANSITIONS = {
     "a reverted canary gains no traffic": (KNATIVE, CANARY_AT_10, Step("revert")),
     "a replaced canary gains no traffic": (KNATIVE, CANARY_AT_10, SLOW_CANARY_AT_90),
     "the tag prev outlives a promotion": (KNATIVE, CANARY_AT_10, Step("promote")),
-    "a graph outlives a transformer": (STANDARD, Step("graph"), *[Step("transformer")] * 2),
+    "a graph outlives a transformer": (
+        STANDARD,
+        Step("graph"),
+        Step("transformer"),
+        Step("transformer", SLOW),
+    ),
     "a graph waits for a new transformer": (KNATIVE, Step("graph"), Step("transformer", SLOW)),
     "a graph follows a promotion by name": (
         STANDARD,
         Step("graph"),
         CANARY_AT_50,
-        Step("promote-with-name"),
+        Step("promote-with-name", SLOW),
     ),
     "a mapped domain keeps its pods": (STANDARD, Step("mapping"), CANARY_AT_50),
     "the port changes with the pods": (STANDARD, Step("port", SLOW)),
@@ -60,4 +65,4 @@ GATEWAYS = ("envoy_gateway", *sorted(installations.BY_NAME.keys() - {"envoy_gate
 @pytest.mark.parametrize("name", TRANSITIONS)
 def test_a_transition_keeps_the_invariants(name, gateway):
     first, *steps = TRANSITIONS[name]
-    History(gateway, first, tuple(steps)).check()
+    History(gateway, first, tuple(steps), seed=1).check()

@@ -103,7 +103,8 @@ class Process(Controller):
         self.retrying = set()
         """The objects whose last reconcile failed."""
         self._cluster, self._is_alive = cluster, True
-        self._in_transit = defaultdict(deque)
+        self._in_transit, self._synced = defaultdict(deque), defaultdict(int)
+        self.cache._get_synced_version = lambda ref: self._synced[ref.group_kind]  # no informers
         self._reporter.report_internal_error = self._handle_bug
         for obj in cluster.api.objects.values():
             self.cache.put(_scan(obj))
@@ -131,6 +132,7 @@ class Process(Controller):
 
     def _deliver(self, events):
         ref, obj, is_deleted = events.popleft()
+        self._synced[ref.group_kind] = max(self._synced[ref.group_kind], int(version_of(obj)))
         if self._is_alive and is_deleted:
             self.cache.remove(ref, version_of(obj))
         elif self._is_alive:

@@ -14,7 +14,7 @@ from e2e import charts, terminal
 from e2e.addons import chart, manifests, monitoring
 from e2e.bed import poll
 from e2e.node import workloads
-from e2e.node.workloads import build_predictor, build_service
+from e2e.node.workloads import build_model, build_predictor, build_service
 from e2e.terminal import Terminal
 from tests.tls import Authority
 
@@ -38,9 +38,9 @@ def add_team(node, namespace):
     node.kubectl("create", "secret", "generic", "keys", "-n", namespace, f"--from-literal=a={KEY}")
 
 
-def build_model(name, namespace="team-a", annotations=(), canary=None, **env):
-    spec = {"predictor": build_predictor(**env)}
-    if canary is not None:
+def build_team_service(name, namespace="team-a", annotations=(), canary=None, **env):
+    spec = {"predictor": build_model(**env) if canary else build_predictor(**env)}
+    if canary:
         spec["canary"] = [{"trafficPercent": 20, "predictor": {"name": "next", **canary}}]
     annotations = {"ingressctl.dev/api-keys": "keys", **dict(annotations)}
     return build_service(name, spec, namespace=namespace, annotations=annotations)
@@ -96,14 +96,14 @@ def shell(node):
     flags = "-f templates/chart/values/production.yaml --set gateway.drain.delaySeconds=1"
     shell.run(f"{crds}\n{install} {flags}\n{wait}")
     manifests.expose(node, charts.NAMESPACE, "ingressctl-gateway")
-    workloads.apply_and_wait(node, build_model("iris"))
+    workloads.apply_and_wait(node, build_team_service("iris"))
     wait_for_status("iris-team-a", 200)
     return shell
 
 
 def test_three_pods_share_a_limit(node, shell):
     limit = {"ingressctl.dev/rate-limit": "60/hour shared"}
-    workloads.apply_and_wait(node, build_model("limited", annotations=limit))
+    workloads.apply_and_wait(node, build_team_service("limited", annotations=limit))
     pods = node.list_pods("-n", charts.NAMESPACE, "-l=app.kubernetes.io/component=gateway")
     addresses = [pod["status"]["podIP"] for pod in pods]
     statuses = Counter(send("limited-team-a", address, 8443) for address in addresses * 60)
@@ -117,7 +117,7 @@ def test_a_team_is_added_without_a_restart_and_its_deletion_stops_no_other(node,
     before = node.kubectl("get", "pods", *CONTROLLERS, "-o=name")
     add_team(node, "team-b")
     shell.run(f"{UPGRADE} --set 'gateway.secretNamespaces={{team-a,team-b}}'")
-    workloads.apply_and_wait(node, build_model("rose", "team-b"))
+    workloads.apply_and_wait(node, build_team_service("rose", "team-b"))
     wait_for_status("rose-team-b", 200)
     assert node.kubectl("get", "pods", *CONTROLLERS, "-o=name") == before
 
@@ -127,7 +127,9 @@ def test_a_team_is_added_without_a_restart_and_its_deletion_stops_no_other(node,
     with run_prometheus(node):
         assert wait_for_alert("NamespaceUnreadable")["exported_namespace"] == "team-b"
         assert (send(), send("rose-team-b")) == (200, 404)
-        workloads.apply_and_wait(node, build_model("iris", VERSION="v2"))  # needs the webhooks
+        workloads.apply_and_wait(
+            node, build_team_service("iris", VERSION="v2")
+        )  # needs the webhooks
         assert not list_alerts("critical")
     (finding,) = shell.check()
     assert "secrets in namespace team-b" in finding["message"]
@@ -137,7 +139,7 @@ def test_a_team_is_added_without_a_restart_and_its_deletion_stops_no_other(node,
 
 def test_a_canary_that_never_starts_is_a_warning(node, shell):
     with run_prometheus(node):
-        workloads.apply_and_wait(node, build_model("stuck", canary=build_predictor(CRASH="1")))
+        workloads.apply_and_wait(node, build_team_service("stuck", canary=build_model(CRASH="1")))
         wait_for_status("stuck-team-a", 200)
         alert = wait_for_alert("CanaryNotServing", "stuck-team-a")
         assert (alert["name"], alert["variant"], list_alerts("critical")) == ("stuck", "next", {})
@@ -147,7 +149,7 @@ def test_a_canary_that_never_starts_is_a_warning(node, shell):
 
 def test_a_service_with_a_canary_but_no_pods_is_critical(node, shell):
     with run_prometheus(node):
-        model = build_model("stuck", canary=build_predictor(CRASH="1"), CRASH="1")
+        model = build_team_service("stuck", canary=build_model(CRASH="1"), CRASH="1")
         manifests.apply(node, [model])
         shell.run("kubectl delete deployment -n team-a stuck-predictor")
         assert wait_for_alert("RouteNotReady")["route"] == "stuck"
@@ -158,7 +160,7 @@ def test_a_service_with_a_canary_but_no_pods_is_critical(node, shell):
 
 
 def test_a_model_that_answers_only_500_is_critical(node, shell):
-    workloads.apply_and_wait(node, build_model("broken", STATUS="500"))
+    workloads.apply_and_wait(node, build_team_service("broken", STATUS="500"))
     with run_prometheus(node):
         alert = wait_for_alert("RequestsFailing", "broken-team-a", "iris-team-a")
         assert (alert["name"], alert["severity"], send()) == ("broken", "critical", 200)

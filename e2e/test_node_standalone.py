@@ -14,8 +14,9 @@ import pytest
 from e2e import charts, terminal
 from e2e.addons import chart, manifests
 from e2e.bed import poll
-from e2e.node import bucket, sandbox, workloads
+from e2e.node import sandbox, workloads
 from e2e.node.node import OPEN_FILES
+from e2e.node.workloads import build_model
 from e2e.terminal import Terminal
 
 INSTANCES = '{"instances": [[6.8, 2.8, 4.8, 1.4]]}'
@@ -31,13 +32,6 @@ def shell(node):
     shell.run(terminal.read_commands("Standalone")[0])
     manifests.expose(node, charts.NAMESPACE, "ingressctl-gateway")
     return shell
-
-
-def build_model(**env):
-    """Return a predictor with a `model`, which canaries require, whose image is the echo model."""
-    (container,) = workloads.build_predictor(**env)["containers"]
-    del container["name"]
-    return {"model": {**container, "modelFormat": {"name": "sklearn"}, "storageUri": bucket.URI}}
 
 
 def list_processes(command):

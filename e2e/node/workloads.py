@@ -11,6 +11,7 @@ from typing import Any
 from e2e import charts
 from e2e.addons import chart, manifests
 from e2e.bed import poll
+from e2e.node import bucket
 from e2e.node.images import catalog
 from e2e.node.node import Node
 
@@ -26,6 +27,13 @@ def build_predictor(image: str = catalog.MODEL, **env: str) -> Object:
     variables = [{"name": name, "value": value} for name, value in env.items()]
     container = {"name": "kserve-container", "image": image, "env": variables}
     return {"containers": [{**container, "resources": _RESOURCES}]}
+
+
+def build_model(**env: str) -> Object:
+    """Return a predictor with a `model`, which canaries require, whose image is the echo model."""
+    (container,) = build_predictor(**env)["containers"]
+    del container["name"]
+    return {"model": {**container, "modelFormat": {"name": "sklearn"}, "storageUri": bucket.URI}}
 
 
 def build_service(name: str, spec: Object, **metadata: Any) -> Object:

@@ -11,7 +11,7 @@ from ingressctl.cli import xds_options
 from ingressctl.cluster.activator.revision_cache import RevisionCache
 from ingressctl.cluster.client.connection import KubeOptions
 from ingressctl.cluster.client.rest import RestClient
-from ingressctl.cluster.controller import manager
+from ingressctl.cluster.controller import manager, secret_watches
 from ingressctl.cluster.webhook.options import WebhookOptions
 from ingressctl.cluster.webhook.service import AdmissionService
 from ingressctl.core.status import conditions
@@ -106,7 +106,8 @@ async def test_a_new_leader_writes_although_it_cached_a_forbidden_namespace(serv
         assert {ref.namespace for ref in listener.routes} == {"team-a"}
 
 
-async def test_teams_come_and_go_without_a_restart(server, kubeconfig):
+async def test_teams_come_and_go_without_a_restart(server, kubeconfig, monkeypatch):
+    monkeypatch.setattr(secret_watches, "ROLE_DELAY_SECONDS", 0.1)
     flags = xds_options.XdsFlags(gateway_secret_namespaces_from="teams")
     given = replace(xds_options.apply_flags(envoy(), flags), timing=IMPATIENT)
     replica = Replica(given.settings)

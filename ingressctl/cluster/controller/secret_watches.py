@@ -19,6 +19,8 @@ LOG = logging.getLogger("ingressctl.run")
 
 KEY = "namespaces"
 POLL_SECONDS = 0.2
+ROLE_DELAY_SECONDS = 5.0
+"""The wait before an added namespace is listed. Helm writes the ConfigMap before the Role."""
 
 
 class SecretWatches:
@@ -75,9 +77,13 @@ class SecretWatches:
             informer.release_waiters()
             self._cache.unregister(informer)
             self._on_stop(informer)
+        delay = ROLE_DELAY_SECONDS if self.started.is_set() else 0.0
         for namespace in sorted(listed - self._running.keys()):
             informer = self._create_informer(namespace)
-            self._running[namespace] = (informer, group.create_task(informer.run(stop)))
+            self._running[namespace] = (
+                informer,
+                group.create_task(_run_later(informer, delay, stop)),
+            )
 
     def _needs_watch(self, namespace: str) -> bool:
         if dns.label_fault(namespace):
@@ -85,3 +91,8 @@ class SecretWatches:
             LOG.warning("ignoring an entry that is not a namespace name", extra={"keys": keys})
             return False
         return namespace not in self._watched
+
+
+async def _run_later(informer: Informer, delay: float, stop: asyncio.Event) -> None:
+    await asyncio.sleep(delay)
+    await informer.run(stop)

@@ -13,9 +13,9 @@ from ingressctl.core.finding_codes import codes
 from ingressctl.core.kinds import DEPLOYMENT, KNATIVE_SERVICE, SERVICE
 from ingressctl.core.results.outcome import Finding
 from ingressctl.sources.kserve.checks.context import KServeContext
+from ingressctl.sources.kserve.inferenceservice.status import revisions
 from ingressctl.sources.kserve.inferenceservice.workloads import (
     grace_periods,
-    knative_traffic,
     port_changes,
 )
 
@@ -118,8 +118,8 @@ def _check_revisions(
             continue
         spec = get_mapping(after.raw["spec"], component)
         percent = spec.get("canaryTrafficPercent")
-        percent = percent if isinstance(percent, int) else knative_traffic.FULL
-        is_raised = percent > knative_traffic.get_latest_percent(old)
+        percent = percent if isinstance(percent, int) else revisions.FULL
+        is_raised = percent > revisions.get_latest_percent(old)
         if is_raised and not workloads.has_desired_template(old, new):
             yield Finding.of(
                 codes.ABANDONED_REVISION_GAINS_TRAFFIC,

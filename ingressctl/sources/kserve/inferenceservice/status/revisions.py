@@ -9,6 +9,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from typing import Any
 
+from ingressctl.api.formats.mappings import list_items
 from ingressctl.api.refs import Raw
 from ingressctl.core.status import conditions
 
@@ -76,3 +77,11 @@ def _is_rollback(target: Raw, knative: Status, traffic: Iterable[Raw]) -> bool:
 
 def _is_ready(knative: Status) -> bool:
     return conditions.get_status(knative, "Ready") == "True"
+
+
+def get_latest_percent(knative_service: Raw) -> int:
+    """Return the share that a Knative Service's spec gives to the latest ready revision."""
+    traffic = list_items(knative_service.get("spec"), "traffic")
+    if not traffic:
+        return FULL
+    return sum(target.get("percent") or 0 for target in traffic if target.get("latestRevision"))

@@ -31,7 +31,6 @@ from ingressctl.sources.kserve.inferenceservice.status import (
 )
 from ingressctl.sources.kserve.inferenceservice.status.deployment_status import Readiness
 from ingressctl.sources.kserve.inferenceservice.workload import Workload
-from ingressctl.sources.kserve.inferenceservice.workloads import knative_traffic
 
 ROUTE_READY = {
     "predictor": "PredictorRouteReady",
@@ -187,8 +186,8 @@ def _is_split_wanted(
         return True
     if not scope.get_component_status(component).get("latestRolledoutRevision"):
         return True
-    if knative_traffic.get_latest_percent({"spec": status}) == revisions.FULL:
-        return knative_traffic.get_latest_percent(stored) == revisions.FULL
+    if revisions.get_latest_percent({"spec": status}) == revisions.FULL:
+        return revisions.get_latest_percent(stored) == revisions.FULL
     percent = dict(scope.service.components)[component].canaryTrafficPercent
     return percent is not None and percent < revisions.FULL
 

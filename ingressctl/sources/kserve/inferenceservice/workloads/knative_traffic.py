@@ -10,7 +10,7 @@ from collections.abc import Mapping
 from typing import Any
 
 from ingressctl.api import dns
-from ingressctl.api.formats.mappings import get_mapping, list_items
+from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.kserve.inferenceservices import PREVIOUS_TAG, TAG_ANNOTATION, InferenceService
 from ingressctl.api.refs import Raw
 from ingressctl.api.switches import Switch
@@ -21,8 +21,8 @@ from ingressctl.core.results.outcome import Finding
 from ingressctl.core.routing import knative_hosts
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.status import conditions
+from ingressctl.sources.kserve.inferenceservice.status.revisions import FULL, get_latest_percent
 
-FULL = 100
 LATEST = "latest"
 
 Target = dict[str, Any]
@@ -83,14 +83,6 @@ def _is_released(stored: Raw) -> bool:
     status = get_mapping(stored, "status")
     is_newest = status.get("latestReadyRevisionName") == status.get("latestCreatedRevisionName")
     return is_newest and bool(get_latest_percent(stored))
-
-
-def get_latest_percent(knative_service: Raw) -> int:
-    """Return the share that a Knative Service's spec gives to the latest ready revision."""
-    traffic = list_items(knative_service.get("spec"), "traffic")
-    if not traffic:
-        return FULL
-    return sum(target.get("percent") or 0 for target in traffic if target.get("latestRevision"))
 
 
 def drop_long_tags(

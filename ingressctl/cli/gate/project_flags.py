@@ -19,7 +19,7 @@ from ingressctl.cli import options
 from ingressctl.cli.exit_status import CommandError
 from ingressctl.cli.gate import project_file
 from ingressctl.cli.gate.project_file import NAME, Project
-from ingressctl.cli.inputs import git_base, git_repository
+from ingressctl.cli.inputs import command_context, git_base, git_repository
 from ingressctl.cli.inputs.git_repository import Commit
 from ingressctl.cli.inputs.repository import trees
 from ingressctl.cli.output.console import Printer
@@ -43,7 +43,7 @@ class Flags(Record):
 def apply(flags: Flags, invocation: typer.Context, printer: Printer) -> Flags:
     """Return the flags, with the project's in place of the defaults. Raises CommandError."""
     directory = _find_directory(flags)
-    current = _read_file(os.path.join(directory, NAME))
+    current = _read_file(os.path.join(directory, NAME), flags)
     has_input = bool(flags.input.filename or flags.input.kustomize)
     if not has_input:
         if _asks_for_cluster(flags) or not (current or _was_project(directory)):
@@ -52,7 +52,7 @@ def apply(flags: Flags, invocation: typer.Context, printer: Printer) -> Flags:
     against = flags.base.against
     project = current
     if against not in ("", "none", "cluster"):
-        project = _read_baseline(against, directory, printer)
+        project = _read_baseline(flags, directory, printer)
         if project is None and current and not has_input:
             project = _describe_controller(current)
         if current is not None and project != current:
@@ -113,19 +113,36 @@ def _choose_baseline(directory: str, printer: Printer) -> str:
     return git_base.PREFIX + ref
 
 
-def _read_file(path: str) -> Project | None:
+def _read_file(path: str, flags: Flags) -> Project | None:
     if not os.path.isfile(path):
         return None
     name = os.path.relpath(path)
     if os.path.islink(path):
         raise CommandError.of("is a symbolic link", "replace it with the file itself", name)
     with Path(path).open("rb") as stream:
-        return project_file.parse(stream.read(project_file.MAX_BYTES + 1), name)
+        return _parse(stream.read(project_file.MAX_BYTES + 1), name, flags)
 
 
-def _read_baseline(against: str, directory: str, printer: Printer) -> Project | None:
+def _parse(data: bytes, name: str, flags: Flags) -> Project:
+    """Also check the controller's flags, which would otherwise fail only after the merge."""
+    project = project_file.parse(data, name)
+    settings = {key.replace("-", "_"): value for key, value in project.controller.items()}
+    if settings.pop("templates", "") or flags.provider.templates:
+        settings.pop("provider", "")  # only the templates know their providers
+    try:
+        command_context.resolve_settings(
+            _fill(options.SimulationFlags(), settings), _fill(options.ProviderFlags(), settings)
+        )
+    except CommandError as error:
+        problem = error.problems[0]
+        raise CommandError.of(problem.cause, problem.remedy, f"{name}: controller") from None
+    return project
+
+
+def _read_baseline(flags: Flags, directory: str, printer: Printer) -> Project | None:
+    against = flags.base.against
     if not against.startswith(git_base.PREFIX):
-        return _read_file(os.path.join(against, NAME))
+        return _read_file(os.path.join(against, NAME), flags)
     if not trees.find_git_root(directory):
         return None  # reading the input reports it
     ref = against.removeprefix(git_base.PREFIX)
@@ -134,7 +151,7 @@ def _read_baseline(against: str, directory: str, printer: Printer) -> Project | 
     if entry is None or entry.type != "blob":
         return None
     try:
-        return project_file.parse(next(commit.read([entry]))[1], f"{ref}:{NAME}")
+        return _parse(next(commit.read([entry]))[1], f"{ref}:{NAME}", flags)
     except CommandError as error:  # the change that repairs it must be able to pass
         problem = error.problems[0]
         printer.warn(f"warning: {problem.where}: {problem.cause}; the file is not used")

@@ -37,6 +37,10 @@ class UnitIndex:
     broken: dict[UnitKey, list[Problem]] = field(default_factory=dict)
     failed: set[UnitKey] = field(default_factory=set)
     """The broken units whose build failed, rather than one of their objects."""
+    with_routes: set[UnitKey] = field(default_factory=set)
+    """The built units whose files may define or patch a route."""
+    skipped: dict[UnitKey, Problem] = field(default_factory=dict)
+    """The failed builds that show no sign of routes, and so are only a notice."""
     digests: dict[UnitKey, bytes] = field(default_factory=dict)
     """A hash of each unit's input."""
     deployed: set[UnitKey] = field(default_factory=set)
@@ -59,6 +63,8 @@ class UnitIndex:
         self.unbuilt |= other.unbuilt
         self.broken |= other.broken
         self.failed |= other.failed
+        self.with_routes |= other.with_routes
+        self.skipped |= other.skipped
         self.digests |= other.digests
         self.deployed |= other.deployed
         self.charts |= other.charts

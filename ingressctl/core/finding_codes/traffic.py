@@ -291,14 +291,14 @@ DEFINITIONS = (
         "warning",
         "URL stops answering",
         "{urls} will stop answering",
-        "see preview -o traffic; if this is intended, pass --ignore IC3501",
+        "see preview -o traffic; if this is intended, accept the change, or pass --ignore IC3501",
     ),
     FindingDefinition(
         codes.PRIVATE_SERVICE_BECOMES_PUBLIC,
         "warning",
         "private service becomes public",
         "{urls} will expose what was only reachable inside the cluster",
-        "see preview -o traffic; if this is intended, pass --ignore IC3502",
+        "see preview -o traffic; if this is intended, accept the change, or pass --ignore IC3502",
     ),
     FindingDefinition(
         codes.TRAFFIC_CHANGES_UNKNOWN,

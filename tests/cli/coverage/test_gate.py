@@ -119,6 +119,8 @@ def test_deleting_the_project_file_does_not_disable_the_check():
         ("roots: apps", ":1: roots: must be a list"),
         ("roots:\n- a\n- ../b", ":3: roots: '../b' is outside"),
         ("ignore: [IC0]", ":1: ignore: 'IC0' is not a known"),
+        ("controller: {provider: isito}", "controller: unknown provider 'isito'"),
+        ("controller: {write: rotes}", "controller: invalid --write value 'rotes'"),
         ("- a", ":1: must be a mapping"),
         ("a: [", "is not valid YAML"),
     ],
@@ -129,6 +131,16 @@ def test_a_broken_project_file_is_refused_but_can_be_repaired(text, message):
     assert (done.code, message in done.err) == (2, True), done.err
     write({PROJECT: ""})
     assert run("check").code == 0
+
+
+def test_a_model_that_is_gone_but_still_listed_breaks_the_build_and_cannot_be_accepted():
+    listed = {"resources": ["namespace.yaml", "oak.yaml"]}
+    namespace = {"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": "lab"}}
+    files = {"kustomization.yaml": listed, "namespace.yaml": namespace, "oak.yaml": ksvc()}
+    start({f"models/{name}": content for name, content in files.items()})
+    Path("models/oak.yaml").unlink()
+    done = run("check", *GATE)
+    assert (done.code, "oak.yaml, listed in models, is not in" in done.err) == (2, True), done.err
 
 
 def test_the_last_line_covers_all_environments_and_old_findings_are_counted():

@@ -210,6 +210,12 @@ class Repository:
             loaded.documents = [replace(item, is_undeployed=True) for item in loaded.documents]
         if chart := loaded.units.charts.get(unit.key):
             chart.documents = loaded.documents
+        if relevance.has_routing(unit.build):
+            loaded.units.with_routes.add(unit.key)
+        elif unit.key in loaded.units.skipped and baseline and unit.key in baseline.with_routes:
+            # The file that it now lacks had its routes. Nothing is deleted, because nothing builds.
+            loaded.problems = [loaded.units.skipped[unit.key]]
+            loaded.units.failed.add(unit.key)
         if not loaded.problems:
             return loaded
         loaded.units.broken[unit.key] = loaded.problems

@@ -71,6 +71,7 @@ class Renderer:
             else:
                 text = "skipped a kustomization without routes"
                 loaded.notices.append(Diagnostic(text, "", origin, detail=problem.cause))
+                loaded.units.skipped[unit.key] = problem
         if unit.substitution and unit.substitution.assumed:
             pairs = ", ".join(f"{key}={text}" for key, text in unit.substitution.assumed.items())
             text = f"the values of some variables are not in the repository; assuming {pairs}"

@@ -14,8 +14,7 @@ from tests.apiserver.threaded import ThreadedApiServer
 from tests.cli.cli_runner import run
 from tests.controller.steps import wait_until_ready
 from tests.controller.xds_listener import Listener, envoy
-from tests.unit.plan.installation.objects import controller, deployment
-from tests.unit.plan.installation.test_installation_checks import MODEL, RUNTIME
+from tests.unit.plan.installation.objects import MODEL, RUNTIME, controller, deployment
 
 OWN = {"inferenceservices", "inferencegraphs", "secrets", "services", "deployments", "configmaps"}
 SHARED = {

@@ -4,6 +4,26 @@ from __future__ import annotations
 
 from ingressctl.plan.installation import controllers
 
+MODEL = {
+    "apiVersion": "serving.kserve.io/v1beta1",
+    "kind": "InferenceService",
+    "metadata": {
+        "name": "iris",
+        "namespace": "team-a",
+        "annotations": {"serving.kserve.io/deploymentMode": "Standard"},
+    },
+    "spec": {"predictor": {"sklearn": {"storageUri": "s3://models/iris"}}},
+}
+RUNTIME = {
+    "apiVersion": "serving.kserve.io/v1alpha1",
+    "kind": "ClusterServingRuntime",
+    "metadata": {"name": "sklearn"},
+    "spec": {
+        "supportedModelFormats": [{"name": "sklearn", "autoSelect": True}],
+        "containers": [{"name": "kserve-container", "image": "sklearn:1"}],
+    },
+}
+
 
 def deployment(name, labels, *args, namespace="ingressctl", available=1):
     pod = {"serviceAccountName": name, "containers": [{"name": "main", "args": list(args)}]}

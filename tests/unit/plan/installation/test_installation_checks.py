@@ -21,31 +21,19 @@ from ingressctl.reconcile.resources import kinds, rbac
 from tests.apiserver.threaded import ThreadedApiServer
 from tests.cli.cli_runner import run
 from tests.unit.plan.checks.objects import config, gateway
-from tests.unit.plan.installation.objects import controller, deployment, service, webhook
+from tests.unit.plan.installation.objects import (
+    MODEL,
+    RUNTIME,
+    controller,
+    deployment,
+    service,
+    webhook,
+)
 
 PROVIDERS = plugins.load_providers()
 STANDALONE = ("--write=routes,workloads", "--providers=gateway_api", "--provider=gateway_api")
 
 
-MODEL = {
-    "apiVersion": "serving.kserve.io/v1beta1",
-    "kind": "InferenceService",
-    "metadata": {
-        "name": "iris",
-        "namespace": "team-a",
-        "annotations": {"serving.kserve.io/deploymentMode": "Standard"},
-    },
-    "spec": {"predictor": {"sklearn": {"storageUri": "s3://models/iris"}}},
-}
-RUNTIME = {
-    "apiVersion": "serving.kserve.io/v1alpha1",
-    "kind": "ClusterServingRuntime",
-    "metadata": {"name": "sklearn"},
-    "spec": {
-        "supportedModelFormats": [{"name": "sklearn", "autoSelect": True}],
-        "containers": [{"name": "kserve-container", "image": "sklearn:1"}],
-    },
-}
 KSERVE = deployment("manager", {"control-plane": "kserve-controller-manager"}, namespace="kserve")
 CONFIG = config(enableGatewayApi=True)
 CONFIG["data"]["deploy"] = '{"defaultDeploymentMode": "Standard"}'

@@ -27,7 +27,9 @@ def _list_outages(namespace: str, snapshot: Snapshot, *, uses_gateway: bool) -> 
             if uses_gateway and _is_down(gateway):
                 yield f"the gateway ({ref_of(gateway)}) has no ready pod, so requests fail"
         if _is_down(snapshot.get(controller.ref) or {}):
-            effect = "the gateway does not learn of new pods" if uses_gateway else "edits wait"
+            effect = "edits do not take effect"
+            if uses_gateway:
+                effect = "the gateway does not learn of new pods"
             yield (
                 f"the controller ({controller.ref}) has no ready pod, so the status is not "
                 f"updated and {effect}"

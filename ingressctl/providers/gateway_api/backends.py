@@ -126,6 +126,9 @@ def is_denied(source: Ref, target: Ref, reader: Reader) -> bool:
     """Return whether a ReferenceGrant is known to be missing, and not merely absent from files."""
     if may_refer(source, target, reader):
         return False
+    settings = reader.settings
+    if settings.listed and REFERENCE_GRANT not in settings.listed | settings.absent:
+        return reader.has_any(REFERENCE_GRANT, target.namespace)  # the user may not list them all
     return knows_grants(target.namespace, reader) or reader.exists(target)
 
 

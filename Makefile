@@ -110,7 +110,7 @@ soak: $(STAMP)
 	$(MAKE) --jobs=1 --keep-going $(SOAKS)
 
 soak-histories: $(STAMP)
-	INGRESSCTL_HISTORY_SEED=$(SOAK_SEED) $(BIN)/python -m pytest -n 2 --dist worksteal -m soak tests/simulator
+	INGRESSCTL_HISTORY_SEED=$(SOAK_SEED) $(BIN)/python -m pytest -n 2 --dist worksteal -m soak tests/simulator tests/properties
 
 soak-fuzz: $(STAMP)
 	INGRESSCTL_FUZZ=40000 $(BIN)/python -m pytest -n 2 --dist worksteal tests/fuzz tests/unit/api/formats/test_gjson.py

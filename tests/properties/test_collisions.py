@@ -40,6 +40,12 @@ TEN = tuple(
 Place = tuple[str, str]
 
 
+def select_seeds(count: int) -> list[object]:
+    """Return four seeds for `make test`, 16 more for `make test-slow`, and the rest as a soak."""
+    soak = (pytest.param(seed, marks=pytest.mark.soak) for seed in range(20, count))
+    return [*tiers.sample(range(20), 4), *soak]
+
+
 def base() -> list[Raw]:
     ingress = {
         "enableGatewayApi": True,
@@ -181,7 +187,7 @@ def test_four_at_the_same_time(times: str, start) -> None:
     assert {owner for _, owner in end} <= {(first, "iris"), (first, "iris-predictor")}
 
 
-@pytest.mark.parametrize("seed", tiers.sample(range(ORDERS), 5))
+@pytest.mark.parametrize("seed", select_seeds(ORDERS))
 def test_ten_in_any_order(seed: int, start) -> None:
     """Services are created and deleted between reconciles, and every stable state is checked."""
     choose = Random(f"ten {seed}")
@@ -222,7 +228,7 @@ def graph(place: Place) -> Raw:
     return _object("serving.kserve.io/v1alpha1", "InferenceGraph", *place, spec=spec)
 
 
-@pytest.mark.parametrize("seed", tiers.sample(range(ORDERS // 4), 4))
+@pytest.mark.parametrize("seed", select_seeds(ORDERS // 4))
 def test_graphs_and_services_want_the_same_hosts(seed: int, start) -> None:
     """A host has one owner of either kind, and all other claimants name it.
 

@@ -5,6 +5,9 @@ import random
 from collections import Counter
 from dataclasses import replace
 
+from ingressctl.api.refs import Ref
+from ingressctl.core import values
+from ingressctl.core.kinds import KNATIVE_INGRESS
 from ingressctl.core.model import HeaderMatch, Match, PathMatch, RewritePath
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Reader, Snapshot
@@ -44,8 +47,15 @@ def generate_change(rng):
         for routes, rules in ((before, old), (after, new)):
             entry = LOCAL if rng.random() < 0.15 else PUBLIC
             if rules:
-                routes.append(route(f"s{index}", group(host, *rules, entry=entry)))
+                routes.append(build_route(f"s{index}", group(host, *rules, entry=entry)))
     return before, after
+
+
+def build_route(name, hosts):
+    """No model owns it, because a model's host counts as lost even if a wildcard answers it."""
+    built = route(name, hosts)
+    ref = Ref(*KNATIVE_INGRESS, built.ref.namespace, name)
+    return values.replace(built, ref=ref, owner=built.owner._replace(ref=ref))
 
 
 def sample_request(rng):

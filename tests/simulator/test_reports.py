@@ -4,6 +4,7 @@ import json
 from dataclasses import replace
 
 import pytest
+import yaml
 
 from ingressctl.api.refs import Ref
 from ingressctl.cluster.client.api_errors import ApiStatusError
@@ -79,6 +80,18 @@ def test_replacing_pods_warns_of_a_short_grace_period(cluster, preview, fields, 
     assert "IC7291" not in preview(build(STANDARD, **fields, minReplicas=3))
     updated = build(replace(STANDARD, stable=Model("v2")), **fields)
     assert ("IC7291" in preview(updated)) == is_reported
+
+
+@pytest.mark.parametrize("write", ["routes", "routes,workloads"])
+@pytest.mark.parametrize(("version", "is_reported"), [("v1", False), ("v2", True)])
+def test_files_get_the_warning_only_if_the_pods_change(tmp_path, write, version, is_reported):
+    for name, model, replicas in (("old", "v1", 2), ("new", version, 3)):
+        manifest = build(replace(STANDARD, stable=Model(model)), timeout=300, minReplicas=replicas)
+        (tmp_path / name).mkdir()
+        (tmp_path / name / "all.yaml").write_text(yaml.safe_dump_all([*PREREQUISITES, manifest]))
+    command = ("check", "-f", tmp_path / "new", "--write", write, "--against")
+    assert ("IC7291" in run(*command, tmp_path / "old").out) == is_reported
+    assert "IC7291" not in run(*command, "none").out
 
 
 def test_a_pod_with_a_hook_gets_the_time_to_finish_a_request(cluster):

@@ -23,10 +23,10 @@ DENIED = {"IC1102", "IC1110", "IC1111", "IC1122", "IC1301", "IC1302", "IC2003", 
 DENIED |= {"IC8011"}
 NOT_DENIED = {
     "it depends on the routing settings, which can change later; the status reports it": (
-        "IC2001 IC2002 IC2502 IC2701 IC3201 IC4101 IC4160 IC4602 IC8102 IC8104"
+        "IC2001 IC2002 IC2502 IC2701 IC3201 IC4101 IC4160 IC4602 IC5006 IC5070 IC8102 IC8104"
     ),
     "it depends on Knative's settings, and Knative's rules refuse the generated Service": (
-        "IC3210 IC3608"
+        "IC2070 IC3210 IC3608"
     ),
     "it depends on other objects, which may be applied in any order": (
         "IC1304 IC2004 IC2101 IC2503 IC2505 IC3001 IC4201 IC4401 IC5001 IC5003 IC5101 IC8101"
@@ -34,6 +34,7 @@ NOT_DENIED = {
     "it is about routes, policies or gateways, which the webhook does not intercept": (
         "IC2201 IC2202 IC2203 IC2301 IC3302 IC3305 IC3328 IC3401 IC4604 IC5004 IC5005 IC5009 IC59*"
     ),
+    "it is about a file, not about an object": "IC1761",
     "it is about the installation, not about an object": ("IC1980 IC57*"),
     "it depends on the gateway, on tenant policies or on a Secret; the status reports it": (
         "IC8001 IC8002 IC8004 IC8005 IC8007 IC8012"

@@ -26,9 +26,10 @@ _NOT_IN_PODS = frozenset(
 
 def check(context: KServeContext) -> Iterator[Finding]:
     """Compare each service with its version before the change."""
+    previous = context.base.previous
     for service in context.services:
-        stored = context.base.get(service.ref)
-        if stored is None or stored is service.raw:
+        stored = None if previous is None else previous.get(service.ref)
+        if stored is None or stored is context.base.get(service.ref):
             continue
         try:
             before = InferenceService(stored)
@@ -50,7 +51,9 @@ def _check_grace_periods(
     before: InferenceService, after: InferenceService, context: KServeContext
 ) -> Iterator[Finding]:
     """Report each component whose replaced pods are killed before a request has timed out."""
-    new_specs = _list_pod_specs(after)
+    # The baseline may or may not have the webhook's defaults, so either form counts as unchanged.
+    written = InferenceService(context.base.get(after.ref) or after.raw)
+    new_specs = [_list_pod_specs(version) for version in (written, after)]
     reported: set[str] = set()
     for (component, name), spec in _list_pod_specs(before).items():
         own = get_mapping(before.raw["spec"], component)
@@ -61,7 +64,7 @@ def _check_grace_periods(
         if old and new and "workloads" in context.settings.write:
             is_replaced = not workloads.has_desired_template(old, new)
         else:
-            is_replaced = spec != new_specs.get((component, name))
+            is_replaced = all(spec != specs.get((component, name)) for specs in new_specs)
         pod = get_mapping(get_mapping((old or {}).get("spec"), "template"), "spec") or {
             **own,
             **spec,

@@ -225,17 +225,17 @@ def _plan(
         if apply.ref not in paused_refs and not apply.is_unsafe_create(context)
     ]
     routed = result.has_more_stages or _has_route_writes(result, applies)
-    prune_set = PruneSet(result, snapshot, settings, kinds)
+    prune_set = PruneSet(obj, result, snapshot, settings, kinds)
     get_delay = partial(propagation.compute_delay, obj, result, snapshot, context, now)
     pruned_routes = prune_set.select_routes(paused_refs, context, get_delay(routed=routed))
     delay = get_delay(routed=routed or bool(pruned_routes))
     traffic_pending = routed or delay or paused or result.errors or result.outcome.keep.names
     reader = Reader(snapshot, settings, providers=result.providers)
-    usage = Usage(obj, result, reader, kinds, context, is_propagating=delay > 0)
+    usage = prune_set.find_usage(context, delay)
     allowed = list(_substitute_interim(applies, result, usage, reader))
     if traffic_pending:
         allowed = list(scale_downs.defer(obj, allowed, settings))
-    deletes, waiting = prune_set.partition(pruned_routes, paused_refs, context, usage)
+    deletes, waiting = prune_set.partition(pruned_routes, paused_refs, context, delay)
     is_due = not (routed or propagation.is_within_settle_time(result, snapshot, context, now))
     reported = status_writes.adjust_for_propagation(
         obj, result, settings, context, delay, routed=routed, is_report_due=is_due

@@ -15,7 +15,7 @@ from ingressctl.api.switches import Switch
 from ingressctl.core.control_annotations import is_paused
 from ingressctl.core.route_format import get_format
 from ingressctl.core.settings import Settings
-from ingressctl.core.snapshot import Snapshot
+from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.core.status import conditions
 from ingressctl.core.store.dependencies import KindScope
 from ingressctl.core.values import Value
@@ -53,6 +53,7 @@ class PruneSet:
 
     def __init__(
         self,
+        obj: Raw,
         result: ReconcileResult,
         snapshot: Snapshot,
         settings: Settings,
@@ -67,9 +68,22 @@ class PruneSet:
             if sync_and_prune.is_routing(stale, kinds)
         }
         self._domain = settings.cluster_domain
+        self._owner, self._kinds = obj, kinds
+        self._reader = Reader(snapshot, settings, providers=result.providers)
         waits_for_gateway = settings.compat.is_enabled(Switch.WAIT_FOR_GATEWAY)
         route_status = conditions.get_status(result.status or {}, result.outcome.ready_condition)
         self._unserved = waits_for_gateway and route_status in ("False", "Unknown")
+
+    def find_usage(self, context: ApplyContext, propagation_delay: float) -> Usage:
+        """Return what tells which of the owner's backends are still in use."""
+        return Usage(
+            self._owner,
+            self._step,
+            self._reader,
+            self._kinds,
+            context,
+            is_propagating=propagation_delay > 0,
+        )
 
     def select_routes(
         self, paused: frozenset[Ref], context: ApplyContext, propagation_delay: float
@@ -96,9 +110,10 @@ class PruneSet:
         pruned_routes: frozenset[Ref],
         paused: frozenset[Ref],
         context: ApplyContext,
-        usage: Usage,
+        propagation_delay: float,
     ) -> tuple[tuple[Delete, ...], tuple[Ref, ...]]:
         """Return the deletions to run now, routes first, and the objects to delete later."""
+        usage = self.find_usage(context, propagation_delay)
         now = [Delete(ref, uid_of(self._objects[ref]), first=True) for ref in sorted(pruned_routes)]
         later: list[Ref] = []
         for ref, stored in {} if self.has_incomplete_input(context) else self._objects.items():

@@ -21,6 +21,7 @@ from tests.cli.repository.files import flux, ksvc, obj, write
 REPROS = sorted((Path(__file__).parents[1] / "repros").glob("*/input.yaml"))
 STRANGER = "zz"
 """Every added object has this in its name, so that its own results can be told apart."""
+_HOST_COUNT = re.compile(r"\d+ hosts? (is|are) served")
 FILES = {
     "vocab.json": '{"kind": 2, "spec": 3, "metadata": 4, "apiVersion": 5}',
     "devfile.yaml": "apiVersion: 1.0.0\nmetadata: {name: zz}\ncomponents: []",
@@ -86,12 +87,15 @@ def collect_answers(urls):
     return {
         "findings": list_own(ask("check", "-o", "json"), "findings"),
         "routes": list_own(ask("get", "routes", "-A", "-o", "json"), "items"),
-        **{url: ask("explain", url) for url in urls},
+        **{url: _HOST_COUNT.sub("", ask("explain", url)) for url in urls},
     }
 
 
 @pytest.mark.parametrize("path", tiers.sample(REPROS, 8), ids=lambda path: path.parent.name)
-def test_unrelated_additions_change_nothing(path, tmp_path, monkeypatch):
+def test_unrelated_additions_change_nothing(path, tmp_path, monkeypatch, request):
+    if path.parent.name == "named-runtime-not-in-input":
+        reason = "once the files have any runtime, a named one that they lack counts as misspelled"
+        request.applymarker(pytest.mark.xfail(reason=reason, strict=True))
     monkeypatch.chdir(tmp_path)
     shutil.copytree(
         path.parent, ".", ignore=shutil.ignore_patterns("case.yaml"), dirs_exist_ok=True

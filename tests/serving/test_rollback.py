@@ -52,7 +52,7 @@ async def test_promoting_a_canary_that_is_still_starting_does_not_revive_it(clus
         await roll_back(server)
         since = server.objects.version
         apply(server, build_service(3, 10))
-        await eventually("named", lambda: CANARY in str(server.get(KSERVICE, NAME)["spec"]))
+        await eventually("created", lambda: CANARY in str(server.get(KSERVICE, NAME)["status"]))
         server.patch(SERVICE, "iris", {"spec": {"predictor": {"canaryTrafficPercent": percent}}})
         await cluster.settle()
         cluster.starting = ""

@@ -11,6 +11,7 @@ import pytest
 
 from ingressctl.api.access import settings
 from ingressctl.api.knative import ingresses
+from ingressctl.api.knative.names import CONTOUR_PROBE_DOMAIN
 from ingressctl.api.refs import Ref, ref_of
 from ingressctl.core.status import conditions
 from tests import tiers
@@ -47,7 +48,9 @@ def run():
 
 
 def is_own_publication(host):
-    return host.startswith((f"{NAMESPACE}-", "rt.", "mapped."))
+    """Contour's probe host for a public Route stays here, because nothing answers its probes."""
+    is_probe = host.endswith(f".rt.{NAMESPACE}.{CONTOUR_PROBE_DOMAIN}")
+    return is_probe or host.startswith((f"{NAMESPACE}-", "rt.", "mapped."))
 
 
 @pytest.mark.parametrize(

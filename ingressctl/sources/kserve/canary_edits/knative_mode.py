@@ -12,10 +12,8 @@ from ingressctl.core.snapshot import Reader
 from ingressctl.core.source import canary_weights
 from ingressctl.core.source.canary_edits import CanaryError, Edit, Request
 from ingressctl.sources.kserve.canary_edits import overrides
-from ingressctl.sources.kserve.inferenceservice.workloads.knative_traffic import (
-    FULL,
-    LATEST,
-)
+from ingressctl.sources.kserve.inferenceservice.status.revisions import FULL
+from ingressctl.sources.kserve.inferenceservice.workloads.knative_traffic import LATEST
 
 _FIELD = "canaryTrafficPercent"
 

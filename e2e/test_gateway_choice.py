@@ -33,7 +33,7 @@ def staff(bed, pods, layer):
     is_istio = layer is installations.ISTIO
     namespace = istio_mesh.NAMESPACE if is_istio else envoy_gateway.NAMESPACE
     name = f"{namespace}/{STAFF}"
-    listed = json.dumps([f"{namespace}/ingressctl", name] if is_istio else [name])
+    listed = json.dumps([f"{namespace}/ingressctl-ingressctl", name] if is_istio else [name])
     replace(layer, flags=f"--set-json 'configuration.ingress.ingressGateways={listed}'").install(
         bed
     )

@@ -158,6 +158,10 @@ class Pods:
     def _become_ready(self, pods):
         self.starting.discard(pods)
         if pods in self._sets.get(pods.deployment, ()):
+            if not pods.program.calls:  # a router waits for its ConfigMap, which may come later
+                deployment = self._api.objects.get(pods.deployment)
+                if deployment and deployment["spec"]["template"] == pods.template:
+                    pods.program = self._read_program(deployment)
             pods.is_ready = True
             self._sync_deployment(pods.deployment)
 

@@ -1,1 +1,1 @@
-"""What `check` and `preview` need in a repository: the project file, and accepting a change."""
+"""The repository gate: its project file, acceptance tokens and results."""

@@ -126,7 +126,7 @@ def _read_file(path: str, flags: Flags) -> Project | None:
 def _parse(data: bytes, name: str, flags: Flags) -> Project:
     """Also check the controller's flags, which would otherwise fail only after the merge."""
     project = project_file.parse(data, name)
-    settings = {key.replace("-", "_"): value for key, value in project.controller.items()}
+    settings = _to_flag_fields(project)
     if settings.pop("templates", "") or flags.provider.templates:
         settings.pop("provider", "")  # only the templates know their providers
     try:
@@ -171,7 +171,7 @@ def _describe_controller(project: Project) -> Project:
 
 
 def _merge(flags: Flags, project: Project, directory: str, invocation: typer.Context) -> Flags:
-    settings = {key.replace("-", "_"): value for key, value in project.controller.items()}
+    settings = _to_flag_fields(project)
     if templates := settings.get("templates"):
         settings["templates"] = os.path.relpath(os.path.join(directory, templates))
     settings = {key: value for key, value in settings.items() if not _is_given(key, invocation)}
@@ -185,6 +185,11 @@ def _merge(flags: Flags, project: Project, directory: str, invocation: typer.Con
         exit=replace(flags.exit, ignore=[*flags.exit.ignore, *project.ignore]),
         standing=project.ignore,
     )
+
+
+def _to_flag_fields(project: Project) -> dict[str, Any]:
+    """Return the controller's settings under the field names of the flag groups."""
+    return {key.replace("-", "_"): value for key, value in project.controller.items()}
 
 
 def _fill(group: G, settings: dict[str, Any]) -> G:

@@ -27,7 +27,7 @@ _API_VERSION = re.compile(rb"""^apiVersion:|"apiVersion"\s*:""", re.MULTILINE)
 
 
 class ReadSettings(Record):
-    """How a repository is read."""
+    """The options for reading a repository."""
 
     enable_helm: bool = False
     """Whether charts may be downloaded."""

@@ -76,16 +76,37 @@ nav:
       - operations/mass-change-guard.md
       - operations/backup.md
   - Reference:
-      - reference/cli.md
-      - reference/configuration.md
-      - reference/metrics.md
-      - reference/rbac.md
-      - reference/findings.md
-      - reference/switches.md
-      - reference/repositories.md
-      - reference/limits.md
-      - reference/kubeconfig.md
-      - reference/compatibility.md
+      - Commands:
+          - reference/cli.md
+          - reference/findings.md
+          - reference/repositories.md
+          - reference/knative-commands.md
+          - reference/kubeconfig.md
+      - Models:
+          - reference/conditions.md
+      - Gateways:
+          - reference/built-in-gateway.md
+          - reference/gateways.md
+          - reference/route-updates.md
+          - reference/ingress-classes.md
+          - reference/provider-api.md
+      - Knative:
+          - reference/knative-serving.md
+          - reference/autoscaling.md
+          - reference/activator.md
+      - Installation:
+          - reference/configuration.md
+          - reference/chart.md
+          - reference/controller.md
+          - reference/admission.md
+          - reference/isolation.md
+          - reference/restore.md
+          - reference/metrics.md
+          - reference/rbac.md
+          - reference/limits.md
+      - Compatibility:
+          - reference/compatibility.md
+          - reference/switches.md
   - Development:
       - development/architecture.md
       - development/benchmarks.md

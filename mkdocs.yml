@@ -79,10 +79,20 @@ nav:
       - Commands:
           - reference/cli.md
           - reference/findings.md
+          - reference/preview.md
+          - reference/pull-request-gate.md
           - reference/repositories.md
+          - reference/canary-command.md
           - reference/knative-commands.md
           - reference/kubeconfig.md
       - Models:
+          - reference/canaries.md
+          - reference/rollouts.md
+          - reference/authentication.md
+          - reference/model-host.md
+          - reference/llm-services.md
+          - reference/inferencegraph.md
+          - reference/model-pods.md
           - reference/conditions.md
       - Gateways:
           - reference/built-in-gateway.md

@@ -21,6 +21,7 @@ from benchmarks import commands
 from ingressctl.cli import main as cli
 from ingressctl.cli.output import preview_format
 from ingressctl.plan.traffic import report
+from ingressctl.plan.traffic.checks import harms
 from tests import builders
 
 
@@ -50,7 +51,7 @@ def run_preview(folder):
         return call
 
     report.build_report = timed(report.build_report)
-    report.iter_findings = timed(report.iter_findings, list)
+    harms.iter_findings = timed(harms.iter_findings, list)
     preview_format.format_human = timed(preview_format.format_human, list)
     with (
         open(os.devnull, "w") as sink,

@@ -1,4 +1,4 @@
-"""Rules for the layout of the tests."""
+"""Rules for the layout of the source and the tests."""
 
 import re
 from pathlib import Path
@@ -24,3 +24,13 @@ def test_each_folder_of_unit_tests_is_named_after_a_package():
     unit = ROOT / "tests" / "unit"
     folders = {path.parent.relative_to(unit) for path in unit.rglob("test_*.py")}
     assert [folder for folder in folders if not (ROOT / "ingressctl" / folder).is_dir()] == []
+
+
+def test_tracing_and_comparing_create_findings_only_in_their_checks_packages():
+    found = [
+        str(path.relative_to(ROOT))
+        for package in ("explain", "traffic")
+        for path in (ROOT / "ingressctl" / "plan" / package).glob("*.py")
+        if "Finding.of(" in path.read_text()
+    ]
+    assert found == []

@@ -26,7 +26,7 @@ from e2e.load.loop import BackgroundLoop
 from e2e.mesh import scenarios
 from e2e.terminal import Terminal
 from ingressctl.api.knative.names import build_revision_name
-from ingressctl.plan.traffic.traced_urls import ANY_HOST
+from ingressctl.plan.traffic.checks.traced_urls import ANY_HOST
 
 SAMPLES = 100
 TOLERANCE = 20

@@ -129,10 +129,10 @@ def _has_unknown_routes(snapshot: Snapshot, context: CommandContext, service: Ra
 
 
 def _is_picker_rule(context: CommandContext, rule: Raw, snapshot: Snapshot) -> bool:
-    from ingressctl.plan.explain.pools import checks
+    from ingressctl.plan.explain.checks.pools import pool_checks
 
     reader = Reader(snapshot, context.settings, providers=context.providers)
-    return checks.is_picker_rule(rule, reader)
+    return pool_checks.is_picker_rule(rule, reader)
 
 
 def _is_live(context: CommandContext) -> bool:

@@ -13,7 +13,9 @@ from ingressctl.core.results.outcome import Finding
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Snapshot
 from ingressctl.plan import doc_tables
-from ingressctl.plan.checks import backends, gateways, runner
+from ingressctl.plan.checks import runner
+from ingressctl.plan.checks.infrastructure import gateways
+from ingressctl.plan.checks.routes import backends
 from ingressctl.plan.simulate.engine import Simulation
 from ingressctl.reconcile import registry
 from ingressctl.sources.kserve.checks import gateway_settings, renames

@@ -18,7 +18,7 @@ from ingressctl.core.status import conditions, route_record, stored_routes
 from ingressctl.core.table import Request
 from ingressctl.plan.routing import proxy_routes
 from ingressctl.plan.simulate import engine
-from ingressctl.plan.traffic import url_traces
+from ingressctl.plan.traffic.checks import url_traces
 from ingressctl.reconcile.admission import decisions
 from tests.access import builders
 from tests.access.builders import KEYS, NAMESPACE, NOW

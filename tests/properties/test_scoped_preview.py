@@ -15,7 +15,8 @@ import yaml
 from ingressctl.plan.explain.tracer import Tracer
 from ingressctl.plan.manifests.overlay import BaseSimulation
 from ingressctl.plan.simulate import engine
-from ingressctl.plan.traffic import bystanders, url_traces
+from ingressctl.plan.traffic import bystanders
+from ingressctl.plan.traffic.checks import url_traces
 from tests import builders, tiers
 from tests.cli.cli_runner import run
 from tests.cli.conftest import alone  # noqa: F401

@@ -26,7 +26,8 @@ from ingressctl.plan.describe import cluster_state
 from ingressctl.plan.installation import controllers
 from ingressctl.plan.preview import builder
 from ingressctl.plan.simulate import dry_run, engine, rollout
-from ingressctl.plan.traffic import report, url_traces
+from ingressctl.plan.traffic import report
+from ingressctl.plan.traffic.checks import harms, url_traces
 from ingressctl.reconcile.resources import kinds
 
 
@@ -227,7 +228,7 @@ def _check_traffic(
     return (
         *runner.check_deletions(context.overlay.deleted, preview.simulation, settings),
         *traffic.failures,
-        *report.iter_findings(traffic.changes),
+        *harms.iter_findings(traffic.changes),
         *unchecked.find(
             context,
             preview.simulation.snapshot,

@@ -30,18 +30,18 @@ from ingressctl.core.table import Request, Table
 from ingressctl.dataplane.http.interfaces import Target
 from ingressctl.dataplane.router.simulator import SimulatedGraph, SimulationResult, Stub
 from ingressctl.plan.explain import (
-    certificate_checks,
     graph_resolver,
-    graph_steps,
+    model_headers,
     model_requests,
     no_route_hints,
     tracer,
 )
+from ingressctl.plan.explain.checks import certificate_checks
 from ingressctl.plan.explain.model import walk as walk_hops
-from ingressctl.plan.explain.pools import model_headers
 from ingressctl.plan.routing import cluster_dns, effective_state, knative_ingresses, proxy_routes
 from ingressctl.plan.routing.host_tables import HostTables
 from ingressctl.plan.simulate import dry_run
+from ingressctl.plan.traffic.checks import graph_steps
 
 _TOKEN = re.compile(r"[-!#$%&'*+.^_`|~0-9A-Za-z]+")
 """A valid method or header name (RFC 9110, section 5.6.2)."""

@@ -23,7 +23,8 @@ from ingressctl.core.results.outcome import Finding
 from ingressctl.plan.checks import finding_report, mode_settings
 from ingressctl.plan.preview import builder, redaction
 from ingressctl.plan.preview.builder import Preview
-from ingressctl.plan.traffic import report, url_traces
+from ingressctl.plan.traffic import report
+from ingressctl.plan.traffic.checks import harms, url_traces
 
 OutputFormat = Literal[
     "diff", "human", "summary", "yaml", "json", "github", "traffic", "traffic-json", "html"
@@ -190,7 +191,7 @@ def _collect_findings(
         *mode_settings.find(result.overlay, result.simulation, context.settings),
         *url_traces.find_failures(result.simulation, context.settings, result.findings, shown),
         *traffic.failures,
-        *report.iter_findings(traffic.changes),
+        *harms.iter_findings(traffic.changes),
         *unchecked.find(
             context,
             result.simulation.snapshot,

@@ -20,7 +20,7 @@ from ingressctl.core.source.installation import (
     get_service_ref,
 )
 from ingressctl.core.source.permissions import SERVING
-from ingressctl.plan.checks.installation import can_block_models
+from ingressctl.plan.checks.infrastructure.installation import can_block_models
 from ingressctl.plan.installation import access, controllers
 from ingressctl.reconcile.resources import kinds
 

@@ -17,7 +17,7 @@ from ingressctl.core.kinds import KNATIVE_INGRESS, SECRET
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Snapshot
 from ingressctl.core.source.checks import get_spec
-from ingressctl.plan.checks import tls_listeners
+from ingressctl.plan.checks.infrastructure import tls_listeners
 from ingressctl.reconcile.resources import kinds
 from ingressctl.sources import registry
 

@@ -8,7 +8,7 @@ from ingressctl.core.finding_codes import codes
 from ingressctl.core.results.outcome import Finding
 from ingressctl.plan.checks import finding_report
 from ingressctl.plan.preview.builder import Preview
-from ingressctl.plan.traffic import url_traces
+from ingressctl.plan.traffic.checks import url_traces
 from ingressctl.plan.traffic.report import TrafficReport
 
 UNCHECKED = "some changes were not checked"

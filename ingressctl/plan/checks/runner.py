@@ -15,21 +15,21 @@ from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.core.source.checks import Check, CheckContext
 from ingressctl.core.source.installation import Installation
-from ingressctl.plan.checks import (
+from ingressctl.plan.checks import finding_report, inputs, knative_rejections
+from ingressctl.plan.checks.infrastructure import (
     activator,
-    backend_refs,
-    backends,
     certificates,
-    cross_namespace,
-    external_names,
-    finding_report,
     gateway_features,
     gateways,
-    ingress_protocols,
-    inputs,
     installation,
-    knative_rejections,
     listeners,
+)
+from ingressctl.plan.checks.routes import (
+    backend_refs,
+    backends,
+    cross_namespace,
+    external_names,
+    ingress_protocols,
     literal_paths,
     shadowing,
     unknown_routes,

@@ -26,7 +26,8 @@ from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.core.status import route_record, route_status
 from ingressctl.core.table import Table
-from ingressctl.plan.checks import activator, runner, unreadable
+from ingressctl.plan.checks import runner, unreadable
+from ingressctl.plan.checks.infrastructure import activator
 from ingressctl.plan.describe import (
     installation_outages,
     load_failures,

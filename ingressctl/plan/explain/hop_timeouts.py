@@ -2,21 +2,16 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator
-from itertools import pairwise
-
 from ingressctl.api.formats.durations import parse_seconds
 from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.knative import serving_config
 from ingressctl.api.knative.admission import defaulting
 from ingressctl.api.kserve.configmaps import ConfigError
 from ingressctl.api.refs import Raw, Ref, controller_ref
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.kinds import KNATIVE_REVISION, KNATIVE_SERVICE
 from ingressctl.core.kingress.adapter import read_config
 from ingressctl.core.model import Service, WeightedBackend
 from ingressctl.core.provider import get_traits
-from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.checks import get_spec
 from ingressctl.core.table import TableRule
@@ -71,28 +66,6 @@ def _load_defaults(reader: Reader) -> serving_config.Defaults:
         return serving_config.parse_defaults(read_config(serving_config.DEFAULTS, reader))
     except ConfigError:
         return serving_config.parse_defaults({})
-
-
-def check_order(leaf: Leaf) -> Iterator[Finding]:
-    """Report hops that time out sooner than the next hop."""
-    known = [limit for limit in leaf.timeouts if limit.seconds is not None]
-    rule = next((attempt for attempt in leaf.attempts), None)
-    for earlier, later in pairwise(known):
-        assert earlier.seconds is not None
-        assert later.seconds is not None
-        if earlier.seconds < later.seconds and rule is not None:
-            yield Finding.of(
-                codes.EARLIER_TIMEOUT_SHORTER,
-                *_list_route_refs(leaf),
-                tight=earlier.where,
-                limit=earlier.text,
-                patient=later.where,
-                longer=later.text,
-            )
-
-
-def _list_route_refs(leaf: Leaf) -> Iterable[Ref]:
-    return (a.answer.rule.source for a in leaf.attempts if hasattr(a.answer, "rule"))
 
 
 def find_shortest(leaf: Leaf) -> HopTimeout | None:

@@ -16,7 +16,6 @@ from ingressctl.api.inference_pools import Pool
 from ingressctl.api.refs import Ref
 from ingressctl.core import values
 from ingressctl.core.finding_codes import codes
-from ingressctl.core.kinds import SERVICE
 from ingressctl.core.model import Access, Service, WeightedBackend
 from ingressctl.core.provider import Provider
 from ingressctl.core.results.outcome import Finding
@@ -27,21 +26,20 @@ from ingressctl.plan.checks import missing_services
 from ingressctl.plan.explain import (
     authentication,
     backend_roles,
-    dead_ends,
     gateway_selection,
     hop_timeouts,
     no_route_hints,
-    path_checks,
+    pool_members,
     uncertainty,
 )
+from ingressctl.plan.explain.checks import path_checks, unreachable_backends
+from ingressctl.plan.explain.checks.outages import Outages
+from ingressctl.plan.explain.checks.pools import pool_checks
 from ingressctl.plan.explain.formats import as_json, render_text
 from ingressctl.plan.explain.gateway_selection import IsRelated, UnknownEntry
 from ingressctl.plan.explain.model import Attempt, Branch, Explanation
-from ingressctl.plan.explain.outages import Outages
-from ingressctl.plan.explain.pools import checks as pool_checks
-from ingressctl.plan.explain.pools import members
 from ingressctl.plan.explain.walker import Edge, Step, Walker
-from ingressctl.plan.routing import activator_path, cluster_dns, connection_ends, gateway_topology
+from ingressctl.plan.routing import activator_path, cluster_dns, gateway_topology
 from ingressctl.plan.routing.host_tables import HostTables, relevant
 from ingressctl.reconcile import registry
 
@@ -164,16 +162,10 @@ class _Trace:
         if edge.location:
             return replace(branch, status=hop.rule.status, reason=f"Location: {edge.location}")
         if refusal := edge.refusal:
-            finding = Finding.of(
-                codes.BACKEND_NOT_IN_INPUT, source, backend=refusal.reason, status=refusal.status
-            )
-            self.record([] if split.subset else [finding])  # the table reports subsets
+            self.record(unreachable_backends.check_refusal(edge, source))
             return replace(branch, status=refusal.status, reason=refusal.reason)
         if edge.is_loop:
-            loop = Finding.of(
-                codes.ROUTING_LOOP, source, entry=sent.entry, host=sent.host, rule=hop.rule.name
-            )
-            self.record([loop])
+            self.record([unreachable_backends.report_loop(edge, hop.rule)])
             return replace(
                 branch, status=missing_services.UNAVAILABLE_STATUS, reason="routing loop"
             )
@@ -202,12 +194,8 @@ class _Trace:
     def _describe_backend(self, branch: Branch, source: Ref) -> Branch:
         """Check that the final backend exists and add its revision timeout."""
         reader, target = self._reader, branch.split.target
-        if problem := _describe_missing_backend(branch.split, reader):
-            status = missing_services.UNAVAILABLE_STATUS
-            self.record(
-                [Finding.of(codes.BACKEND_NOT_IN_INPUT, source, backend=problem, status=status)]
-            )
-        if pool := members.find(target, reader):
+        self.record(unreachable_backends.check_presence(branch.split, source, reader))
+        if pool := pool_members.find(target, reader):
             return self._describe_pool(branch, pool, source)
         if not isinstance(target, Service):
             return branch
@@ -225,27 +213,7 @@ class _Trace:
         if any(one.code == codes.POOL_SELECTS_NO_PODS and not one.is_minor for one in found):
             status = missing_services.UNAVAILABLE_STATUS
             return replace(branch, status=status, reason="the pool has no pods")
-        return replace(branch, reason=members.describe(pool, self._reader))
-
-
-def _describe_missing_backend(split: WeightedBackend, reader: Reader) -> str:
-    """Return a message if the Service or port is missing from a known namespace."""
-    target = split.target
-    if not isinstance(target, Service) or split.role in ("revision", "tag"):
-        return ""
-    if text := missing_services.describe_if_missing(
-        target.namespace, target.name, reader.snapshot, port=split.port, settings=reader.settings
-    ):
-        return text
-    ref = Ref(*SERVICE, target.namespace, target.name)
-    if text := dead_ends.describe_absent_component(ref, reader):
-        return f"{ref} does not exist, because {text}"
-    stored = reader.get(ref) or {}
-    ports = (stored.get("spec") or {}).get("ports") or ()
-    known = {port.get("port") for port in ports}
-    if not known or not split.port or split.port in known or connection_ends.is_headless(stored):
-        return ""
-    return f"port {split.port} of Service {target.namespace}/{target.name} is not in the input"
+        return replace(branch, reason=pool_members.describe(pool, self._reader))
 
 
 def backend_name(split: WeightedBackend, reader: Reader) -> str:

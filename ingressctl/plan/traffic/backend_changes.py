@@ -6,18 +6,15 @@ or separates from its pods or its port, is known to be broken.
 
 from __future__ import annotations
 
-from collections.abc import Iterator
 from dataclasses import replace
 
 from ingressctl.api.inference_pools import Pool
 from ingressctl.api.refs import Raw, Ref, controller_of, is_alias, labels_of, ref_of
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.kinds import KNATIVE_SERVICE, NAMESPACE, NETWORK_POLICY, SERVICE
 from ingressctl.core.model import Service, Target, WeightedBackend
-from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader
 from ingressctl.plan.checks import knative_services
-from ingressctl.plan.explain.pools import members
+from ingressctl.plan.explain import pool_members
 from ingressctl.plan.manifests.values import get_list, get_mapping
 from ingressctl.plan.routing import connection_ends, pod_templates
 
@@ -29,7 +26,8 @@ class BackendChanges:
         self._before, self._after = before, after
         self._is_changed: dict[Service, bool] = {}
         self._pools: dict[Target, tuple[str, str]] = {}
-        self._unknown: dict[Ref, str] = {}
+        self.unknown: dict[Ref, str] = {}
+        """Why each changed backend, among those asked about, may or may not answer."""
         has_policies = any(one.has_any(NETWORK_POLICY) for one in (before, after))
         self.affects_policies = has_policies and _read_selected(before) != _read_selected(after)
         """Whether NetworkPolicies may admit other connections than before."""
@@ -67,9 +65,7 @@ class BackendChanges:
         if selector != pod_templates.get_selector(old) and not (
             controller_of(new) or _has_pods(new, self._after)
         ):
-            self._unknown[ref] = (
-                "its selector changes, and the input lacks the pods that it selects"
-            )
+            self.unknown[ref] = "its selector changes, and the input lacks the pods that it selects"
         return ""
 
     def describe_move(self, split: WeightedBackend) -> str:
@@ -79,11 +75,11 @@ class BackendChanges:
     def _compare_pool(self, target: Target) -> tuple[str, str]:
         """Return why a pool stops answering, and where it leads now."""
         if target not in self._pools:
-            old, new = (members.find(target, one) for one in (self._before, self._after))
+            old, new = (pool_members.find(target, one) for one in (self._before, self._after))
             is_moved = old and new and replace(old, fails_open=new.fails_open, ref=new.ref) != new
             self._pools[target] = (
                 self._find_pool_loss(old, new) if old else "",
-                members.describe(new, self._after) if new and is_moved else "",
+                pool_members.describe(new, self._after) if new and is_moved else "",
             )
         return self._pools[target]
 
@@ -92,16 +88,11 @@ class BackendChanges:
         if new is None:
             return f"{old.ref} is deleted"
         if pod_templates.can_evaluate(new.selector) and (
-            members.list_servers(old, before) and not members.list_servers(new, after)
+            pool_members.list_servers(old, before) and not pool_members.list_servers(new, after)
         ):
             return f"{new.ref} selects no pods"
         is_deleted = new.picker and before.exists(new.picker) and not after.exists(new.picker)
         return f"{new.picker} is deleted" if is_deleted and not new.fails_open else ""
-
-    def iter_unknown(self) -> Iterator[Finding]:
-        """Report the changed backends, among those asked about, that may or may not answer."""
-        for ref, reason in self._unknown.items():
-            yield Finding.of(codes.TRAFFIC_CHANGES_UNKNOWN, ref, text=reason)
 
     def _has_lost_pods(self, old: Raw, new: Raw) -> bool:
         if controller_of(new) or is_alias(new):

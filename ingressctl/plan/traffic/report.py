@@ -1,39 +1,29 @@
-"""Build the traffic report of a preview, group equal changes and derive findings."""
+"""Build the traffic report of a preview, and group equal changes."""
 
 from __future__ import annotations
 
-from collections.abc import Container, Iterable, Iterator, Mapping
+from collections.abc import Container, Iterable, Mapping
 from dataclasses import replace
 from datetime import datetime
 from typing import get_args
 
-from ingressctl.api.kserve import inferenceservices
 from ingressctl.api.records import Record
 from ingressctl.api.refs import Ref, ref_of
 from ingressctl.core import values
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.kinds import SERVICE
 from ingressctl.core.provider import Provider
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Reader
-from ingressctl.core.source.checks import get_spec
 from ingressctl.plan.manifests import overlay
 from ingressctl.plan.preview.builder import Preview
 from ingressctl.plan.routing import proxy_routes
 from ingressctl.plan.simulate.engine import Simulation
 from ingressctl.plan.traffic import bystanders, comparison, restarts, service_urls, snapshots
 from ingressctl.plan.traffic.backend_changes import BackendChanges
+from ingressctl.plan.traffic.checks import unknown_changes
 from ingressctl.plan.traffic.model import ChangeKind, TrafficChange
-from ingressctl.plan.traffic.routing_state import RoutingState, iter_services
-
-FINDING_CODES: Mapping[ChangeKind, str] = {
-    "lost": codes.URL_STOPS_ANSWERING,
-    "public": codes.PRIVATE_SERVICE_BECOMES_PUBLIC,
-    "unprotected": codes.URL_LOSES_ITS_AUTHENTICATION,
-}
-MAX_SEPARATE_FINDINGS = 5
-"""Above this many owners, their findings share one message and are printed once."""
+from ingressctl.plan.traffic.routing_state import RoutingState
 
 
 class TrafficReport(Record):
@@ -102,12 +92,8 @@ def build_report(
     kept = (item for item in changes if item.owner not in failed and not _is_unsure(item, unknown))
     started = {ref[2:]: ref for ref in preview.simulation.started}
     annotated = (_add_waits(item, started) for item in kept) if started else kept
-    failures = (
-        *_report_unknown_changes(previous, state),
-        *backends.iter_unknown(),
-        *_report_doubts(previous, state),
-    )
-    return TrafficReport(tuple(annotated), previous, state, tuple(dict.fromkeys(failures)))
+    failures = unknown_changes.check(previous, state, backends)
+    return TrafficReport(tuple(annotated), previous, state, failures)
 
 
 def _add_waits(change: TrafficChange, started: Mapping[tuple[str, str], Ref]) -> TrafficChange:
@@ -129,43 +115,6 @@ def _add_waits(change: TrafficChange, started: Mapping[tuple[str, str], Ref]) ->
 def _is_unsure(change: TrafficChange, unknown: Container[Ref]) -> bool:
     """Return whether a URL may only appear lost because its route can no longer be read."""
     return change.kind == "lost" and bool(change.before and change.before.rule.source in unknown)
-
-
-def _report_unknown_changes(before: RoutingState, after: RoutingState) -> tuple[Finding, ...]:
-    """Report the changed objects whose routes are not fully known, before or afterward."""
-    tables = (*before.tables, *after.tables)
-    reasons = {item.source: item.reason for table in tables for item in table.unknown}
-    return tuple(
-        Finding.of(codes.TRAFFIC_CHANGES_UNKNOWN, ref, text=reason)
-        for ref, reason in reasons.items()
-        if get_spec(before.reader.snapshot.get(ref) or {})
-        != get_spec(after.reader.snapshot.get(ref) or {})
-    )
-
-
-def _report_doubts(before: RoutingState, after: RoutingState) -> Iterator[Finding]:
-    """Report the NetworkPolicies that may start to block requests to an existing backend.
-
-    Few policies admit every client in the cluster, so that only counts for a model without a route.
-    """
-    routed = {
-        after.find_owner(ref)
-        for hosts in (after.hosts.values() if after.doubts else ())
-        for host in hosts
-        for rule in host.rules
-        if any(map(after.is_public, host.entries or ("",)))
-        for ref in (rule.source, *iter_services(rule.splits))
-    }
-    for key, outage in after.doubts.items():
-        if outage.is_any_client and after.find_owner(outage.service) in routed:
-            continue
-        policies, snapshot = outage.finding.refs, before.reader.snapshot
-        is_edited = any(
-            get_spec(snapshot.get(ref) or {}) != get_spec(after.reader.snapshot.get(ref) or {})
-            for ref in policies
-        )
-        if is_edited or (key not in before.doubts and snapshot.get(outage.service)):
-            yield Finding.of(codes.TRAFFIC_CHANGES_UNKNOWN, policies[0], text=outage.reason)
 
 
 def group_changes(changes: Iterable[TrafficChange]) -> list[ChangeGroup]:
@@ -195,30 +144,3 @@ def _generalize(change: TrafficChange) -> str:
     for end in ":.":
         text = text.replace(f".{change.owner.namespace}{end}", f".NAMESPACE{end}")
     return text[1:]
-
-
-def iter_findings(changes: tuple[TrafficChange, ...]) -> Iterator[Finding]:
-    """Yield one finding per owner that loses URLs, and one per owner that becomes public."""
-    for kind, code in FINDING_CODES.items():
-        by_owner: dict[Ref, dict[str, None]] = {}
-        harmed = {one.owner for one in changes if one.kind == kind and not _ends_canary(one)}
-        for change in sorted(changes, key=_is_redirect):  # a redirect's match is hard to read
-            if change.kind == kind:
-                url = f"{change.subject} ({change.detail})" if change.detail else change.subject
-                by_owner.setdefault(change.owner, {})[url] = None
-        for owner, (first, *rest) in by_owner.items():
-            urls = f"{first} and {len(rest)} more" if rest else first
-            if len(by_owner) > MAX_SEPARATE_FINDINGS:
-                urls = f"URLs of {len(by_owner)} objects"
-            yield Finding.of(code, owner, urls=urls).lower_if(owner not in harmed)
-
-
-def _is_redirect(change: TrafficChange) -> bool:
-    return bool(change.before and change.before.rule.status)
-
-
-def _ends_canary(change: TrafficChange) -> bool:
-    """Return whether the change only removes the tag that every promotion removes."""
-    is_service = change.owner.group_kind == inferenceservices.KIND
-    prefix = f"{inferenceservices.PREVIOUS_TAG}-{change.owner.name}-"
-    return change.kind == "lost" and is_service and change.host.startswith(prefix)

@@ -16,10 +16,11 @@ from ingressctl.core.model import Redirect, Service, SetHeaders, WeightedBackend
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.table import Hop, NoRoute, Request, Table, TableRule, VirtualHost
 from ingressctl.plan.describe import route_rows
-from ingressctl.plan.explain import authorization, partial_protection, uncertainty
-from ingressctl.plan.explain.outages import Outage, Outages
+from ingressctl.plan.explain import uncertainty
+from ingressctl.plan.explain.checks import authorization
+from ingressctl.plan.explain.checks.outages import Outage, Outages
 from ingressctl.plan.explain.walker import Edge, Step, Walker
-from ingressctl.plan.routing import gateway_topology
+from ingressctl.plan.routing import gateway_topology, security_policies
 from ingressctl.plan.traffic.backend_changes import BackendChanges
 from ingressctl.plan.traffic.model import Destination, Shares
 from ingressctl.plan.traffic.path_index import PathIndex
@@ -173,9 +174,7 @@ class RoutingState:
             (request.port,) if request.port else (),
         )
         entry, reader = request.entry, self.reader
-        if route and (
-            found := partial_protection.find_security_policy(route, rule.name, entry, ports, reader)
-        ):
+        if route and (found := security_policies.find(route, rule.name, entry, ports, reader)):
             return found
         if not (entry and self.is_public(entry) and reader.has_any(AUTHORIZATION_POLICY)):
             return None

@@ -20,7 +20,7 @@ from ingressctl.plan import route_diff
 from ingressctl.plan.describe import route_rows
 from ingressctl.plan.describe.route_rows import is_knative_probe
 from ingressctl.plan.describe.tag_routes import TagRoute
-from ingressctl.plan.traffic import report
+from ingressctl.plan.traffic.checks import harms
 from ingressctl.plan.traffic.model import TrafficChange
 from ingressctl.plan.traffic.routing_state import RoutingState, format_backend, format_response
 
@@ -152,7 +152,7 @@ def _annotate(
         by_owner.setdefault(owner, []).append(row)
     changed: dict[tuple[str, Ref], set[tuple[str, bool]]] = {}
     for change in changes:
-        key = (report.FINDING_CODES.get(change.kind, ""), change.owner)
+        key = (harms.FINDING_CODES.get(change.kind, ""), change.owner)
         changed.setdefault(key, set()).add((change.host, change.is_public))
     for finding in filter(definitions.is_warning_or_error, findings):
         text = f"{finding.code}: {definitions.format_message(finding)}"

@@ -12,7 +12,7 @@ from ingressctl.core.results.outcome import Finding
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.core.table import Request
-from ingressctl.plan.explain import authorization
+from ingressctl.plan.explain.checks import authorization
 
 ENTRY = "kubeflow/kubeflow-gateway"
 GATEWAY = {

@@ -6,7 +6,7 @@ from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Snapshot
 from ingressctl.plan.checks import runner
 from ingressctl.plan.simulate import engine
-from ingressctl.plan.traffic import url_traces
+from ingressctl.plan.traffic.checks import url_traces
 from tests.unit.plan.checks import objects
 from tests.unit.providers.gateway_api.public_gateway import gateway
 from tests.unit.sources.kserve.inferencegraph.builders import BOTH, NOW, config

@@ -16,7 +16,7 @@ from ingressctl.core.values import replace
 from ingressctl.plan.explain.model import Leaf, iter_leaves
 from ingressctl.plan.explain.tracer import Tracer
 from ingressctl.plan.manifests.values import get_mapping, get_text
-from ingressctl.plan.traffic.traced_urls import TracedUrl
+from ingressctl.plan.traffic.checks.traced_urls import TracedUrl
 from ingressctl.sources import registry
 
 FindModel = Callable[[Leaf], Raw | None]

@@ -16,12 +16,12 @@ from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.checks import get_spec
 from ingressctl.core.table import Hop, NoRoute, Table
 from ingressctl.plan.checks import knative_services
-from ingressctl.plan.explain import (
+from ingressctl.plan.explain.checks import (
     authorization,
     backend_checks,
-    hop_timeouts,
     mesh_path,
     proxy_extensions,
+    timeout_order,
 )
 from ingressctl.plan.explain.model import Attempt, Leaf, iter_leaves, walk
 from ingressctl.plan.routing import cluster_dns
@@ -51,7 +51,7 @@ def check_path(attempt: Attempt, topology: GatewayTopology) -> Iterator[Finding]
         yield from _check_retries(hop, topology.reader)
         yield from backend_checks.check(hop, topology)
     for leaf in iter_leaves(attempt):
-        yield from hop_timeouts.check_order(leaf)
+        yield from timeout_order.check(leaf)
         if leaf.share and _has_mesh_policies(topology.reader):
             yield from _check_backend_policies(leaf, topology)
 

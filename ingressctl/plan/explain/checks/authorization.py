@@ -17,7 +17,7 @@ from ingressctl.core.kinds import AUTHORIZATION_POLICY, GATEWAY
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.table import Request
-from ingressctl.plan.explain.policy_rules import (
+from ingressctl.plan.explain.checks.policy_rules import (
     HEADER_KEY,
     PROBE_PATHS,
     RequestAttributes,

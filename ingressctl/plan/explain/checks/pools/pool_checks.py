@@ -9,7 +9,7 @@ from ingressctl.api.refs import Raw, Ref
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.checks import CheckContext
-from ingressctl.plan.explain.pools import (
+from ingressctl.plan.explain.checks.pools import (
     gateway_support,
     istio_checks,
     picker_checks,

@@ -34,8 +34,8 @@ from ingressctl.core.routing import knative_hosts
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.checks import CheckContext, get_spec
 from ingressctl.core.table import host_matches
-from ingressctl.plan.checks import tls_listeners
-from ingressctl.plan.checks.tls_listeners import TlsListener
+from ingressctl.plan.checks.infrastructure import tls_listeners
+from ingressctl.plan.checks.infrastructure.tls_listeners import TlsListener
 
 CERT_MANAGER_CERTIFICATE: Kind = ("cert-manager.io", "Certificate")
 

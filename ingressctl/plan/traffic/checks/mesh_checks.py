@@ -13,7 +13,7 @@ from ingressctl.core.results.outcome import Finding
 from ingressctl.core.second_hop import hop_usage
 from ingressctl.core.source import route_tables
 from ingressctl.core.source.checks import CheckContext, get_spec
-from ingressctl.plan.explain import authorization, mesh_path
+from ingressctl.plan.explain.checks import authorization, mesh_path
 from ingressctl.plan.installation import controllers
 from ingressctl.providers.istio import gateways, mesh
 

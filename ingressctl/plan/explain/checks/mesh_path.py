@@ -21,7 +21,7 @@ from ingressctl.core.second_hop import envoy_hop
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.checks import get_spec
 from ingressctl.plan.checks import knative_services
-from ingressctl.plan.explain import authorization
+from ingressctl.plan.explain.checks import authorization
 from ingressctl.plan.installation import controllers
 from ingressctl.providers.istio import mesh
 from ingressctl.providers.istio.mesh import Pods

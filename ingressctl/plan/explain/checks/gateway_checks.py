@@ -16,7 +16,7 @@ from ingressctl.core.kinds import DEPLOYMENT, ISTIO_GATEWAY, SERVICE
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.checks import get_spec
-from ingressctl.plan.explain import service_checks
+from ingressctl.plan.explain.checks import service_checks
 from ingressctl.plan.routing import cluster_dns, pod_templates
 from ingressctl.plan.routing.gateway_topology import GatewayTopology
 from ingressctl.plan.routing.pod_templates import get_selector

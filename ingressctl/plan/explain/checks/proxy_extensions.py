@@ -11,7 +11,7 @@ from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.checks import get_spec
 from ingressctl.core.table import Request
-from ingressctl.plan.explain import authorization
+from ingressctl.plan.explain.checks import authorization
 from ingressctl.providers.istio.workloads import Workload
 
 KINDS = (REQUEST_AUTHENTICATION, ENVOY_FILTER, WASM_PLUGIN)

@@ -28,25 +28,24 @@ from ingressctl.core.table import Hop, NoRoute, Request, VirtualHost
 from ingressctl.core.values import replace
 from ingressctl.plan.checks import knative_services, runner
 from ingressctl.plan.describe import owner_chain, ready_state
-from ingressctl.plan.explain import (
-    dead_ends,
+from ingressctl.plan.explain import dead_ends, pool_members
+from ingressctl.plan.explain.checks import policy_rules
+from ingressctl.plan.explain.checks.pools import pool_checks
+from ingressctl.plan.explain.model import Attempt, Explanation, Leaf, iter_leaves
+from ingressctl.plan.explain.tracer import Tracer
+from ingressctl.plan.routing import predicted_routes, proxy_routes, references
+from ingressctl.plan.routing.host_tables import HostTables
+from ingressctl.plan.simulate.engine import Simulation
+from ingressctl.plan.traffic.checks import (
     detached_policies,
     envoy_gateway_checks,
     graph_steps,
     mesh_checks,
     partial_protection,
-    policy_rules,
+    traced_urls,
 )
-from ingressctl.plan.explain.model import Attempt, Explanation, Leaf, iter_leaves
-from ingressctl.plan.explain.pools import checks as pool_checks
-from ingressctl.plan.explain.pools import members
-from ingressctl.plan.explain.tracer import Tracer
-from ingressctl.plan.routing import predicted_routes, proxy_routes, references
-from ingressctl.plan.routing.host_tables import HostTables
-from ingressctl.plan.simulate.engine import Simulation
-from ingressctl.plan.traffic import traced_urls
-from ingressctl.plan.traffic.traced_urls import TracedUrl
-from ingressctl.plan.traffic.written_routes import WrittenRoutes
+from ingressctl.plan.traffic.checks.traced_urls import TracedUrl
+from ingressctl.plan.traffic.checks.written_routes import WrittenRoutes
 from ingressctl.reconcile import pipeline
 from ingressctl.sources import registry
 
@@ -415,7 +414,7 @@ class _UrlChecker:
         return model and owner_chain.find_root(model, self._snapshot)
 
     def _find_backend_model(self, target: Target) -> Raw | None:
-        if pool := members.find(target, self._context.reader):
+        if pool := pool_members.find(target, self._context.reader):
             owner = owner_chain.find_root(self._snapshot.get(pool.ref) or {}, self._snapshot)
             return owner if kind_of(owner) in registry.BY_KIND else None
         if not isinstance(target, Service):

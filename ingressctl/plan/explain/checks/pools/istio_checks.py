@@ -19,7 +19,8 @@ from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.checks import get_age_key, get_spec
 from ingressctl.core.table import patterns
-from ingressctl.plan.explain.pools import members, uses
+from ingressctl.plan.explain import pool_members
+from ingressctl.plan.explain.checks.pools import uses
 from ingressctl.plan.manifests.values import get_list, get_mapping
 from ingressctl.plan.routing import pod_templates
 from ingressctl.providers.gateway_api import route_rules
@@ -37,7 +38,7 @@ def check_tls(pool: Pool, entry: str, reader: Reader) -> Iterator[Finding]:
         return
     host = internal_host(pool.picker.name, pool.ref.namespace, reader.settings.cluster_domain)
     rule = _find_destination_rule(host, pool.ref.namespace, entry.partition("/")[0], reader)
-    tls, pickers = _get_tls(rule, pool.picker_port), members.list_pickers(pool.picker, reader)
+    tls, pickers = _get_tls(rule, pool.picker_port), pool_members.list_pickers(pool.picker, reader)
     values = [pod_templates.get_flag(one, "secure-serving") or "" for one in pickers]
     is_plain = any(value.lower() in ("false", "f", "0") for value in values)
     has_certificate = any(pod_templates.get_flag(one, "cert-path") for one in pickers)
@@ -69,7 +70,7 @@ def check_tls(pool: Pool, entry: str, reader: Reader) -> Iterator[Finding]:
 
 def is_judged(rule: Raw, pool: Pool, entry: str, reader: Reader) -> bool:
     """Return whether a rule applies to a pool's picker alone, and `check_tls` knows its pods."""
-    if pool.picker is None or not members.list_pickers(pool.picker, reader):
+    if pool.picker is None or not pool_members.list_pickers(pool.picker, reader):
         return False
     host = internal_host(pool.picker.name, pool.ref.namespace, reader.settings.cluster_domain)
     used = _find_destination_rule(host, pool.ref.namespace, entry.partition("/")[0], reader)

@@ -11,8 +11,8 @@ from ingressctl.core.finding_codes import codes
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.checks import get_spec
-from ingressctl.plan.explain import service_checks
-from ingressctl.plan.explain.pools import uses
+from ingressctl.plan.explain.checks import service_checks
+from ingressctl.plan.explain.checks.pools import uses
 from ingressctl.plan.routing import pod_templates
 
 

@@ -5,17 +5,16 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 
 from ingressctl.api.kserve import route_labels
-from ingressctl.api.refs import Kind, Raw, Ref, kind_of, ref_of
+from ingressctl.api.refs import Kind, Ref
 from ingressctl.core.finding_codes import codes
-from ingressctl.core.kinds import AUTHORIZATION_POLICY, HTTP_ROUTE
+from ingressctl.core.kinds import AUTHORIZATION_POLICY
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.checks import CheckContext
 from ingressctl.core.table import Request
-from ingressctl.plan.explain import authorization
-from ingressctl.plan.routing import public_endpoints
+from ingressctl.plan.explain.checks import authorization
+from ingressctl.plan.routing import public_endpoints, security_policies
 from ingressctl.plan.routing.public_endpoints import Endpoint
-from ingressctl.providers.gateway_api import route_attachment
 from ingressctl.providers.gateway_api.envoy_gateway import policies
 from ingressctl.providers.istio.workloads import ROOT_NAMESPACE, Workload
 
@@ -25,25 +24,8 @@ FindPolicy = Callable[[Endpoint, Reader], Ref | None]
 """Return the policy that keeps anonymous clients from an endpoint, or None if it is open."""
 
 
-def find_security_policy(
-    route: Raw, rule: str, entry: str, ports: tuple[int, ...], reader: Reader
-) -> Ref | None:
-    """Return the SecurityPolicy that guards a rule at a gateway. No `ports` means any."""
-    if kind_of(route) != HTTP_ROUTE:
-        return None
-    for attached in route_attachment.attach_route(route, reader=reader):
-        if not isinstance(attached, route_attachment.Attachment):
-            continue
-        if attached.entry == entry and attached.port in (ports or [attached.port]):
-            targets = policies.list_rule_targets(route, rule, attached, reader)
-            for policy in policies.find(policies.SECURITY, targets, reader):
-                if policies.is_access_control(policy):
-                    return ref_of(policy)
-    return None
-
-
 def _find_security_policy(endpoint: Endpoint, reader: Reader) -> Ref | None:
-    return find_security_policy(
+    return security_policies.find(
         endpoint.route, endpoint.rule, endpoint.entry, endpoint.ports, reader
     )
 

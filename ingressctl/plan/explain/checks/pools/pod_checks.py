@@ -13,8 +13,9 @@ from ingressctl.core.finding_codes import codes
 from ingressctl.core.kinds import DEPLOYMENT, LLM_INFERENCE_SERVICE, POOLS, SERVICE
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader
-from ingressctl.plan.explain import service_checks
-from ingressctl.plan.explain.pools import members, uses
+from ingressctl.plan.explain import pool_members
+from ingressctl.plan.explain.checks import service_checks
+from ingressctl.plan.explain.checks.pools import uses
 from ingressctl.plan.routing import connection_ends, pod_templates
 from ingressctl.plan.routing.pod_templates import PodTemplate
 
@@ -25,7 +26,7 @@ def check(pool: Pool, reader: Reader) -> Iterator[Finding]:
     """A pool whose pods may come from elsewhere is reported at level info."""
     if not pod_templates.can_evaluate(pool.selector):
         return
-    servers = members.list_servers(pool, reader)
+    servers = pool_members.list_servers(pool, reader)
     if servers and not all(_is_scaled_to_zero(one, reader) for one in servers):
         yield from _check_ports(pool, servers, reader)
         return
@@ -51,7 +52,7 @@ def _is_scaled_to_zero(template: PodTemplate, reader: Reader) -> bool:
 def _suggest_selector(pool: Pool, reader: Reader) -> str:
     """Return the fix for a selector that matches no workload, or "" if it may match other pods."""
     namespace = pool.ref.namespace
-    pickers = members.list_pickers(pool.picker, reader) if pool.picker else []
+    pickers = pool_members.list_pickers(pool.picker, reader) if pool.picker else []
     templates = [
         one for one in pod_templates.list_templates(reader, namespace) if one not in pickers
     ]
@@ -70,7 +71,7 @@ def _lacks_pool(template: PodTemplate, pool: Pool, reader: Reader) -> bool:
     """Return whether a workload listens on the pool's port, and is in no other pool."""
     others = (obj for kind in POOLS for obj in reader.list(kind, pool.ref.namespace))
     return any(port.get("containerPort") in pool.ports for port in template.ports) and not any(
-        template in members.list_servers(inference_pools.parse(obj), reader) for obj in others
+        template in pool_members.list_servers(inference_pools.parse(obj), reader) for obj in others
     )
 
 

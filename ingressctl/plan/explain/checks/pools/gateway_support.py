@@ -14,8 +14,8 @@ from ingressctl.core.finding_codes import codes
 from ingressctl.core.kinds import DEPLOYMENT, INFERENCE_POOL, LEGACY_INFERENCE_POOL
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader
-from ingressctl.plan.explain.pools import uses
-from ingressctl.plan.explain.pools.uses import PoolUse
+from ingressctl.plan.explain.checks.pools import uses
+from ingressctl.plan.explain.checks.pools.uses import PoolUse
 from ingressctl.plan.manifests.values import get_list, get_mapping
 from ingressctl.providers.gateway_api import implementations
 

@@ -14,7 +14,7 @@ from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.checks import get_spec
 from ingressctl.core.table import Hop
 from ingressctl.plan.checks import knative_rejections, knative_services
-from ingressctl.plan.explain import gateway_checks, service_checks
+from ingressctl.plan.explain.checks import gateway_checks, service_checks
 from ingressctl.plan.explain.model import Attempt, Branch
 from ingressctl.plan.routing import cluster_dns
 from ingressctl.plan.routing.gateway_topology import MESH, GatewayTopology

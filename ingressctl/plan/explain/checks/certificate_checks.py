@@ -12,7 +12,8 @@ from ingressctl.core.results.outcome import Finding
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Snapshot
 from ingressctl.core.table import Hop
-from ingressctl.plan.checks import certificates, runner
+from ingressctl.plan.checks import runner
+from ingressctl.plan.checks.infrastructure import certificates
 from ingressctl.plan.describe import owner_chain
 from ingressctl.plan.explain.model import Explanation
 from ingressctl.plan.simulate import engine

@@ -1,0 +1,1 @@
+"""Checks of what routes depend on: gateways, listeners, certificates and the installation."""

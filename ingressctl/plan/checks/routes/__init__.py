@@ -1,0 +1,1 @@
+"""Checks of route objects: their matches, their backends and their order on a host."""

@@ -1,0 +1,61 @@
+"""Report the backends that a traced request cannot reach: refused, looping or missing ones."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from ingressctl.api.refs import Ref
+from ingressctl.core.finding_codes import codes
+from ingressctl.core.kinds import SERVICE
+from ingressctl.core.model import Service, WeightedBackend
+from ingressctl.core.results.outcome import Finding
+from ingressctl.core.snapshot import Reader
+from ingressctl.core.table import TableRule
+from ingressctl.plan.checks import missing_services
+from ingressctl.plan.explain import (
+    dead_ends,
+)
+from ingressctl.plan.explain.walker import Edge
+from ingressctl.plan.routing import connection_ends
+
+
+def check_refusal(edge: Edge, route: Ref) -> Iterator[Finding]:
+    """Report a backend for which the gateway responds itself. The table reports missing subsets."""
+    if edge.refusal and not edge.split.subset:
+        reason, status = edge.refusal.reason, edge.refusal.status
+        yield Finding.of(codes.BACKEND_NOT_IN_INPUT, route, backend=reason, status=status)
+
+
+def report_loop(edge: Edge, rule: TableRule) -> Finding:
+    """Report a rule that sends a request back to a gateway that it has already passed."""
+    sent = edge.sent
+    return Finding.of(
+        codes.ROUTING_LOOP, rule.source, entry=sent.entry, host=sent.host, rule=rule.name
+    )
+
+
+def check_presence(split: WeightedBackend, route: Ref, reader: Reader) -> Iterator[Finding]:
+    """Report a final backend whose Service or port is missing."""
+    if problem := _describe_missing_backend(split, reader):
+        status = missing_services.UNAVAILABLE_STATUS
+        yield Finding.of(codes.BACKEND_NOT_IN_INPUT, route, backend=problem, status=status)
+
+
+def _describe_missing_backend(split: WeightedBackend, reader: Reader) -> str:
+    """Return a message if the Service or port is missing from a known namespace."""
+    target = split.target
+    if not isinstance(target, Service) or split.role in ("revision", "tag"):
+        return ""
+    if text := missing_services.describe_if_missing(
+        target.namespace, target.name, reader.snapshot, port=split.port, settings=reader.settings
+    ):
+        return text
+    ref = Ref(*SERVICE, target.namespace, target.name)
+    if text := dead_ends.describe_absent_component(ref, reader):
+        return f"{ref} does not exist, because {text}"
+    stored = reader.get(ref) or {}
+    ports = (stored.get("spec") or {}).get("ports") or ()
+    known = {port.get("port") for port in ports}
+    if not known or not split.port or split.port in known or connection_ends.is_headless(stored):
+        return ""
+    return f"port {split.port} of Service {target.namespace}/{target.name} is not in the input"

@@ -6,44 +6,11 @@ import shlex
 from string import Formatter
 
 from ingressctl.api.limits import shorten
-from ingressctl.core.finding_codes import (
-    access,
-    cluster,
-    graphs,
-    hosts,
-    inputs,
-    llm_services,
-    mesh,
-    models,
-    providers,
-    requests,
-    rollouts,
-    traffic,
-)
-from ingressctl.core.finding_codes.definition import FindingDefinition
+from ingressctl.core.finding_codes import codes  # noqa: F401 - importing it defines every code
+from ingressctl.core.finding_codes.definition import DEFINITIONS, FindingDefinition
 from ingressctl.core.results.outcome import Finding, Level
 
-
-def _index_by_code(*rows: FindingDefinition) -> dict[str, FindingDefinition]:
-    table = {row.code: row for row in rows}
-    assert len(table) == len(rows), "duplicate finding code"
-    return table
-
-
-TABLE: dict[str, FindingDefinition] = _index_by_code(
-    *inputs.DEFINITIONS,
-    *hosts.DEFINITIONS,
-    *traffic.DEFINITIONS,
-    *requests.DEFINITIONS,
-    *providers.DEFINITIONS,
-    *cluster.DEFINITIONS,
-    *mesh.DEFINITIONS,
-    *graphs.DEFINITIONS,
-    *rollouts.DEFINITIONS,
-    *access.DEFINITIONS,
-    *models.DEFINITIONS,
-    *llm_services.DEFINITIONS,
-)
+TABLE: dict[str, FindingDefinition] = DEFINITIONS
 
 
 class _LenientFormatter(Formatter):

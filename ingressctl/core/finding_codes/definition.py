@@ -1,4 +1,4 @@
-"""The type of a finding code's definition."""
+"""Define a finding code."""
 
 from __future__ import annotations
 
@@ -20,3 +20,15 @@ class FindingDefinition(Record):
     title: str
     template: str
     help: str = ""
+
+
+DEFINITIONS: dict[str, FindingDefinition] = {}
+"""The definitions by code. It is complete once `codes` has been imported."""
+
+
+def define(code: str, level: Level, title: str, template: str, remedy: str = "") -> str:
+    """Register the definition of a code, and return the code."""
+    if code in DEFINITIONS:
+        raise ValueError(f"finding code {code} is defined twice")
+    DEFINITIONS[code] = FindingDefinition(code, level, title, template, remedy)
+    return code

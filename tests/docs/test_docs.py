@@ -38,3 +38,11 @@ def test_every_table_is_published():
 
 def test_every_capability_is_described():
     assert doc_tables.find_undescribed() == frozenset()
+
+
+def test_an_example_shows_what_a_terminal_prints():
+    """In a pipe, `preview` also prints the diff of each object."""
+    block = generator.generate("run preview -f examples/model.yaml --against none")
+    assert "+ Ingress iris\n" in block
+    assert "+apiVersion" not in block
+    assert block.endswith("$ echo $?\n1\n```\n")

@@ -3,17 +3,20 @@
     <!-- generated: NAME -->  ...  <!-- end -->
 
 NAME is a key of TABLES, ``file PATH`` for a manifest, or ``run ARGS`` for the output of
-``ingressctl ARGS`` and its exit code. The Mode column of the configuration reference is generated
-too.
+``ingressctl ARGS`` on a terminal and its exit code. The Mode column of the configuration reference
+is generated too.
 """
 
 from __future__ import annotations
 
+import contextlib
 import os
+import pty
 import re
 import shlex
 import subprocess
 import sys
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 from ingressctl.cli import plugins, reference
@@ -24,6 +27,8 @@ ROOT = Path(__file__).resolve().parents[2]
 PAGES = sorted([*ROOT.glob("*.md"), *ROOT.glob("docs/**/*.md"), *ROOT.glob("examples/*.md")])
 CONFIGURATION = ROOT / "docs" / "reference" / "configuration.md"
 BLOCK = re.compile(r"<!-- generated: (?P<name>.+?) -->\n(?P<body>.*?)<!-- end -->", re.DOTALL)
+# A dumb terminal gets no progress line, whose content depends on the time.
+TERMINAL_SETTINGS = {"TERM": "dumb", "NO_COLOR": "1", "COLUMNS": "100"}
 
 TABLES = {
     "always": doc_tables.format_fixed_differences,
@@ -47,21 +52,41 @@ def generate(name: str) -> str:
 
 
 def run_command(arguments: list[str]) -> str:
-    """Return a console block with stdout and stderr interleaved as on a terminal."""
-    env = {key: value for key, value in os.environ.items() if not key.startswith("INGRESSCTL_")}
-    result = subprocess.run(
-        [sys.executable, "-u", "-m", "ingressctl", *arguments],
-        cwd=ROOT,
-        env={**env, "NO_COLOR": "1", "COLUMNS": "80", "KUBECONFIG": "/nonexistent"},
-        stdout=subprocess.PIPE,
-        stderr=subprocess.STDOUT,
-        text=True,
-        timeout=60,
-        check=False,
-    )
-    lines = [f"$ ingressctl {shlex.join(arguments)}", result.stdout.rstrip()]
-    lines += [f"$ echo $?\n{result.returncode}"] if result.returncode else []
+    """Return a console block with what the command prints on a terminal."""
+    exit_code, output = _run_on_terminal([sys.executable, "-u", "-m", "ingressctl", *arguments])
+    lines = [f"$ ingressctl {shlex.join(arguments)}", output.rstrip()]
+    lines += [f"$ echo $?\n{exit_code}"] if exit_code else []
     return "```console\n" + "\n".join(lines) + "\n```\n"
+
+
+def _run_on_terminal(command: list[str]) -> tuple[int, str]:
+    """Return a command's exit code and output. In a pipe, it would choose another format."""
+    env = {key: value for key, value in os.environ.items() if not key.startswith("INGRESSCTL_")}
+    reader, terminal = pty.openpty()
+    with ThreadPoolExecutor(1) as pool:
+        # A terminal's buffer is small, so it is read while the command runs.
+        output = pool.submit(_read_terminal, reader)
+        with open(terminal, "wb") as stream:
+            result = subprocess.run(
+                command,
+                cwd=ROOT,
+                env={**env, **TERMINAL_SETTINGS, "KUBECONFIG": "/nonexistent"},
+                stdin=subprocess.DEVNULL,
+                stdout=stream,
+                stderr=stream,
+                timeout=60,
+                check=False,
+            )
+    return result.returncode, output.result()
+
+
+def _read_terminal(reader: int) -> str:
+    """Read until the other end is closed, which Linux reports as an error."""
+    output = b""
+    with open(reader, "rb", buffering=0) as stream, contextlib.suppress(OSError):
+        while chunk := stream.read(4096):
+            output += chunk
+    return output.decode("utf-8").replace("\r\n", "\n")
 
 
 def regenerate(page: Path) -> None:

@@ -71,10 +71,8 @@ def format_fixed_differences() -> str:
 
 
 def _format_differences(table: Iterable[Difference]) -> str:
-    rows = [
-        (f"`{row.name}`", row.reference, row.better, row.why, ", ".join(row.ids)) for row in table
-    ]
-    return format_table(("Switch", "KServe or Knative", "ingressctl", "Reason", "IDs"), rows)
+    rows = [(f"`{row.name}`", row.reference, row.better, row.why) for row in table]
+    return format_table(("Switch", "KServe or Knative", "ingressctl", "Reason"), rows)
 
 
 def format_providers(providers: Mapping[str, Provider]) -> str:

@@ -7,7 +7,14 @@ import pytest
 from tests.cli.cli_runner import run
 
 EXAMPLES = Path(__file__).parents[2] / "examples"
-NEED_A_GATEWAY = ("canary-step", "language-models", "llm-service", "rollout", "tag-routing")
+NEED_A_GATEWAY = (
+    "canary",
+    "canary-step",
+    "language-models",
+    "llm-service",
+    "rollout",
+    "tag-routing",
+)
 MINIMAL = ("-f", str(EXAMPLES / "model.yaml"), "--against", "none")
 
 

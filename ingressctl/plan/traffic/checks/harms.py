@@ -8,6 +8,7 @@ from ingressctl.api.kserve import inferenceservices
 from ingressctl.api.refs import Ref
 from ingressctl.core.finding_codes import codes
 from ingressctl.core.results.outcome import Finding
+from ingressctl.plan.traffic import affected_requests
 from ingressctl.plan.traffic.model import ChangeKind, TrafficChange
 
 FINDING_CODES: Mapping[ChangeKind, str] = {
@@ -20,19 +21,26 @@ MAX_SEPARATE_FINDINGS = 5
 
 
 def iter_findings(changes: tuple[TrafficChange, ...]) -> Iterator[Finding]:
-    """Yield one finding per owner that loses URLs, and one per owner that becomes public."""
+    """Yield one finding for each owner and each kind of harm that it suffers."""
     for kind, code in FINDING_CODES.items():
-        by_owner: dict[Ref, dict[str, None]] = {}
-        harmed = {one.owner for one in changes if one.kind == kind and not _ends_canary(one)}
-        for change in sorted(changes, key=_is_redirect):  # a redirect's match is hard to read
+        by_owner: dict[Ref, list[TrafficChange]] = {}
+        for change in changes:
             if change.kind == kind:
-                url = f"{change.subject} ({change.detail})" if change.detail else change.subject
-                by_owner.setdefault(change.owner, {})[url] = None
-        for owner, (first, *rest) in by_owner.items():
-            urls = f"{first} and {len(rest)} more" if rest else first
-            if len(by_owner) > MAX_SEPARATE_FINDINGS:
-                urls = f"URLs of {len(by_owner)} objects"
-            yield Finding.of(code, owner, urls=urls).lower_if(owner not in harmed)
+                by_owner.setdefault(change.owner, []).append(change)
+        is_summarized = len(by_owner) > MAX_SEPARATE_FINDINGS
+        for owner, own in by_owner.items():
+            urls = f"URLs of {len(by_owner)} objects" if is_summarized else _summarize(own)
+            yield Finding.of(code, owner, urls=urls).lower_if(all(map(_ends_canary, own)))
+
+
+def _summarize(changes: list[TrafficChange]) -> str:
+    """Describe one change and count the others. A redirect's match is the hardest to read."""
+    first = min(changes, key=_is_redirect)
+    text = affected_requests.describe(first)
+    if first.detail:
+        text += f" ({first.detail})"
+    others = len({(change.subject, change.detail) for change in changes}) - 1
+    return f"{text} and {others} more" if others else text
 
 
 def _is_redirect(change: TrafficChange) -> bool:

@@ -41,8 +41,16 @@ async def test_the_guide_reaches_a_standard_mode_canary(tmp_path):
         file.write_text(FIRST + BLUE)
         await wait_for_backend(up, "iris-demo.example.com", "blue", "iris-blue-predictor")
         assert await call(up, "iris-demo.example.com") == "iris-predictor"
-        logged = re.compile(r"200 GET /v1: iris, rule \S*blue\S* -> iris-blue-predictor \(\d+ ms\)")
+        logged = re.compile(
+            r"200 GET /v1: iris, tag blue, rule \S+ -> iris-blue-predictor \(\d+ ms\)"
+        )
         await up.until(lambda: any(map(logged.fullmatch, up.lines)))
+        await call(up, "stable-iris-predictor-demo.example.com")
+        await up.says("200 GET /v1: iris, tag stable, rule ")
+        await call(up, "iris-demo.example.com", "green")
+        await up.says("200 GET /v1: iris, ignored tag green, rule ")
+        file.write_text(FIRST + BLUE.replace("trafficPercent: 0", "trafficPercent: 30"))
+        await up.says("weights of iris: iris-predictor 70%, iris-blue-predictor 30%")
 
 
 @pytest.mark.parametrize("settings", [Settings(provider="envoy"), SERVING], ids=["", "serving"])
@@ -55,9 +63,14 @@ async def test_each_edit_of_a_model_creates_a_revision(tmp_path, settings):
             await wait_for_backend(up, host, "latest", f"iris-predictor-0000{version}")
             assert f"created revision iris-predictor-0000{version}" in up.lines
             assert await call(up, host) == await call(up, host, "prev") == "iris-predictor-00001"
-        await up.says("200 GET /v1: iris, rule tag-latest-predict -> iris-predictor-00003")
+        await up.says(
+            "200 GET /v1: iris, tag latest, rule tag-latest-predict -> iris-predictor-00003"
+        )
+        await call(up, "prev-iris-predictor.demo.example.com")
+        await up.says("200 GET /v1: iris-predictor, tag prev, rule ")
         file.write_text(KNATIVE.replace("iris/1", "iris/3"))
         await wait_for_backend(up, host, "", "iris-predictor-00003")
+        await up.says("weights of iris-predictor: iris-predictor-00003 100%")
         file.write_text(FIRST)
         await wait_for_backend(up, "iris-demo.example.com", "", "iris-predictor")
         await up.status_becomes("iris-predictor.demo.example.com", 404)

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import json
+import re
 import subprocess
 from collections import Counter
 from pathlib import Path
@@ -95,7 +96,7 @@ async def test_a_graph_in_knative_mode_runs_its_steps_too(file: Path) -> None:
     knative["metadata"]["annotations"] = {"serving.kserve.io/deploymentMode": "Serverless"}
     file.write_text(world(yaml.safe_dump(knative)))
     async with running(file, settings=READY) as run:
-        status, seen = await post(run, host="g.ns.example.com")
+        status, seen = await post(run, host=HOST)
     assert (status, seen["service"]) == (200, "m-predictor")
 
 
@@ -239,3 +240,29 @@ async def test_a_router_is_reached_from_this_machine_alone(file: Path) -> None:
         address = run.up.backend_manager.routers.get_address(Service("ns", "g"))
         with pytest.raises(OSError):
             await asyncio.wait_for(asyncio.open_connection("127.0.0.2", address.port), 2)
+
+
+async def test_the_log_keeps_the_parallel_steps_of_an_ensemble_apart(tmp_path: Path) -> None:
+    """The steps have the same X-Request-Id, and each passes Envoy twice."""
+    names = ("cats", "dogs", "owls")
+    knative = {"serving.kserve.io/deploymentMode": "Knative"}
+    services = [
+        {
+            "apiVersion": "serving.kserve.io/v1beta1",
+            "kind": "InferenceService",
+            "metadata": {"name": name, "namespace": "ns", "annotations": knative},
+            "spec": {"predictor": {"containers": [{"name": "kserve-container", "image": name}]}},
+        }
+        for name in names
+    ]
+    steps = [{"name": name, "serviceName": name} for name in names]
+    (file := tmp_path / "ensemble.yaml").write_text(
+        yaml.safe_dump_all(services) + "---\n" + graph(*steps, kind="Ensemble")
+    )
+    async with running(file, settings=READY, logs_requests=True) as run:
+        for _ in range(10):
+            assert (await post(run, "g.ns.example.com"))[0] == 200
+        await run.until(lambda: sum(line.startswith("200 POST") for line in run.lines) == 40)
+    pattern = re.compile(r"200 POST /v1/models/(\w+):predict: \1, rule \S+ -> \1-predictor-00001 ")
+    logged = Counter(found[1] for found in map(pattern.match, run.lines) if found)
+    assert logged == dict.fromkeys(names, 10)

@@ -4,9 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import gc
-import ipaddress
 import signal
-from collections.abc import Iterable
 from dataclasses import replace
 from functools import partial
 from typing import Annotated
@@ -15,17 +13,15 @@ import typer
 
 from ingressctl.api import dns
 from ingressctl.api.kserve import configmaps
-from ingressctl.cli import diagnostics, options
+from ingressctl.cli import diagnostics, options, up_options
 from ingressctl.cli.exit_status import CommandError, Problem
 from ingressctl.cli.inputs import command_context, manifest_files
 from ingressctl.cli.output import console
 from ingressctl.cli.output.console import Printer
 from ingressctl.plan.routing import served_revisions
 from ingressctl.providers.envoy import config_dump
-from ingressctl.proxy.local import backends, envoy
+from ingressctl.proxy.local import envoy
 from ingressctl.proxy.local.backend_manager import LoadedInput
-from ingressctl.proxy.local.command_backends import Command, CommandBackends
-from ingressctl.proxy.local.replica_set import Reporter
 from ingressctl.proxy.local.up import InputProblem, InvalidInputError, UpOptions, UpRunner
 
 ENVOY = options.ProviderFlags(provider="envoy")
@@ -36,61 +32,8 @@ EMPTY_BASE = options.BaselineFlags(against="none")
 def command(
     *,
     input_flags: options.InputFlags,
-    port: Annotated[
-        int,
-        typer.Option(
-            "--port",
-            metavar="PORT",
-            min=0,
-            max=65535,
-            help="Port to listen on; 0 picks a free one.",
-        ),
-    ] = 8080,
-    https_port: Annotated[
-        int | None,
-        typer.Option(
-            "--https-port",
-            metavar="PORT",
-            min=0,
-            max=65535,
-            help="Port for HTTPS, which is served if the files contain the TLS Secrets; 0 picks a "
-            "free one. Default: 8443 if it is free.",
-        ),
-    ] = None,
-    metrics_port: Annotated[
-        int,
-        typer.Option(
-            "--metrics-port",
-            metavar="PORT",
-            min=0,
-            max=65535,
-            help="Port on 127.0.0.1 for Envoy's Prometheus metrics; 0 picks a free one.",
-        ),
-    ] = 0,
-    address: Annotated[
-        str, typer.Option("--address", metavar="IP", help="Address to listen on.")
-    ] = "127.0.0.1",
-    backend: Annotated[
-        list[str],
-        typer.Option(
-            "--backend",
-            metavar="SERVICE[.NS]=HOST:PORT",
-            help="Send a Service's traffic to this address (repeatable).",
-        ),
-    ] = [],  # noqa: B006 - typer copies it
-    run_command: Annotated[
-        list[str],
-        typer.Option(
-            "--run",
-            metavar="SERVICE[.NS]=COMMAND",
-            help="Serve a Service with a shell command that listens on $PORT. It starts on demand, "
-            "scales with load and stops when idle (repeatable).",
-        ),
-    ] = [],  # noqa: B006 - typer copies it
-    stub: Annotated[
-        bool,
-        typer.Option("--stub", help="Start an echo server for each Service that has no --backend."),
-    ] = False,
+    listen: up_options.ListenFlags,
+    backend_flags: up_options.BackendFlags,
     model_host: Annotated[
         str,
         typer.Option(
@@ -113,7 +56,7 @@ def command(
         bool,
         typer.Option(
             "--request-log/--no-request-log",
-            help="Log each request with the rule and backend that answered.",
+            help="Log each request with its tag, and the rule and backend that answered.",
         ),
     ] = True,
     dump: Annotated[
@@ -142,12 +85,7 @@ def command(
       ingressctl up -f model.yaml --dump
     """
     with diagnostics.handle_errors(output_flags) as printer:
-        if port and port == https_port:
-            raise CommandError.of(f"--https-port and --port are both {port}", "use two ports")
-        if metrics_port and metrics_port in (port, https_port):
-            raise CommandError.of(
-                f"--metrics-port {metrics_port} also serves requests", "use two ports"
-            )
+        up_options.check_ports(listen)
         reconcile_flags = _set_model_host(reconcile_flags, model_host)
         if against == "cluster":
             raise CommandError.of("up does not read a cluster", "pass --against DIR or git:REF")
@@ -159,13 +97,13 @@ def command(
                 logs_requests=request_log and not (output_flags.quiet or dump),
                 paths=_list_watched_paths(input_flags),
                 recursive=input_flags.recursive,
-                port=port,
-                address=_parse_address(address),
-                backends=_parse_backends(backend),
-                stub=stub,
-                https_port=https_port,
-                commands=_build_commands(run_command, printer),
-                metrics_port=metrics_port,
+                port=listen.port,
+                address=up_options.parse_address(listen.address),
+                backends=up_options.parse_backends(backend_flags.backend),
+                stub=backend_flags.stub,
+                https_port=listen.https_port,
+                commands=up_options.build_commands(backend_flags.run_command, printer),
+                metrics_port=listen.metrics_port,
             ),
             printer.info,
             printer.warn,
@@ -183,11 +121,9 @@ class _Loader:
         reconcile_flags: options.SimulationFlags,
         output_flags: options.OutputFlags,
     ) -> None:
-        self._input_flags, self._reconcile_flags, self._output_flags = (
-            input_flags,
-            reconcile_flags,
-            output_flags,
-        )
+        self._input_flags = input_flags
+        self._reconcile_flags = reconcile_flags
+        self._output_flags = output_flags
 
     def __call__(self) -> LoadedInput:
         return self._load(EMPTY_BASE)
@@ -228,37 +164,6 @@ def _list_watched_paths(input_flags: options.InputFlags) -> tuple[str, ...]:
         return ()
     files = (name for name in input_flags.filename if not name.startswith(("http://", "https://")))
     return (*files, *([input_flags.kustomize] if input_flags.kustomize else ()))
-
-
-def _parse_backends(texts: Iterable[str]) -> tuple[backends.Backend, ...]:
-    try:
-        return tuple(map(backends.parse, texts))
-    except backends.InvalidBackendError as error:
-        remedy = "example: --backend iris-predictor.team-a=127.0.0.1:9000"
-        raise CommandError.of(f"--backend {error}", remedy) from None
-
-
-def _build_commands(texts: list[str], printer: Printer) -> CommandBackends | None:
-    if not texts:
-        return None
-    from ingressctl.dataplane.activator.server import ActivatorServer
-
-    try:
-        commands = [Command.parse(text) for text in texts]
-    except ValueError as error:
-        remedy = "example: --run 'iris-predictor=python serve.py --port $PORT'"
-        raise CommandError.of(f"--run {error}", remedy) from None
-    return CommandBackends(commands, ActivatorServer(), Reporter(printer.info, printer.warn))
-
-
-def _parse_address(text: str) -> str:
-    """Validate --address. Envoy can only bind to an IP address."""
-    try:
-        return str(ipaddress.ip_address(text))
-    except ValueError:
-        raise CommandError.of(
-            f"invalid --address value {text!r}", "use an IP address: 127.0.0.1, or 0.0.0.0 for all"
-        ) from None
 
 
 def _serve(run: UpRunner, printer: Printer, *, dump: bool) -> None:

@@ -56,6 +56,9 @@ HOST_HEADER = "x-ingressctl-host"
 ENTRY_HEADER = "x-ingressctl-entry"
 """Internal headers that pass data between Envoy's filters."""
 
+LOG_ID_HEADER = "x-ingressctl-log-id"
+"""Identifies one request in the logs of both listeners. The steps of a graph share X-Request-Id."""
+
 NO_RULE = "no-rule"
 """Name of a host's final route, which returns 404 if no rule matches."""
 
@@ -149,6 +152,11 @@ def parse_upstreams(clusters: Iterable[str]) -> tuple[Upstream, ...]:
 def format_route_configuration(listener: str, host: str) -> str:
     """Return the name of the RouteConfiguration for a host on a listener."""
     return f"{listener}/{host}"
+
+
+def format_log_field(header: str) -> str:
+    """Return the field of the access log that has a request header."""
+    return f"header:{header.lower()}"
 
 
 def format_https_listener(listener: str) -> str:

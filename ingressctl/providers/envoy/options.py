@@ -52,6 +52,12 @@ class GatewayOptions(Record):
 
     access_log: bool = False
 
+    logged_headers: tuple[str, ...] = ()
+    """Request headers that the access log includes."""
+
+    marks_requests: bool = False
+    """Whether the public listener gives each request a unique `names.LOG_ID_HEADER`."""
+
     response_metrics: bool = False
     """Whether the responses to clients are counted by route and status code."""
 

@@ -1,13 +1,18 @@
-"""Turn Envoy's access log into one line per request, with the rule and backend that answered."""
+"""Turn Envoy's access log into one line per request, with its tag, rule and backend."""
 
 from __future__ import annotations
 
 import json
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from http import HTTPStatus
 from typing import Any
 
+from ingressctl.api.kserve import inferencegraphs
+from ingressctl.api.kserve.inferenceservices import DEFAULT_TAG_HEADER
+from ingressctl.api.refs import Ref
 from ingressctl.core.model import Service
+from ingressctl.core.table import Request
+from ingressctl.plan.describe.tag_routes import TagRoute
 from ingressctl.providers.envoy import names
 from ingressctl.providers.envoy.models.host_table import DISPATCH_ROUTE
 
@@ -21,11 +26,13 @@ class RequestLog:
     """Reports each request of a client.
 
     In Knative mode a request passes Envoy twice. The rule is that of the public listener, and the
-    revision is chosen on the local one, so the two entries are joined by their request ID.
+    revision is chosen on the local one, so the two entries are joined by a unique header.
     """
 
     def __init__(self, report: Callable[[str], None]) -> None:
         self._report = report
+        self.tags: Sequence[TagRoute] = ()
+        """The tags that are being served."""
         self._outer: dict[str, Entry] = {}
         self._inner: dict[str, Entry] = {}
 
@@ -35,17 +42,22 @@ class RequestLog:
             entry = json.loads(line.decode(errors="replace"))
         except ValueError:
             return
-        request = str(entry.get("request_id"))
+        request = _get_header(entry, names.LOG_ID_HEADER)
         is_public, is_forwarded = entry.get("listener") == names.PUBLIC, _is_forwarded(entry)
         if is_public and not is_forwarded:
-            self._report(format_request(entry, entry))
+            self._report(format_request(entry, entry, self.tags))
         elif is_public or not is_forwarded:
             pending = self._outer if is_public else self._inner
             pending[request] = entry
             if request in self._outer and request in self._inner:
-                self._report(format_request(self._outer.pop(request), self._inner.pop(request)))
+                outer, inner = self._outer.pop(request), self._inner.pop(request)
+                self._report(format_request(outer, inner, self.tags))
             elif len(pending) > MAX_PENDING:
                 del pending[next(iter(pending))]
+
+
+def _get_header(entry: Entry, name: str) -> str:
+    return str(entry.get(names.format_log_field(name)) or "")
 
 
 def _is_forwarded(entry: Entry) -> bool:
@@ -63,11 +75,37 @@ def _describe_own_route(route: str, status: object) -> str:
     return "no rule on host" if route == names.NO_RULE else f"rule {route} on host"
 
 
-def format_request(outer: Entry, inner: Entry) -> str:
+def list_logged_headers(tags: Iterable[TagRoute]) -> tuple[str, ...]:
+    """Return the request headers that the log entries must have."""
+    tag_headers = {tag.header.lower() for tag in tags if tag.header}
+    return (names.LOG_ID_HEADER, *sorted({DEFAULT_TAG_HEADER.lower(), *tag_headers}))
+
+
+def _describe_tag(entry: Entry, owner: Ref, tags: Sequence[TagRoute]) -> str:
+    """Return the tag that selects the backend, or the one that the client asked for in vain."""
+    # A route belongs to the service, or to its Knative Service or the KIngress of the same name.
+    own = [tag for tag in tags if owner[2:] in (tag.service[2:], tag.source[2:])]
+    host = Request("", str(entry.get("host")), "").bare_host.removesuffix(".localhost")
+    for tag in own:
+        if not tag.header and tag.host == host:
+            return f"tag {tag.tag}"
+    for tag in own:
+        if tag.header and _get_header(entry, tag.header) == tag.tag:
+            return f"tag {tag.tag}"
+    if owner.group_kind == inferencegraphs.KIND:  # its router may pass the header on
+        return ""
+    headers = (*(tag.header for tag in own), DEFAULT_TAG_HEADER)
+    requested = next(filter(None, (_get_header(entry, header) for header in headers)), "")
+    return f"ignored tag {requested}" if requested else ""
+
+
+def format_request(outer: Entry, inner: Entry, tags: Sequence[TagRoute] = ()) -> str:
     """Return a line such as ``200 GET /: iris, rule predict -> iris-predictor-00002 (3 ms)``."""
     owner, rule = names.parse_route(outer.get("route") or "")
-    result = f"{owner.name}, rule {rule}"
-    if not owner.name:
+    if owner.name:
+        parts = (owner.name, _describe_tag(outer, owner, tags), f"rule {rule}")
+        result = ", ".join(filter(None, parts))
+    else:
         result = f"{_describe_own_route(rule, outer.get('status'))} {outer.get('host')}"
     for upstream in names.parse_upstreams([inner.get("cluster") or ""]):
         target = upstream.target

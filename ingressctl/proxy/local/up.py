@@ -34,6 +34,7 @@ from ingressctl.proxy.local import (
     messages,
     metrics,
     model_host,
+    request_log,
     unknown_hosts,
 )
 from ingressctl.proxy.local.backend_manager import BackendManager, LoadedInput
@@ -41,6 +42,7 @@ from ingressctl.proxy.local.backends import Backend, LocalFacts
 from ingressctl.proxy.local.command_backends import CommandBackends
 from ingressctl.proxy.local.gateway import LocalGateway
 from ingressctl.proxy.local.request_log import RequestLog
+from ingressctl.proxy.local.weights import WeightLog
 from ingressctl.proxy.xds.resource_store import Nack
 
 MAX_LISTED = 20
@@ -110,8 +112,11 @@ class UpRunner:
     _input_rejected: bool = False
     _tag_lines: frozenset[str] = frozenset()
     _previous: Snapshot | None = None
+    _request_log: RequestLog = field(init=False)
+    _weights: WeightLog = field(default_factory=WeightLog)
 
     def __post_init__(self) -> None:
+        self._request_log = RequestLog(self.info)
         self.backend_manager = BackendManager(
             self.options.backends,
             stub=self.options.stub,
@@ -166,7 +171,9 @@ class UpRunner:
         assert self._https is not None
         self._previous = served.snapshot
         options = self._https.load_options(served.snapshot, self._port)
-        options = replace(options, access_log=options.access_log or self.options.logs_requests)
+        if self.options.logs_requests:
+            headers = request_log.list_logged_headers(self._request_log.tags)
+            options = replace(options, access_log=True, logged_headers=headers, marks_requests=True)
         changes = self.resource_cache.configure(options, served.snapshot)
         return {**changes, **self.resource_cache.replace(served.routes, facts)}
 
@@ -195,7 +202,8 @@ class UpRunner:
         seen = file_watcher.compute_signature(self.options.paths, recursive=self.options.recursive)
         served = self.load_routes()
         self._claim_ports()
-        log = RequestLog(self.info).add if self.options.logs_requests else None
+        self._request_log.tags = await asyncio.to_thread(self._find_tags, served)
+        log = self._request_log.add if self.options.logs_requests else None
         gateway = self._gateway = LocalGateway(self._report_nack, on_output=log)
         try:
             facts = await self._start_backends(served)
@@ -206,7 +214,8 @@ class UpRunner:
             for line in await asyncio.to_thread(self.describe_losses, served):
                 self.warn(line)
             self._announce(served)
-            await self._announce_tags(served)
+            self._announce_weights(served)
+            self._announce_tags(served)
             await self._serve(gateway, stop, seen)
         finally:
             # Stop the echo servers first, as they may hold all available file descriptors.
@@ -274,6 +283,7 @@ class UpRunner:
             return
         assert self.resource_cache is not None
         assert self._gateway is not None
+        self._request_log.tags = await asyncio.to_thread(self._find_tags, served)
         before = self._list_public_hosts()
         for revision in served_revisions.list_created(self._previous, served.snapshot):
             self.info(f"created revision {revision}")
@@ -287,7 +297,8 @@ class UpRunner:
         if changes:
             self.info(messages.format_change(before, self._list_public_hosts()))
         self._announce_https()
-        await self._announce_tags(served)
+        self._announce_weights(served)
+        self._announce_tags(served)
         if before:
             self._warn_without_hosts(served)
 
@@ -328,8 +339,14 @@ class UpRunner:
             netloc = self._format_netloc(self.resource_cache.options.https_port)
             report(f"serving HTTPS at https://{netloc}")
 
-    async def _announce_tags(self, served: ServedRoutes) -> None:
-        """Print a request for each public tag that is new since the previous reload."""
+    def _announce_weights(self, served: ServedRoutes) -> None:
+        lines = list(self._weights.update(served.routes))
+        for line in lines[:MAX_LISTED]:
+            self.info(line)
+        if len(lines) > MAX_LISTED:
+            self.info(f"and the weights of {len(lines) - MAX_LISTED} more services")
+
+    def _find_tags(self, served: ServedRoutes) -> tuple[tag_routes.TagRoute, ...]:
         assert self._input is not None
         settings = self._input.settings
         fresh = settings.fresh | self._input.manifests.fresh
@@ -338,14 +355,15 @@ class UpRunner:
         owners = [
             ref for ref in served.routes if not controller_ref(served.snapshot.get(ref) or {})
         ]
-        tags = await asyncio.to_thread(
-            tag_routes.find_in_snapshot, owners, reader, now=datetime.now(UTC)
-        )
+        return tag_routes.find_in_snapshot(owners, reader, now=datetime.now(UTC))
+
+    def _announce_tags(self, served: ServedRoutes) -> None:
+        """Print a request for each public tag that is new since the previous reload."""
         hosts = set(self._list_public_hosts())
         unsplit = dict(served_revisions.list_canaries_without_stable(served.snapshot))
         lines = [
             messages.format_tag(tag, self._netloc)
-            for tag in tags
+            for tag in self._request_log.tags
             if tag.host in hosts and not (tag.tag == PREVIOUS_TAG and tag.service in unsplit)
         ]
         added = [line for line in lines if line not in self._tag_lines]

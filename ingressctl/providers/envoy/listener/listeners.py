@@ -149,7 +149,10 @@ def _build_chain(
             http.access_log.append(downstream.build_response_counter())
     has_models = options.has_model_host and name == names.PUBLIC
     if options.access_log:
-        extra = telemetry.LOG_FIELDS if has_models else {}
+        extra = {
+            names.format_log_field(header): f"%REQ({header})%" for header in options.logged_headers
+        }
+        extra.update(telemetry.LOG_FIELDS if has_models else {})
         http.access_log.append(downstream.build_access_log(name, extra))
     if has_models:
         http.access_log.extend(telemetry.build_metrics())
@@ -181,6 +184,9 @@ def _build_connection_manager(name: str, options: GatewayOptions) -> manager.Htt
     )
     if name != names.PUBLIC:
         result.early_header_mutation_extensions.append(_build_listener_header(names.LOCAL))
+    elif options.marks_requests:
+        mark = _build_header_setter("log-id", names.LOG_ID_HEADER, "%UNIQUE_ID%")
+        result.early_header_mutation_extensions.append(mark)
     untrusted = enforcement.list_untrusted_headers(name)
     if authorizer := options.get_authorization(is_public=name == names.PUBLIC):
         untrusted += authorizer.identity_headers
@@ -253,14 +259,18 @@ def _build_lua_filter(code: str) -> lua_pb2.Lua:
 
 def _build_listener_header(name: str) -> extension_pb2.TypedExtensionConfig:
     """Set the header that selects the local listener's scopes, since listeners share scopes."""
+    return _build_header_setter("mark", names.ENTRY_HEADER, name)
+
+
+def _build_header_setter(name: str, header: str, value: str) -> extension_pb2.TypedExtensionConfig:
     option = base_pb2.HeaderValueOption(
-        header=base_pb2.HeaderValue(key=names.ENTRY_HEADER, value=name),
+        header=base_pb2.HeaderValue(key=header, value=value),
         append_action=base_pb2.HeaderValueOption.OVERWRITE_IF_EXISTS_OR_ADD,
     )
     mutation = header_mutation_pb2.HeaderMutation(
         mutations=[mutation_rules_pb2.HeaderMutation(append=option)]
     )
-    return extension_pb2.TypedExtensionConfig(name="mark", typed_config=_pack_any(mutation))
+    return extension_pb2.TypedExtensionConfig(name=name, typed_config=_pack_any(mutation))
 
 
 def _build_header_removal(headers: tuple[str, ...]) -> extension_pb2.TypedExtensionConfig:

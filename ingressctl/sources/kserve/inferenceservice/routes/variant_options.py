@@ -12,7 +12,11 @@ from typing import TypeVar
 from ingressctl.api.admission import FieldError
 from ingressctl.api.annotations import keys
 from ingressctl.api.formats import annotation_values as values
-from ingressctl.api.kserve.inferenceservices import TAG_ANNOTATION, InferenceService
+from ingressctl.api.kserve.inferenceservices import (
+    DEFAULT_TAG_HEADER,
+    TAG_ANNOTATION,
+    InferenceService,
+)
 from ingressctl.api.refs import format_annotation_path
 from ingressctl.api.switches import Switch
 from ingressctl.core.snapshot import Reader
@@ -25,7 +29,6 @@ STICKY_SECONDS = keys.STICKY_SECONDS
 _ANNOTATIONS = frozenset({TAG_ANNOTATION, TAG_HEADER, MIRROR, STICKY_COOKIE, STICKY_SECONDS})
 
 STABLE = "stable"
-DEFAULT_TAG_HEADER = "Knative-Serving-Tag"
 DEFAULT_STICKY_SECONDS = 3600
 
 _T = TypeVar("_T")

@@ -16,6 +16,7 @@ from ingressctl.api.formats import terminal_text
 from ingressctl.api.switches import Switch
 from ingressctl.cli import options
 from ingressctl.cli.exit_status import ERROR, CommandError, Problem
+from ingressctl.cli.header_patterns import parse_header_patterns
 
 if TYPE_CHECKING:
     from ingressctl.core.compat.differences import Compat
@@ -170,19 +171,6 @@ def _build_config(graph: GraphFlags, process: ServerFlags) -> RouterOptions:
         else drain,
         access_log=process.access_log,
     )
-
-
-def parse_header_patterns(text: str | None, compat: Compat) -> list[str] | None:
-    """Parse the value of PROPAGATE_HEADERS. Raises CommandError."""
-    from ingressctl.dataplane.router.messages import propagation
-
-    try:
-        return propagation.parse_env_patterns(text, compat)
-    except propagation.InvalidPatternListError as error:
-        raise CommandError.of(
-            f"PROPAGATE_HEADERS is not a JSON list of strings: {error}",
-            """use a list such as ["x-tenant", "x-b3-.*"], or comma-separated names""",
-        ) from None
 
 
 def _parse_compat(text: str) -> Compat:

@@ -51,6 +51,9 @@ def _format_attempt(attempt: Attempt, indent: str, trace: bool) -> Iterator[str]
     if attempt.unknown:
         otherwise = "; otherwise:" if isinstance(answer, Hop) else ""
         yield f"{inner}unknown: {attempt.unknown}{otherwise}"
+    elif attempt.connection_error:
+        yield f"{inner}{attempt.connection_error}"
+        yield from (inner + reason for reason in _list_reasons(answer))
     elif isinstance(answer, NoRoute):
         yield f"{inner}{answer.status}: {_format_no_route(answer)}"
     if isinstance(answer, Hop):
@@ -66,8 +69,12 @@ def _format_attempt(attempt: Attempt, indent: str, trace: bool) -> Iterator[str]
 def _format_no_route(answer: NoRoute) -> str:
     if answer.virtual_host:
         return f"no rule of host {answer.virtual_host} matches"
-    reasons = dict.fromkeys(loss.reason for loss in answer.losers)
-    return "; ".join(reasons) or "no route matches this host"
+    return "; ".join(_list_reasons(answer)) or "no route matches this host"
+
+
+def _list_reasons(answer: Hop | NoRoute) -> list[str]:
+    """Return why the routes that name the host do not apply, without repetitions."""
+    return list(dict.fromkeys(loss.reason for loss in answer.losers))
 
 
 def _format_hop(attempt: Attempt, hop: Hop) -> Iterator[str]:
@@ -170,7 +177,7 @@ def _attempt_to_json(attempt: Attempt) -> dict[str, Any]:
         "entry": attempt.entry,
         "also": list(attempt.also),
         "provider": attempt.provider,
-        "status": attempt.status or None,
+        "status": None if attempt.connection_error else attempt.status or None,
         "virtualHost": answer.virtual_host or None,
         "losers": [
             {"object": str(loss.source), "rule": loss.rule, "reason": loss.reason}
@@ -200,6 +207,8 @@ def _attempt_to_json(attempt: Attempt) -> dict[str, Any]:
             "client": result.client or None,
             "detail": result.detail or None,
         }
+    if attempt.connection_error:
+        body["connectionError"] = attempt.connection_error
     if attempt.unknown:
         body["unknown"] = attempt.unknown
     if attempt.mirrors:

@@ -58,6 +58,8 @@ class Attempt(Record):
     unknown: str = ""
     """Why the gateway may not give `answer`, or ""."""
     authentication: Authentication | None = None
+    connection_error: str = ""
+    """Why the client gets no response at all, or "". `status` then only marks a failure."""
 
     @property
     def status(self) -> int:

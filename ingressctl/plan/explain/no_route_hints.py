@@ -74,10 +74,12 @@ def build_hints(
 
 def _suggest_hosts(host: str, served_hosts: Set[str]) -> Iterator[str]:
     """Suggest similar hosts, or point to the list of all hosts."""
+    if host in served_hosts:  # the port, the scheme or the gateway is wrong, as the trace shows
+        return
     similar = _find_similar_hosts(host, served_hosts)
     if similar:
         yield f"similar hosts: {', '.join(similar)}"
-    elif served_hosts and host not in served_hosts:
+    elif served_hosts:
         count = f"{len(served_hosts)} host{'s are' if len(served_hosts) > 1 else ' is'}"
         yield f"{count} served, but none is similar; run ingressctl get routes to list them"
 

@@ -26,6 +26,7 @@ from ingressctl.plan.checks import missing_services
 from ingressctl.plan.explain import (
     authentication,
     backend_roles,
+    connection_errors,
     gateway_selection,
     hop_timeouts,
     no_route_hints,
@@ -132,7 +133,11 @@ class _Trace:
         self.record(path_checks.check_match(table, entry, answer))
         unknown = uncertainty.describe(table, request, answer, reader)
         if isinstance(answer, NoRoute):
-            return Attempt(provider, entry, request, answer, also=also, unknown=unknown)
+            miss = Attempt(provider, entry, request, answer, also=also, unknown=unknown)
+            if unknown or answer.virtual_host:
+                return miss
+            error = connection_errors.describe(table, request, reader)
+            return replace(miss, connection_error=error)
         rule = answer.rule
         limit = None if step.is_direct else hop_timeouts.get_rule_timeout(provider, entry, rule)
         branches = tuple(

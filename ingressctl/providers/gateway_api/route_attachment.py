@@ -86,6 +86,11 @@ def list_own_listeners(entry: str, reader: Reader) -> list[Listener] | None:
     return None if gateway is None else listeners.merge(gateway, ())
 
 
+def list_all_listeners(gateway: Raw, reader: Reader) -> list[Listener]:
+    """Return the listeners of a Gateway and of the ListenerSets that it allows."""
+    return listeners.merge(gateway, _iter_listener_sets(gateway, reader))
+
+
 def _resolve_parent(parent: Raw, route: Ref) -> Ref:
     group = GROUP if parent.get("group") is None else parent["group"]
     namespace = parent.get("namespace") or route.namespace
@@ -115,7 +120,7 @@ def _attach_to_gateway(
             yield Attachment(entry, "", 0, "", hostnames or ("*",))
             return
     elif gateway_ref not in cache:
-        cache[gateway_ref] = listeners.merge(gateway, _iter_listener_sets(gateway, reader))
+        cache[gateway_ref] = list_all_listeners(gateway, reader)
     merged = cache[gateway_ref] if gateway else listeners.merge(listener_set or {}, ())
     chosen = [item for item in merged if item.owner == owner and _is_selected(parent, item.spec)]
     if not chosen:

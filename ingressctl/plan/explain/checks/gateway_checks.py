@@ -63,7 +63,7 @@ def _check(entry: str, topology: GatewayTopology) -> Iterator[Finding]:
     others = [
         obj
         for obj in reader.list(ISTIO_GATEWAY)
-        if not controller_of(obj) and _has_same_pods(obj, gateway, reader)
+        if not controller_of(obj) and has_same_pods(obj, gateway, reader)
     ]
     for other in others:
         yield from _check_conflicts(*sorted((gateway, other), key=ref_of))
@@ -158,7 +158,8 @@ def _find_exposure(local: Raw, others: list[Raw], topology: GatewayTopology) -> 
     return ""
 
 
-def _has_same_pods(one: Raw, other: Raw, reader: Reader) -> bool:
+def has_same_pods(one: Raw, other: Raw, reader: Reader) -> bool:
+    """Return whether two Gateways or Services select the same gateway pods."""
     first, second = get_selector(one), get_selector(other)
     if first == second or not (first and second):
         return first == second
@@ -171,7 +172,7 @@ def _list_services(gateway: Raw, reader: Reader) -> Iterator[Raw]:
     if selector := get_selector(gateway):
         for obj in reader.list(SERVICE):
             if selector.items() <= get_selector(obj).items() or (
-                _is_external(obj) and _has_same_pods(obj, gateway, reader)
+                _is_external(obj) and has_same_pods(obj, gateway, reader)
             ):
                 yield obj
 
@@ -185,7 +186,7 @@ def _list_ports(gateway: Raw) -> set[int]:
 
 
 def _list_shared_ports(gateway: Raw, reader: Reader) -> set[int]:
-    others = (obj for obj in reader.list(ISTIO_GATEWAY) if _has_same_pods(obj, gateway, reader))
+    others = (obj for obj in reader.list(ISTIO_GATEWAY) if has_same_pods(obj, gateway, reader))
     return {port for obj in others for port in _list_ports(obj)}
 
 

@@ -7,9 +7,7 @@ compatibility switch honors protocolVersion if the runtime supports it, and reje
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
-from itertools import pairwise
-from typing import Any
+from collections.abc import Iterable
 
 from ingressctl.api.kserve import inferenceservices
 from ingressctl.api.refs import Raw, Ref
@@ -20,7 +18,6 @@ from ingressctl.core.snapshot import Reader
 from ingressctl.sources.kserve.common import models
 
 _V2_KEYS = ("triton", "huggingface")
-_NAME_FLAG = "--model_name"
 
 
 class TargetError(Exception):
@@ -69,8 +66,8 @@ def _resolve_path(obj: Raw, reader: Reader) -> str:
 
 def _format_path(protocol: str, obj: Raw) -> str:
     if protocol == "v1":
-        return f"/v1/models/{_resolve_model_name(obj)}:predict"
-    return f"/v2/models/{_resolve_model_name(obj)}/infer" if protocol == "v2" else ""
+        return f"/v1/models/{models.resolve_name(obj)}:predict"
+    return f"/v2/models/{models.resolve_name(obj)}/infer" if protocol == "v2" else ""
 
 
 def _resolve_protocol(obj: Raw, predictor: Raw, reader: Reader) -> str:
@@ -106,41 +103,3 @@ def _select_http_protocol(supported: Iterable[str], runtime: str) -> str:
             return protocol
     text = f"the runtime {runtime} does not support a protocol compatible with Inference Graphs"
     raise TargetError("ProtocolNotSupported", text, waits=False)
-
-
-def _resolve_model_name(obj: Raw) -> str:
-    """Return the model name from the transformer, the predictor or the service name."""
-    spec = obj.get("spec") or {}
-    predictor = spec.get("predictor") or {}
-    transformer = (spec.get("transformer") or {}).get("containers") or ()
-    _, model = models.find_model_spec(predictor)
-    container = model or next(iter(predictor.get("containers") or ()), {})
-    return (
-        _get_name_from_args(next(iter(transformer), {}))
-        or _get_name_from_env(model or {})
-        or _get_name_from_args(container)
-        or str(obj["metadata"]["name"])
-    )
-
-
-def _get_name_from_env(model: Mapping[str, Any]) -> str:
-    return models.get_env_var({"containers": [model]}, "MLSERVER_MODEL_NAME") or ""
-
-
-def _get_name_from_args(container: Mapping[str, Any]) -> str:
-    """Return the value of the last `--model_name` argument.
-
-    As in KServe, any argument with that prefix counts, and a separate value must not start with
-    `--`.
-    """
-    found = ""
-    args = [str(item) for item in container.get("args") or ()]
-    for item, following in pairwise((*args, "--")):
-        if not item.startswith(_NAME_FLAG):
-            continue
-        _, separator, value = item.partition("=")
-        if separator:
-            found = value
-        elif not following.startswith("--"):
-            found = following
-    return found

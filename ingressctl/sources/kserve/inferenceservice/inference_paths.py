@@ -8,6 +8,7 @@ from typing import Any
 from ingressctl.api.kserve.inferenceservices import FieldTypeError, InferenceService
 from ingressctl.api.refs import Raw, Ref
 from ingressctl.core.kinds import CLUSTER_SERVING_RUNTIME, SERVING_RUNTIME
+from ingressctl.core.snapshot import Snapshot
 from ingressctl.core.source.checks import SimulationView
 from ingressctl.sources.kserve.common import models
 
@@ -55,13 +56,13 @@ def _detect_protocol(service: InferenceService, simulation: SimulationView) -> s
     kind = str((model.get("modelFormat") or {}).get("name") or "")
     if kind in OPENAI_SERVERS:
         return "openai"
-    runtime = _find_runtime(service, model, simulation)
+    runtime = find_runtime(service, model, simulation.snapshot)
     supported = tuple((runtime.get("spec") or {}).get("protocolVersions") or ())
     return "v2" if supported and "v1" not in supported and "v2" in supported else "v1"
 
 
-def _find_runtime(
-    service: InferenceService, model: Mapping[str, Any], simulation: SimulationView
+def find_runtime(
+    service: InferenceService, model: Mapping[str, Any], snapshot: Snapshot
 ) -> Mapping[str, Any]:
     """Return the runtime named in the model spec or recorded in the status."""
     recorded = service.status.get("servingRuntimeName") or service.status.get(
@@ -70,7 +71,7 @@ def _find_runtime(
     name = str(model.get("runtime") or recorded or "")
     for group, kind in RUNTIMES:
         namespace = service.namespace if kind == "ServingRuntime" else ""
-        found = simulation.snapshot.get(Ref(group, kind, namespace, name))
+        found = snapshot.get(Ref(group, kind, namespace, name))
         if found is not None:
             return found
     return {}

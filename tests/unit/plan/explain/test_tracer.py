@@ -396,7 +396,9 @@ def test_request_must_match_a_gateway_listener(
     (attempt,) = found.attempts
     assert isinstance(attempt.answer, NoRoute) == bool(reason)
     assert reason in text
-    assert (f"404: {NAMES[kind]} {reason}" in text) == bool(reason)
+    assert (f"{NAMES[kind]} {reason}" in text) == bool(reason)
+    assert ("connection refused" in text) == bool(reason)
+    assert "404" not in text
     assert not found.private
 
 

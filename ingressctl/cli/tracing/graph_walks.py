@@ -14,8 +14,8 @@ import typer
 
 from ingressctl.api.records import Record
 from ingressctl.cli import suggestions
-from ingressctl.cli.commands.router import parse_header_patterns
 from ingressctl.cli.exit_status import CommandError
+from ingressctl.cli.header_patterns import parse_header_patterns
 from ingressctl.cli.output.console import sanitize
 from ingressctl.core.compat.differences import Compat
 from ingressctl.core.table import Request

@@ -1,0 +1,111 @@
+"""Trace a request, including the choice of a model by its body, and add the hints."""
+
+from __future__ import annotations
+
+import json
+from contextlib import suppress
+from dataclasses import replace
+
+from ingressctl.api.records import Record
+from ingressctl.cli.exit_status import CommandError
+from ingressctl.cli.inputs.command_context import CommandContext
+from ingressctl.core.kinds import HTTP_ROUTE
+from ingressctl.core.snapshot import Reader
+from ingressctl.core.table import Request
+from ingressctl.plan.explain import (
+    model_headers,
+    model_requests,
+    no_route_hints,
+    tracer,
+)
+from ingressctl.plan.explain.checks import certificate_checks
+from ingressctl.plan.explain.hints import causes
+from ingressctl.plan.routing import effective_state
+from ingressctl.plan.routing.host_tables import HostTables
+
+
+class TracedRequest(Record):
+    """A trace, and whether a gateway on its path reads the request body."""
+
+    explanation: tracer.Explanation
+    is_body_read: bool
+
+
+def trace(
+    request: Request,
+    body: bytes,
+    via: str,
+    state: effective_state.EffectiveState,
+    context: CommandContext,
+) -> TracedRequest:
+    """Trace a request from the gateway `via`, or from all. Raises CommandError."""
+    # At the model host, the body selects the service.
+    if models := model_requests.list_models(request, state.extra_tables):
+        _refuse_form(request, models)
+        request = model_requests.add_model(request, body)
+        explanation = _trace_with_hints(request, via, state, context)
+        return TracedRequest(model_requests.describe_miss(explanation, request, body, models), True)
+
+    explanation = _trace_with_hints(request, via, state, context)
+    model_header = _find_model_header(explanation, state, context)
+    if model_header is None:
+        return TracedRequest(explanation, False)
+
+    # Other gateways may copy the body's model into a header, by which their routes select a pool.
+    with suppress(model_requests.InvalidBodyError):
+        model = model_requests.read_model(body if model_header.source else b"")
+        request = model_headers.add_header(request, model_header, model)
+        explanation = _trace_with_hints(request, via, state, context)
+    hints = (*explanation.hints, *model_header.describe(request))
+    return TracedRequest(replace(explanation, hints=hints), True)
+
+
+def _refuse_form(request: Request, models: list[str]) -> None:
+    if model_requests.is_form(request):
+        example = json.dumps({"model": models[0]})
+        remedy = f"omit the Content-Type, and name the model with -d '{example}'"
+        raise CommandError.of("explain cannot read a multipart body", remedy)
+
+
+def _trace_with_hints(
+    request: Request, via: str, state: effective_state.EffectiveState, context: CommandContext
+) -> tracer.Explanation:
+    """Trace the request, and add the causes of an unexpected result and certificate findings."""
+    snapshot, settings, providers = state.snapshot, context.settings, context.providers
+    try:
+        explanation = tracer.explain(
+            request,
+            snapshot,
+            settings,
+            via=via,
+            providers=providers,
+            carried=state.extra_tables,
+            now=context.now,
+        )
+    except tracer.UnknownEntry as error:
+        raise CommandError.of(f"--via: {error}", "choose one of them, or omit --via") from None
+    fresh_settings = replace(settings, fresh=settings.fresh | context.overlay.fresh)
+    reader = Reader(snapshot, fresh_settings, providers=providers)
+    hints = causes.list_hints(explanation, reader, context.now)
+    if explanation.missed:
+        # Without a known cause, look for unready services and similar hosts.
+        hints = hints or no_route_hints.build_hints(
+            request, context.overlay, settings, now=context.now, providers=providers
+        )
+        return replace(explanation, hints=hints)
+    found = certificate_checks.check(
+        explanation, snapshot, settings, now=context.now, providers=providers
+    )
+    return replace(explanation, findings=(*explanation.findings, *found), hints=hints)
+
+
+def _find_model_header(
+    explanation: tracer.Explanation, state: effective_state.EffectiveState, context: CommandContext
+) -> model_headers.ModelHeader | None:
+    """A rule that answers without the header makes it irrelevant, unless the gateway adds it."""
+    if not state.snapshot.has_any(HTTP_ROUTE):
+        return None
+    reader = Reader(state.snapshot, context.settings, providers=context.providers)
+    found = model_headers.find(explanation, HostTables(reader, ()))
+    is_routed = not any(attempt.status for attempt in explanation.attempts)
+    return None if found and is_routed and not found.source else found

@@ -1,0 +1,96 @@
+"""Trace a request, print the result and the findings, and exit with their status."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import replace
+from typing import Literal
+
+from ingressctl.api.records import Record
+from ingressctl.cli import diagnostics, options
+from ingressctl.cli.inputs.command_context import CommandContext
+from ingressctl.cli.output.console import Printer
+from ingressctl.cli.tracing import graph_walks, input_state, reached_graphs, request_trace
+from ingressctl.core.table import Request
+from ingressctl.dataplane.router.simulator import SimulationResult
+from ingressctl.plan.explain import (
+    tracer,
+)
+
+
+class Question(Record):
+    """A request to explain, and how to print the answer."""
+
+    request: Request
+    graph_input: graph_walks.GraphInput | None
+    """The body and the stub responses, or None without -d."""
+    via: str
+    output_format: Literal["text", "json"]
+    shows_skipped_rules: bool
+
+
+def answer(
+    question: Question, context: CommandContext, printer: Printer, exit_flags: options.ExitFlags
+) -> None:
+    """Print where the request goes, and exit."""
+    # Trace the request to its backends.
+    graph_input = question.graph_input
+    state = input_state.reconcile_relevant(context, question.request)
+    body = graph_input.body if graph_input else b""
+    traced = request_trace.trace(question.request, body, question.via, state, context)
+
+    # Follow it through the graphs among them.
+    failing_steps = reached_graphs.check_steps(traced.explanation, state, context)
+    found = (*traced.explanation.findings, *failing_steps)
+    explanation = replace(
+        traced.explanation, findings=diagnostics.drop_ignored(found, context, exit_flags)
+    )
+    state = input_state.keep_related_errors(state, explanation, context, printer)
+    graph_runs: dict[str, SimulationResult] = {}
+    if graph_input:
+        down = {str(dict(finding.args)["url"]) for finding in failing_steps}
+        graph_runs = reached_graphs.run(explanation, state.snapshot, context, graph_input, down)
+
+    # Report the problems of the inputs before the trace, which they may explain.
+    input_findings = (*diagnostics.check_inputs(context), *state.rejections, *state.failures)
+    reported = diagnostics.prepare_findings(input_findings, context, exit_flags)
+    printer.print_findings(reported, threshold=exit_flags.fail_on)
+    diagnostics.report_ignored_settings(
+        state.simulation, (*reported, *explanation.findings), context, printer, exit_flags
+    )
+    failed = diagnostics.report_errors(state.errors, reported, context, printer)
+
+    if state.is_incomplete and explanation.missed:
+        printer.warn("warning: the request was not traced because some inputs have errors")
+    else:
+        is_body_read = traced.is_body_read or bool(graph_runs)
+        is_answered = not (explanation.missed or explanation.is_denied)
+        if graph_input and is_answered and not is_body_read:
+            printer.warn("warning: -d is ignored because no InferenceGraph or gateway reads it")
+        _print(explanation, graph_runs, question, printer)
+    diagnostics.exit_command(
+        failed=failed or state.is_incomplete,
+        has_changes=False,
+        findings=diagnostics.prepare_findings(
+            (*input_findings, *explanation.findings), context, exit_flags
+        ),
+        exit_flags=exit_flags,
+    )
+
+
+def _print(
+    explanation: tracer.Explanation,
+    graph_runs: Mapping[str, SimulationResult],
+    question: Question,
+    printer: Printer,
+) -> None:
+    if question.output_format == "json":
+        document = tracer.as_json(explanation)
+        if graph_runs:
+            document["walks"] = [graph_walks.to_json(*run) for run in graph_runs.items()]
+        printer.print_json(document)
+        return
+    trace = question.shows_skipped_rules
+    printer.print_raw(tracer.render_text(explanation, trace=trace))
+    for name, walk in graph_runs.items():
+        printer.print_lines(("", *graph_walks.format_lines(name, walk, trace=trace)))

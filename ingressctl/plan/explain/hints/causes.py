@@ -1,0 +1,102 @@
+"""Select the hints for a traced request."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from datetime import datetime
+
+from ingressctl.api.kserve import inferenceservices
+from ingressctl.api.kserve.inferenceservices import FieldTypeError, InferenceService
+from ingressctl.api.refs import Raw, kind_of, ref_of
+from ingressctl.core.kinds import KNATIVE_SERVICE
+from ingressctl.core.snapshot import Reader
+from ingressctl.core.table import NoRoute, Request
+from ingressctl.plan.describe import tag_routes
+from ingressctl.plan.explain.hints import (
+    addressees,
+    model_names,
+    private_services,
+    tag_selectors,
+    tags,
+    unready_canaries,
+)
+from ingressctl.plan.explain.hints.hint import Hint
+from ingressctl.plan.explain.hints.tag_selectors import TagSelector
+from ingressctl.plan.explain.model import Explanation, Leaf, iter_leaves
+
+
+def list_hints(explanation: Explanation, reader: Reader, now: datetime) -> tuple[str, ...]:
+    """Return the lines that name each cause and its fix, or none if no cause is known."""
+    request = explanation.request
+    leaves = [leaf for attempt in explanation.attempts for leaf in iter_leaves(attempt)]
+    if all(isinstance(leaf.attempts[-1].answer, NoRoute) for leaf in leaves):
+        hints = list(_explain_unrouted(explanation, reader, now))
+    else:
+        hints = list(_explain_routed(request, leaves, reader, now))
+    return tuple(line for hint in dict.fromkeys(hints) for line in hint.lines)
+
+
+def _explain_unrouted(explanation: Explanation, reader: Reader, now: datetime) -> Iterator[Hint]:
+    request = explanation.request
+    obj = addressees.find_named(request, reader.snapshot)
+    if obj is None:
+        return
+    if not explanation.private and (private := private_services.explain(obj, request, reader)):
+        yield private
+        return
+    selector = tag_selectors.read_host(obj, request)
+    if selector is None:
+        return
+    routes = tag_routes.find_in_snapshot([ref_of(obj)], reader, now=now)
+    # If the host is right, the gateway rejects its route, and the trace has the reason.
+    if all(route.host != request.bare_host for route in routes):
+        yield from _explain_tag(obj, selector, routes, reader)
+
+
+def _explain_routed(
+    request: Request, leaves: list[Leaf], reader: Reader, now: datetime
+) -> Iterator[Hint]:
+    for leaf in leaves:
+        obj = addressees.find_reached(leaf, reader.snapshot) if leaf.share else None
+        if obj is None:
+            continue
+        ignored = list(_explain_header(obj, request, leaf, reader, now))
+        yield from ignored
+        if (service := _parse_service(obj)) is None:
+            continue
+        if not ignored:
+            yield from unready_canaries.explain_shares(service)
+        if wrong_name := model_names.explain(service, leaf, request, reader.snapshot):
+            yield wrong_name
+
+
+def _explain_header(
+    obj: Raw, request: Request, leaf: Leaf, reader: Reader, now: datetime
+) -> Iterator[Hint]:
+    """Explain a tag header that no rule on the path has matched."""
+    selector = tag_selectors.read_header(obj, request)
+    if selector is None or tag_selectors.is_matched(selector, leaf):
+        return
+    routes = tag_routes.find_in_snapshot([ref_of(obj)], reader, now=now)
+    for hint in _explain_tag(obj, selector, routes, reader):
+        yield Hint(f"the header {selector.header} is ignored: {hint.cause}", hint.fix)
+
+
+def _explain_tag(
+    obj: Raw, selector: TagSelector, routes: tuple[tag_routes.TagRoute, ...], reader: Reader
+) -> Iterator[Hint]:
+    hint = None
+    if kind_of(obj) == KNATIVE_SERVICE:
+        hint = tags.explain_for_knative_service(obj, selector, routes)
+    elif service := _parse_service(obj):
+        hint = tags.explain_for_inference_service(service, selector, routes, reader)
+    if hint:
+        yield hint
+
+
+def _parse_service(obj: Raw) -> InferenceService | None:
+    """Return None for another kind, and for a malformed service, which has its own finding."""
+    try:
+        return InferenceService(obj) if kind_of(obj) == inferenceservices.KIND else None
+    except FieldTypeError:
+        return None

@@ -1,0 +1,92 @@
+"""Explain why a service or graph has no public URL."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+from urllib.parse import urlsplit
+
+from ingressctl.api.formats.mappings import get_mapping
+from ingressctl.api.kserve import configmaps
+from ingressctl.api.kserve.inferenceservices import (
+    CLUSTER_LOCAL,
+    KNATIVE_VISIBILITY,
+    KSERVE_VISIBILITY,
+)
+from ingressctl.api.refs import Raw, kind_of, labels_of, ref_of
+from ingressctl.api.switches import Switch
+from ingressctl.core import naming
+from ingressctl.core.kinds import KNATIVE_SERVICE
+from ingressctl.core.snapshot import Reader
+from ingressctl.core.source.checks import get_spec
+from ingressctl.core.table import Request
+from ingressctl.plan.explain.hints import addressees
+from ingressctl.plan.explain.hints.hint import Hint
+from ingressctl.sources.kserve.common import configuration
+
+
+def explain(obj: Raw, request: Request, reader: Reader) -> Hint | None:
+    """Return the label or setting that keeps an object private, and its in-cluster URL."""
+    found = next(_iter_reasons(obj, request, reader), None)
+    if found is None:
+        return None
+    cause = f"{ref_of(obj)} is cluster-local, so no public gateway serves it: {found.cause}"
+    fix = f"{found.fix} to publish it"
+    if address := _find_address(obj, reader):
+        url = address + addressees.get_api_path(request)
+        fix = f"call {url} from inside the cluster, or {fix}"
+    return Hint(cause, fix)
+
+
+def _iter_reasons(obj: Raw, request: Request, reader: Reader) -> Iterator[Hint]:
+    """Yield each label or setting that applies, with the edit that undoes it."""
+    if label := _find_label(labels_of(obj), obj, reader):
+        yield Hint(f"it has the label {label}: {CLUSTER_LOCAL}", "remove the label")
+    if addressees.is_standard(obj):
+        yield from _iter_standard_settings(reader)
+        return
+    component = _select_component(obj, request)
+    own_labels = get_mapping(get_spec(obj).get(component), "labels")
+    if label := _find_label(own_labels, obj, reader):
+        yield Hint(f"spec.{component}.labels has {label}: {CLUSTER_LOCAL}", "remove the label")
+
+
+def _select_component(obj: Raw, request: Request) -> str:
+    """Return the component that the host names, or else the one that requests reach first."""
+    for component in addressees.COMPONENTS:
+        if f"{ref_of(obj).name}-{component}" in request.bare_host:
+            return component
+    return "transformer" if get_spec(obj).get("transformer") else "predictor"
+
+
+def _find_label(labels: Mapping[str, str], obj: Raw, reader: Reader) -> str:
+    """Return the visibility label that is cluster-local and has an effect on the object, or ""."""
+    effective: tuple[str, ...]
+    if kind_of(obj) == KNATIVE_SERVICE:
+        effective = (KNATIVE_VISIBILITY,)
+    elif reader.is_enabled(Switch.BOTH_VISIBILITY_LABELS):
+        effective = (KSERVE_VISIBILITY, KNATIVE_VISIBILITY)
+    else:
+        effective = (KSERVE_VISIBILITY if addressees.is_standard(obj) else KNATIVE_VISIBILITY,)
+    return next((key for key in effective if labels.get(key) == CLUSTER_LOCAL), "")
+
+
+def _iter_standard_settings(reader: Reader) -> Iterator[Hint]:
+    try:
+        ingress = configuration.load_ingress(reader)
+    except configmaps.ConfigError:  # reported as a finding
+        return
+    if ingress.disableIngressCreation:
+        yield Hint(f"{configmaps.NAME} sets ingress.disableIngressCreation", "unset that")
+    if ingress.ingressDomain in ("svc.cluster.local", f"svc.{reader.settings.cluster_domain}"):
+        cause = f"ingress.ingressDomain in {configmaps.NAME} is {ingress.ingressDomain}"
+        yield Hint(cause, "set a public domain")
+
+
+def _find_address(obj: Raw, reader: Reader) -> str:
+    """Return the in-cluster URL without a path, or "" if none is published yet."""
+    ref, status = ref_of(obj), get_mapping(obj, "status")
+    if ref.group_kind == KNATIVE_SERVICE:
+        domain = reader.settings.cluster_domain
+        return f"http://{naming.internal_host(ref.name, ref.namespace, domain)}"
+    url = urlsplit(str(get_mapping(status, "address").get("url") or status.get("url") or ""))
+    return f"{url.scheme}://{url.netloc}" if ".svc." in url.netloc else ""

@@ -1,0 +1,87 @@
+"""Find the tag that a request asks for, by host or by header."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from urllib.parse import urlsplit
+
+from ingressctl.api.annotations import keys
+from ingressctl.api.formats.mappings import get_mapping
+from ingressctl.api.kserve.inferenceservices import DEFAULT_TAG_HEADER
+from ingressctl.api.records import Record
+from ingressctl.api.refs import Raw, annotations_of, kind_of, ref_of
+from ingressctl.core.kinds import KNATIVE_SERVICE
+from ingressctl.core.table import Hop, Request
+from ingressctl.plan.explain.model import Leaf
+
+
+class TagSelector(Record):
+    """A tag that a request asks for. `header` is "" if the host has the tag."""
+
+    tag: str
+    header: str = ""
+    is_guess: bool = False
+    """Whether the host lacks a component's name, so that `tag` may be a misspelling instead."""
+
+
+def read_header(obj: Raw, request: Request) -> TagSelector | None:
+    """Return the tag in the service's own tag header, or else in the default one."""
+    for header in (annotations_of(obj).get(keys.TAG_HEADER), DEFAULT_TAG_HEADER):
+        if header and (tag := request.header(header)):
+            return TagSelector(tag, header)
+    return None
+
+
+def is_matched(selector: TagSelector, leaf: Leaf) -> bool:
+    """Return whether a rule on the request's path was chosen because of the header."""
+    rules = (hop.answer.rule for hop in leaf.attempts if isinstance(hop.answer, Hop))
+    headers = (header for rule in rules for match in rule.matches for header in match.match.headers)
+    return any(header.name.lower() == selector.header.lower() for header in headers)
+
+
+def read_host(obj: Raw, request: Request) -> TagSelector | None:
+    """Return what the request's host adds to one of the service's own hosts.
+
+    If the predictor is at ``iris-predictor-demo.example.com``, then the host
+    ``blue-iris-predictor-demo.example.com`` asks for the tag ``blue``.
+    """
+    name = ref_of(obj).name
+    requested = _find_dns_label(request.bare_host, name)
+    for host, is_guess in _iter_untagged_hosts(obj):
+        if tag := _subtract_words(requested, _find_dns_label(host, name)):
+            return TagSelector(tag, is_guess=is_guess)
+        if requested == _find_dns_label(host, name):
+            break
+    return None
+
+
+def _iter_untagged_hosts(obj: Raw) -> Iterator[tuple[str, bool]]:
+    """Yield the hosts of the components, then the service's, to which no tag can be added."""
+    status = get_mapping(obj, "status")
+    components = get_mapping(status, "components")
+    for name in components:
+        yield _get_host(get_mapping(components, name)), False
+    if kind_of(obj) == KNATIVE_SERVICE:
+        yield _get_host(status) or ref_of(obj).name, False
+    else:
+        yield _get_host(status), True
+
+
+def _get_host(status: Raw) -> str:
+    return urlsplit(str(status.get("url") or "")).hostname or ""
+
+
+def _find_dns_label(host: str, name: str) -> str:
+    return next((label for label in host.split(".") if name in label), "")
+
+
+def _subtract_words(label: str, untagged: str) -> str:
+    """Return the words of a label that `untagged` lacks, or "" unless it has all the others."""
+    words = label.split("-")
+    # Tags usually come first, so a word that occurs twice is removed from the right.
+    words.reverse()
+    for word in untagged.split("-"):
+        if word not in words:
+            return ""
+        words.remove(word)
+    return "-".join(reversed(words))

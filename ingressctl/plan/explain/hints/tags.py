@@ -1,0 +1,117 @@
+"""Explain why a tag does not select the variant that it names."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from ingressctl.api.kserve.inferenceservices import PREVIOUS_TAG, TAG_ANNOTATION, InferenceService
+from ingressctl.api.refs import Raw, Ref, ref_of
+from ingressctl.api.switches import Switch
+from ingressctl.core.snapshot import Reader
+from ingressctl.core.source.checks import get_spec
+from ingressctl.plan.describe.tag_routes import TagRoute
+from ingressctl.plan.explain.hints import addressees, unready_canaries
+from ingressctl.plan.explain.hints.hint import Hint
+from ingressctl.plan.explain.hints.tag_selectors import TagSelector
+from ingressctl.sources.kserve.inferenceservice.routes import variant_options
+
+LATEST_TAG = "latest"
+
+
+def explain_for_inference_service(
+    service: InferenceService, selector: TagSelector, routes: Sequence[TagRoute], reader: Reader
+) -> Hint | None:
+    """Return the first condition that the tag fails. `routes` are the tags that work."""
+    is_standard = addressees.is_standard(service.raw)
+    declared = _list_tags(service) if is_standard else (LATEST_TAG, PREVIOUS_TAG)
+    if selector.is_guess and selector.tag not in declared:
+        return None
+    # Knative serves its tag hosts under any --compat, and that of `prev` without the annotation.
+    is_knative_host = not is_standard and not selector.header
+    is_previous = not is_standard and selector.tag == PREVIOUS_TAG
+    if not _has_annotation(service, is_standard) and not (is_knative_host and is_previous):
+        return _explain_missing_annotation(service.ref, selector.tag, declared)
+    if not is_knative_host and not reader.is_enabled(Switch.TAG_ROUTING):
+        cause = f"--compat turns off tag routing, so {service.ref} has no tag {selector.tag!r}"
+        return Hint(cause, "add +tag-routing to --compat")
+    if selector.tag not in declared:
+        return _explain_unknown(service.ref, selector.tag, declared)
+    if is_standard and (unready := unready_canaries.explain_tag(service, selector.tag)):
+        return unready
+    if is_previous and all(route.tag != PREVIOUS_TAG for route in routes):
+        return Hint(
+            f"{service.ref} has the tag {PREVIOUS_TAG!r} only while an earlier revision serves "
+            "beside a canary",
+            "set canaryTrafficPercent below 100 when you change the model, or use the tag "
+            f"{LATEST_TAG!r}",
+        )
+    return _explain_selector(service.ref, selector, routes)
+
+
+def explain_for_knative_service(
+    obj: Raw, selector: TagSelector, routes: Sequence[TagRoute]
+) -> Hint | None:
+    """Return why a tag of a user-written Knative Service does not work."""
+    targets = get_spec(obj).get("traffic") or ()
+    declared = tuple(str(target["tag"]) for target in targets if target.get("tag"))
+    if not declared:
+        cause = f"{ref_of(obj)} has no tag {selector.tag!r}, nor any other"
+        return Hint(cause, "give the tag to a target in spec.traffic")
+    if selector.tag not in declared:
+        return _explain_unknown(ref_of(obj), selector.tag, declared)
+    if selector.header and not any(route.header for route in routes):
+        return Hint(
+            "Knative reads the header only with the feature tag-header-based-routing",
+            "enable that feature in the ConfigMap config-features, or use the tag's own host",
+        )
+    return _explain_selector(ref_of(obj), selector, routes)
+
+
+def _list_tags(service: InferenceService) -> tuple[str, ...]:
+    return (variant_options.STABLE, *(str(canary.predictor.name) for canary in service.canaries))
+
+
+def _has_annotation(service: InferenceService, is_standard: bool) -> bool:
+    """In Knative mode, the annotation also works on a component."""
+    holders = [service.annotations]
+    if not is_standard:
+        holders += [component.annotations or {} for _, component in service.components]
+    return any(holder.get(TAG_ANNOTATION, "").lower() == "true" for holder in holders)
+
+
+def _explain_missing_annotation(service: Ref, tag: str, declared: Sequence[str]) -> Hint:
+    cause = (
+        f'{service} has no tag {tag!r}, because it lacks the annotation {TAG_ANNOTATION}: "true"'
+    )
+    fix = "add the annotation, which restarts the pods"
+    if tag not in declared:
+        fix += f", and use one of these tags: {', '.join(declared)}"
+    return Hint(cause, fix)
+
+
+def _explain_unknown(service: Ref, tag: str, declared: Sequence[str]) -> Hint:
+    return Hint(f"{service} has no tag {tag!r}", f"use one of its tags: {', '.join(declared)}")
+
+
+def _explain_selector(
+    service: Ref, selector: TagSelector, routes: Sequence[TagRoute]
+) -> Hint | None:
+    """Explain a tag that works, but only through another host or header than the request's."""
+    own = [route for route in routes if route.tag == selector.tag]
+    by_host = next((route for route in own if not route.header), None)
+    by_header = next((route for route in own if route.header), None)
+    if not selector.header:
+        if by_host:
+            cause = f"the tag {selector.tag!r} of {service} is served at {by_host.host}"
+            return Hint(cause, f"send the request to {by_host.url}")
+        if by_header:
+            cause = f"the tag {selector.tag!r} of {service} has no host of its own"
+            return Hint(cause, f"send the header {by_header.header} to {by_header.url}")
+        return None
+    if by_header and by_header.header.lower() != selector.header.lower():
+        cause = f"{service} reads its tags from the header {by_header.header}"
+        return Hint(cause, f"send -H '{by_header.header}: {selector.tag}'")
+    if by_host and not by_header:
+        cause = f"the provider of {service} cannot route by header"
+        return Hint(cause, f"send the request to the tag's own host, {by_host.url}")
+    return None

@@ -1,0 +1,51 @@
+"""Explain why a canary gets neither its share of the traffic nor the requests with its tag."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from ingressctl.api.formats.mappings import get_mapping
+from ingressctl.api.kserve.inferenceservices import Canary, InferenceService
+from ingressctl.plan.explain.hints import addressees
+from ingressctl.plan.explain.hints.hint import Hint
+
+
+def explain_tag(service: InferenceService, tag: str) -> Hint | None:
+    """Return a hint if a Standard-mode tag is that of a canary without a ready pod."""
+    if all(canary.predictor.name != tag for canary in _list_unready(service)):
+        return None
+    cause = f"canary {tag} of {service.ref} has no ready pod, and its tag works only with one"
+    return Hint(cause, _format_fix(service))
+
+
+def explain_shares(service: InferenceService) -> Iterator[Hint]:
+    """Yield a hint for each canary or new revision that would have traffic if it were ready."""
+    for canary in _list_unready(service):
+        if canary.trafficPercent:
+            yield Hint(
+                f"canary {canary.predictor.name} of {service.ref} has no ready pod, so the stable "
+                f"predictor gets its {canary.trafficPercent}%",
+                _format_fix(service),
+            )
+    for component, _ in service.components:
+        status = get_mapping(service.status.get("components"), component)
+        created, ready = status.get("latestCreatedRevision"), status.get("latestReadyRevision")
+        if created and ready and created != ready:
+            yield Hint(
+                f"the new revision {created} of {service.ref} has no ready pod, so it gets no "
+                f"traffic, and the tag 'latest' still means {ready}",
+                _format_fix(service),
+            )
+
+
+def _list_unready(service: InferenceService) -> list[Canary]:
+    if not addressees.is_standard(service.raw):
+        return []
+    statuses = service.status.get("canaryStatuses") or ()
+    ready = {status.get("name") for status in statuses if status.get("ready")}
+    return [canary for canary in service.canaries if canary.predictor.name not in ready]
+
+
+def _format_fix(service: InferenceService) -> str:
+    command = f"ingressctl describe isvc/{service.name} -n {service.namespace}"
+    return f"wait for the pod, or run {command} to see why it is not ready"

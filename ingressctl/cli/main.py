@@ -19,7 +19,7 @@ from typer.main import get_command
 
 from ingressctl import __version__
 from ingressctl.api.formats import pydantic_errors, terminal_text
-from ingressctl.cli import process_setup, suggestions, typer_completion
+from ingressctl.cli import options, process_setup, suggestions, typer_completion
 from ingressctl.cli.exit_status import CommandError
 
 COMMANDS: Mapping[str, str] = MappingProxyType(
@@ -42,6 +42,9 @@ COMMANDS: Mapping[str, str] = MappingProxyType(
     }
 )
 """Each command's summary, in help order. Its module is `commands/NAME.py`."""
+
+SERVER_COMMANDS = ("run", "router", "activator")
+"""The commands that run in pods. The help lists them apart."""
 
 HELP = """Traffic routing for model serving on Kubernetes.
 
@@ -86,8 +89,11 @@ class Commands(TyperGroup):
 
     def format_commands(self, ctx: Any, formatter: Any) -> None:
         """List the commands in the help without importing them."""
-        with formatter.section("Commands"):
-            formatter.write_dl(list(COMMANDS.items()))
+        everyday = [name for name in COMMANDS if name not in SERVER_COMMANDS]
+        sections = {"Commands": everyday, "Server commands (run in a cluster)": SERVER_COMMANDS}
+        for title, names in sections.items():
+            with formatter.section(title):
+                formatter.write_dl([(name, COMMANDS[name]) for name in names])
 
     def shell_complete(self, ctx: Any, incomplete: str) -> list[Any]:
         """Complete command names without importing the commands."""
@@ -98,7 +104,27 @@ class Commands(TyperGroup):
 
 
 class Command(TyperCommand):
-    """A command with clearer usage errors than typer's defaults."""
+    """A command with grouped help, and with clearer usage errors than typer's defaults."""
+
+    def format_options(self, ctx: Any, formatter: Any) -> None:
+        """List the arguments, the command's own flags, and then each group of shared flags."""
+        own: dict[str, list[tuple[str, str]]] = {"Arguments": [], "Options": []}
+        shared: dict[str, list[tuple[str, str]]] = {title: [] for title in options.SHARED_SECTIONS}
+        for param in self.get_params(ctx):
+            record = param.get_help_record(ctx)
+            title = options.get_section(param)
+            if record is None:
+                continue
+            if param.param_type_name == "argument":
+                own["Arguments"].append(record)
+            elif title in shared:
+                shared[title].append(record)
+            else:
+                own.setdefault(title or "Options", []).append(record)
+        for title, records in (own | shared).items():
+            if records:
+                with formatter.section(title):
+                    formatter.write_dl(records)
 
     def parse_args(self, ctx: Any, args: list[str]) -> list[str]:
         """Parse arguments and improve the error messages.

@@ -2,7 +2,7 @@
 
 A flag group is a frozen dataclass. A command takes it as one argument, and the `command` decorator
 expands it for typer. Every flag has an environment variable: ``--config-namespace`` is
-INGRESSCTL_CONFIG_NAMESPACE.
+INGRESSCTL_CONFIG_NAMESPACE. A group with a `TITLE` gets its own section in the help.
 """
 
 from __future__ import annotations
@@ -12,7 +12,7 @@ import inspect
 from collections.abc import Callable, Iterator
 from copy import copy
 from dataclasses import dataclass, field
-from typing import Annotated, Any, Literal, TypeGuard, TypeVar, get_args, get_type_hints
+from typing import Annotated, Any, ClassVar, Literal, TypeGuard, TypeVar, get_args, get_type_hints
 
 import typer
 from typer.models import OptionInfo
@@ -55,6 +55,8 @@ def complete_from(*names: str) -> Callable[[str], list[str]]:
 @dataclass(frozen=True, slots=True)
 class InputFlags:
     """Flags that select the input manifests."""
+
+    TITLE: ClassVar[str] = "Inputs"
 
     filename: Annotated[
         list[str],
@@ -119,6 +121,8 @@ class InputFlags:
 class ReconcileFlags:
     """Flags that control how objects are reconciled."""
 
+    TITLE: ClassVar[str] = "Reconciliation"
+
     compat: Annotated[
         str,
         typer.Option(
@@ -171,6 +175,8 @@ class ReconcileFlags:
 class SimulationFlags(ReconcileFlags):
     """The reconcile flags, plus overrides that only apply to simulations."""
 
+    TITLE: ClassVar[str] = "Overrides"
+
     assume: Annotated[
         str,
         typer.Option(
@@ -205,6 +211,8 @@ class SimulationFlags(ReconcileFlags):
 class ProviderFlags:
     """Flags that select the routing provider."""
 
+    TITLE: ClassVar[str] = "Providers"
+
     provider: Annotated[
         str,
         typer.Option(
@@ -228,6 +236,8 @@ class ProviderFlags:
 @dataclass(frozen=True, slots=True)
 class ConnectionFlags:
     """The kubectl-style flags for connecting to a cluster."""
+
+    TITLE: ClassVar[str] = "Cluster connection"
 
     kubeconfig: Annotated[
         str,
@@ -256,6 +266,8 @@ class ConnectionFlags:
 class BaselineFlags(ConnectionFlags):
     """Flags that select the existing state to compare with. It is never modified."""
 
+    TITLE: ClassVar[str] = "Baseline"
+
     against: Annotated[
         str,
         typer.Option(
@@ -279,6 +291,8 @@ class BaselineFlags(ConnectionFlags):
 class ExitFlags:
     """Flags that control how findings and changes affect the exit status."""
 
+    TITLE: ClassVar[str] = "Exit status"
+
     fail_on: Annotated[
         Level, typer.Option("--fail-on", help="Exit with 1 on findings at or above this level.")
     ] = "error"
@@ -299,6 +313,8 @@ class ExitFlags:
 class OutputFlags:
     """Flags that control verbosity and color."""
 
+    TITLE: ClassVar[str] = "Output"
+
     quiet: Annotated[
         bool, typer.Option("-q", "--quiet", help="Hide notices, but not warnings or errors.")
     ] = False
@@ -309,6 +325,24 @@ class OutputFlags:
     debug: Annotated[
         bool, typer.Option("--debug", help="Show the traceback of an internal error.")
     ] = False
+
+
+SHARED_SECTIONS = (
+    InputFlags.TITLE,
+    BaselineFlags.TITLE,
+    ProviderFlags.TITLE,
+    ExitFlags.TITLE,
+    ReconcileFlags.TITLE,
+    SimulationFlags.TITLE,
+    ConnectionFlags.TITLE,
+    OutputFlags.TITLE,
+)
+"""The titles of the flags that commands share, in help order."""
+
+
+def get_section(param: Any) -> str:
+    """Return the title under which a click parameter is listed, or "" if it has none."""
+    return str(getattr(param, "rich_help_panel", None) or "")
 
 
 def command(function: Callable[..., Any]) -> Callable[..., Any]:
@@ -352,34 +386,41 @@ def _expand_group(group: type) -> Iterator[inspect.Parameter]:
     for item in dataclasses.fields(group):
         factory = item.default_factory
         default = item.default if factory is dataclasses.MISSING else factory()
-        yield _build_parameter(item.name, hints[item.name], default)
+        yield _build_parameter(item.name, hints[item.name], default, _find_title(group, item.name))
 
 
-def _build_parameter(name: str, hint: Any, default: Any) -> inspect.Parameter:
+def _find_title(group: type, name: str) -> str:
+    """Return the title of the class that declares a flag, which may be a base of the group."""
+    owner = next(base for base in group.__mro__ if name in inspect.get_annotations(base))
+    return str(getattr(owner, "TITLE", ""))
+
+
+def _build_parameter(name: str, hint: Any, default: Any, section: str = "") -> inspect.Parameter:
     if hint is typer.Context:
         return inspect.Parameter(name, inspect.Parameter.KEYWORD_ONLY, annotation=hint)
+    kind, *extras = get_args(hint)
+    completed = [_complete_option(extra, section) for extra in extras]
     return inspect.Parameter(
-        name, inspect.Parameter.KEYWORD_ONLY, default=default, annotation=_annotate_envvar(hint)
+        name,
+        inspect.Parameter.KEYWORD_ONLY,
+        default=default,
+        annotation=Annotated[(kind, *completed)],
     )
 
 
-def _annotate_envvar(hint: Any) -> Any:
-    """Return the annotation with an environment variable added to its option."""
-    kind, *extras = get_args(hint)
-    updated = [_with_envvar(extra) if isinstance(extra, OptionInfo) else extra for extra in extras]
-    return Annotated[(kind, *updated)]
-
-
-def _with_envvar(option: OptionInfo) -> OptionInfo:
+def _complete_option(option: Any, section: str) -> Any:
+    """Return a copy of an option with its help section and its environment variable."""
+    if not isinstance(option, OptionInfo):
+        return option
+    completed = copy(option)
+    completed.rich_help_panel = section or None
     # Until typer processes the annotation, `default` holds the first flag name.
     names = (option.default, *(option.param_decls or ()))
-    long = next((name for name in names if str(name).startswith("--")), "")
-    if not long or option.envvar:
-        return option
-    updated = copy(option)
-    updated.envvar = to_envvar(long)
-    updated.show_envvar = False
-    return updated
+    long_name = next((name for name in names if str(name).startswith("--")), "")
+    if long_name and not option.envvar:
+        completed.envvar = to_envvar(long_name)
+        completed.show_envvar = False
+    return completed
 
 
 def to_envvar(flag: str) -> str:

@@ -5,26 +5,14 @@
 
 from __future__ import annotations
 
-import dataclasses
 import sys
 from collections.abc import Iterator
 from pathlib import Path
-from typing import Any, TypeGuard, get_args
+from typing import Any, get_args
 
 from ingressctl.cli import main, options
 
 BEGIN, END = "<!-- reference: begin -->", "<!-- reference: end -->"
-
-GROUPS: tuple[tuple[type, str], ...] = (
-    (options.InputFlags, "Inputs"),
-    (options.ReconcileFlags, "Reconciliation"),
-    (options.SimulationFlags, "Overrides"),
-    (options.ProviderFlags, "Providers"),
-    (options.ConnectionFlags, "Cluster connection"),
-    (options.BaselineFlags, "Baseline"),
-    (options.ExitFlags, "Exit status"),
-    (options.OutputFlags, "Output"),
-)
 
 
 def render_markdown() -> str:
@@ -33,13 +21,13 @@ def render_markdown() -> str:
     lines: list[str] = []
     for name, command in commands.items():
         lines += _render_command(name, command)
-    for group, title in GROUPS:
-        lines += _render_group(group, title, commands)
+    for title in options.SHARED_SECTIONS:
+        lines += _render_section(title, commands)
     return "\n".join(lines)
 
 
 def _render_command(name: str, command: Any) -> Iterator[str]:
-    own = [param for param in command.params if _find_group(param, command) is None]
+    own = [param for param in command.params if not _is_shared(param)]
     words = " ".join(
         _format_argument(param) for param in own if param.param_type_name == "argument"
     )
@@ -55,7 +43,7 @@ def _render_command(name: str, command: Any) -> Iterator[str]:
     flags = [param for param in own if param.param_type_name == "option" and not _is_help(param)]
     if flags:
         yield from _render_table(flags)
-    shared = [title for group, title in GROUPS if _has_group(command, group)]
+    shared = [title for title in options.SHARED_SECTIONS if _list_flags(command, title)]
     yield f"Shared flags: {', '.join(shared)}."
     yield ""
 
@@ -72,41 +60,21 @@ def _is_help(param: Any) -> bool:
     return "--help" in param.opts
 
 
-def _render_group(group: type, title: str, commands: dict[str, Any]) -> Iterator[str]:
-    users = [name for name, command in commands.items() if _has_group(command, group)]
+def _render_section(title: str, commands: dict[str, Any]) -> Iterator[str]:
+    users = [name for name, command in commands.items() if _list_flags(command, title)]
     yield f"### Flags: {title}"
     yield ""
     yield f"Used by {', '.join(users)}."
     yield ""
-    first = commands[users[0]]
-    yield from _render_table(
-        [param for param in first.params if _find_group(param, first) is group]
-    )
+    yield from _render_table(_list_flags(commands[users[0]], title))
 
 
-def _find_group(param: Any, command: Any) -> type | None:
-    """Return a flag's group, provided that the command has all of the group's flags."""
-    present = {item.name for item in command.params}
-    for group, _ in GROUPS:
-        names = _list_own_flags(group)
-        if param.name in names and names <= present:
-            return group
-    return None
+def _list_flags(command: Any, title: str) -> list[Any]:
+    return [param for param in command.params if options.get_section(param) == title]
 
 
-def _list_own_flags(group: type) -> frozenset[str]:
-    """Return the flags that a group does not inherit."""
-    fields: Any = dataclasses.fields(group)
-    inherited: Any = dataclasses.fields(group.__base__) if _is_flag_group(group.__base__) else ()
-    return frozenset(field.name for field in fields) - {field.name for field in inherited}
-
-
-def _is_flag_group(base: type | None) -> TypeGuard[type]:
-    return any(group is base for group, _ in GROUPS)
-
-
-def _has_group(command: Any, group: type) -> bool:
-    return any(_find_group(param, command) is group for param in command.params)
+def _is_shared(param: Any) -> bool:
+    return options.get_section(param) in options.SHARED_SECTIONS
 
 
 def _render_table(params: list[Any]) -> Iterator[str]:

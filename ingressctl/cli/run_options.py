@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from dataclasses import dataclass, field
-from typing import Annotated
+from typing import Annotated, ClassVar
 
 import typer
 
@@ -13,6 +13,8 @@ from ingressctl.cli import ingress_classes, label_selector, options
 @dataclass(frozen=True, slots=True)
 class ScopeFlags:
     """Flags that select the objects that the controller watches."""
+
+    TITLE: ClassVar[str] = "Watched objects"
 
     controllers: Annotated[
         str,
@@ -62,6 +64,8 @@ class ScopeFlags:
 @dataclass(frozen=True, slots=True)
 class ProcessFlags:
     """Flags for leader election, timing, ports and logging."""
+
+    TITLE: ClassVar[str] = "Controller process"
 
     dry_run: Annotated[
         bool, typer.Option("--dry-run", help="Log the writes without performing them.")

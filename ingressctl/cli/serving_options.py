@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from dataclasses import dataclass, replace
-from typing import Annotated
+from typing import Annotated, ClassVar
 
 import typer
 
@@ -19,6 +19,8 @@ FLAG = "--knative-serving"
 @dataclass(frozen=True, slots=True)
 class ServingFlags:
     """Whether Knative Serving's resources are reconciled, and where the activator runs."""
+
+    TITLE: ClassVar[str] = "Knative Serving"
 
     knative_serving: Annotated[
         bool,

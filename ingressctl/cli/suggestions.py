@@ -9,6 +9,23 @@ TARGET = "KIND/NAME"
 """The metavar of an object argument."""
 
 ALIASES: Mapping[str, str] = {
+    # Commands, by their names in kubectl, Terraform, Helm, istioctl and Argo Rollouts
+    "diff": "preview",
+    "plan": "preview",
+    "analyze": "check",
+    "lint": "check",
+    "validate": "check",
+    "trace": "explain",
+    "status": "describe",
+    "list": "get",
+    "routes": "get",
+    "abort": "canary",
+    "promote": "canary",
+    "rollout": "canary",
+    "template": "render",
+    "serve": "up",
+    "controller": "run",
+    # Providers, by their controller or the kind that they write
     "nginx": "ingress",
     "haproxy": "ingress",
     "virtualservice": "istio",
@@ -17,7 +34,7 @@ ALIASES: Mapping[str, str] = {
     "httpproxy": "contour",
     "xds": "envoy",
 }
-"""Common alternative names for providers: their controller or the kind they write."""
+"""Names that users try in place of ours."""
 
 
 def find_similar(word: str, names: Iterable[str]) -> tuple[str, ...]:

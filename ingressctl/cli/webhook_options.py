@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 from pathlib import Path
-from typing import Annotated
+from typing import Annotated, ClassVar
 
 import typer
 
@@ -17,6 +17,8 @@ _DEFAULTS = WebhookOptions(port=0)
 @dataclass(frozen=True, slots=True)
 class WebhookFlags:
     """The port and certificate of the admission webhooks."""
+
+    TITLE: ClassVar[str] = "Webhooks"
 
     webhook_port: Annotated[
         int,

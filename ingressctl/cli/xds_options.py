@@ -6,7 +6,7 @@ import ipaddress
 import re
 from dataclasses import dataclass, field, replace
 from itertools import combinations
-from typing import TYPE_CHECKING, Annotated
+from typing import TYPE_CHECKING, Annotated, ClassVar
 
 import typer
 
@@ -40,6 +40,8 @@ def _validate_timeout(seconds: float) -> float:
 @dataclass(frozen=True, slots=True)
 class XdsFlags:
     """Addresses of the xDS server and of the Envoy proxies."""
+
+    TITLE: ClassVar[str] = "Built-in gateway"
 
     xds_port: Annotated[
         int,

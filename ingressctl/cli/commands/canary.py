@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import shlex
-from dataclasses import replace
+from dataclasses import dataclass, replace
 from functools import partial
 from pathlib import Path
 from typing import Annotated, Literal
@@ -21,6 +21,30 @@ from ingressctl.cli.output import describe_format
 from ingressctl.cli.output.console import Printer
 from ingressctl.core.source.canary_edits import Request
 from ingressctl.plan.describe import tag_routes
+
+
+@dataclass(frozen=True, slots=True)
+class CanaryFlags:
+    """The command's own flags."""
+
+    component: Annotated[
+        Literal["predictor", "transformer", "explainer"] | None,
+        typer.Option(
+            "--component",
+            metavar="COMPONENT",
+            help="Component to change in Knative mode [default: those with a canary, else the "
+            "predictor].",
+        ),
+    ] = None
+    dry_run: Annotated[
+        bool, typer.Option("--dry-run", help="Print a preview of the change instead of saving it.")
+    ] = False
+    watch: Annotated[
+        bool, typer.Option("-w", "--watch", help="Print the status again whenever it changes.")
+    ] = False
+    output_format: Annotated[
+        Literal["text", "yaml", "json"], typer.Option("-o", "--output", help="Output format.")
+    ] = "text"
 
 
 @options.command
@@ -46,24 +70,7 @@ def command(
             help="Weights to set, or the canary to promote or abort.",
         ),
     ] = None,
-    component: Annotated[
-        Literal["predictor", "transformer", "explainer"] | None,
-        typer.Option(
-            "--component",
-            metavar="COMPONENT",
-            help="Component to change in Knative mode [default: those with a canary, else the "
-            "predictor].",
-        ),
-    ] = None,
-    dry_run: Annotated[
-        bool, typer.Option("--dry-run", help="Print a preview of the change instead of saving it.")
-    ] = False,
-    watch: Annotated[
-        bool, typer.Option("-w", "--watch", help="Print the status again whenever it changes.")
-    ] = False,
-    output_format: Annotated[
-        Literal["text", "yaml", "json"], typer.Option("-o", "--output", help="Output format.")
-    ] = "text",
+    flags: CanaryFlags,
     metrics_flags: MetricsFlags,
     input_flags: options.InputFlags,
     reconcile_flags: options.SimulationFlags,
@@ -104,36 +111,48 @@ def command(
             need_files=False,
             whole=True,
             with_descendants=action == "status",
-            reconciles_base=dry_run,
+            reconciles_base=flags.dry_run,
             as_written=True,
         )
         found = target.with_controller_settings(target.find(name, context, input_flags.namespace))
         return found if action == "status" else target.with_revisions(found, baseline, printer)
 
     with diagnostics.handle_errors(output_flags) as printer:
-        _check_usage(action, arguments, input_flags, watch=watch)
+        _check_usage(action, arguments, input_flags, watch=flags.watch)
         service = load(printer)
         on_cluster = service.context.on_cluster and not has_files
         if action == "tags":
-            _print_tags(service, output_format, printer)
-        elif watch:
+            _print_tags(service, flags.output_format, printer)
+        elif flags.watch:
             from_cluster = partial(status.watch_cluster, service, base, printer)
             source = from_cluster if on_cluster else partial(status.poll_files, load)
-            status.watch(service, source, metrics_flags, output_format, printer)
+            status.watch(service, source, metrics_flags, flags.output_format, printer)
         elif action == "status":
-            status.show(service, metrics_flags, output_format, printer)
+            status.show(service, metrics_flags, flags.output_format, printer)
         else:
-            line = _format_command(name, component or "", input_flags, base, dry_run=dry_run)
-            request = Request(action, arguments, component or "", line)
-            edit = changes.prepare(service, request, printer, on_cluster=on_cluster)
-            if dry_run:
-                changes.preview(service, edit, output_format, printer)
-                return
-            if edit.obj != service.obj:
-                changes.save(service, request, base if on_cluster else None)
-            changes.report(service, edit, output_format, printer)
-            if action == "abort":
-                changes.check_effective(service, edit)
+            component = flags.component or ""
+            line = _format_command(name, component, input_flags, base, dry_run=flags.dry_run)
+            request = Request(action, arguments, component, line)
+            _edit(service, request, flags, base if on_cluster else None, printer)
+
+
+def _edit(
+    service: Target,
+    request: Request,
+    flags: CanaryFlags,
+    cluster: options.BaselineFlags | None,
+    printer: Printer,
+) -> None:
+    """Preview a change of weights, or save it to the cluster or, without one, to the file."""
+    edit = changes.prepare(service, request, printer, on_cluster=cluster is not None)
+    if flags.dry_run:
+        changes.preview(service, edit, flags.output_format, printer)
+        return
+    if edit.obj != service.obj:
+        changes.save(service, request, cluster)
+    changes.report(service, edit, flags.output_format, printer)
+    if request.action == "abort":
+        changes.check_effective(service, edit)
 
 
 def _check_usage(

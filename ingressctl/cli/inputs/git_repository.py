@@ -133,6 +133,17 @@ def _build_environment(directory: Path) -> dict[str, str] | None:
     return {name: text for name, text in os.environ.items() if name not in _LOCATION_VARIABLES}
 
 
+def is_revision(name: str, directory: Path) -> bool:
+    """Return whether a name is a commit of the directory's repository, or is written like one."""
+    if name.startswith(("HEAD", "origin/", "refs/")):
+        return True
+    try:
+        Commit.resolve(name, directory)
+    except CommandError:
+        return False
+    return True
+
+
 def _run(directory: Path, *args: str, stdin: str = "") -> bytes:
     try:
         result = subprocess.run(

@@ -7,13 +7,16 @@ devices and symlink loops are rejected because reading them might never finish.
 from __future__ import annotations
 
 import os.path
+import shlex
 import stat
 import sys
 from collections.abc import Container, Iterable, Iterator, Mapping
 from pathlib import Path
 from typing import BinaryIO
 
+from ingressctl.cli import suggestions
 from ingressctl.cli.exit_status import CommandError
+from ingressctl.cli.inputs import git_repository
 from ingressctl.cli.inputs.loaded_manifests import LoadedManifests as LoadedManifests  # noqa: PLC0414
 from ingressctl.cli.inputs.loaded_manifests import UnitIndex
 from ingressctl.cli.inputs.repository import kustomize, reader, trees
@@ -132,10 +135,19 @@ def read_base_directory(
 ) -> LoadedManifests:
     """Recursively read the directory passed to --against."""
     if not Path(name).is_dir():
-        raise CommandError.of(
-            f"{name!r} is not a directory", "set --against to cluster, none, git:REF or a directory"
-        )
+        raise CommandError.of(f"{name!r} is not a directory", _suggest_baseline(name))
     return read([name], recursive=True, settings=settings, keep_problems=keep_problems)
+
+
+def _suggest_baseline(name: str) -> str:
+    """Return the fix for a value of --against that is no directory."""
+    if Path(name).is_file():
+        return "put the file in a directory, and pass that directory to --against"
+    if git_repository.is_revision(name, Path.cwd()):
+        return f"to compare with a Git revision, write --against {shlex.quote(f'git:{name}')}"
+    if similar := suggestions.find_similar(name, ("cluster", "none")):
+        return f"did you mean --against {similar[0]}?"
+    return "set --against to cluster, none, git:REF or a directory"
 
 
 def _read_one(name: str, loaded: LoadedManifests) -> None:

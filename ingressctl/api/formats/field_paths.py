@@ -28,3 +28,15 @@ def get_value(obj: Mapping[str, Any], path: str) -> Any:
 @lru_cache(maxsize=256)
 def _split(path: str) -> tuple[tuple[str, str], ...]:
     return tuple(_STEP.findall(path))
+
+
+def prefix_message(path: str, message: str) -> str:
+    """Start a message with the path of its field, without naming the field twice."""
+    if path in message:
+        return message
+    # KServe starts some messages with a parent: "spec.canary[0]: predictor.name is required".
+    parent, colon, rest = message.partition(": ")
+    if not (colon and path.startswith((f"{parent}.", f"{parent}["))):
+        return f"{path}: {message}"
+    child = path.removeprefix(parent).removeprefix(".")
+    return message if child in rest else f"{path}: {rest}"

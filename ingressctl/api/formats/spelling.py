@@ -1,8 +1,9 @@
-"""Spelling suggestions for error messages."""
+"""Spelling suggestions and articles for error messages."""
 
 from __future__ import annotations
 
 import difflib
+import re
 from collections.abc import Iterable
 
 CUTOFF = 0.75
@@ -16,3 +17,12 @@ def suggest(word: str, known: Iterable[str]) -> str:
     lower = {name.lower(): name for name in sorted(known)}
     found = difflib.get_close_matches(word.lower(), lower, n=1, cutoff=CUTOFF)
     return lower[found[0]] if found else ""
+
+
+_VOWEL_SOUND = re.compile(r"[AEIOaeio]|[FHLMNRSX][A-Z]")
+"""The start of ``InferenceService``, or of an abbreviation such as ``HTTPRoute``."""
+
+
+def add_article(noun: str) -> str:
+    """Return ``an InferenceService``, ``an HTTPRoute`` or ``a Gateway``."""
+    return f"an {noun}" if _VOWEL_SOUND.match(noun) else f"a {noun}"

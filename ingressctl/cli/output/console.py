@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Any, TextIO
 
 import orjson
 
-from ingressctl.api.formats import terminal_text
+from ingressctl.api.formats import field_paths, terminal_text
 from ingressctl.api.records import Record
 from ingressctl.cli.exit_status import Problem
 from ingressctl.cli.options import OutputFlags
@@ -298,9 +298,7 @@ def format_finding(finding: Finding, paint: Colorizer) -> Iterable[str]:
     level = table.get_level(finding)
     where = " ".join(map(str, (*finding.refs[:1], *([finding.origin] if finding.origin else ()))))
     location = f" ({where})" if where else ""
-    text = table.format_message(finding)
-    if finding.path and finding.path not in text:
-        text = f"{finding.path}: {text}"
+    text = field_paths.prefix_message(finding.path, table.format_message(finding))
     cause = f" [{differences.get_name(finding.difference)}]" if finding.difference else ""
     yield f"{paint(_LEVELS[level], level)} [{finding.code}]{location} {text}{cause}"
     remedy = table.format_help(finding)

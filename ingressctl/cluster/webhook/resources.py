@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Collection, Mapping, Sequence
 
+from ingressctl.api.formats import field_paths
 from ingressctl.api.refs import Raw, kind_of, labels_of, ref_of
 from ingressctl.cluster.cache.cluster_cache import ClusterCache
 from ingressctl.cluster.webhook import json_patch
@@ -106,6 +107,6 @@ def _format_findings(found: Sequence[Finding]) -> list[str]:
 def _format_finding(finding: Finding) -> str:
     message, remedy = findings.format_message(finding), findings.format_help(finding)
     first_word = message.partition(" ")[0]
-    names_field = finding.path in message or finding.path == f'metadata.labels["{first_word}"]'
-    field = "" if names_field else f"{finding.path}: "
-    return f"[{finding.code}] {field}{message}" + (f" (help: {remedy})" if remedy else "")
+    if finding.path != f'metadata.labels["{first_word}"]':
+        message = field_paths.prefix_message(finding.path, message)
+    return f"[{finding.code}] {message}" + (f" (help: {remedy})" if remedy else "")

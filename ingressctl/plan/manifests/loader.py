@@ -16,12 +16,12 @@ from typing import Any, NamedTuple
 import orjson
 
 from ingressctl.api import dns, limits
-from ingressctl.api.formats import integers
+from ingressctl.api.formats import integers, spelling
 from ingressctl.api.records import Record
 from ingressctl.api.refs import Raw, ref_of
 from ingressctl.api.schemas import shapes
 from ingressctl.core.results.outcome import Origin
-from ingressctl.plan.manifests import encoding, variables, yaml_parser, yaml_size
+from ingressctl.plan.manifests import encoding, json_stream, variables, yaml_parser, yaml_size
 from ingressctl.reconcile.resources import kinds
 
 
@@ -112,7 +112,7 @@ def parse(
     text = encoding.to_utf8(data)
     if error := encoding.describe_error(text):
         collector.add_error(error, "provide YAML or JSON manifests in UTF-8", 0)
-    elif not _parse_json(text, collector):
+    elif not (_parse_json(text, collector) or _parse_json_stream(text, collector)):
         _parse_yaml(text, collector)
         _name_no_break_space(text, collector)
     if not (collector.documents or collector.errors or collector.notices):
@@ -185,17 +185,26 @@ def parse_path(path: str) -> FieldPath:
     return tuple(found)
 
 
-def _parse_json(data: bytes, collector: _Collector) -> bool:
-    """Parse the data as JSON. Return False if it should be parsed as YAML instead."""
+def _parse_json(data: bytes, collector: _Collector, offset: int = 0) -> bool:
+    """Parse JSON that follows `offset` lines. Return False if it is to be parsed as YAML."""
     if data.lstrip()[:1] not in (b"{", b"["):
         return False
     try:
         value = orjson.loads(data)
     except orjson.JSONDecodeError:
         return False
-    line = 1 if isinstance(value, dict) and not _is_list(value) else 0
-    _add(value, line, collector, lambda path: _find_json_line(data, path))
+    line = offset + 1 if isinstance(value, dict) and not _is_list(value) else 0
+    _add(value, line, collector, lambda path: offset + _find_json_line(data, path))
     return True
+
+
+def _parse_json_stream(data: bytes, collector: _Collector) -> bool:
+    """Parse consecutive JSON objects. Return False if the data is something else."""
+    chunks = json_stream.split(data)
+    for chunk in chunks:
+        if not _parse_json(chunk.data, collector, chunk.offset):
+            _read_chunk(chunk.data, chunk.offset, collector)
+    return bool(chunks)
 
 
 def _find_json_line(data: bytes, path: FieldPath) -> int:
@@ -306,7 +315,8 @@ def _add_object(
         cause = ": ".join(filter(None, (format_path(errors[0].path), errors[0].text)))
         if unsubstituted := next(variables.iter_unsubstituted(value), None):
             cause += f"; the variable {unsubstituted[1]} is not substituted"
-        collector.notices.append(Diagnostic(f"skipped a {value['kind']}: {cause}", "", origin))
+        kind = spelling.add_article(str(value["kind"]))
+        collector.notices.append(Diagnostic(f"skipped {kind}: {cause}", "", origin))
         return
     for error in errors:
         error_line = lines((*prefix, *error.path))
@@ -526,10 +536,15 @@ def _suggest_type_fix(text: str) -> str:
 
 
 def _build_type_violation(path: FieldPath, value: Any, expected: str) -> _Violation:
-    quoted = expected == "a string" and not isinstance(value, dict | list)
-    remedy = f'write "{_format_scalar(value)}" in quotes' if quoted else f"write {expected}"
-    if not quoted and path[:-1] in (("metadata", "annotations"), ("data",)):
+    is_collection = isinstance(value, dict | list)
+    if expected == "a string" and value is None:
+        remedy = 'write "" for an empty string, or remove the key'
+    elif expected == "a string" and not is_collection:
+        remedy = f'write "{_format_scalar(value)}" in quotes'
+    elif path[:-1] in (("metadata", "annotations"), ("data",)):
         remedy = f'add | after "{path[-1]}:" to make the indented lines below it a string'
+    else:
+        remedy = f"write {expected}"
     return _Violation(path, f"must be {expected}, not {_describe_type(value)}", remedy)
 
 

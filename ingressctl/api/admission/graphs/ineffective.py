@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from ingressctl.api.admission.graphs import conditions, locations, structure
 from ingressctl.api.admission.graphs.locations import StepLocation
 from ingressctl.api.admission.refusals import Differs, FieldError
-from ingressctl.api.formats import durations
+from ingressctl.api.formats import durations, spelling
 from ingressctl.api.kserve.inferencegraphs import Spec, Step
 from ingressctl.api.switches import Switch
 
@@ -46,7 +46,7 @@ def _check_ignored_fields(location: StepLocation) -> Iterator[FieldError]:
         value = getattr(step, field)
         if value not in (None, "", False) and location.kind not in kinds:
             yield _warn_no_effect(
-                location, field, f"in {_add_article(location.kind)}", " or ".join(kinds)
+                location, field, f"in {spelling.add_article(location.kind)}", " or ".join(kinds)
             )
     if step.data == "$response" and location.kind == "Sequence" and location.index == 0:
         yield _warn_no_effect(location, "data", "on the first step of a Sequence", "later steps")
@@ -95,10 +95,6 @@ def _check_step_timeout(location: StepLocation, limit: int | None) -> Iterator[F
             "shorten the step timeout, or raise spec.timeout",
             Switch.GRAPH_WARNINGS,
         )
-
-
-def _add_article(kind: str) -> str:
-    return f"an {kind}" if kind == "Ensemble" else f"a {kind}"
 
 
 def _warn_no_effect(

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from ingressctl.api.formats import spelling
 from ingressctl.api.refs import Raw
 from ingressctl.api.schemas.acceptance import kubernetes
 from ingressctl.api.schemas.acceptance.istio_values import STRINGS, is_host, is_label
@@ -70,7 +71,9 @@ def _check_server(server: Raw) -> Iterator[Problem]:
         protocol in _PLAIN_HTTP and "PASSTHROUGH" in tls["mode"] and not any(map(tls.get, _FILES))
     ):
         remedy = "use protocol HTTPS, or keep only tls.httpsRedirect on an HTTP port"
-        yield Problem(f"has TLS mode {tls['mode']} on a {protocol} port", remedy)
+        yield Problem(
+            f"has TLS mode {tls['mode']} on {spelling.add_article(protocol)} port", remedy
+        )
 
 
 _TLS_VERSION = choice("TLS_AUTO TLSV1_0 TLSV1_1 TLSV1_2 TLSV1_3")

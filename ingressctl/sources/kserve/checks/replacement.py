@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from ingressctl.api.formats import spelling
 from ingressctl.api.kserve import inferenceservices
 from ingressctl.api.refs import Raw, Ref, annotations_of, uid_of
 from ingressctl.core.finding_codes import codes
@@ -39,7 +40,10 @@ def check(context: CheckContext) -> Iterator[Finding]:
             # That controller is installed separately, and is meant to run beside ingressctl.
             is_served = resource.identity == LLM_INFERENCE_SERVICE and bool(uid_of(obj))
             yield Finding.of(
-                codes.OBJECT_NEEDS_KSERVE, ref, what=f"a {resource.kind}", controller=controller
+                codes.OBJECT_NEEDS_KSERVE,
+                ref,
+                what=spelling.add_article(resource.kind),
+                controller=controller,
             ).lower_if(is_served)
     for ref, obj in context.list_objects(inferenceservices.KIND):
         yield from _check_service(ref, obj, context)

@@ -31,6 +31,7 @@ from ingressctl.sources.kserve.checks import (
     visibility,
 )
 from ingressctl.sources.kserve.checks.context import extend_context
+from ingressctl.sources.kserve.common import deployment_modes
 
 _CHECKS = (
     configuration.check,
@@ -62,5 +63,6 @@ def check(context: CheckContext) -> Iterator[Finding]:
 
 
 def check_fields(obj: Raw) -> Iterator[Finding]:
-    """Report unknown fields."""
-    return field_findings.report(obj, unknown_fields.FIELD_TREES[ref_of(obj).kind])
+    """Report unknown fields and an unknown mode. Either may be why the object is rejected."""
+    yield from field_findings.report(obj, unknown_fields.FIELD_TREES[ref_of(obj).kind])
+    yield from deployment_modes.check_spelling(obj)

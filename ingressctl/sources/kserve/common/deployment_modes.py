@@ -2,8 +2,11 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
+
 from ingressctl.api.kserve import configmaps
 from ingressctl.api.kserve.inferenceservices import MODE_ANNOTATION
+from ingressctl.api.refs import Raw, annotations_of, ref_of
 from ingressctl.api.switches import Switch
 from ingressctl.core.finding_codes import codes
 from ingressctl.core.results.outcome import Finding
@@ -36,6 +39,15 @@ def get_annotated_mode(service: RoutableObject, config: KServeConfig) -> str:
     text = service.annotations.get(MODE_ANNOTATION, "")
     mode = configmaps.LEGACY_MODES.get(text, text)
     return mode if mode in configmaps.MODES else ""
+
+
+def check_spelling(obj: Raw) -> Iterator[Finding]:
+    """Report a mode annotation whose value is no deployment mode."""
+    text = annotations_of(obj).get(MODE_ANNOTATION)
+    if text and text not in (*configmaps.MODES, *configmaps.LEGACY_MODES):
+        yield Finding.of(
+            codes.UNKNOWN_DEPLOYMENT_MODE, ref_of(obj), annotation=MODE_ANNOTATION, value=text
+        )
 
 
 def check_mode(service: RoutableObject, config: KServeConfig) -> tuple[Finding, ...]:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from ingressctl.api.admission import FieldError
+from ingressctl.api.formats import field_paths
 from ingressctl.api.kserve.inferenceservices import (
     MODE_ANNOTATION,
     FieldTypeError,
@@ -94,8 +95,7 @@ def _reject(service: InferenceService, reason: str, message: str, reader: Reader
 
 
 def _format_error(error: FieldError) -> str:
-    field = "" if error.path in error.message else f"{error.path}: "
-    return f"{field}{error.message} ({error.remedy})"
+    return f"{field_paths.prefix_message(error.path, error.message)} ({error.remedy})"
 
 
 def _to_finding(service: InferenceService, error: FieldError) -> Finding:

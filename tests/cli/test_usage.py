@@ -1,0 +1,108 @@
+"""The layout of the help, and the advice for a mistaken command line or input."""
+
+import json
+import re
+import subprocess
+
+import pytest
+
+from ingressctl.api.formats import field_paths, spelling
+from ingressctl.cli import main, options
+from tests.cli.cli_runner import run
+from tests.cli.repository.files import commit, write
+from tests.cli.traffic_reports import service
+
+
+def list_sections(*command):
+    """Return the first word of each entry in the help, by the title of its section."""
+    _, *parts = re.split(r"(?m)^(\S.*):$", run(*command, "--help").out)
+    bodies = (re.findall(r"(?m)^  (?:-\w, )?([\w-]+)", body) for body in parts[1::2])
+    return dict(zip(parts[::2], bodies, strict=True))
+
+
+def test_previews_own_flags_come_first():
+    sections = list_sections("preview")
+    assert list(sections) == ["Options", *options.SHARED_SECTIONS]
+    assert sections["Options"] == ["--output", "--show-all", "--prune", "--help"]
+    assert sections["Baseline"] == ["--against", "--request-timeout"]
+
+
+@pytest.mark.parametrize("name", main.COMMANDS)
+def test_shared_flags_come_last_and_no_flag_is_left_out(name):
+    sections = list_sections(name)
+    is_shared = [title in options.SHARED_SECTIONS for title in sections]
+    assert is_shared == sorted(is_shared)
+    listed = [flag for flags in sections.values() for flag in flags]
+    for param in main.load(name).params:
+        if param.param_type_name == "option" and not param.hidden:
+            assert sum(flag in param.opts for flag in listed) == 1, param.opts
+
+
+def test_server_commands_are_listed_apart():
+    sections = list_sections()
+    assert sections["Server commands (run in a cluster)"] == ["run", "router", "activator"]
+    assert set(sections["Commands"]) == main.COMMANDS.keys() - {"run", "router", "activator"}
+
+
+@pytest.mark.parametrize(("word", "meant"), [("diff", "preview"), ("lint", "check")])
+def test_another_tools_command_is_translated(word, meant):
+    result = run(word, "-f", "model.yaml")
+    assert result.code == 2
+    assert f"Did you mean {meant}?" in result.err
+
+
+@pytest.mark.parametrize(
+    ("value", "advice"),
+    [
+        ("HEAD", "write --against git:HEAD"),
+        ("origin/main", "write --against git:origin/main"),
+        ("trunk", "write --against git:trunk"),
+        ("clustr", "did you mean --against cluster?"),
+        ("model.yaml", "put the file in a directory"),
+        ("dump/", "set --against to cluster, none, git:REF or a directory"),
+    ],
+)
+def test_a_mistaken_baseline_gets_its_fix(value, advice, tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+    subprocess.run(["git", "init", "-q", "-b", "trunk"], check=True)
+    write({"model.yaml": (service(),)})
+    commit()
+    result = run("preview", "-f", "model.yaml", "--against", value)
+    assert result.code == 2
+    assert advice in result.err
+
+
+@pytest.mark.parametrize(("indent", "separator"), [(None, ""), (None, "\n"), ("\t", "\r\n")])
+def test_consecutive_json_objects_are_read(indent, separator):
+    objects = [service("a", uri="gs://m/} {\U0001f600"), service("b")]
+    text = separator.join(json.dumps(obj, indent=indent) for obj in objects)
+    result = run("get", "isvc", "-o", "name", "-f", "-", "--against", "none", stdin=text.encode())
+    assert re.findall(r"/(\w)$", result.out, re.MULTILINE) == ["a", "b"]
+
+
+@pytest.mark.parametrize("third", [json.dumps(service(labels={"a": 1})), '{"kind": ]}'])
+def test_an_error_in_a_json_stream_has_its_line(third):
+    text = "\n".join((json.dumps(service("a")), json.dumps(service("b")), third))
+    result = run("check", "-f", "-", "--against", "none", stdin=text.encode())
+    assert result.code == 2
+    assert "standard input:3: " in result.err
+
+
+@pytest.mark.parametrize(
+    ("path", "message", "expected"),
+    [
+        ("", "is wrong", "is wrong"),
+        ("spec.a", "is wrong", "spec.a: is wrong"),
+        ("spec.a", "spec.a is wrong", "spec.a is wrong"),
+        ("spec.a[0].b", "spec.a[0]: b is required", "spec.a[0]: b is required"),
+        ("spec.a[0].b", "spec.a[0]: is wrong", "spec.a[0].b: is wrong"),
+        ("spec.ab", "spec.a: is wrong", "spec.ab: spec.a: is wrong"),
+    ],
+)
+def test_a_message_names_its_field_once(path, message, expected):
+    assert field_paths.prefix_message(path, message) == expected
+
+
+def test_a_kind_gets_the_article_of_its_sound():
+    for phrase in ("an InferenceService", "an HTTPRoute", "an LLMInferenceService", "a Service"):
+        assert spelling.add_article(phrase.split()[1]) == phrase

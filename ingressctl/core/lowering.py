@@ -19,6 +19,7 @@ from ingressctl.core.model import (
     Route,
     Rule,
     SetHeaders,
+    WeightedBackend,
 )
 from ingressctl.core.provider import Capability
 from ingressctl.core.results.outcome import Finding
@@ -26,6 +27,8 @@ from ingressctl.core.values import Value, replace
 
 _DEFAULT_HEADERS = frozenset({"KServe-Isvc-Name", "KServe-Isvc-Namespace"})
 """The request headers that every InferenceService gets, and that no model server requires."""
+
+_NO_TRAFFIC = "no traffic"
 
 _Losses = dict[str, bool]
 """The descriptions of removed features, each with whether the loss is minor."""
@@ -77,7 +80,8 @@ def lower(
         ]
         lowered.append(_lower_public_access(route.with_groups(tuple(groups)), limits, lost))
         for what, is_minor in lost.items():
-            findings[emitting.loss(route, limits.provider, what).lower_if(is_minor)] = None
+            remedy = emitting.USE_ANOTHER_PROVIDER if is_lost_split(what) else ""
+            findings[emitting.loss(route, limits.provider, what, remedy).lower_if(is_minor)] = None
     return tuple(lowered), tuple(findings)
 
 
@@ -159,11 +163,20 @@ def _lower_weights(rule: Rule, limits: Limits, lost: _Losses) -> Rule:
     first = rule.splits[0]
     if first.weight is not None:
         first = replace(first, weight=first.weight + extra)
-    limit = "the traffic split" if max_backends == 1 else f"more than {max_backends} weights"
-    lost[f"{limit} of rule {rule.name}"] = False
+    lost[_describe_lost_split(rule.splits[max_backends:], max_backends)] = False
     return replace(rule, splits=(first, *rule.splits[1:max_backends]))
+
+
+def _describe_lost_split(dropped: tuple[WeightedBackend, ...], max_backends: int) -> str:
+    """Complete "provider ingress cannot express ..." with the backends that get no requests."""
+    limit = "a traffic split" if max_backends == 1 else f"more than {max_backends} weights"
+    targets = (split.target for split in dropped)
+    names = [target.host if isinstance(target, External) else target.name for target in targets]
+    if len(names) == 1:
+        return f"{limit}, so the canary {names[0]} gets {_NO_TRAFFIC}"
+    return f"{limit}, so the canaries {', '.join(names)} get {_NO_TRAFFIC}"
 
 
 def is_lost_split(what: str) -> bool:
     """Return whether a finding's list of losses includes backends dropped from a split."""
-    return "the traffic split of rule " in what or " weights of rule " in what
+    return _NO_TRAFFIC in what

@@ -73,7 +73,9 @@ def test_everyday_changes_fit_on_a_screen(preview, mode, provider):
         result = preview([before], [after], "-o", "human", "--provider", provider, mode=mode)
         text = result.out + result.err
         assert result.code == 1, text
-        assert text.startswith("InferenceService ns/iris"), text
+        is_unsplit = (name, mode, provider) == ("canary", "Standard", "ingress")
+        first = "A canary gets no traffic" if is_unsplit else "InferenceService ns/iris"
+        assert text.startswith(first), text
         assert len(text.splitlines()) <= 24, text
         assert max(map(len, text.splitlines())) <= 100, text
         assert text.count("notice:") <= 1, text

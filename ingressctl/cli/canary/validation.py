@@ -12,7 +12,7 @@ from ingressctl.api.records import Record
 from ingressctl.api.refs import Raw, uid_of
 from ingressctl.cli.canary.target import Target
 from ingressctl.cli.exit_status import Problem
-from ingressctl.core import findings, lowering
+from ingressctl.core import emitting, findings, lowering
 from ingressctl.core.finding_codes import codes
 from ingressctl.core.results.outcome import Finding
 from ingressctl.plan.checks import finding_report
@@ -92,7 +92,7 @@ def explain_unsupported_weights(reported: Iterable[Finding]) -> Iterator[str]:
     for provider in {args["provider"] for args in splits}:
         yield (
             f"provider {provider} cannot express this split, so a canary gets no traffic "
-            "regardless of its weight; use the istio, gateway_api or envoy provider"
+            f"regardless of its weight; {emitting.USE_ANOTHER_PROVIDER}"
         )
 
 

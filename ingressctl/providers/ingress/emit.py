@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import replace
 from typing import Any
 
-from ingressctl.core import emitting
+from ingressctl.core import emitting, lowering
 from ingressctl.core.model import HostGroup, Match, Route, Rule, Service, WeightedBackend
 from ingressctl.core.results.outcome import Finding
 
@@ -63,13 +63,16 @@ def _build_backend(split: WeightedBackend) -> dict[str, Any]:
 
 
 def merge_findings(losses: tuple[Finding, ...]) -> tuple[Finding, ...]:
-    """Merge unsupported-feature findings into one, since most repeat for every rule."""
+    """Merge unsupported-feature findings into one, since most repeat for every rule.
+
+    Minor losses are left out beside others, and a lost traffic split comes first.
+    """
     if not losses:
         return ()
-    lost = dict.fromkeys(str(dict(finding.args)["what"]) for finding in losses)
-    merged = replace(losses[0], args=(*_get_other_args(losses[0]), ("what", "; ".join(lost))))
-    return (merged.lower_if(all(finding.is_minor for finding in losses)),)
-
-
-def _get_other_args(finding: Finding) -> tuple[tuple[str, Any], ...]:
-    return tuple(pair for pair in finding.args if pair[0] != "what")
+    serious = [finding for finding in losses if not finding.is_minor] or list(losses)
+    serious.sort(key=lambda finding: not lowering.is_lost_split(str(dict(finding.args)["what"])))
+    args = dict(serious[0].args)
+    for name in ("what", "remedy"):
+        texts = dict.fromkeys(str(dict(finding.args)[name]) for finding in serious)
+        args[name] = "; ".join(filter(None, texts))
+    return (replace(serious[0], args=tuple(sorted(args.items()))),)

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping
+from contextlib import suppress
 from dataclasses import dataclass
 from functools import cached_property
 from typing import Annotated, Any
@@ -10,7 +11,7 @@ from typing import Annotated, Any
 import typer
 
 from ingressctl.api.formats.selectors import Selector
-from ingressctl.api.kserve import inferenceservices
+from ingressctl.api.kserve import configmaps, inferenceservices
 from ingressctl.api.refs import Raw, Ref, kind_of, labels_of, owner_of, ref_of
 from ingressctl.cli import diagnostics, label_selector, name_completion, options, targets
 from ingressctl.cli.exit_status import CommandError
@@ -30,6 +31,7 @@ from ingressctl.plan.routing import effective_state, host_tables, proxy_routes
 from ingressctl.plan.routing.effective_state import EffectiveState
 from ingressctl.reconcile import registry
 from ingressctl.reconcile.resources import kind_names
+from ingressctl.sources import registry as source_registry
 
 ROUTES = "routes"
 """A pseudo-kind that selects the routes of every provider."""
@@ -241,7 +243,6 @@ class _Query:
             and self.is_in_scope(ref_of(obj))
             and object_name in ("", ref_of(obj).name)
         )
-        self.includes_proxy_routes = not requested_kinds and selector.selects({})
 
     def is_in_scope(self, ref: Ref) -> bool:
         """Return whether the object is in one of the listed namespaces."""
@@ -260,18 +261,34 @@ class _Query:
         return tag_routes.find_in_snapshot(refs, self.reader, now=self.context.now)
 
     def list_rows(self) -> tuple[RouteRow, ...]:
-        """Return the route rows of the objects and of providers that create no objects."""
+        """Return the route rows of the objects, and of the routes that no object defines."""
         refs = {ref_of(obj) for obj in self.objects}
+        if not self.lists_all_routes:
+            stored = host_tables.read_all(self.reader)
+            return route_rows.list_rows(stored, self.reader, include=refs.__contains__)
 
         def is_included(ref: Ref) -> bool:
-            if ref in refs:
-                return True
-            is_proxy_route = self.includes_proxy_routes and ref.group_kind not in self.kinds
-            return is_proxy_route and self.is_in_scope(ref)
+            if ref.group_kind in self.kinds:
+                return ref in refs
+            # A predicted route, or one that only a proxy has, counts as part of its owner.
+            labels = labels_of(self.state.snapshot.get(ref) or {})
+            return self.is_in_scope(ref) and self.selector.selects(labels)
 
         tables = route_rows.build_tables(self.reader, self.state.extra_tables)
         rows = route_rows.list_rows(tables, self.reader, include=is_included)
         return route_rows.add_tag_rows(rows, self.tags, self.reader)
+
+    def has_chosen_gateways(self) -> bool:
+        """Return whether a listed service or graph is limited to some of the public gateways."""
+        with suppress(configmaps.ConfigError):
+            return any(
+                source.choose_gateways(obj, self.reader)
+                for kind, source in source_registry.BY_KIND.items()
+                if source.choose_gateways
+                for obj in self.state.snapshot.list(kind)
+                if self.is_in_scope(ref_of(obj))
+            )
+        return False
 
 
 def _print(query: _Query, table: ListFlags, printer: Printer) -> None:
@@ -342,7 +359,12 @@ def _build_tables(query: _Query, *, all_namespaces: bool, wide: bool) -> Iterabl
         if not wide:
             rows = route_rows.drop_mesh_copies(rows, query.reader)
         if rows:
-            yield printer_columns.build_route_table(rows, all_namespaces=all_namespaces, wide=wide)
+            yield printer_columns.build_route_table(
+                rows,
+                all_namespaces=all_namespaces,
+                wide=wide,
+                with_gateways=query.has_chosen_gateways(),
+            )
         return
     for kind in query.kinds:
         objects = [obj for obj in query.objects if kind_of(obj) == kind]

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from datetime import UTC, datetime
 from typing import Any
 
@@ -60,32 +60,27 @@ def _format_object_row(
     yield format_age((obj.get("metadata") or {}).get("creationTimestamp"), now)
 
 
-def build_route_table(rows: Iterable[RouteRow], *, all_namespaces: bool, wide: bool) -> TextTable:
-    """Build the table of routes. `wide` adds the gateway and the source object."""
-    namespace_titles = ("NAMESPACE",) if all_namespaces else ()
-    wide_titles = ("ENTRY", "OBJECT") if wide else ()
-    titles = (
-        *namespace_titles,
-        "HOST",
-        "RULE",
-        "BACKEND",
-        "WEIGHT",
-        "PROVIDER",
-        "READY",
-        *wide_titles,
-    )
-    return TextTable(
-        titles, tuple(tuple(_format_route_row(row, all_namespaces, wide)) for row in rows)
-    )
-
-
-def _format_route_row(row: RouteRow, all_namespaces: bool, wide: bool) -> Iterator[str]:
+def build_route_table(
+    rows: Iterable[RouteRow], *, all_namespaces: bool, wide: bool, with_gateways: bool = False
+) -> TextTable:
+    """Build the table of routes. `wide` adds the gateways and the source object."""
+    columns: dict[str, Callable[[RouteRow], str]] = {}
     if all_namespaces:
-        yield row.source.namespace or NONE
-    yield from (row.host, row.rule, row.backend, row.percent, row.provider, row.ready)
+        columns["NAMESPACE"] = lambda row: row.source.namespace or NONE
+    columns |= {
+        "HOST": lambda row: row.host,
+        "RULE": lambda row: row.rule,
+        "BACKEND": lambda row: row.backend,
+        "WEIGHT": lambda row: row.percent,
+        "PROVIDER": lambda row: row.provider,
+        "READY": lambda row: row.ready,
+    }
+    if wide or with_gateways:
+        columns["ENTRY"] = lambda row: ",".join(row.gateways) or NONE
     if wide:
-        yield ",".join(row.gateways) or NONE
-        yield f"{row.source.kind}/{row.source.name}"
+        columns["OBJECT"] = lambda row: f"{row.source.kind}/{row.source.name}"
+    cells = (tuple(format_column(row) for format_column in columns.values()) for row in rows)
+    return TextTable(tuple(columns), tuple(cells))
 
 
 def format_cell(value: Any) -> str:

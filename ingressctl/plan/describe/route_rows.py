@@ -68,9 +68,8 @@ class RouteRow(Record):
 
 
 def build_tables(reader: Reader, extra_tables: tuple[Table, ...] = ()) -> tuple[Table, ...]:
-    """Return all route tables of the snapshot."""
-    predicted = host_tables.build_standalone_knative(reader)
-    return (*extra_tables, *host_tables.read_all(reader), *predicted)
+    """Return all route tables of the snapshot, including the routes that Knative would add."""
+    return (*extra_tables, *host_tables.read_with_predictions(reader))
 
 
 def list_rows(

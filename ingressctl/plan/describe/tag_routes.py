@@ -12,7 +12,7 @@ from urllib.parse import urlsplit
 from ingressctl.api.kserve.inferenceservices import TAG_ANNOTATION
 from ingressctl.api.records import Record
 from ingressctl.api.refs import Raw, Ref, annotations_of, kind_of, owner_of, ref_of
-from ingressctl.core.model import HostGroup, Route, Rule, WeightedBackend
+from ingressctl.core.model import HostGroup, Route, Rule, Service, WeightedBackend
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.checks import get_spec
 from ingressctl.plan.simulate import engine
@@ -118,7 +118,7 @@ def _list_tags(
         path, method = get_sample(obj, simulation) if get_sample else ("/", "")
         host = min(group.hosts, key=lambda item: (item.name != url.netloc, item.reach == "local"))
         is_local = host.reach == "local"
-        yield TagRoute(
+        route = TagRoute(
             service=ref,
             source=source,
             tag=tag,
@@ -130,6 +130,23 @@ def _list_tags(
             path=(url.path.rstrip("/") if host.name == url.netloc else "") + path,
             grpc_method=method,
         )
+        yield _use_public_url(route, status or {}, reader) if is_local else route
+
+
+def _use_public_url(route: TagRoute, status: Raw, reader: Reader) -> TagRoute:
+    """Move the tag of a cluster-local Knative Service to the public URL in its owner's status.
+
+    A service that is limited to chosen gateways serves those hosts in Knative's place.
+    """
+    revision = route.backend.target.name if isinstance(route.backend.target, Service) else ""
+    for component in (status.get("components") or {}).values():
+        for target in component.get("traffic") or ():
+            if (target.get("tag"), target.get("revisionName")) != (route.tag, revision):
+                continue
+            url = urlsplit(str((component if route.header else target).get("url") or ""))
+            if url.netloc and not url.netloc.endswith(f".svc.{reader.settings.cluster_domain}"):
+                return replace(route, host=url.netloc, scheme=url.scheme, is_local=False)
+    return route
 
 
 def _list_routes(result: ReconcileResult) -> tuple[Route, ...]:

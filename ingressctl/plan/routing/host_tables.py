@@ -7,7 +7,7 @@ so the cost of a trace does not grow with the number of services.
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import replace
 
 from ingressctl.api.formats import urls
@@ -19,7 +19,7 @@ from ingressctl.core.provider import list_route_kinds
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Reader, Snapshot
-from ingressctl.core.table import Request, Table, UnknownRoute
+from ingressctl.core.table import Request, Table, UnknownRoute, VirtualHost
 from ingressctl.plan.checks import rule_coverage
 from ingressctl.plan.routing import knative_ingresses, predicted_routes, references
 from ingressctl.plan.routing.host_index import HostIndex
@@ -121,32 +121,44 @@ def read_all(reader: Reader) -> tuple[Table, ...]:
     )
 
 
-def build_standalone_knative(reader: Reader) -> tuple[Table, ...]:
-    """Return the routes that Knative would add for user-written Services and DomainMappings.
+def read_with_predictions(reader: Reader) -> tuple[Table, ...]:
+    """Return the tables of the stored route objects, and one of the routes that Knative would add.
 
-    The route objects do not exist yet, so each rule names the object that the user wrote.
+    The predicted objects do not exist yet, so their rules name the Knative Service or
+    DomainMapping. They replace the stored routes that a change makes Knative rewrite.
     """
-    standalone = (
-        obj for obj in predicted_routes.list_sources(reader) if is_only_entry(obj, reader)
-    )
-    completion = predicted_routes.complete(reader, standalone)
-    if not completion.predictions:
-        return ()
-    sources, hosts = completion.map_sources(), []
-    for table in read_all(completion.reader) if sources else ():
-        for host in table.hosts:
-            rules = tuple(
-                replace(rule, source=sources[rule.source])
-                for rule, _ in rule_coverage.list_applicable(host)
-                if rule.source in sources
-            )
-            hosts.append(replace(host, rules=rules))
+    completion = predicted_routes.complete(reader)
+    sources = completion.map_sources()
+    stored: list[Table] = []
+    predicted: list[VirtualHost] = []
+    for table in read_all(completion.reader):
+        kept = (_keep_stored_rules(host, sources) for host in table.hosts)
+        refusals = tuple(item for item in table.refusals if item.source not in sources)
+        stored.append(replace(table, hosts=tuple(kept), refusals=refusals) if sources else table)
+        predicted += (
+            _keep_predicted_rules(host, sources)
+            for host in table.hosts
+            if any(rule.source in sources for rule in host.rules)
+        )
     unknown = tuple(
         UnknownRoute(ref, reason)
         for ref, item in completion.predictions.items()
         if (reason := item.failure or item.unknown)
     )
-    return (Table(predicted_routes.PROVIDER, tuple(hosts), unknown=unknown),)
+    return (*stored, Table(predicted_routes.PROVIDER, tuple(predicted), unknown=unknown))
+
+
+def _keep_stored_rules(host: VirtualHost, sources: Mapping[Ref, Ref]) -> VirtualHost:
+    return replace(host, rules=tuple(rule for rule in host.rules if rule.source not in sources))
+
+
+def _keep_predicted_rules(host: VirtualHost, sources: Mapping[Ref, Ref]) -> VirtualHost:
+    rules = tuple(
+        replace(rule, source=sources[rule.source])
+        for rule, _ in rule_coverage.list_applicable(host)
+        if rule.source in sources
+    )
+    return replace(host, rules=rules)
 
 
 def _list_route_objects(provider: str, reader: Reader) -> tuple[Raw, ...]:

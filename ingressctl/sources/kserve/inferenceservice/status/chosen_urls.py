@@ -37,7 +37,8 @@ def publish(scope: ServiceScope, component: str, desired: Raw) -> None:
 
 def _with_url(target: Raw, desired: Raw, scope: ServiceScope) -> Raw:
     url = _render_url(desired, target["tag"], scope) if target.get("tag") else ""
-    return {**target, "url": url} if url and target.get("url") else target
+    is_served = target.get("url") or scope.assumes_ready  # an assumed status has no tag URLs
+    return {**target, "url": url} if url and is_served else target
 
 
 def _render_url(desired: Raw, tag: str, scope: ServiceScope) -> str:

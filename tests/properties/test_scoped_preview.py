@@ -190,5 +190,5 @@ def test_an_unrelated_service_is_simulated_once(calls, command, mode, flags, tmp
     once = measure_growth("render")
     growth = measure_growth(command, "--against", "old")
     assert growth["reconcile_one"] == once["reconcile_one"] > 0
-    assert calls["run"] <= 4
+    assert calls["run"] <= 5  # one of them only gives the edited service its next revision
     assert growth["trace"] == 0 or command == "check"  # check counts the findings that stay

@@ -13,6 +13,7 @@ from ingressctl.core import naming
 from ingressctl.core.routing import knative_hosts
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.checks import get_spec
+from ingressctl.sources.knative import traffic
 
 _COUNTS = ("replicas", "updatedReplicas", "readyReplicas", "availableReplicas")
 _KNATIVE_CONDITIONS = ("Ready", "RoutesReady", "ConfigurationsReady")
@@ -40,7 +41,29 @@ def start_revision(obj: Raw, reader: Reader) -> Raw:
     )
     last = names.find_last_generation(name, map(str, known))
     revision = ref_of(get_spec(obj).get("template") or {}).name
-    revision = revision or names.build_revision_name(name, last + 1)
+    return _set_latest_revision(obj, revision or names.build_revision_name(name, last + 1), reader)
+
+
+def continue_revisions(obj: Raw, previous: Raw, reader: Reader, *, has_new_pods: bool) -> Raw:
+    """Return a Knative Service whose latest revision follows that of its previous manifest.
+
+    The object itself is returned if it names its revision, or would get that number anyway.
+    """
+    name, ready = ref_of(obj).name, reader.assuming_ready()
+    if ref_of(get_spec(obj).get("template") or {}).name:
+        return obj
+    old, new = (
+        names.find_last_generation(name, [traffic.get_latest_ready_revision(item, reader=ready)])
+        for item in (previous, obj)
+    )
+    expected = old + 1 if has_new_pods else old
+    if new >= expected:
+        return obj
+    return _set_latest_revision(obj, names.build_revision_name(name, expected), reader)
+
+
+def _set_latest_revision(obj: Raw, revision: str, reader: Reader) -> Raw:
+    status = obj.get("status") or {}
     ready = {
         "conditions": [{"type": kind, "status": "True"} for kind in _KNATIVE_CONDITIONS],
         "latestCreatedRevisionName": revision,

@@ -126,6 +126,27 @@ class _Cluster:
                 yield from self._run_knative(edited, reader, is_edited, has_new_pods)
             elif has_new_pods:
                 yield ready_workloads.start_deployment(stored)
+        yield from self._iter_continued(reader)
+
+    def _iter_continued(self, reader: Reader) -> Iterator[Raw]:
+        """Yield the Knative Services whose revisions must follow those of a baseline of manifests.
+
+        A manifest has no status, so both of its versions would count their revisions from 00001,
+        and a new revision that takes all the traffic would look like the old one.
+        """
+        settings = reader.settings
+        for obj in reader.snapshot.list(KNATIVE_SERVICE):
+            previous = self._base.get(ref_of(obj))
+            is_simulated = settings.replaces_serving and not settings.is_predicted(obj)
+            if previous is None or previous.get("spec") == obj.get("spec") or is_simulated:
+                continue
+            if overlay.is_live(previous) or obj.get("status"):
+                continue
+            continued = ready_workloads.continue_revisions(
+                obj, previous, reader, has_new_pods=_has_new_pods(obj, previous)
+            )
+            if continued is not obj:
+                yield continued
 
     def _iter_children(self, simulation: Simulation) -> Iterator[Raw]:
         """Yield the desired workloads of the running services that the change affects."""

@@ -5,9 +5,10 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from functools import cached_property
 
-from ingressctl.api.refs import Ref, labels_of
+from ingressctl.api.refs import Ref, labels_of, ref_of
 from ingressctl.core.kinds import LLM_INFERENCE_SERVICE, SERVICE
 from ingressctl.core.table import TableRule
+from ingressctl.plan.checks import knative_services
 from ingressctl.plan.traffic.model import Destination
 from ingressctl.plan.traffic.routing_state import RoutingState, iter_services
 
@@ -21,7 +22,7 @@ class Exposure:
     def was_private(self, destination: Destination, *, is_new_url: bool) -> bool:
         """Return whether the destination includes something that only the cluster could reach."""
         for service in destination.services or (destination.owner,):
-            owner = self._after.find_owner(service)
+            owner = _find_owner(self._after, service)
             stored = self._before.reader.snapshot.get(owner)
             is_private = (
                 owner in self._private
@@ -51,7 +52,8 @@ class Exposure:
                 }
                 for rule in item.rules if gateways else ():
                     if _is_bound(rule, gateways):
-                        yield from map(state.find_owner, self._iter_targets(rule, host))
+                        targets = self._iter_targets(rule, host)
+                        yield from (_find_owner(state, target) for target in targets)
 
     def _iter_targets(self, rule: TableRule, host: str) -> Iterator[Ref]:
         later = (
@@ -77,6 +79,15 @@ class Exposure:
         if rule.source.group_kind == LLM_INFERENCE_SERVICE:
             return source == owner
         return any(state.topology.find_gateway(split.target) in gateways for split in rule.splits)
+
+
+def _find_owner(state: RoutingState, ref: Ref) -> Ref:
+    """Return the top-level owner, also of a revision's Service that the snapshot lacks."""
+    snapshot = state.reader.snapshot
+    if ref.group_kind == SERVICE and snapshot.get(ref) is None:
+        service = knative_services.find_revision_owner(ref.namespace, ref.name, snapshot)
+        ref = ref_of(service) if service else ref
+    return state.find_owner(ref)
 
 
 def _is_bound(rule: TableRule, gateways: set[str]) -> bool:

@@ -186,7 +186,7 @@ class Invariants:
     def _check_capacity(self):
         """A predictor that gets all of a caller's requests is not scaled down for its canary."""
         desired, pods = self._desired, self._cluster.pods
-        if desired.mode != "Standard" or not desired.percent:
+        if desired.mode != "Standard" or desired.canary is None:
             return
         for call in (call for call in self._calls if call.is_split and "explain" not in str(call)):
             answers = self.send(call)

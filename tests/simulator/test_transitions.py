@@ -10,6 +10,7 @@ from tests.simulator.steps import Step
 
 STANDARD, KNATIVE = Desired("Standard", "Standard"), Desired("Knative", "Knative")
 CANARY_AT_10, CANARY_AT_50, SLOW_CANARY_AT_90 = (Step("canary", number) for number in (0, 1, 3))
+CANARY_AT_0 = Step("canary", 30)
 SLOW = 2
 """The number of a step whose new pods take 20 s to start."""
 
@@ -52,6 +53,11 @@ TRANSITIONS = {
     ),
     "a canary's old model does not get the new weight": (STANDARD, CANARY_AT_10, SLOW_CANARY_AT_90),
     "a canary's new model does not get the old weight": (STANDARD, SLOW_CANARY_AT_90, CANARY_AT_10),
+    "the predictor keeps its pods while a canary has no traffic": (
+        STANDARD,
+        CANARY_AT_0,
+        SLOW_CANARY_AT_90,
+    ),
     "keys arrive while a transformer starts": (
         STANDARD,
         Step("transformer", SLOW, 1),

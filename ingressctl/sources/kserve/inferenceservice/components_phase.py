@@ -124,7 +124,8 @@ def _reconcile_predictor(scope: ServiceScope, result: ComponentsResult, now: dat
         if ready and scope.reader.snapshot.is_live and handover.is_graceful(scope):
             canary_updates.order(scope, result, now)
         model_status.update_canaries(scope, built)
-    replicas = canaries.compute_stable_replicas(scope.service, ready, reader=scope.reader)
+    serving = canary_updates.apply_limits(ready, scope.draft.weight_limits)
+    replicas = canaries.compute_stable_replicas(scope.service, serving, reader=scope.reader)
     runtime = selected.choice.serves.spec if selected.choice else None
     component_objects.add_component(
         scope, result, "predictor", pod, selected.written, replicas=replicas, runtime=runtime

@@ -9,6 +9,7 @@ from ingressctl.core.values import replace
 from ingressctl.sources.kserve.inferenceservice import service_ports
 from ingressctl.sources.kserve.inferenceservice.reconcile_state import RoutingContext
 from ingressctl.sources.kserve.inferenceservice.routes import variant_options, variant_rules
+from ingressctl.sources.kserve.inferenceservice.workloads import canary_updates
 
 
 def list_ready_canaries(context: RoutingContext) -> tuple[Canary, ...]:
@@ -19,12 +20,8 @@ def list_ready_canaries(context: RoutingContext) -> tuple[Canary, ...]:
     """
     statuses = context.draft.fields.get("canaryStatuses") or ()
     ready = {str(item.get("name")) for item in statuses if item.get("ready")}
-    limits = context.draft.weight_limits
-    active = [
-        replace(canary, trafficPercent=limits.get(name, canary.trafficPercent))
-        for canary in context.service.canaries
-        if (name := str(canary.predictor.name)) in ready
-    ]
+    canaries = [item for item in context.service.canaries if str(item.predictor.name) in ready]
+    active = canary_updates.apply_limits(canaries, context.draft.weight_limits)
     for canary in context.draft.leaving:
         remaining = max(100 - sum(other.trafficPercent for other in active), 0)
         active.append(replace(canary, trafficPercent=min(canary.trafficPercent, remaining)))

@@ -180,16 +180,16 @@ def _can_roll_back(service: InferenceService) -> bool:
 def _count_canary_replicas(canary: Canary, service: InferenceService, reader: Reader) -> int:
     """Return the number of replicas that a canary takes from the stable predictor.
 
-    With the compatibility switch on, only available replicas count, and none do if another
-    controller manages the weights.
+    With the compatibility switch on, only available replicas count. None do if the canary has no
+    share of the traffic, or if another controller manages the weights.
     """
-    if control_annotations.is_external(service.raw) and reader.is_enabled(
-        Switch.GRADUAL_STABLE_SCALE_DOWN
-    ):
-        return 0
     desired = compute_canary_replicas(canary, service, reader=reader)
+    if not reader.is_enabled(Switch.GRADUAL_STABLE_SCALE_DOWN):
+        return desired
+    if canary.trafficPercent == 0 or control_annotations.is_external(service.raw):
+        return 0
     stored = reader.get(Ref("apps", "Deployment", service.namespace, service.canary_name(canary)))
     status = (stored or {}).get("status")
-    if not status or not reader.is_enabled(Switch.GRADUAL_STABLE_SCALE_DOWN):
+    if not status:
         return desired
     return min(desired, int(status.get("availableReplicas") or 0))

@@ -6,6 +6,7 @@ weight reaches the gateway before the pods change, and a higher one waits for th
 
 from __future__ import annotations
 
+from collections.abc import Iterable, Mapping
 from datetime import datetime
 
 from ingressctl.api.kserve.inferenceservices import Canary
@@ -14,6 +15,7 @@ from ingressctl.core import waits
 from ingressctl.core.drift import workloads
 from ingressctl.core.kinds import DEPLOYMENT
 from ingressctl.core.status import stored_routes, workload_progress
+from ingressctl.core.values import replace
 from ingressctl.sources.kserve.inferenceservice.phase_result import ComponentsResult
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
 
@@ -37,6 +39,15 @@ def order(scope: ServiceScope, result: ComponentsResult, now: datetime) -> None:
     scope.draft.fields["canaryStatuses"] = [
         _limit_status(status, limits) for status in scope.draft.fields["canaryStatuses"]
     ]
+
+
+def apply_limits(canaries: Iterable[Canary], limits: Mapping[str, int]) -> list[Canary]:
+    """Return the canaries with the weights that `order` allows for now."""
+    limited = []
+    for canary in canaries:
+        weight = limits.get(str(canary.predictor.name), canary.trafficPercent)
+        limited.append(replace(canary, trafficPercent=weight))
+    return limited
 
 
 def _get_current_weight(scope: ServiceScope, canary: Canary) -> int:

@@ -44,6 +44,8 @@ class Invariants:
         self._must_stay_ready = False
         self._may_miss_port = False
         """Whether a port changed during another update, of which `preview` warns."""
+        self._left_updating = set()
+        """The versions of predictors that were renamed during an update, which Kubernetes ends."""
         cluster.on_change = self._handle_change
         cluster.api.watchers.append(self._watch)
 
@@ -57,10 +59,15 @@ class Invariants:
         self._must_stay_ready = self._is_weight_change(desired)
         if desired.ports != self._desired.ports and not self._is_idle():
             self._may_miss_port = True
+        if self._is_renamed(desired) and not self._is_idle():
+            self._left_updating.add(self._desired.stable.version)
         self._is_closed &= desired.has_keys
         self._desired = desired
         self._recent.append(desired)
         self._edited = dict.fromkeys((SERVICE, GRAPH, MAPPING), float("inf"))
+
+    def _is_renamed(self, desired):
+        return desired.mode == "Standard" and desired.stable.name != self._desired.stable.name
 
     def _excuse_move(self, desired, before):
         """Allow for the requests that a change of gateways interrupts, as the manual says."""
@@ -86,7 +93,8 @@ class Invariants:
         """Forget the earlier manifests once the cluster is quiet."""
         if self._cluster.is_quiet:
             self._recent, self._withdrawn = [self._desired], set()
-            self._may_miss_port &= not self._is_idle()
+            if self._is_idle():
+                self._may_miss_port, self._left_updating = False, set()
             self._forget_idle_versions()
             self._check_capacity()
             self._check_gateways()
@@ -157,9 +165,9 @@ class Invariants:
         return max([self._quiet_shares[version], *(percent for percent in asked if percent < 100)])
 
     def _may_have_all(self, version):
-        return version in self._rolled_out or any(
-            self._gives_all(desired, version) for desired in self._recent
-        )
+        if version in self._rolled_out or version in self._left_updating:
+            return True
+        return any(self._gives_all(desired, version) for desired in self._recent)
 
     def _gives_all(self, desired, version):
         canary = desired.canary

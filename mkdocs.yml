@@ -80,6 +80,7 @@ nav:
           - reference/cli.md
           - reference/findings.md
           - reference/preview.md
+          - reference/tracing.md
           - reference/pull-request-gate.md
           - reference/repositories.md
           - reference/canary-command.md

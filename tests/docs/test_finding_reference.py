@@ -1,19 +1,24 @@
-"""Each finding code has a title and a readable example in the reference."""
+"""Each finding code has a title, a cause, an example that produces it, and a fix."""
 
+import json
+import marshal
 import re
+import shlex
+from pathlib import Path
 
 import pytest
 
+from ingressctl.cli import finding_help
 from ingressctl.core import findings
-from tools.docs import finding_examples, finding_reference, record_findings
-from tools.docs.finding_examples import Example
+from ingressctl.core.finding_codes import documentation, routes
+from tests import tiers
+from tests.cli.cli_runner import run
+from tests.cli.conftest import alone  # noqa: F401
+from tools.docs import finding_reference
 
-RECORD = "python -m tools.docs.record_findings"
-
-
-@pytest.fixture(scope="module")
-def examples():
-    return finding_examples.load()
+TEXTS = finding_help.load_documentation()
+BLOCK = re.compile(r"```(\w+)\n(.*?)```", re.DOTALL)
+RUNNABLE = sorted(code for code, text in TEXTS.items() if BLOCK.search(text.example))
 
 
 def test_every_code_has_a_plain_title():
@@ -23,44 +28,61 @@ def test_every_code_has_a_plain_title():
     assert not untitled, "give each a title without arguments in ingressctl/core/finding_codes"
 
 
-def test_every_code_has_an_example(examples):
-    missing = finding_examples.find_missing(examples)
-    assert not missing, f"run `{RECORD}` to record an example of {', '.join(missing)}"
+def test_every_code_has_a_cause_an_example_and_a_fix():
+    assert sorted(TEXTS) == sorted(findings.TABLE), 'see "Add a finding" in architecture.md'
 
 
-def test_every_example_has_a_code(examples):
-    assert examples.keys() <= findings.TABLE.keys(), f"run `{RECORD}` to remove the others"
+def test_a_text_without_one_of_its_parts_does_not_count():
+    source = 'A = define("IC1", "info", "a", "a")\n"""Cause: a\n\nExample: b%s"""'
+    assert documentation.parse(source % "") == {}
+    assert documentation.parse(source % "\n\nFix: c")["IC1"].fix == "c"
 
 
-def test_no_example_has_a_placeholder(examples):
-    """A placeholder is the name of an argument in capitals, or the recorder's "..."."""
-    fields = {
-        name.upper() for code in findings.TABLE for name in finding_examples.list_fields(code)
-    }
-    placeholders = {"...", *fields} - {"URI", "URL"}
-    unfilled = [
-        (code, word)
-        for code in sorted(examples.keys() & findings.TABLE.keys())
-        for word in re.findall(r"\w+|\.{3}", finding_reference.format_example(code, examples[code]))
-        if word in placeholders
-    ]
-    assert not unfilled, f"use real values or another test in {finding_examples.PATH}"
+def test_the_texts_are_not_loaded_with_the_codes():
+    compiled = marshal.dumps(compile(Path(routes.__file__).read_text(), "routes.py", "exec"))
+    assert findings.TABLE["IC3501"].title.encode() in compiled
+    assert TEXTS["IC3501"].fix.encode() not in compiled
 
 
-def test_an_example_without_an_argument_of_its_template_counts_as_missing(examples):
-    assert "IC1104" in finding_examples.find_missing(examples | {"IC1104": Example()})
+def select_version(diff, omitted):
+    return "".join(line[1:] for line in diff.splitlines(keepends=True) if line[0] != omitted)
 
 
-def test_an_example_is_printed_with_its_object_field_and_remedy():
-    example = Example(subject="ConfigMap a/b", path="data._example", args={"setting": "x"})
-    assert finding_reference.format_example("IC1104", example) == (
-        "warning [IC1104] (ConfigMap a/b) data._example: x is set only inside _example, "
-        "where it has no\n"
-        "    effect\n"
-        "  help: move the setting out of _example"
-    )
+@pytest.mark.parametrize("code", tiers.sample(RUNNABLE, 6))
+def test_an_example_produces_its_finding(code, tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+    blocks = dict(BLOCK.findall(TEXTS[code].example))
+    if "diff" in blocks:
+        Path("old").mkdir()
+        Path("old/example.yaml").write_text(select_version(blocks["diff"], "+"))
+        Path("example.yaml").write_text(select_version(blocks["diff"], "-"))
+        default = "ingressctl preview -f example.yaml --against git:HEAD"
+    else:
+        Path("example.yaml").write_text(blocks["yaml"])
+        default = "ingressctl check -f example.yaml --against none"
+    _, *words = shlex.split(blocks.get("sh", default).replace("git:HEAD", "old"))
+    result = run(*words, "-o", "json")
+    assert re.search(rf'"code": "{code}"|\[{code}\]', result.out + result.err), result
 
 
-def test_the_recorder_finds_the_tests_of_a_code_whose_test_was_moved():
-    files = record_findings.find_test_files({"IC1104": "tests/test_moved.py::test_example"})
-    assert "test_ineffective_settings.py" in {path.name for path in files}
+@pytest.mark.parametrize("argument", ["IC3501", "ic3501", "3501", "[IC3501]"])
+def test_the_command_prints_the_text_of_the_reference(argument):
+    result = run("explain", argument)
+    assert (result.code, result.err) == (0, "")
+    assert result.out.startswith("IC3501: URL stops answering (warning)\n\nCause\n")
+    assert "\n    +  labels: {networking.kserve.io/visibility: cluster-local}\n" in result.out
+    reference = finding_reference.format_reference()
+    for part in (TEXTS["IC3501"].cause, TEXTS["IC3501"].fix):
+        assert part in reference
+        assert " ".join(part.split()) in " ".join(result.out.split())
+
+
+def test_the_command_prints_json():
+    entry = json.loads(run("explain", "IC3501", "-o", "json").out)
+    assert list(entry) == ["code", "title", "level", "cause", "example", "fix"]
+
+
+def test_an_unknown_code_is_an_error():
+    result = run("explain", "IC9999")
+    assert result.code == 2
+    assert "there is no finding IC9999" in result.err

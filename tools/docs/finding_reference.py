@@ -1,16 +1,13 @@
-"""Format the reference of finding codes: a title, an example and its remedy for each code."""
+"""Format the reference of finding codes: the text of ``ingressctl explain CODE`` for each."""
 
 from __future__ import annotations
 
 import itertools
-import textwrap
+import re
 
-from ingressctl.cli.output import console
+from ingressctl.cli import finding_help
 from ingressctl.core import findings
-from tools.docs import finding_examples
-from tools.docs.finding_examples import Example
 
-WIDTH = 100
 SECTIONS = {
     "IC1": "Manifests and configuration",
     "IC2": "Names, hosts and visibility",
@@ -27,30 +24,24 @@ SECTIONS = {
 """Headings by prefix. A code belongs to the longest prefix that it has."""
 
 
+_PAGE = re.compile(r"\bdocs/([\w/-]+\.md)")
+"""A page of the manual, as the terminal names it: ``docs/guides/tls.md``."""
+
+
 def format_reference() -> str:
-    """Return the sections of the reference. A code that lacks an example gets only its title."""
-    examples = finding_examples.load()
-    for code in finding_examples.find_missing(examples):
-        examples.pop(code, None)
+    """Return the sections of the reference."""
+    texts = finding_help.load_documentation()
     blocks = []
-    for section, codes in itertools.groupby(sorted(findings.TABLE), _get_section):
+    for section, codes in itertools.groupby(sorted(texts), _get_section):
         blocks.append(f"## {section}")
         for code in codes:
-            title = findings.TABLE[code].title
+            definition = findings.TABLE[code]
             # The heading is the code alone, so that links survive a change of the title.
-            blocks += [f"### {code}", f"**{_capitalize(title)}**"]
-            if code in examples:
-                blocks.append(f"```text\n{format_example(code, examples[code])}\n```")
+            blocks.append(f"### {code}")
+            blocks.append(f"**{_capitalize(definition.title)}** (`{definition.level}`)")
+            for heading, text in texts[code].sections.items():
+                blocks.append(f"*{heading}:* " + _PAGE.sub(r"[\g<0>](../\1)", text))
     return "\n\n".join(blocks) + "\n"
-
-
-def format_example(code: str, example: Example) -> str:
-    """Return the example as the CLI prints it, wrapped to the width of the page."""
-    lines = console.format_finding(example.to_finding(code), console.Colorizer(False))
-    wrapper = textwrap.TextWrapper(
-        WIDTH, subsequent_indent="    ", break_long_words=False, break_on_hyphens=False
-    )
-    return "\n".join(map(wrapper.fill, lines))
 
 
 def _get_section(code: str) -> str:

@@ -1,4 +1,4 @@
-"""``ingressctl explain``: show where a request would be routed, and why."""
+"""``ingressctl explain``: show where a request would be routed, or what a finding means."""
 
 from __future__ import annotations
 
@@ -6,7 +6,7 @@ from typing import Annotated, Literal
 
 import typer
 
-from ingressctl.cli import diagnostics, options
+from ingressctl.cli import diagnostics, finding_help, options
 from ingressctl.cli.inputs import command_context
 from ingressctl.cli.tracing import graph_walks, request_flags, trace_report
 
@@ -14,7 +14,12 @@ from ingressctl.cli.tracing import graph_walks, request_flags, trace_report
 @options.command
 def command(
     *,
-    url: Annotated[str, typer.Argument(metavar="URL", help="Request URL: http://HOST/PATH.")],
+    url: Annotated[
+        str,
+        typer.Argument(
+            metavar="URL|CODE", help="Request URL, as http://HOST/PATH, or the code of a finding."
+        ),
+    ],
     request: request_flags.RequestFlags,
     body: graph_walks.GraphRequestFlags,
     via: Annotated[
@@ -39,18 +44,22 @@ def command(
     exit_flags: options.ExitFlags,
     output_flags: options.OutputFlags,
 ) -> None:
-    """Show where a request would be routed, and why.
+    """Show where a request would go and why, or what a finding means.
 
     The request is traced hop by hop to a Service or revision, showing the gateway, rule,
     rewrites, backend weights and timeouts. All routes are considered, not only generated ones.
-    Files are optional.
+    Files are optional. If the request gets a 404 or its tag is ignored, the output names the cause
+    and the fix.
+
+    For a code such as IC3501, the output is its cause, an example and the fix.
 
     With -d, a request that reaches an InferenceGraph is run through the router with stub
     backends. The output shows each step's input and output, the skipped steps and the final
     status. No real request is sent. At the model host, the body selects the model.
 
     Exits with 0 for any result, including a 404, with 1 if a finding reaches the --fail-on level,
-    and with 2 if the URL is invalid or its own object is rejected or fails to reconcile.
+    and with 2 if the URL or code is invalid, or if the URL's own object is rejected or fails to
+    reconcile.
 
     Examples:
       ingressctl explain http://model-default.example.com/v1/models/model:predict -f model.yaml
@@ -59,8 +68,12 @@ def command(
       ingressctl explain http://model.default/ --via mesh -o json --against dump/
       ingressctl explain http://graph-ns.example.com/ -f graph.yaml -d '{"instances": [[1]]}'
       ingressctl explain http://graph-ns.example.com/ -f graph.yaml -d @b.json --answer dogs=503
+      ingressctl explain IC3501
     """
     with diagnostics.handle_errors(output_flags) as printer:
+        if code := finding_help.parse_code(url):
+            finding_help.print_code(code, printer, as_json=output_format == "json")
+            return
         method = request.method or ("GET" if body.data is None else "POST")
         question = trace_report.Question(
             request=request_flags.parse_request(url, request.header, method),

@@ -14,6 +14,16 @@ INVALID_ACCESS_SETTING = define(
     "all requests are denied: {text}",
     "correct the setting",
 )
+"""Cause: An annotation for authentication or rate limits is invalid. The gateway denies every
+request to the service, because ignoring the annotation would leave it open. The webhook rejects
+most such values with IC1302 before they are stored.
+
+Example: A stored service has `ingressctl.dev/rate-limit: "100"`, which lacks a unit such as
+`/second`.
+
+Fix: Correct the annotation that the message names. See docs/guides/authentication.md for the
+formats.
+"""
 
 UNUSABLE_KEY_SECRET = define(
     "IC8002",
@@ -23,6 +33,15 @@ UNUSABLE_KEY_SECRET = define(
     "create or correct the Secret; the controller must watch its namespace "
     "(the chart's gateway.secretNamespaces, or --gateway-tls-namespace)",
 )
+"""Cause: The Secret with the service's API keys or JWT keys is missing or invalid, or the
+controller may not read its namespace. Requests are denied.
+
+Example: A service has `ingressctl.dev/api-keys: iris-keys`. The Secret exists, but its namespace is
+not in the chart value `gateway.secretNamespaces`.
+
+Fix: Create or correct the Secret in the service's namespace, and list that namespace in
+`gateway.secretNamespaces`.
+"""
 
 KEY_SECRET_NOT_IN_INPUT = define(
     "IC8003",
@@ -31,6 +50,31 @@ KEY_SECRET_NOT_IN_INPUT = define(
     "{secret} is not in the input, so its keys are unknown and `up` accepts none",
     "add the Secret to the files to test with it",
 )
+"""Cause: The Secret with the service's keys is not in your files, as is usual for a repository. Its
+content is not checked, and `up` accepts no key.
+
+Example: The file has only the service.
+
+```yaml
+apiVersion: serving.kserve.io/v1beta1
+kind: InferenceService
+metadata:
+  name: iris
+  annotations:
+    serving.kserve.io/deploymentMode: Standard
+    ingressctl.dev/api-keys: iris-keys
+spec:
+  predictor:
+    model: {modelFormat: {name: sklearn}, storageUri: gs://models/iris/1}
+```
+
+```sh
+ingressctl check -f example.yaml --against none --provider envoy
+```
+
+Fix: No change is needed. To send authenticated requests through `up`, pass a Secret with a test key
+in another `-f`.
+"""
 
 ACCESS_NOT_ENFORCEABLE = define(
     "IC8004",
@@ -40,6 +84,32 @@ ACCESS_NOT_ENFORCEABLE = define(
     f"authentication{_ADD_HOP}",
     _HOP_NEEDS,
 )
+"""Cause: The service requires an API key or a JWT, which only ingressctl's own Envoy can check. Its
+provider does not use that Envoy, so the service gets no public route instead of an open one.
+
+Example: Istio cannot check the keys.
+
+```yaml
+apiVersion: serving.kserve.io/v1beta1
+kind: InferenceService
+metadata:
+  name: iris
+  annotations:
+    serving.kserve.io/deploymentMode: Standard
+    ingressctl.dev/api-keys: iris-keys
+spec:
+  predictor:
+    model: {modelFormat: {name: sklearn}, storageUri: gs://models/iris/1}
+```
+
+```sh
+ingressctl check -f example.yaml --against none --provider istio
+```
+
+Fix: Set the chart value `gateway.secondHop.enabled`, which puts the built-in gateway behind yours;
+see docs/gateways/second-hop.md. Otherwise, remove the annotation and use your gateway's own
+authentication.
+"""
 
 AUTHENTICATION_REQUIRED = define(
     "IC8005",
@@ -48,6 +118,34 @@ AUTHENTICATION_REQUIRED = define(
     "no public route is published, because namespace {namespace} requires authentication",
     "add the annotation ingressctl.dev/api-keys or ingressctl.dev/jwt, or make it private",
 )
+"""Cause: The tenant policy of the namespace requires authentication, and the service has none. It
+gets no public route.
+
+Example: The service has neither keys nor a JWT.
+
+```yaml
+apiVersion: v1
+kind: ConfigMap
+metadata: {name: inferenceservice-config, namespace: kserve}
+data:
+  ingress: |
+    {"ingressGateway": "kserve/edge",
+     "tenants": [{"namespaces": ["*"], "requireAuthentication": true}]}
+---
+apiVersion: serving.kserve.io/v1beta1
+kind: InferenceService
+metadata:
+  name: iris
+  annotations:
+    serving.kserve.io/deploymentMode: Standard
+spec:
+  predictor:
+    model: {modelFormat: {name: sklearn}, storageUri: gs://models/iris/1}
+```
+
+Fix: Add the annotation `ingressctl.dev/api-keys` or `ingressctl.dev/jwt`, or label the service
+`cluster-local`. See docs/guides/authentication.md.
+"""
 
 ENABLE_AUTH_HAS_NO_EFFECT = define(
     "IC8006",
@@ -57,6 +155,32 @@ ENABLE_AUTH_HAS_NO_EFFECT = define(
     "so the model is served to anonymous callers",
     "add the annotation ingressctl.dev/api-keys or ingressctl.dev/jwt, or remove this one",
 )
+"""Cause: Open Data Hub protects a model that has the annotation
+`security.opendatahub.io/enable-auth`. ingressctl does not implement that, so once it manages the
+workloads, anyone can call the model.
+
+Example: The service was migrated with its annotations.
+
+```yaml
+apiVersion: serving.kserve.io/v1beta1
+kind: InferenceService
+metadata:
+  name: iris
+  annotations:
+    serving.kserve.io/deploymentMode: Standard
+    security.opendatahub.io/enable-auth: "true"
+spec:
+  predictor:
+    model: {modelFormat: {name: sklearn}, storageUri: gs://models/iris/1}
+```
+
+```sh
+ingressctl check -f example.yaml --against none --write routes,workloads
+```
+
+Fix: Add `ingressctl.dev/api-keys` or `ingressctl.dev/jwt`. If the model may be open, remove the
+annotation.
+"""
 
 KNATIVE_HOST_UNPROTECTED = define(
     "IC8007",
@@ -66,6 +190,16 @@ KNATIVE_HOST_UNPROTECTED = define(
     "label it networking.knative.dev/visibility=cluster-local, or use ingressctl's ingress "
     "class kourier",
 )
+"""Cause: The service must not be reachable anonymously, but Knative's own networking layer
+publishes its component's host without authentication. ingressctl cannot remove that route, because
+it writes neither the Knative Service nor its routes.
+
+Example: Beside KServe and net-istio, `iris` has API keys. `iris-predictor.demo.example.com` still
+answers without one.
+
+Fix: Label the component `networking.knative.dev/visibility: cluster-local`, or let ingressctl be
+Knative's networking layer with the ingress class `kourier`.
+"""
 
 GRAPH_CALLS_PROTECTED_SERVICE = define(
     "IC8008",
@@ -74,6 +208,42 @@ GRAPH_CALLS_PROTECTED_SERVICE = define(
     "{graph} is public and has no authentication, so anyone can call {target} through it",
     "add ingressctl.dev/api-keys or ingressctl.dev/jwt to the graph, or make it cluster-local",
 )
+"""Cause: A graph's router calls its steps inside the cluster, where they need no credentials. A
+public graph without authentication therefore lets anyone use a protected service.
+
+Example: `iris` needs a key, but `pipeline` does not.
+
+```yaml
+apiVersion: serving.kserve.io/v1beta1
+kind: InferenceService
+metadata:
+  name: iris
+  annotations:
+    serving.kserve.io/deploymentMode: Standard
+    ingressctl.dev/api-keys: iris-keys
+spec:
+  predictor:
+    model: {modelFormat: {name: sklearn}, storageUri: gs://models/iris/1}
+---
+apiVersion: serving.kserve.io/v1alpha1
+kind: InferenceGraph
+metadata:
+  name: pipeline
+spec:
+  nodes:
+    root:
+      routerType: Sequence
+      steps:
+        - serviceName: iris
+```
+
+```sh
+ingressctl check -f example.yaml --against none --provider envoy
+```
+
+Fix: Add `ingressctl.dev/api-keys` or `ingressctl.dev/jwt` to the graph, or label it
+`cluster-local`.
+"""
 
 IN_CLUSTER_PROTECTION_IS_INCOMPLETE = define(
     "IC8009",
@@ -82,6 +252,33 @@ IN_CLUSTER_PROTECTION_IS_INCOMPLETE = define(
     "{text}",
     "see the guide to authentication, under In-cluster calls",
 )
+"""Cause: The service has `ingressctl.dev/protect-in-cluster`, which works only for calls that pass
+the gateway. Either its in-cluster callers use the Service directly and are not checked, or its own
+transformer or explainer passes the gateway without a key and is denied.
+
+Example: In Standard mode, callers use `iris-predictor` directly.
+
+```yaml
+apiVersion: serving.kserve.io/v1beta1
+kind: InferenceService
+metadata:
+  name: iris
+  annotations:
+    serving.kserve.io/deploymentMode: Standard
+    ingressctl.dev/api-keys: iris-keys
+    ingressctl.dev/protect-in-cluster: "true"
+spec:
+  predictor:
+    model: {modelFormat: {name: sklearn}, storageUri: gs://models/iris/1}
+```
+
+```sh
+ingressctl check -f example.yaml --against none --provider envoy
+```
+
+Fix: Send in-cluster calls through the gateway, and block the direct path with a NetworkPolicy. With
+a transformer or explainer, remove the annotation. See docs/guides/authentication.md.
+"""
 
 URL_LOSES_ITS_AUTHENTICATION = define(
     "IC8010",
@@ -90,6 +287,31 @@ URL_LOSES_ITS_AUTHENTICATION = define(
     "after this change, anonymous callers can reach {urls}",
     "keep its key or JWT annotation, or make the gateway's policy cover these URLs",
 )
+"""Cause: A public URL requires credentials before the change, and admits anonymous callers after
+it. An annotation is removed, or the gateway's policy no longer covers the URL.
+
+Example: The annotation is lost in a merge.
+
+```diff
+ apiVersion: serving.kserve.io/v1beta1
+ kind: InferenceService
+ metadata:
+   name: iris
+   annotations:
+     serving.kserve.io/deploymentMode: Standard
+-    ingressctl.dev/api-keys: iris-keys
+ spec:
+   predictor:
+     model: {modelFormat: {name: sklearn}, storageUri: gs://models/iris/1}
+```
+
+```sh
+ingressctl preview -f example.yaml --against git:HEAD --provider envoy
+```
+
+Fix: Restore the annotation, or extend the gateway's policy to the URL. If the service should be
+open, accept the change with the token that `check` prints.
+"""
 
 ACCESS_ANNOTATION_MISPLACED = define(
     "IC8011",
@@ -98,6 +320,26 @@ ACCESS_ANNOTATION_MISPLACED = define(
     "{annotation} protects nothing: {text}",
     "{remedy}",
 )
+"""Cause: An annotation for authentication or rate limits is misspelled, or is in a place where it
+is not read. It is not applied, and the service may be closed to all requests until you correct it.
+
+Example: The annotation belongs in the service's own `metadata`.
+
+```yaml
+apiVersion: serving.kserve.io/v1beta1
+kind: InferenceService
+metadata:
+  name: iris
+  annotations:
+    serving.kserve.io/deploymentMode: Standard
+spec:
+  predictor:
+    model: {modelFormat: {name: sklearn}, storageUri: gs://models/iris/1}
+    annotations: {ingressctl.dev/api-keys: iris-keys}
+```
+
+Fix: Correct the name, and put the annotation in `metadata.annotations` of the service or graph.
+"""
 
 FOREIGN_BACKEND_EXPOSED = define(
     "IC8012",
@@ -106,6 +348,15 @@ FOREIGN_BACKEND_EXPOSED = define(
     "no public route is published, because {text}",
     "publish the service from its own namespace, or give the rule a host and a rewriteHost",
 )
+"""Cause: A KIngress or DomainMapping would publish a cluster-local service of another namespace, or
+forward arbitrary hosts to the local gateway. It gets no public route, because only a service's own
+namespace may publish it.
+
+Example: A KIngress has the host `*.example.org`, and sends its requests to the local gateway's
+Service without `rewriteHost`.
+
+Fix: Publish the service from its own namespace, or give the rule one host and a `rewriteHost`.
+"""
 
 PARTIAL_PROTECTION = define(
     "IC8041",
@@ -114,6 +365,16 @@ PARTIAL_PROTECTION = define(
     "{policy} protects {protected}, but anyone can reach the same service at {open}",
     "{remedy}",
 )
+"""Cause: A gateway's own policy protects some hosts or paths of a service, but not all. A service
+also has hosts for its components and tags, and perhaps a path-based URL. Anyone can use those
+instead.
+
+Example: A SecurityPolicy targets the HTTPRoute `iris`. The route `iris-predictor`, for
+`iris-predictor-demo.example.com`, stays open.
+
+Fix: On Envoy Gateway, select all of the service's routes by label, with `targetSelectors`. On
+Istio, list every host, or put the policy on the model's pods.
+"""
 
 RATE_LIMIT_NOT_ENFORCED = define(
     "IC8051",
@@ -123,6 +384,31 @@ RATE_LIMIT_NOT_ENFORCED = define(
     "chart value gateway.secondHop.enabled, or use your gateway's own rate limits",
     _HOP_NEEDS,
 )
+"""Cause: The service has a rate limit, which only ingressctl's own Envoy can enforce. Its provider
+does not use that Envoy, so the service is published without the limit.
+
+Example: Istio does not apply the limit.
+
+```yaml
+apiVersion: serving.kserve.io/v1beta1
+kind: InferenceService
+metadata:
+  name: iris
+  annotations:
+    serving.kserve.io/deploymentMode: Standard
+    ingressctl.dev/rate-limit: 100/second
+spec:
+  predictor:
+    model: {modelFormat: {name: sklearn}, storageUri: gs://models/iris/1}
+```
+
+```sh
+ingressctl check -f example.yaml --against none --provider istio
+```
+
+Fix: Set the chart value `gateway.secondHop.enabled`; see docs/gateways/second-hop.md. Otherwise,
+remove the annotation and use your gateway's own rate limits.
+"""
 
 ANNOTATION_WITHDRAWS_ROUTE = define(
     "IC8052",
@@ -132,3 +418,12 @@ ANNOTATION_WITHDRAWS_ROUTE = define(
     f"authentication{_ADD_HOP}",
     _HOP_NEEDS,
 )
+"""Cause: The update adds API keys or a JWT to a service that is being served, but its gateway
+cannot check them. The service would lose its public routes, so the webhook denies the update.
+
+Example: With the `istio` provider and no second hop, you run
+`kubectl annotate isvc iris ingressctl.dev/api-keys=iris-keys`.
+
+Fix: Set the chart value `gateway.secondHop.enabled` first; see docs/gateways/second-hop.md. To take
+the service off the public gateway on purpose, label it `cluster-local`.
+"""

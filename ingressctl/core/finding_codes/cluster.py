@@ -1,4 +1,4 @@
-"""Findings IC5xxx: missing or unusable cluster resources."""
+"""Findings IC50xx to IC56xx and IC58xx: gateways, classes, ownership and certificates."""
 
 from __future__ import annotations
 
@@ -13,6 +13,16 @@ KNATIVE_SERVING_IS_RUNNING = define(
     "scale the controller, autoscaler and autoscaler-hpa Deployments in namespace {namespace} "
     "to zero, or run ingressctl without --knative-serving",
 )
+"""Cause: ingressctl runs with `--knative-serving`, but a pod of Knative Serving still holds one of
+Knative's Leases. Two controllers would overwrite each other, so ingressctl neither reconciles nor
+scales Knative Services.
+
+Example: The chart was upgraded to replace Knative Serving while the Deployment `controller` in
+`knative-serving` still had a replica.
+
+Fix: Scale Knative's `controller`, `autoscaler` and `autoscaler-hpa` Deployments to zero, or run
+ingressctl without `--knative-serving`. See docs/install/from-knative.md for the order of the steps.
+"""
 
 GATEWAY_NOT_FOUND = define(
     "IC5001",
@@ -21,6 +31,31 @@ GATEWAY_NOT_FOUND = define(
     "{kind} {gateway} does not exist, so the route is not served",
     "create the gateway, or correct its name in the configuration",
 )
+"""Cause: A route binds to a gateway that does not exist, so it is not served. A gateway counts as
+missing if a cluster or a dump lacks it, if `--prune` deletes it, or if your files have another
+Gateway in its namespace.
+
+Example: The route names `edge`, but the Gateway is called `public`.
+
+```yaml
+apiVersion: gateway.networking.k8s.io/v1
+kind: HTTPRoute
+metadata: {name: api}
+spec:
+  parentRefs: [{name: edge}]
+  rules: [{backendRefs: [{name: iris-predictor, port: 80}]}]
+---
+apiVersion: gateway.networking.k8s.io/v1
+kind: Gateway
+metadata: {name: public}
+spec:
+  gatewayClassName: eg
+  listeners: [{name: http, port: 80, protocol: HTTP}]
+```
+
+Fix: Create the gateway, or correct its name. For generated routes, the name is in
+`ingress.kserveIngressGateway` or `ingress.ingressGateway`.
+"""
 
 GATEWAY_NOT_IN_INPUT = define(
     "IC5002",
@@ -29,6 +64,23 @@ GATEWAY_NOT_IN_INPUT = define(
     "gateway {gateway} is not in the input; assuming it accepts every host",
     "add the Gateway to the input, or read from the cluster, to check its listeners",
 )
+"""Cause: A route binds to a gateway that your files do not describe. ingressctl assumes that it
+exists and accepts every host, port and namespace, so problems with its listeners go unnoticed.
+
+Example: The file has a model and nothing else.
+
+```yaml
+apiVersion: serving.kserve.io/v1beta1
+kind: InferenceService
+metadata: {name: iris}
+spec:
+  predictor:
+    model: {modelFormat: {name: sklearn}, storageUri: gs://models/iris/1}
+```
+
+Fix: No change is needed. To check the listeners, add the Gateway with another `-f`, or use
+`--against cluster`.
+"""
 
 INGRESS_CLASS_NOT_FOUND = define(
     "IC5003",
@@ -37,6 +89,31 @@ INGRESS_CLASS_NOT_FOUND = define(
     "IngressClass {name} {state} no controller serves the Ingress",
     "install the controller, or correct {setting}",
 )
+"""Cause: An Ingress names an IngressClass that does not exist, so no controller serves it. With
+files, this is reported only if they have other IngressClasses, and only as an `info`.
+
+Example: Generated Ingresses have the class `istio` by default.
+
+```yaml
+apiVersion: serving.kserve.io/v1beta1
+kind: InferenceService
+metadata:
+  name: iris
+  annotations:
+    serving.kserve.io/deploymentMode: Standard
+spec:
+  predictor:
+    model: {modelFormat: {name: sklearn}, storageUri: gs://models/iris/1}
+---
+apiVersion: networking.k8s.io/v1
+kind: IngressClass
+metadata: {name: nginx}
+spec: {controller: k8s.io/ingress-nginx}
+```
+
+Fix: Set `ingress.ingressClassName` to a class from `kubectl get ingressclass`, or install the
+controller. In your own Ingress, correct `spec.ingressClassName`.
+"""
 
 GATEWAY_CLASS_NOT_FOUND = define(
     "IC5004",
@@ -45,6 +122,14 @@ GATEWAY_CLASS_NOT_FOUND = define(
     "gateway {gateway} uses GatewayClass {name}, which {state} no controller serves it",
     "install the controller, or correct gatewayClassName",
 )
+"""Cause: A Gateway names a GatewayClass that does not exist, so no controller creates its proxy.
+With files, this is reported only if they have other GatewayClasses, and only as an `info`.
+
+Example: The Gateway has `gatewayClassName: envoy`, but Envoy Gateway was installed with the class
+`eg`.
+
+Fix: Set `gatewayClassName` to a class from `kubectl get gatewayclass`, or install the controller.
+"""
 
 GATEWAY_NOT_PROGRAMMED = define(
     "IC5005",
@@ -53,6 +138,13 @@ GATEWAY_NOT_PROGRAMMED = define(
     "gateway {gateway} is not {condition}: {text}",
     "fix the gateway; its routes are not served until then",
 )
+"""Cause: A Gateway that routes depend on has the condition `Accepted` or `Programmed` set to False.
+Its controller has not configured a proxy that serves them.
+
+Example: On a cluster without load balancers, the Gateway reports that no address has been assigned.
+
+Fix: Fix the cause in the message. `kubectl describe gateway` shows the conditions of each listener.
+"""
 
 GATEWAY_NOT_CONFIGURED = define(
     "IC5006",
@@ -62,6 +154,26 @@ GATEWAY_NOT_CONFIGURED = define(
     "public route",
     "add the gateway to ingress.ingressGateways, or select another one",
 )
+"""Cause: The annotation `serving.kserve.io/ingress-gateways` selects a gateway that
+`ingress.ingressGateways` does not offer. The service gets no public route, because the default
+gateway may be more exposed than the selected one.
+
+Example: The configuration offers no choice of gateways.
+
+```yaml
+apiVersion: serving.kserve.io/v1beta1
+kind: InferenceService
+metadata:
+  name: iris
+  annotations: {serving.kserve.io/ingress-gateways: edge/staff}
+spec:
+  predictor:
+    model: {modelFormat: {name: sklearn}, storageUri: gs://models/iris/1}
+```
+
+Fix: Select one of the gateways in the message, or ask an administrator to add this one. See
+docs/guides/choose-gateways.md.
+"""
 
 INGRESS_GENERATED_FOR_ISTIO = define(
     "IC5007",
@@ -72,6 +184,28 @@ INGRESS_GENERATED_FOR_ISTIO = define(
     'for a VirtualService, set provider to {{"Standard": "istio"}} in the ingress key of '
     "inferenceservice-config; for HTTPRoutes, set {gateway_api}",
 )
+"""Cause: In Standard mode, KServe's default configuration generates a Kubernetes Ingress of the
+class `istio`, not a VirtualService. No such IngressClass was found. With files, the level is
+`info`, since they need not include the cluster's classes.
+
+Example: The service uses the defaults.
+
+```yaml
+apiVersion: serving.kserve.io/v1beta1
+kind: InferenceService
+metadata:
+  name: iris
+  annotations:
+    serving.kserve.io/deploymentMode: Standard
+spec:
+  predictor:
+    model: {modelFormat: {name: sklearn}, storageUri: gs://models/iris/1}
+```
+
+Fix: Set `ingress.provider` to `{"Standard": "istio"}` for VirtualServices, or
+`ingress.enableGatewayApi` for HTTPRoutes. To keep the Ingress, create the class or set
+`ingress.ingressClassName`.
+"""
 
 INCONSISTENT_GATEWAY_CONFIG = define(
     "IC5008",
@@ -81,6 +215,30 @@ INCONSISTENT_GATEWAY_CONFIG = define(
     "{theirs} (external-gateways in config-istio)",
     "use the same gateway in ingress.ingressGateway and config-istio",
 )
+"""Cause: In Knative mode, the service's own host is bound to the gateway in
+`inferenceservice-config`, and its components' and tags' hosts to the one in `config-istio`. They
+differ, so some hosts answer at another address, and under other policies.
+
+Example: Only Knative was moved to a new gateway.
+
+```yaml
+apiVersion: v1
+kind: ConfigMap
+metadata: {name: config-istio, namespace: knative-serving}
+data:
+  external-gateways: |
+    - {name: public, namespace: edge, service: public.edge.svc.cluster.local}
+---
+apiVersion: serving.kserve.io/v1beta1
+kind: InferenceService
+metadata: {name: iris}
+spec:
+  predictor:
+    model: {modelFormat: {name: sklearn}, storageUri: gs://models/iris/1}
+```
+
+Fix: Name the same gateway in `ingress.ingressGateway` and in `external-gateways`.
+"""
 
 NO_MATCHING_LISTENER = define(
     "IC5009",
@@ -90,6 +248,32 @@ NO_MATCHING_LISTENER = define(
     "correct the route's host, allow its namespace, host and kind on a listener, "
     "or use another gateway",
 )
+"""Cause: The gateway exists, but none of its listeners admits the route, because of the route's
+host, namespace or kind, or the listener that it names. The route is not served. Contour's
+rejections are reported with this code too.
+
+Example: The listener accepts only hosts under `example.com`.
+
+```yaml
+apiVersion: gateway.networking.k8s.io/v1
+kind: Gateway
+metadata: {name: edge}
+spec:
+  gatewayClassName: eg
+  listeners: [{name: http, port: 80, protocol: HTTP, hostname: "*.example.com"}]
+---
+apiVersion: gateway.networking.k8s.io/v1
+kind: HTTPRoute
+metadata: {name: api}
+spec:
+  parentRefs: [{name: edge}]
+  hostnames: [iris.example.org]
+  rules: [{backendRefs: [{name: iris-predictor, port: 80}]}]
+```
+
+Fix: Correct the route's host or the listener's `hostname`. For a route in another namespace, set
+the listener's `allowedRoutes`, which admits only the Gateway's own namespace by default.
+"""
 
 NAMESPACE_NOT_IN_INPUT = define(
     "IC5010",
@@ -99,6 +283,38 @@ NAMESPACE_NOT_IN_INPUT = define(
     "{gateway} selects",
     "add the Namespace to the input, or read from the cluster, to check its labels",
 )
+"""Cause: A listener admits routes by the labels of their namespace, and the route's Namespace is
+not in the input. ingressctl assumes that it has those labels.
+
+Example: The labels of the namespace `default` are unknown.
+
+```yaml
+apiVersion: gateway.networking.k8s.io/v1
+kind: Gateway
+metadata: {name: edge}
+spec:
+  gatewayClassName: eg
+  listeners:
+    - name: http
+      port: 80
+      protocol: HTTP
+      allowedRoutes:
+        namespaces: {from: Selector, selector: {matchLabels: {models: "true"}}}
+---
+apiVersion: gateway.networking.k8s.io/v1
+kind: HTTPRoute
+metadata: {name: api}
+spec:
+  parentRefs: [{name: edge}]
+  rules: [{backendRefs: [{name: iris-predictor, port: 80}]}]
+```
+
+```sh
+ingressctl explain http://iris.example.com/ -f example.yaml --against none
+```
+
+Fix: Add the Namespace to the input, or use `--against cluster`.
+"""
 
 GATEWAY_CHOICE_REFUSED = define(
     "IC5070",
@@ -107,6 +323,15 @@ GATEWAY_CHOICE_REFUSED = define(
     "{text}, so there is no public route",
     "{remedy}",
 )
+"""Cause: The service's choice of gateway cannot be honored. Its tenant policy does not allow that
+gateway, or its provider cannot bind a route to a chosen gateway. The service gets no public route.
+
+Example: The namespace `hr` has `allowedGateways: ["edge/staff"]`, and a service there selects
+`edge/public`.
+
+Fix: Select an allowed gateway, or ask an administrator to change `allowedGateways`. Choosing a
+gateway needs the `istio` or `gateway_api` provider. See docs/guides/choose-gateways.md.
+"""
 
 KNATIVE_IGNORES_GATEWAY_CHOICE = define(
     "IC5071",
@@ -116,6 +341,15 @@ KNATIVE_IGNORES_GATEWAY_CHOICE = define(
     "let ingressctl write the workloads (--write routes,workloads), or select the gateway "
     "with a labelSelector in config-istio",
 )
+"""Cause: The service selects its gateways, but Knative also publishes each component's own host at
+Knative's default gateway. The model can be reached there, although you did not select it.
+
+Example: Beside KServe, `payroll` selects `edge/staff`. `payroll-predictor.hr.example.com` still
+answers at `knative-ingress-gateway`.
+
+Fix: Let ingressctl write the workloads, with `--write routes,workloads`. Otherwise, select the
+gateway for those services with a `labelSelector` in `config-istio`.
+"""
 
 OBJECT_NOT_OWNED = define(
     "IC5101",
@@ -125,6 +359,27 @@ OBJECT_NOT_OWNED = define(
     "not created",
     "rename the service, or delete the existing object once it serves no requests",
 )
+"""Cause: An object that ingressctl needs to create already exists, and does not belong to the
+service. ingressctl never overwrites another owner's object, so the route is not created.
+
+Example: In Knative mode, the service needs a Service of its own name.
+
+```yaml
+apiVersion: serving.kserve.io/v1beta1
+kind: InferenceService
+metadata: {name: iris}
+spec:
+  predictor:
+    model: {modelFormat: {name: sklearn}, storageUri: gs://models/iris/1}
+---
+apiVersion: v1
+kind: Service
+metadata: {name: iris}
+spec: {ports: [{port: 80}]}
+```
+
+Fix: Rename the InferenceService, or delete the existing object once it serves no requests.
+"""
 
 OWNER_NOT_RESTORED = define(
     "IC5102",
@@ -133,6 +388,15 @@ OWNER_NOT_RESTORED = define(
     "the object was restored without {owner}, which it belongs to, and is not served",
     "restore the owner, or delete the object or its label {label}",
 )
+"""Cause: A Knative object was restored from a backup without the object that owns it. It is not
+served, because the owner has its authentication and its traffic split.
+
+Example: A restore included Knative Services but not InferenceServices, so `iris-predictor` exists
+without `iris`.
+
+Fix: Restore the owner. To serve the object by itself, remove the label that the message names. See
+docs/operations/backup.md.
+"""
 
 INGRESS_CLASS_ANNOTATION_IGNORED = define(
     "IC5601",
@@ -142,191 +406,27 @@ INGRESS_CLASS_ANNOTATION_IGNORED = define(
     "the annotation is not copied to the Ingress",
     "remove the annotation; the class comes from the configuration",
 )
+"""Cause: The service's annotation `kubernetes.io/ingress.class` differs from
+`ingress.ingressClassName`. Kubernetes rejects a new Ingress on which the two disagree, so the
+annotation is not copied, and the configured class applies.
 
-CRD_NOT_INSTALLED = define(
-    "IC5701",
-    "error",
-    "CRD not installed",
-    "the cluster does not serve {kind}",
-    "{remedy}",
-)
+Example: The Ingress gets the default class, `istio`.
 
-COMPONENT_NOT_AVAILABLE = define(
-    "IC5702",
-    "error",
-    "component not available",
-    "the Deployment has no available replica",
-    "see kubectl -n {namespace} describe deployment {name}, and the logs of its pods",
-)
+```yaml
+apiVersion: serving.kserve.io/v1beta1
+kind: InferenceService
+metadata:
+  name: iris
+  annotations:
+    serving.kserve.io/deploymentMode: Standard
+    kubernetes.io/ingress.class: nginx-internal
+spec:
+  predictor:
+    model: {modelFormat: {name: sklearn}, storageUri: gs://models/iris/1}
+```
 
-CONTROLLER_LACKS_PERMISSION = define(
-    "IC5703",
-    "error",
-    "controller lacks a permission",
-    "ServiceAccount {account} may not {verbs} {target}",
-    "run helm upgrade to restore the chart's roles; if the namespace was deleted, first remove "
-    "it from the values namespaces and gateway.secretNamespaces",
-)
-
-CONFIG_NOT_FOUND = define(
-    "IC5704",
-    "error",
-    "configuration not found",
-    "the controller's ConfigMap does not exist, so it uses KServe's defaults",
-    "set the chart value configuration.create, or correct configNamespace",
-)
-
-INSTALLATION_NOT_FULLY_CHECKED = define(
-    "IC5705",
-    "info",
-    "installation not fully checked",
-    "could not check {aspect}: {reason}",
-    "ask a cluster administrator to run ingressctl check",
-)
-
-CONFIGURED_GATEWAY_NOT_FOUND = define(
-    "IC5706",
-    "error",
-    "configured gateway not found",
-    "the configuration selects this gateway for provider {provider}, but it does not exist",
-    "create it, set the chart value gatewayResource.create, or correct the ingress key of "
-    "inferenceservice-config",
-)
-
-ENVOY_GATEWAY_NOT_DEPLOYED = define(
-    "IC5707",
-    "warning",
-    "built-in gateway not deployed",
-    "provider envoy is enabled, but the release has no gateway Deployment",
-    "set the chart value gateway.enabled, unless you run Envoy yourself",
-)
-
-GATEWAY_HAS_NO_EXTERNAL_ADDRESS = define(
-    "IC5708",
-    "warning",
-    "gateway has no external address",
-    "the LoadBalancer Service has no address, so clients outside the cluster cannot connect",
-    "wait for the load balancer, set the chart value gateway.service.type, or use kubectl -n "
-    "{namespace} port-forward service/{name}",
-)
-
-WEBHOOK_WITHOUT_SERVICE = define(
-    "IC5709",
-    "error",
-    "webhook without a Service",
-    "Service {service} does not exist, so the API server rejects the writes that this webhook"
-    " covers",
-    "delete the webhook configuration if it was left behind by an uninstall",
-)
-
-KSERVE_NOT_RUNNING = define(
-    "IC5710",
-    "warning",
-    "KServe not running",
-    "the controller leaves the workloads to KServe, but KServe's controller is not running",
-    "install KServe, or upgrade with one of the chart's values files for clusters without it",
-)
-
-KSERVE_MANAGES_WORKLOADS = define(
-    "IC5711",
-    "error",
-    "KServe also manages the workloads",
-    "the controller writes workloads while KServe's controller is running, so they overwrite "
-    "each other",
-    "stop KServe's controller, or upgrade with the chart's values/beside-kserve.yaml",
-)
-
-CONFIGURED_PROVIDER_NOT_ENABLED = define(
-    "IC5712",
-    "error",
-    "configured provider not enabled",
-    "the configuration selects provider {provider}, which the controller does not enable",
-    "add {provider} to the chart value providers",
-)
-
-NO_RUNTIME_INSTALLED = define(
-    "IC5713",
-    "error",
-    "no runtime installed",
-    "the model needs a runtime such as {runtime}, but the cluster has no ClusterServingRuntime",
-    "set the chart value runtimes.create, or create a ServingRuntime for the model format",
-)
-
-POD_WEBHOOK_NOT_INSTALLED = define(
-    "IC5714",
-    "error",
-    "pod webhook not installed",
-    "no webhook mutates model pods, so they start without their {missing}",
-    "set the chart value webhook.enabled",
-)
-
-NAMESPACE_NOT_WATCHED = define(
-    "IC5715",
-    "warning",
-    "namespace not watched",
-    "no installed controller watches namespace {namespace}, so the object is not reconciled",
-    "add {namespace} to the chart value namespaces of one release",
-)
-
-WEBHOOK_WITHOUT_BACKEND = define(
-    "IC5720",
-    "error",
-    "webhook without a backend",
-    "Service {service} has no ready pod, so the API server rejects the model pods and edits "
-    "that this webhook covers",
-    "start the webhook's pods, or delete the webhook configuration if ingressctl replaces it",
-)
-
-KSERVE_WRITES_ROUTES = define(
-    "IC5721",
-    "error",
-    "KServe also writes the routes",
-    "KServe and the controller both write the routes of {mode} mode, and overwrite each other",
-    "set {setting} in the ingress key of inferenceservice-config, and KServe's chart value "
-    "kserve.controller.gateway.{setting}",
-)
-
-HANDOVER_CHANGES_URL = define(
-    "IC5722",
-    "info",
-    "handing over the routes changes the URL",
-    "with disableIstioVirtualHost, KServe changes status.url to {url} and status.address to "
-    "match; the current hosts stay routed",
-    "to keep the status, replace KServe in one step instead of running beside it",
-)
-
-HANDOVER_RESTARTS_ROUTER = define(
-    "IC5723",
-    "warning",
-    "handing over the routes restarts the router",
-    "with disableIstioVirtualHost, KServe changes the address of {services} and restarts the "
-    "router; it restarts again when KServe is removed",
-    "to avoid both restarts, replace KServe in one step instead of running beside it",
-)
-
-NO_ACTIVATOR_RUNNING = define(
-    "IC5730",
-    "error",
-    "no activator running",
-    "no activator pod is ready, so requests to a revision without pods get 503 and start none",
-    "see kubectl -n {namespace} get pods, and knativeServing.activator.replicas in the chart",
-)
-
-NO_CONTROLLER_INSTALLED = define(
-    "IC5740",
-    "warning",
-    "no controller installed",
-    "no ingressctl controller is installed in this cluster",
-    "install one as docs/install/helm.md describes, unless another controller does the work",
-)
-
-SERVICE_NOT_READY = define(
-    "IC5741",
-    "warning",
-    "service not ready",
-    "{subject} is not ready: {cause}",
-    "run ingressctl describe {target}",
-)
+Fix: Remove the annotation. To change the class for all services, set `ingress.ingressClassName`.
+"""
 
 HOST_WITHOUT_CERTIFICATE = define(
     "IC5801",
@@ -336,6 +436,15 @@ HOST_WITHOUT_CERTIFICATE = define(
     "add the names to a certificate, or change the domain template; a wildcard covers only "
     "one label",
 )
+"""Cause: A public host is served over HTTPS, but no certificate of its gateway has its name.
+Clients fail the TLS handshake. A wildcard covers exactly one DNS label.
+
+Example: The certificate is for `*.example.com`, and a service in Knative mode has the host
+`iris.demo.example.com`.
+
+Fix: Add the hosts to the certificate, or use a domain template with a single label before the
+domain. See docs/guides/tls.md.
+"""
 
 UNUSABLE_TLS_SECRET = define(
     "IC5802",
@@ -344,6 +453,26 @@ UNUSABLE_TLS_SECRET = define(
     "the Secret cannot serve HTTPS: {text}",
     "create it with kubectl create secret tls, or correct the reference to it",
 )
+"""Cause: A Secret that a gateway or service uses for HTTPS is missing, has no valid certificate and
+key, or has expired. The name in the reference may also be invalid.
+
+Example: The annotation takes the name of a Secret in the service's own namespace.
+
+```yaml
+apiVersion: serving.kserve.io/v1beta1
+kind: InferenceService
+metadata:
+  name: iris
+  annotations:
+    serving.kserve.io/deploymentMode: Standard
+    serving.kserve.io/ingress-tls-secret: certificates/iris-tls
+spec:
+  predictor:
+    model: {modelFormat: {name: sklearn}, storageUri: gs://models/iris/1}
+```
+
+Fix: Create or renew the Secret with `kubectl create secret tls`, or correct the reference to it.
+"""
 
 PUBLISHED_URL_IS_REDIRECTED = define(
     "IC5803",
@@ -352,6 +481,13 @@ PUBLISHED_URL_IS_REDIRECTED = define(
     "the published URL {url} only redirects to HTTPS, and many clients do not repeat a POST",
     'set ingress.urlScheme to "https"',
 )
+"""Cause: The service redirects HTTP to HTTPS, but its `status.url` starts with `http://`. Many
+clients do not repeat a POST after a redirect, so their requests fail.
+
+Example: `ingress.httpsRedirect` is on, and `ingress.urlScheme` still has its default, `http`.
+
+Fix: Set `ingress.urlScheme` to `https`.
+"""
 
 REFERENCE_NOT_PERMITTED = define(
     "IC5804",
@@ -360,6 +496,29 @@ REFERENCE_NOT_PERMITTED = define(
     "{text}",
     "create a {permit} in namespace {namespace}, or add the existing one to the input",
 )
+"""Cause: An object refers to a certificate, mirror or backend in another namespace, and that
+namespace has not permitted it. The gateway ignores the reference, and a listener without its
+certificate serves nothing. The level is lowered to `info` if the files do not describe that
+namespace.
+
+Example: The Secret is in the namespace `certificates`.
+
+```yaml
+apiVersion: gateway.networking.k8s.io/v1
+kind: Gateway
+metadata: {name: edge}
+spec:
+  gatewayClassName: eg
+  listeners:
+    - name: https
+      port: 443
+      protocol: HTTPS
+      tls: {certificateRefs: [{name: wildcard, namespace: certificates}]}
+```
+
+Fix: Create a ReferenceGrant in the target's namespace, or for Contour a TLSCertificateDelegation.
+If it exists already, add it to the input.
+"""
 
 CERTIFICATE_EXPIRES_SOON = define(
     "IC5880",
@@ -368,3 +527,12 @@ CERTIFICATE_EXPIRES_SOON = define(
     "its certificate expires on {date}, and clients will then refuse to connect",
     "renew it and update the Secret, or find out why cert-manager has not renewed it",
 )
+"""Cause: A certificate that a gateway serves expires within 14 days. From that date, clients refuse
+to connect.
+
+Example: cert-manager has been unable to renew a wildcard certificate since its DNS credentials were
+rotated.
+
+Fix: Renew the certificate and update the Secret. With cert-manager, `kubectl describe certificate`
+shows why the renewal fails.
+"""

@@ -7,10 +7,13 @@ from ingressctl.core.finding_codes.cluster import *
 from ingressctl.core.finding_codes.graphs import *
 from ingressctl.core.finding_codes.hosts import *
 from ingressctl.core.finding_codes.inputs import *
+from ingressctl.core.finding_codes.installation import *
 from ingressctl.core.finding_codes.llm_services import *
 from ingressctl.core.finding_codes.mesh import *
 from ingressctl.core.finding_codes.models import *
 from ingressctl.core.finding_codes.providers import *
 from ingressctl.core.finding_codes.requests import *
 from ingressctl.core.finding_codes.rollouts import *
+from ingressctl.core.finding_codes.routes import *
+from ingressctl.core.finding_codes.settings import *
 from ingressctl.core.finding_codes.traffic import *

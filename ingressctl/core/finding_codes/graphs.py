@@ -11,6 +11,28 @@ GRAPH_SETTING_HAS_NO_EFFECT = define(
     "{text}",
     "{remedy}",
 )
+"""Cause: An InferenceGraph has a node or field that is valid, but that its router never uses.
+
+Example: No step refers to the node `audit`.
+
+```yaml
+apiVersion: serving.kserve.io/v1alpha1
+kind: InferenceGraph
+metadata:
+  name: pipeline
+spec:
+  nodes:
+    root:
+      routerType: Sequence
+      steps:
+        - serviceUrl: http://scorer.example.org/score
+    audit:
+      routerType: Sequence
+      steps: [{serviceUrl: "http://audit.example.org/log"}]
+```
+
+Fix: Remove the setting, or add what it needs. Here, add a step with `nodeName: audit`.
+"""
 
 STEP_TARGET_UNAVAILABLE = define(
     "IC6002",
@@ -19,6 +41,27 @@ STEP_TARGET_UNAVAILABLE = define(
     "{text}",
     "create the target or correct its name; the graph is not ready until then",
 )
+"""Cause: A step names an InferenceService or graph that does not exist in the graph's namespace,
+has no address yet, or speaks only gRPC. The graph is not ready until every step can be called.
+
+Example: The input has no service `iris`.
+
+```yaml
+apiVersion: serving.kserve.io/v1alpha1
+kind: InferenceGraph
+metadata:
+  name: pipeline
+spec:
+  nodes:
+    root:
+      routerType: Sequence
+      steps:
+        - serviceName: iris
+```
+
+Fix: Create the service or correct the name. If it is defined in another file, add that file to the
+input.
+"""
 
 STEP_CALLS_PUBLIC_HOST = define(
     "IC6003",
@@ -28,6 +71,27 @@ STEP_CALLS_PUBLIC_HOST = define(
     "request detours through the gateway or fails",
     "replace serviceUrl with serviceName, set to the name of the InferenceService",
 )
+"""Cause: A step's `serviceUrl` has a public host of this cluster. The request leaves through the
+gateway and comes back, or fails if the router cannot resolve the host or has no credentials.
+
+Example: The URL was copied from the service's status.
+
+```yaml
+apiVersion: serving.kserve.io/v1alpha1
+kind: InferenceGraph
+metadata:
+  name: pipeline
+spec:
+  nodes:
+    root:
+      routerType: Sequence
+      steps:
+        - serviceUrl: http://iris.default.example.com/v1/models/iris:predict
+```
+
+Fix: Replace `serviceUrl` with `serviceName`. For a service in another namespace, use its
+cluster-local URL.
+"""
 
 INVALID_INITIAL_SCALE = define(
     "IC6004",
@@ -36,6 +100,27 @@ INVALID_INITIAL_SCALE = define(
     "annotation {annotation} is dropped because Knative would reject the value {value!r}",
     "use an integer; 0 requires allow-zero-initial-scale in config-autoscaler",
 )
+"""Cause: The graph's annotation `autoscaling.knative.dev/initial-scale` has a value that Knative
+would reject. It is dropped, and the router starts with Knative's default number of pods.
+
+Example: Knative does not allow 0 by default.
+
+```yaml
+apiVersion: serving.kserve.io/v1alpha1
+kind: InferenceGraph
+metadata:
+  name: pipeline
+  annotations: {autoscaling.knative.dev/initial-scale: "0"}
+spec:
+  nodes:
+    root:
+      routerType: Sequence
+      steps:
+        - serviceUrl: http://scorer.example.org/score
+```
+
+Fix: Use a positive integer, or set `allow-zero-initial-scale` in the ConfigMap `config-autoscaler`.
+"""
 
 STEP_CALLS_ROUTER = define(
     "IC6005",
@@ -44,6 +129,26 @@ STEP_CALLS_ROUTER = define(
     "{host} is the Service of {graph}, so the step reaches that graph's router, not a model",
     "refer to the InferenceService with serviceName, or rename the graph",
 )
+"""Cause: A step's URL has a model's path, but its host is the Service of an InferenceGraph. The
+step calls that graph's router, which may be its own.
+
+Example: The graph and the model were both meant to be called `pipeline`.
+
+```yaml
+apiVersion: serving.kserve.io/v1alpha1
+kind: InferenceGraph
+metadata:
+  name: pipeline
+spec:
+  nodes:
+    root:
+      routerType: Sequence
+      steps:
+        - serviceUrl: http://pipeline.default.svc/v1/models/pipeline:predict
+```
+
+Fix: Refer to the model with `serviceName`, or rename the graph.
+"""
 
 STEP_URL_FAILS = define(
     "IC7170",
@@ -52,3 +157,33 @@ STEP_URL_FAILS = define(
     "the step's request to {url} fails: {problem}",
     "{remedy}",
 )
+"""Cause: A graph step's `serviceUrl` names a Service in the cluster, and the request to it would
+fail. The Service or the port does not exist, or its route leads nowhere.
+
+Example: The URL has the container's port, but the Service listens on 80.
+
+```yaml
+apiVersion: serving.kserve.io/v1beta1
+kind: InferenceService
+metadata:
+  name: iris
+  annotations:
+    serving.kserve.io/deploymentMode: Standard
+spec:
+  predictor:
+    model: {modelFormat: {name: sklearn}, storageUri: gs://models/iris/1}
+---
+apiVersion: serving.kserve.io/v1alpha1
+kind: InferenceGraph
+metadata:
+  name: pipeline
+spec:
+  nodes:
+    root:
+      routerType: Sequence
+      steps:
+        - serviceUrl: http://iris-predictor:8080/v1/models/iris:predict
+```
+
+Fix: Correct the URL, or use `serviceName`, which follows the service's address and protocol.
+"""

@@ -11,6 +11,16 @@ LOCAL_TAG_EXPOSED = define(
     "the header Knative-Serving-Tag: {tag} reaches the cluster-local tag at {host}",
     "turn on the switch hide-private-tags, or disable tag-header-based-routing",
 )
+"""Cause: A tag of a public Knative Service is cluster-local, but `tag-header-based-routing` is
+enabled. A client can then select the tag by header on the public host. This happens only with the
+switch `hide-private-tags` off, as under `--compat kserve`.
+
+Example: The tag `staging` has no public host, because its Service is labeled `cluster-local`. A
+request to the public host with `Knative-Serving-Tag: staging` reaches it anyway.
+
+Fix: Add `+hide-private-tags` to `--compat`, or disable `tag-header-based-routing` in
+`config-features`.
+"""
 
 INVALID_HOST = define(
     "IC2001",
@@ -19,6 +29,27 @@ INVALID_HOST = define(
     "{text}",
     "shorten the name or namespace, or change domainTemplate",
 )
+"""Cause: The domain template produces a host that is not a valid DNS name. Most often, the name,
+the component and the namespace together exceed the 63 characters of one DNS label. Existing routes
+are kept.
+
+Example: The default template joins all three with hyphens.
+
+```yaml
+apiVersion: serving.kserve.io/v1beta1
+kind: InferenceService
+metadata:
+  name: customer-lifetime-value-regression
+  namespace: marketing-analytics-production
+  annotations: {serving.kserve.io/deploymentMode: Standard}
+spec:
+  predictor:
+    model: {modelFormat: {name: sklearn}, storageUri: gs://models/iris/1}
+```
+
+Fix: Shorten the name, or put a dot between the name and the namespace in `ingress.domainTemplate`.
+Changing the template moves the hosts of all services.
+"""
 
 INVALID_PATH_TEMPLATE = define(
     "IC2002",
@@ -27,6 +58,32 @@ INVALID_PATH_TEMPLATE = define(
     "{text}",
     "fix pathTemplate so that it renders a path that includes the namespace",
 )
+"""Cause: `ingress.pathTemplate` does not produce a usable path for the service. Existing routes are
+kept.
+
+Example: The path does not start with a slash.
+
+```yaml
+apiVersion: v1
+kind: ConfigMap
+metadata: {name: inferenceservice-config, namespace: kserve}
+data:
+  ingress: |
+    {"ingressGateway": "kserve/edge",
+     "ingressDomain": "example.com",
+     "pathTemplate": "serving/{{ .Namespace }}/{{ .Name }}"}
+---
+apiVersion: serving.kserve.io/v1beta1
+kind: InferenceService
+metadata: {name: iris}
+spec:
+  predictor:
+    model: {modelFormat: {name: sklearn}, storageUri: gs://models/iris/1}
+```
+
+Fix: Start the template with `/`, and include `{{ .Namespace }}` and `{{ .Name }}`, so that each
+service has its own path.
+"""
 
 NAME_TOO_LONG = define(
     "IC2003",
@@ -35,6 +92,15 @@ NAME_TOO_LONG = define(
     "{role} {name} has {length} characters: must be no more than 63 characters",
     "shorten the name of the service",
 )
+"""Cause: A name that is derived from the service's name exceeds the 63 characters that Kubernetes
+allows. Derived names add the component, the predictor's or canary's name, or a revision number. A
+new manifest with such a name is rejected with IC1302.
+
+Example: A service was created without the webhook, and its name has 57 characters. With
+`-predictor`, its Service would have 67.
+
+Fix: Shorten the name of the service, or that of its predictor or canary.
+"""
 
 OBJECT_NAME_CONFLICT = define(
     "IC2004",
@@ -44,6 +110,14 @@ OBJECT_NAME_CONFLICT = define(
     "for the first",
     "rename one of the owners, or the canary or predictor that the name is derived from",
 )
+"""Cause: Two owners in one namespace need a generated object of the same kind and name. Only the
+first gets it, so the second is not fully deployed.
+
+Example: The service `iris` has a canary `blue`, and a second service is called `iris-blue`. Both
+need a Service and a Deployment named `iris-blue-predictor`.
+
+Fix: Rename one of the owners, or the canary or predictor from which the name is derived.
+"""
 
 SCHEME_DIFFERS_FROM_KNATIVE = define(
     "IC2010",
@@ -52,6 +126,15 @@ SCHEME_DIFFERS_FROM_KNATIVE = define(
     "urlScheme is {wanted} but Knative serves {url}, so the published URL has the wrong scheme",
     "make Knative serve {wanted}, or set ingress.urlScheme to {scheme}",
 )
+"""Cause: In Knative mode, the service's `status.url` takes its scheme from `ingress.urlScheme`, but
+Knative serves the component with the other scheme. Clients of the published URL are redirected or
+cannot connect.
+
+Example: Knative has automatic TLS and reports `https://iris-predictor.demo.example.com`, while
+`urlScheme` is still `http`.
+
+Fix: Set `ingress.urlScheme` in `inferenceservice-config` to the scheme that Knative serves.
+"""
 
 DOMAIN_IS_CLUSTER_LOCAL = define(
     "IC2011",
@@ -61,6 +144,30 @@ DOMAIN_IS_CLUSTER_LOCAL = define(
     "{domain}, so no external gateway routes to it",
     "add a public domain to ConfigMap config-domain",
 )
+"""Cause: The service has no visibility label, but Knative's `config-domain` gives it the cluster's
+internal domain. It therefore has no public route. A new installation of Knative has no public
+domain.
+
+Example: The only domain is the internal one.
+
+```yaml
+apiVersion: v1
+kind: ConfigMap
+metadata: {name: config-domain, namespace: knative-serving}
+data:
+  svc.cluster.local: ""
+---
+apiVersion: serving.kserve.io/v1beta1
+kind: InferenceService
+metadata: {name: iris}
+spec:
+  predictor:
+    model: {modelFormat: {name: sklearn}, storageUri: gs://models/iris/1}
+```
+
+Fix: Add a public domain to `config-domain`, as in `example.com: ""`. If the service is meant to be
+private, label it `cluster-local`.
+"""
 
 KNATIVE_CANNOT_ROUTE = define(
     "IC2070",
@@ -69,6 +176,28 @@ KNATIVE_CANNOT_ROUTE = define(
     "Knative cannot create the route of {name}, so it does not answer: {text}",
     "correct the name, annotation or Knative ConfigMap that the message names",
 )
+"""Cause: Knative cannot create the route of a Knative Service or of a service's component, so its
+URL does not answer. The cause is an invalid host, annotation or Knative ConfigMap.
+
+Example: Each gateway in `config-istio` needs a namespace and a Service.
+
+```yaml
+apiVersion: v1
+kind: ConfigMap
+metadata: {name: config-istio, namespace: knative-serving}
+data:
+  external-gateways: "- name: edge"
+---
+apiVersion: serving.kserve.io/v1beta1
+kind: InferenceService
+metadata: {name: iris}
+spec:
+  predictor:
+    model: {modelFormat: {name: sklearn}, storageUri: gs://models/iris/1}
+```
+
+Fix: Correct the name, annotation or ConfigMap that the message names.
+"""
 
 TAG_SHARES_HOST = define(
     "IC2071",
@@ -78,6 +207,28 @@ TAG_SHARES_HOST = define(
     "its host",
     "use {{{{.Name}}}} in domain-template and {{{{.Tag}}}} in tag-template of config-network",
 )
+"""Cause: Knative's templates give a tag the same host as its Service or as another tag. The tag
+cannot be selected by host.
+
+Example: The template has no `{{.Name}}`, which is where the tag would go.
+
+```yaml
+apiVersion: v1
+kind: ConfigMap
+metadata: {name: config-network, namespace: knative-serving}
+data:
+  domain-template: "{{.Namespace}}.{{.Domain}}"
+---
+apiVersion: serving.knative.dev/v1
+kind: Service
+metadata: {name: iris}
+spec:
+  template: {spec: {containers: [{image: "registry.example.com/iris:1"}]}}
+  traffic: [{latestRevision: true, percent: 100, tag: trial}]
+```
+
+Fix: Use `{{.Name}}` in `domain-template` and `{{.Tag}}` in `tag-template`.
+"""
 
 HOST_CONFLICT = define(
     "IC2101",
@@ -86,6 +237,36 @@ HOST_CONFLICT = define(
     "host {host} belongs to {holder}, which is {why}",
     "rename the service or change its domain",
 )
+"""Cause: Two objects get the same public host, and a host has only one owner. It stays with the
+object that already serves it, or else goes to the older one. The other object gets no route for it.
+
+Example: Both services get the host `fraud-eu-prod.example.com`.
+
+```yaml
+apiVersion: serving.kserve.io/v1beta1
+kind: InferenceService
+metadata:
+  name: fraud-eu
+  namespace: prod
+  annotations: {serving.kserve.io/deploymentMode: Standard}
+spec:
+  predictor:
+    model: {modelFormat: {name: sklearn}, storageUri: gs://models/iris/1}
+---
+apiVersion: serving.kserve.io/v1beta1
+kind: InferenceService
+metadata:
+  name: fraud
+  namespace: eu-prod
+  annotations: {serving.kserve.io/deploymentMode: Standard}
+spec:
+  predictor:
+    model: {modelFormat: {name: sklearn}, storageUri: gs://models/iris/1}
+```
+
+Fix: Rename the service that the finding is about. To rule out such conflicts, use the domain
+template `{{ .Name }}.{{ .Namespace }}.{{ .IngressDomain }}`.
+"""
 
 ROUTE_SHADOWED = define(
     "IC2201",
@@ -95,6 +276,32 @@ ROUTE_SHADOWED = define(
     "receives none of those requests",
     "{remedy}",
 )
+"""Cause: Two routes have the same host and the same match at one gateway. The gateway sends all of
+those requests to the older route, or to the first by name.
+
+Example: `iris-v2` gets no requests.
+
+```yaml
+apiVersion: gateway.networking.k8s.io/v1
+kind: HTTPRoute
+metadata: {name: iris-v1}
+spec:
+  parentRefs: [{name: edge}]
+  hostnames: [iris.example.com]
+  rules: [{backendRefs: [{name: iris-v1, port: 80}]}]
+---
+apiVersion: gateway.networking.k8s.io/v1
+kind: HTTPRoute
+metadata: {name: iris-v2}
+spec:
+  parentRefs: [{name: edge}]
+  hostnames: [iris.example.com]
+  rules: [{backendRefs: [{name: iris-v2, port: 80}]}]
+```
+
+Fix: Delete one route, or give it another host or match. To share the requests, put both backends
+into one rule, with weights.
+"""
 
 WILDCARD_ROUTE_HIDDEN = define(
     "IC2202",
@@ -104,6 +311,42 @@ WILDCARD_ROUTE_HIDDEN = define(
     "applies to it; paths of {host} without a matching rule return 404",
     "set the hosts for path-based routing in ingress.pathTemplateHosts, or use a dedicated domain",
 )
+"""Cause: A gateway uses only the routes of the most specific host. A VirtualService that names a
+host for a few paths therefore takes the whole host from a wildcard route, and the other paths
+return 404.
+
+Example: With path-based routing, the service's route names `example.com`, and the dashboard
+disappears from that host.
+
+```yaml
+apiVersion: v1
+kind: ConfigMap
+metadata: {name: inferenceservice-config, namespace: kserve}
+data:
+  ingress: |
+    {"ingressGateway": "kserve/edge",
+     "ingressDomain": "example.com",
+     "pathTemplate": "/serving/{{ .Namespace }}/{{ .Name }}"}
+---
+apiVersion: serving.kserve.io/v1beta1
+kind: InferenceService
+metadata: {name: iris}
+spec:
+  predictor:
+    model: {modelFormat: {name: sklearn}, storageUri: gs://models/iris/1}
+---
+apiVersion: networking.istio.io/v1
+kind: VirtualService
+metadata: {name: dashboard}
+spec:
+  gateways: [kserve/edge]
+  hosts: ["*"]
+  http: [{route: [{destination: {host: dashboard}}]}]
+```
+
+Fix: Set `ingress.pathTemplateHosts` to `["*"]`, so that both routes share the wildcard, or give the
+models a domain of their own.
+"""
 
 RULES_SHADOWED_BY_PREFIX = define(
     "IC2203",
@@ -113,6 +356,32 @@ RULES_SHADOWED_BY_PREFIX = define(
     "{loser} are unreachable",
     "end the older prefix with a slash, or change the host of one of the routes",
 )
+"""Cause: Istio merges the VirtualServices of a host by age, not by the length of their paths, and
+matches prefixes character by character. An older, shorter prefix takes the requests of a newer
+route.
+
+Example: `/iris` also matches `/iris-v2`.
+
+```yaml
+apiVersion: networking.istio.io/v1
+kind: VirtualService
+metadata: {name: iris}
+spec:
+  gateways: [kserve/edge]
+  hosts: [models.example.com]
+  http: [{match: [{uri: {prefix: /iris}}], route: [{destination: {host: iris}}]}]
+---
+apiVersion: networking.istio.io/v1
+kind: VirtualService
+metadata: {name: iris-v2}
+spec:
+  gateways: [kserve/edge]
+  hosts: [models.example.com]
+  http: [{match: [{uri: {prefix: /iris-v2}}], route: [{destination: {host: iris-v2}}]}]
+```
+
+Fix: End the older prefix with a slash, as in `/iris/`, or move one route to another host.
+"""
 
 UNREACHABLE_RULE = define(
     "IC2204",
@@ -121,6 +390,26 @@ UNREACHABLE_RULE = define(
     "rule {rule} is unreachable because {winner} matches its requests first",
     "in a VirtualService, put the more specific rule first; otherwise change the match or host",
 )
+"""Cause: On each of a rule's hosts, other rules match all of its requests first and send them
+elsewhere.
+
+Example: A VirtualService uses the first rule that matches.
+
+```yaml
+apiVersion: networking.istio.io/v1
+kind: VirtualService
+metadata: {name: api}
+spec:
+  gateways: [kserve/edge]
+  hosts: [models.example.com]
+  http:
+    - {match: [{uri: {prefix: /api}}], route: [{destination: {host: stable}}]}
+    - {match: [{uri: {prefix: /api/beta}}], route: [{destination: {host: beta}}]}
+```
+
+Fix: In a VirtualService, put the more specific rule first. In an HTTPRoute, change the match or the
+host, or delete the rule.
+"""
 
 LOCAL_HOST_ON_PUBLIC_GATEWAY = define(
     "IC2301",
@@ -130,6 +419,15 @@ LOCAL_HOST_ON_PUBLIC_GATEWAY = define(
     "removed",
     "report this as a bug in the source or template that generated the route",
 )
+"""Cause: A generated route bound a cluster-local host to a public gateway, where anyone could have
+reached it by setting the Host header. ingressctl removed that binding, so nothing is exposed. This
+is a safeguard against bugs.
+
+Example: A source builds one group of hosts with both `iris.demo.example.com` and
+`iris.demo.svc.cluster.local`, and attaches it to the public gateway.
+
+Fix: Report a bug, with the manifest and the configuration that cause the finding.
+"""
 
 INVALID_KINGRESS = define(
     "IC2501",
@@ -138,6 +436,25 @@ INVALID_KINGRESS = define(
     "{text}",
     "correct the field; the existing routes stay until then",
 )
+"""Cause: A KIngress, which is Knative's `Ingress` kind, has an invalid spec. Its existing routes
+stay as they are.
+
+Example: The rule has no paths.
+
+```yaml
+apiVersion: networking.internal.knative.dev/v1alpha1
+kind: Ingress
+metadata:
+  name: iris
+  annotations:
+    networking.knative.dev/ingress.class: istio.ingress.networking.knative.dev
+spec:
+  rules: [{hosts: [iris.example.com], visibility: ExternalIP}]
+```
+
+Fix: Correct the field that the message names. If a Knative Route generates the KIngress, correct
+the Route or its Service instead.
+"""
 
 KINGRESS_CANNOT_BE_SERVED = define(
     "IC2502",
@@ -146,6 +463,14 @@ KINGRESS_CANNOT_BE_SERVED = define(
     "{text}",
     "correct the object that the message names",
 )
+"""Cause: A KIngress is valid, but cannot be translated for its ingress class, because something
+that it depends on is missing or unusable.
+
+Example: A split has `servicePort: grpc`, but its Service has no port of that name.
+
+Fix: Correct the object that the message names, which is usually a Service, a Gateway or the
+adapter's ConfigMap.
+"""
 
 KINGRESS_HOST_CONFLICT = define(
     "IC2503",
@@ -154,6 +479,14 @@ KINGRESS_HOST_CONFLICT = define(
     "host {host} belongs to {holder}",
     "change the host, or remove it from the other object",
 )
+"""Cause: A KIngress lists a host that belongs to another object, or a cluster-local host of another
+namespace. The host is not served for it.
+
+Example: A DomainMapping is named `iris-demo.example.com`, which is already the host of the
+InferenceService `iris` in the namespace `demo`.
+
+Fix: Use another host, or remove the host from the object that holds it.
+"""
 
 KINGRESS_BACKEND_NOT_FOUND = define(
     "IC2504",
@@ -162,6 +495,14 @@ KINGRESS_BACKEND_NOT_FOUND = define(
     "{service} does not exist, so its share of the requests fails",
     "create the Service or remove the split",
 )
+"""Cause: A split of a KIngress names a Service that does not exist, so that split's share of the
+requests fails. It is normal for a moment while a new revision is being created.
+
+Example: A KIngress sends 20% of its requests to `iris-00002`, whose Service was deleted.
+
+Fix: Create the Service or remove the split. For a generated KIngress, correct `spec.traffic` of the
+Knative Service.
+"""
 
 UNUSABLE_KINGRESS_CERTIFICATE = define(
     "IC2505",
@@ -170,6 +511,14 @@ UNUSABLE_KINGRESS_CERTIFICATE = define(
     "{text}",
     "store a certificate and its key in tls.crt and tls.key of the Secret",
 )
+"""Cause: `spec.tls` of a KIngress names a Secret that is missing or has no valid certificate and
+key. HTTPS cannot be served with it.
+
+Example: A DomainMapping has `tls.secretName: iris-tls`, but the Secret was created in another
+namespace.
+
+Fix: Create the Secret with `kubectl create secret tls`, in the namespace that the message names.
+"""
 
 LOCAL_HOST_IN_PUBLIC_RULE = define(
     "IC2506",
@@ -178,6 +527,28 @@ LOCAL_HOST_IN_PUBLIC_RULE = define(
     "{hosts} is served only inside the cluster, although its rule is ExternalIP",
     "move the host to a rule with visibility ClusterLocal",
 )
+"""Cause: A public rule of a KIngress lists a cluster-local host. ingressctl serves that host only
+inside the cluster, since anyone could otherwise reach it by setting the Host header.
+
+Example: The rule's visibility is `ExternalIP`.
+
+```yaml
+apiVersion: networking.internal.knative.dev/v1alpha1
+kind: Ingress
+metadata:
+  name: iris
+  annotations:
+    networking.knative.dev/ingress.class: istio.ingress.networking.knative.dev
+spec:
+  rules:
+    - hosts: [iris.default.svc.cluster.local]
+      visibility: ExternalIP
+      http:
+        paths: [{splits: [{serviceName: iris, serviceNamespace: default, servicePort: 80}]}]
+```
+
+Fix: Move the host to a rule with `visibility: ClusterLocal`.
+"""
 
 UNKNOWN_INGRESS_CLASS = define(
     "IC2507",
@@ -186,6 +557,16 @@ UNKNOWN_INGRESS_CLASS = define(
     "the KIngress {problem}, so ingressctl does not serve it",
     "set the annotation to {classes}, unless another adapter serves this class",
 )
+"""Cause: A KIngress has no ingress class, or one that ingressctl does not serve, and no other
+controller has given it a status. It will probably never become ready.
+
+Example: `config-network` has `ingress-class: kourir.ingress.networking.knative.dev`, so every new
+KIngress gets that misspelled class.
+
+Fix: Correct `ingress-class` in `config-network`, or the annotation
+`networking.knative.dev/ingress.class`. No change is needed if you are about to install another
+adapter for the class.
+"""
 
 TRAFFIC_TARGET_NOT_ROUTABLE = define(
     "IC2508",
@@ -194,6 +575,15 @@ TRAFFIC_TARGET_NOT_ROUTABLE = define(
     "{effect} ({reason}): {problem}",
     "{remedy}",
 )
+"""Cause: A target in `spec.traffic` names a Revision or Configuration that is missing or has
+failed. Knative applies a split only if all of its targets work, so the previous split stays.
+Without one, nothing is served.
+
+Example: A Knative Service sends 10% to `revisionName: iris-00007`, which was garbage-collected.
+
+Fix: Point the target at a ready Revision. If the latest Revision has failed, fix the template,
+which creates a new one.
+"""
 
 SCHEME_DIFFERS_FROM_GATEWAY = define(
     "IC2610",
@@ -203,6 +593,41 @@ SCHEME_DIFFERS_FROM_GATEWAY = define(
     "has the wrong scheme",
     "set ingress.urlScheme to {scheme}",
 )
+"""Cause: `ingress.urlScheme` is `http`, but the service's Gateway has only TLS listeners. Clients
+of the published URL cannot connect.
+
+Example: The Gateway has no listener on port 80.
+
+```yaml
+apiVersion: v1
+kind: ConfigMap
+metadata: {name: inferenceservice-config, namespace: kserve}
+data:
+  ingress: |
+    {"ingressGateway": "kserve/edge",
+     "enableGatewayApi": true, "kserveIngressGateway": "default/edge"}
+---
+apiVersion: gateway.networking.k8s.io/v1
+kind: Gateway
+metadata: {name: edge}
+spec:
+  gatewayClassName: eg
+  listeners:
+    - {name: https, port: 443, protocol: HTTPS, tls: {certificateRefs: [{name: edge}]}}
+---
+apiVersion: serving.kserve.io/v1beta1
+kind: InferenceService
+metadata:
+  name: iris
+  annotations:
+    serving.kserve.io/deploymentMode: Standard
+spec:
+  predictor:
+    model: {modelFormat: {name: sklearn}, storageUri: gs://models/iris/1}
+```
+
+Fix: Set `ingress.urlScheme` to `https`.
+"""
 
 HOST_NOT_ALLOWED = define(
     "IC2701",
@@ -211,6 +636,34 @@ HOST_NOT_ALLOWED = define(
     "namespace {namespace} may not use host {host}; its allowed suffixes are: {allowed}",
     "use an allowed host, or ask an administrator to extend ingress.tenants",
 )
+"""Cause: The tenant policy of the object's namespace allows only certain host suffixes, and one of
+the object's hosts has none of them. That host is not served.
+
+Example: The service's host is `iris-default.example.com`.
+
+```yaml
+apiVersion: v1
+kind: ConfigMap
+metadata: {name: inferenceservice-config, namespace: kserve}
+data:
+  ingress: |
+    {"ingressGateway": "kserve/edge",
+     "tenants": [{"namespaces": ["*"], "hostSuffixes": ["{namespace}.example.com"]}]}
+---
+apiVersion: serving.kserve.io/v1beta1
+kind: InferenceService
+metadata:
+  name: iris
+  annotations:
+    serving.kserve.io/deploymentMode: Standard
+spec:
+  predictor:
+    model: {modelFormat: {name: sklearn}, storageUri: gs://models/iris/1}
+```
+
+Fix: Use a host with an allowed suffix, or ask an administrator to extend `hostSuffixes`. If every
+service is affected, `domainTemplate` does not fit the policy. See docs/operations/security.md.
+"""
 
 ANNOTATION_NOT_ALLOWED = define(
     "IC2702",
@@ -219,3 +672,32 @@ ANNOTATION_NOT_ALLOWED = define(
     "annotation {annotation} is not copied to routes, because namespace {namespace} may not use it",
     "remove the annotation, or ask an administrator to allow it in ingress.tenants",
 )
+"""Cause: A service's annotations are normally copied to its routes, where they can configure the
+gateway. The namespace's tenant policy does not allow this one, so it is left out.
+
+Example: The policy allows no annotation.
+
+```yaml
+apiVersion: v1
+kind: ConfigMap
+metadata: {name: inferenceservice-config, namespace: kserve}
+data:
+  ingress: |
+    {"ingressGateway": "kserve/edge",
+     "tenants": [{"namespaces": ["*"], "allowedAnnotations": []}]}
+---
+apiVersion: serving.kserve.io/v1beta1
+kind: InferenceService
+metadata:
+  name: iris
+  annotations:
+    serving.kserve.io/deploymentMode: Standard
+    nginx.ingress.kubernetes.io/proxy-body-size: 100m
+spec:
+  predictor:
+    model: {modelFormat: {name: sklearn}, storageUri: gs://models/iris/1}
+```
+
+Fix: Remove the annotation, or ask an administrator to add it to `allowedAnnotations` in
+`ingress.tenants`.
+"""

@@ -11,6 +11,27 @@ REQUEST_FAILS = define(
     "{url} fails: {problem}",
     "{remedy}; ingressctl explain {url} --trace shows each hop",
 )
+"""Cause: `check` traced a request to a URL in a service's status, or to a rule that you wrote, and
+it ends in a 404, an error response or a redirect loop. A route that is merely absent from your
+files is not reported.
+
+Example: The route forwards to Knative's local gateway, but does not rewrite the Host header.
+
+```yaml
+apiVersion: networking.istio.io/v1
+kind: VirtualService
+metadata: {name: api}
+spec:
+  gateways: [kserve/edge]
+  hosts: [api.example.org]
+  http:
+    - route:
+        - destination: {host: knative-local-gateway.istio-system.svc.cluster.local}
+```
+
+Fix: Run the `ingressctl explain` command in the finding. It shows the hop at which the request
+ends, and why each rule there was skipped.
+"""
 
 PRIVATE_BACKEND_EXPOSED = define(
     "IC3602",
@@ -20,6 +41,36 @@ PRIVATE_BACKEND_EXPOSED = define(
     "bind the route to a cluster-local gateway; if this is intended, annotate it with "
     "ingressctl.dev/ignore: IC3602",
 )
+"""Cause: A route that you wrote binds to a public gateway and leads to a service that is labeled
+`cluster-local`. The label only stops ingressctl's own public routes. The level is lowered to `info`
+if a policy guards the route, or if the gateway's name suggests that it is internal.
+
+Example: The route publishes the private predictor.
+
+```yaml
+apiVersion: serving.kserve.io/v1beta1
+kind: InferenceService
+metadata:
+  name: iris
+  annotations:
+    serving.kserve.io/deploymentMode: Standard
+  labels: {networking.kserve.io/visibility: cluster-local}
+spec:
+  predictor:
+    model: {modelFormat: {name: sklearn}, storageUri: gs://models/iris/1}
+---
+apiVersion: gateway.networking.k8s.io/v1
+kind: HTTPRoute
+metadata: {name: api}
+spec:
+  parentRefs: [{name: edge}]
+  hostnames: [api.example.org]
+  rules: [{backendRefs: [{name: iris-predictor, port: 80}]}]
+```
+
+Fix: Bind the route to a cluster-local gateway. If it is meant to be the service's only public
+entry, annotate it with `ingressctl.dev/ignore: IC3602`.
+"""
 
 LOCAL_GATEWAY_IS_PUBLIC = define(
     "IC3603",
@@ -29,6 +80,16 @@ LOCAL_GATEWAY_IS_PUBLIC = define(
     "give the local gateway its own pods, or a port that no load balancer forwards to, such as "
     "8081",
 )
+"""Cause: The gateway for cluster-local hosts can be reached from outside. It is also configured as
+a public gateway, shares pods and a port with one, or has a load balancer in front of it. Anyone can
+then call a private model by setting the Host header.
+
+Example: `knative-local-gateway` and `knative-ingress-gateway` both select `istio: ingressgateway`,
+and both have a server on port 80.
+
+Fix: Give the local gateway its own pods, or a port to which no load balancer forwards, such as
+8081.
+"""
 
 GATEWAY_SELECTS_NO_PODS = define(
     "IC3604",
@@ -37,6 +98,15 @@ GATEWAY_SELECTS_NO_PODS = define(
     "the selector {selector} matches no gateway pod, so nothing listens for Gateway {entry}",
     "{remedy}",
 )
+"""Cause: An Istio Gateway only configures the pods that its selector matches, and it matches none.
+Nothing listens for its routes. With files, this is reported only if they have a gateway Deployment
+that the selector was probably meant for.
+
+Example: Knative's Gateway selects `istio: ingressgateway`, but Istio's chart was installed as
+`istio-ingress` and labels its pods `istio: ingress`.
+
+Fix: Set `spec.selector` to the pod labels that the message lists, or install a gateway.
+"""
 
 SERVICE_SELECTS_NO_PODS = define(
     "IC3605",
@@ -45,6 +115,14 @@ SERVICE_SELECTS_NO_PODS = define(
     "the selector {selector} of {service} matches no pod, so requests to it return 503",
     "{remedy}",
 )
+"""Cause: A Service on the request's path selects no pod, so requests to it return 503. This is
+reported only if the input has a workload that the selector was probably meant for.
+
+Example: The Service `knative-local-gateway` selects `istio: ingressgateway`, but the gateway's pods
+have `istio: ingress`.
+
+Fix: Set `spec.selector` to the pod labels that the message lists.
+"""
 
 PORT_NOT_SERVED = define(
     "IC3606",
@@ -53,6 +131,15 @@ PORT_NOT_SERVED = define(
     "{problem}, so requests return 503",
     "{remedy}",
 )
+"""Cause: The request reaches a port on which nothing listens. A Service or InferencePool targets a
+port that its pods lack, a gateway has no server there, or a destination omits a port that it needs.
+A headless Service maps no ports, so its URL needs the container's port.
+
+Example: A Service has `targetPort: 8000`, but its pods declare only `containerPort: 8080`.
+
+Fix: Use the port that the message suggests. If the container does listen on the port, declare it in
+`ports`.
+"""
 
 SERVERS_CONFLICT = define(
     "IC3607",
@@ -62,6 +149,15 @@ SERVERS_CONFLICT = define(
     "Istio drops one of the two servers",
     "use the same protocol and TLS mode in both servers, or move one to another port",
 )
+"""Cause: Two Istio Gateway servers use the same port of the same pods with different protocols or
+TLS modes. Istio keeps one and drops the other, with its routes.
+
+Example: One Gateway terminates TLS for `*.example.com` on port 443. Another passes TLS through for
+the same host and port.
+
+Fix: Use the same protocol and TLS mode in both servers, give TLS servers different hosts, or move
+one to another port.
+"""
 
 KNATIVE_REJECTS_COMPONENT = define(
     "IC3608",
@@ -70,6 +166,27 @@ KNATIVE_REJECTS_COMPONENT = define(
     "Knative's webhook rejects the generated Service {name}, so it is never deployed: {text}",
     "{remedy}; Standard mode has no such rule",
 )
+"""Cause: The InferenceService or graph is valid, but the Knative Service that is generated from it
+is not. Knative's webhook rejects it, so the component is never deployed.
+
+Example: Knative allows only the port names `h2c` and `http1`.
+
+```yaml
+apiVersion: serving.kserve.io/v1beta1
+kind: InferenceService
+metadata:
+  name: iris
+spec:
+  predictor:
+    containers:
+      - name: kserve-container
+        image: registry.example.com/iris:1
+        ports: [{name: grpc, containerPort: 9000}]
+```
+
+Fix: Correct the field in the component, or enable the feature in Knative's `config-features`.
+Standard mode does not have these restrictions.
+"""
 
 WRONG_PREDICTOR_HOST = define(
     "IC3609",
@@ -78,6 +195,30 @@ WRONG_PREDICTOR_HOST = define(
     "the {component}'s --predictor_host {host} {problem}",
     "remove the argument, or set it to {right}",
 )
+"""Cause: A transformer or explainer has its own `--predictor_host` argument, which names a Service
+or port that does not exist, or the component itself. Its calls to the predictor fail.
+
+Example: The argument still has the `-default` suffix of old KServe releases.
+
+```yaml
+apiVersion: serving.kserve.io/v1beta1
+kind: InferenceService
+metadata:
+  name: iris
+  annotations:
+    serving.kserve.io/deploymentMode: Standard
+spec:
+  predictor:
+    model: {modelFormat: {name: sklearn}, storageUri: gs://models/iris/1}
+  transformer:
+    containers:
+      - name: kserve-container
+        image: registry.example.com/prepare:1
+        args: [--predictor_host, iris-predictor-default.default]
+```
+
+Fix: Remove the argument, so that the right host is filled in, or set it to the host in the message.
+"""
 
 NETWORK_POLICY_BLOCKS = define(
     "IC3610",
@@ -86,6 +227,32 @@ NETWORK_POLICY_BLOCKS = define(
     "{policy} blocks connections from {client} to the pods of {backend}",
     "add a rule that admits this client to the container's port (15008 in ambient mode)",
 )
+"""Cause: A NetworkPolicy blocks the last connection of a request: from the gateway or Knative's
+activator to the model, or from a transformer to the predictor. The service is Ready, but requests
+time out or return 503.
+
+Example: The policy isolates every pod in the namespace.
+
+```yaml
+apiVersion: serving.kserve.io/v1beta1
+kind: InferenceService
+metadata:
+  name: iris
+  annotations:
+    serving.kserve.io/deploymentMode: Standard
+spec:
+  predictor:
+    model: {modelFormat: {name: sklearn}, storageUri: gs://models/iris/1}
+---
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata: {name: default-deny}
+spec: {podSelector: {}, policyTypes: [Ingress]}
+```
+
+Fix: Add a rule that admits the client in the message to the container's port, not the Service's. In
+Istio's ambient mode, admit port 15008.
+"""
 
 NETWORK_POLICY_MAY_BLOCK = define(
     "IC3611",
@@ -94,6 +261,16 @@ NETWORK_POLICY_MAY_BLOCK = define(
     "it is unknown whether {policy} admits connections from {client} to the pods of {backend}",
     "add a rule that admits this client, or add its Deployment and Namespace to the input",
 )
+"""Cause: A NetworkPolicy selects the pods on a request's path, and the input does not show whether
+it admits the client. It is a warning if the policy blocks the gateway's usual namespace. It is an
+`info` if the result depends on an `ipBlock` or on unknown labels.
+
+Example: A policy admits namespaces with the label `role: gateway`, and the gateway's Namespace is
+not in the files.
+
+Fix: Add the gateway's Deployment and Namespace to the input, or use `--against cluster`, to get a
+definite result.
+"""
 
 SECURITY_POLICY_DETACHED = define(
     "IC3612",
@@ -102,6 +279,14 @@ SECURITY_POLICY_DETACHED = define(
     "{policy} {problem}, so it protects nothing there",
     "correct the policy's target; a named target must be in the policy's namespace",
 )
+"""Cause: An Envoy Gateway SecurityPolicy targets a route, rule or listener that does not exist. The
+policy is not applied there, and the routes that it was meant for stay open.
+
+Example: A policy has `sectionName: api`, but the HTTPRoute's rule was renamed to `predict`.
+
+Fix: Correct `targetRefs`, and keep the policy in the namespace of its target. For generated routes,
+select by label with `targetSelectors`. See docs/gateways/envoy-gateway.md.
+"""
 
 ROUTE_MISSES_INFERENCE_PATH = define(
     "IC3613",
@@ -110,6 +295,36 @@ ROUTE_MISSES_INFERENCE_PATH = define(
     "the rules for host {host} lead to {model}, but no request reaches it as POST {sample}",
     "{remedy}",
 )
+"""Cause: Rules that you wrote lead to a model, but none lets an inference request arrive on a path
+that the model server has. Custom servers and transformers are not checked.
+
+Example: `PathPrefix` matches whole segments, so it does not match `/v1/models/iris:predict`.
+
+```yaml
+apiVersion: serving.kserve.io/v1beta1
+kind: InferenceService
+metadata:
+  name: iris
+  annotations:
+    serving.kserve.io/deploymentMode: Standard
+spec:
+  predictor:
+    model: {modelFormat: {name: sklearn}, storageUri: gs://models/iris/1}
+---
+apiVersion: gateway.networking.k8s.io/v1
+kind: HTTPRoute
+metadata: {name: api}
+spec:
+  parentRefs: [{name: edge}]
+  hostnames: [api.example.org]
+  rules:
+    - matches: [{path: {type: PathPrefix, value: /v1/models/iris}}]
+      backendRefs: [{name: iris-predictor, port: 80}]
+```
+
+Fix: Match the whole inference path or a shorter prefix such as `/v1/models`. If the route adds a
+prefix of its own, remove it with a rewrite.
+"""
 
 ROUTE_TIMEOUT_TOO_SHORT = define(
     "IC3614",
@@ -118,6 +333,36 @@ ROUTE_TIMEOUT_TOO_SHORT = define(
     "the route ends requests after {limit}, but {model} has a timeout of {wanted}s",
     "set the route's timeout to at least {wanted}s",
 )
+"""Cause: A route that you wrote has a shorter timeout than the model behind it, whether set in the
+route or by the gateway's default. Slow requests fail with 504 although the model would answer.
+
+Example: The route gives up after one minute.
+
+```yaml
+apiVersion: serving.kserve.io/v1beta1
+kind: InferenceService
+metadata:
+  name: iris
+  annotations:
+    serving.kserve.io/deploymentMode: Standard
+spec:
+  predictor:
+    model: {modelFormat: {name: sklearn}, storageUri: gs://models/iris/1}
+    timeout: 600
+---
+apiVersion: gateway.networking.k8s.io/v1
+kind: HTTPRoute
+metadata: {name: api}
+spec:
+  parentRefs: [{name: edge}]
+  hostnames: [api.example.org]
+  rules:
+    - timeouts: {request: 60s}
+      backendRefs: [{name: iris-predictor, port: 80}]
+```
+
+Fix: Set the route's timeout to at least the model's `timeout`.
+"""
 
 PATTERN_IN_LITERAL_PATH = define(
     "IC3670",
@@ -126,3 +371,23 @@ PATTERN_IN_LITERAL_PATH = define(
     "the {kind} match {value} is compared literally, so no real request matches it",
     "remove the pattern from the path, or match by regular expression",
 )
+"""Cause: An exact or prefix match contains a wildcard or a regular expression. The gateway compares
+those characters literally, so real requests do not match.
+
+Example: The pattern was copied from an Ingress for ingress-nginx.
+
+```yaml
+apiVersion: networking.istio.io/v1
+kind: VirtualService
+metadata: {name: api}
+spec:
+  gateways: [kserve/edge]
+  hosts: [models.example.com]
+  http:
+    - match: [{uri: {prefix: "/iris/(.*)"}}]
+      route: [{destination: {host: iris-predictor}}]
+```
+
+Fix: Remove the pattern, since a prefix already matches everything after it, or use a match of type
+regular expression.
+"""

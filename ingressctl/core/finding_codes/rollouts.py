@@ -11,6 +11,13 @@ RECONCILIATION_PAUSED = define(
     "{object} has the annotation ingressctl.dev/paused, so no changes are applied for it",
     "remove the annotation to resume",
 )
+"""Cause: The object has the annotation `ingressctl.dev/paused`, so the controller does not apply
+changes to it or, for a service, to its children.
+
+Example: A service was paused during an incident. A later edit of its canary's weight has no effect.
+
+Fix: Remove the annotation to resume. Run `ingressctl preview` first to see what has accumulated.
+"""
 
 FIELD_MANAGER_CONFLICT = define(
     "IC7102",
@@ -20,6 +27,15 @@ FIELD_MANAGER_CONFLICT = define(
     "stop the other manager from changing these fields, or annotate the object with "
     "ingressctl.dev/paused",
 )
+"""Cause: Another client keeps changing fields that ingressctl manages. To end the fight, the
+controller stops writing the object for a while, and the other client's values stay.
+
+Example: Argo CD manages a copy of a generated HTTPRoute, and reverts each change of its weights.
+
+Fix: Remove the object from the other tool. If that tool should set the weights, annotate the
+service with `ingressctl.dev/weights: external`. To leave the whole object to it, use
+`ingressctl.dev/paused`.
+"""
 
 STORED_OBJECT_DIFFERS = define(
     "IC7103",
@@ -28,6 +44,15 @@ STORED_OBJECT_DIFFERS = define(
     "the API server stored {object} with different values than were applied: {fields}",
     "check for a mutating admission webhook that changes these fields",
 )
+"""Cause: The API server accepted a write, but stored other values than were sent. The controller
+does not repeat the write, since the result would be the same.
+
+Example: A mutating policy rewrites the registry of every image, including those in a model's
+Deployment.
+
+Fix: Exempt the generated objects from that webhook, or put the final values into the service's
+spec.
+"""
 
 WRITE_REJECTED = define(
     "IC7104",
@@ -36,6 +61,14 @@ WRITE_REJECTED = define(
     "the API server rejected {object}: {text}",
     "fix the reported problem; the write is retried automatically",
 )
+"""Cause: The API server refused a write of the controller. The cause is usually a quota, an
+admission policy, a missing permission or an invalid value.
+
+Example: The namespace's ResourceQuota allows no further Service, so the canary's Service cannot be
+created.
+
+Fix: Fix the cause in the API server's message. The controller retries by itself.
+"""
 
 MASS_CHANGE_HELD = define(
     "IC7150",
@@ -45,6 +78,14 @@ MASS_CHANGE_HELD = define(
     "hosts from many services; the hosts are still served",
     "revert the change, or approve it with: {command}",
 )
+"""Cause: A change of the routing settings would remove served hosts from many services at once. The
+mass-change guard keeps those hosts until someone approves the change.
+
+Example: `ingressDomain` is changed by mistake on a cluster with 200 services.
+
+Fix: Revert the change, or approve it with the `kubectl annotate` command in the finding. See
+docs/operations/mass-change-guard.md.
+"""
 
 ROLLOUT_PLAN_IGNORED = define(
     "IC7201",
@@ -53,6 +94,29 @@ ROLLOUT_PLAN_IGNORED = define(
     "the rollout plan has no effect, because another controller splits the traffic in {mode} mode",
     "use Standard mode, or Knative mode with --write routes,workloads",
 )
+"""Cause: The service has a rollout plan, but ingressctl does not control its traffic split. In
+Knative mode beside KServe, KServe writes the split.
+
+Example: The plan never starts.
+
+```yaml
+apiVersion: serving.kserve.io/v1beta1
+kind: InferenceService
+metadata:
+  name: iris
+  annotations:
+    ingressctl.dev/rollout: "steps: [{weight: 10, pause: 5m}, {weight: 100}]"
+spec:
+  predictor:
+    model: {modelFormat: {name: sklearn}, storageUri: gs://models/iris/1}
+```
+
+```sh
+ingressctl check -f example.yaml --against none --write routes
+```
+
+Fix: Let ingressctl write the workloads, with `--write routes,workloads`, or use Standard mode.
+"""
 
 STABLE_REVISION_NOT_RESTORED = define(
     "IC7202",
@@ -62,6 +126,15 @@ STABLE_REVISION_NOT_RESTORED = define(
     "restore the Revision, or put the model that should serve in the spec and remove "
     "canaryTrafficPercent or the rollout plan",
 )
+"""Cause: A service was restored from a backup during a canary, but its stable Revision was not. The
+latest revision gets all traffic instead of its share. If its share was 0%, nothing is served.
+
+Example: The backup included InferenceServices, but not Knative's Revisions. A canary at 10% now
+gets 100%.
+
+Fix: Restore the Revision. Otherwise, put the model that should serve into the spec, and remove
+`canaryTrafficPercent` or the rollout plan. See docs/operations/backup.md.
+"""
 
 GATE_WITHOUT_METRICS = define(
     "IC7203",
@@ -70,6 +143,16 @@ GATE_WITHOUT_METRICS = define(
     "gate {gate} cannot measure the canary: {problem}",
     "{remedy}",
 )
+"""Cause: A gate of a rollout plan has no metrics for the canary. The controller has no Prometheus,
+or the gateway does not count requests by backend. The rollout does not start, or a healthy canary
+is rolled back. The level is lowered to `info` if the gateway is merely unknown.
+
+Example: A plan has the gate `{metric: error-rate, max: 0.01}`, and the chart value `prometheusUrl`
+is empty.
+
+Fix: Follow the `help` line: set `prometheusUrl`, name the gateway's implementation, or give the
+gate its own query. See docs/guides/rollouts.md.
+"""
 
 ABANDONED_REVISION_GAINS_TRAFFIC = define(
     "IC7290",
@@ -80,6 +163,15 @@ ABANDONED_REVISION_GAINS_TRAFFIC = define(
     "set canaryTrafficPercent to 0 until the new revision is ready, or let ingressctl manage "
     "the workloads with --compat better",
 )
+"""Cause: The change raises `canaryTrafficPercent` and also creates a new revision. Until that one
+is ready, Knative gives the higher share to the previous canary, which was never rolled out.
+
+Example: A bad canary was set to 0%. The next commit fixes the model and removes
+`canaryTrafficPercent`, so the bad revision gets 100% while the fix starts.
+
+Fix: Keep `canaryTrafficPercent` at 0 until the new revision is ready, and raise it in a second
+change. This is not needed if ingressctl manages the workloads under `--compat better`.
+"""
 
 GRACE_PERIOD_CUTS_REQUESTS = define(
     "IC7291",
@@ -90,6 +182,15 @@ GRACE_PERIOD_CUTS_REQUESTS = define(
     "set terminationGracePeriodSeconds above {timeout}; it protects the pods that replace "
     "these, so make that change when no long request is running",
 )
+"""Cause: The change replaces pods whose grace period is shorter than the component's `timeout`.
+Kubernetes kills them while long requests are still running.
+
+Example: A predictor has `timeout: 300` and `terminationGracePeriodSeconds: 30`, and its image
+changes.
+
+Fix: Set `terminationGracePeriodSeconds` above the timeout. That protects only the new pods, so make
+this change when no long request is running.
+"""
 
 PORT_CHANGE_FAILS_REQUESTS = define(
     "IC7292",
@@ -99,3 +200,11 @@ PORT_CHANGE_FAILS_REQUESTS = define(
     "let any running update finish and keep the port's name, or move the traffic to a canary "
     "with the new port and promote it by name",
 )
+"""Cause: The change moves a component to another port, and its Service cannot reach the old and the
+new pods at the same time. Some requests fail during the rolling update.
+
+Example: One edit changes both the number and the name of the container's port.
+
+Fix: Keep the port's name, and let any running update finish first. Otherwise, start a canary with
+the new port, and promote it by name.
+"""

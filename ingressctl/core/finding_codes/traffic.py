@@ -1,4 +1,4 @@
-"""Findings IC3xxx: traffic splits, tags and route evaluation."""
+"""Findings IC30xx to IC32xx: runtimes, canaries and tags."""
 
 from __future__ import annotations
 
@@ -11,6 +11,24 @@ NO_USABLE_RUNTIME = define(
     "{text}",
     "{remedy}",
 )
+"""Cause: The pods of a component or canary cannot be built. Usually no ServingRuntime supports the
+model's format, version and protocol, or the runtime that the model names is missing or disabled.
+
+Example: No runtime selects the format `onxx`.
+
+```yaml
+apiVersion: serving.kserve.io/v1beta1
+kind: InferenceService
+metadata:
+  name: iris
+spec:
+  predictor:
+    model: {modelFormat: {name: onxx}, storageUri: gs://models/iris/1}
+```
+
+Fix: Correct `modelFormat`, set `model.runtime` to a runtime that supports it, or install one. If
+the cluster has the runtime but your files do not, use `--against cluster`.
+"""
 
 TAG_HOST_TOO_LONG = define(
     "IC3201",
@@ -20,6 +38,25 @@ TAG_HOST_TOO_LONG = define(
     "than 63 characters; the untagged route is kept",
     "shorten the name, or remove the enable-tag-routing annotation",
 )
+"""Cause: In Knative mode, a tag is put in front of the component's name in its host, and the result
+exceeds the 63 characters of a DNS label. The tag is left out, so it works neither by host nor by
+header.
+
+Example: `latest-NAME-predictor` has 66 characters.
+
+```yaml
+apiVersion: serving.kserve.io/v1beta1
+kind: InferenceService
+metadata:
+  name: customer-lifetime-value-gradient-boosted-trees-eu
+  annotations: {serving.kserve.io/enable-tag-routing: "true"}
+spec:
+  predictor:
+    model: {modelFormat: {name: sklearn}, storageUri: gs://models/iris/1}
+```
+
+Fix: Shorten the service's name, or remove the annotation `serving.kserve.io/enable-tag-routing`.
+"""
 
 CANARY_PERCENT_IGNORED = define(
     "IC3202",
@@ -29,6 +66,32 @@ CANARY_PERCENT_IGNORED = define(
     "traffic; the new model receives all traffic at once",
     "use spec.canary, or deploy in Knative mode",
 )
+"""Cause: Only Knative mode reads `canaryTrafficPercent`. In Standard mode, an edit of the model
+replaces the pods, and the new model gets all traffic. Under the default `--compat`, a new manifest
+with the field is rejected with IC1302.
+
+Example: The new model gets 100% of the traffic, not 10%.
+
+```yaml
+apiVersion: serving.kserve.io/v1beta1
+kind: InferenceService
+metadata:
+  name: iris
+  annotations:
+    serving.kserve.io/deploymentMode: Standard
+spec:
+  predictor:
+    model: {modelFormat: {name: sklearn}, storageUri: gs://models/iris/1}
+    canaryTrafficPercent: 10
+```
+
+```sh
+ingressctl check -f example.yaml --against none --compat kserve
+```
+
+Fix: Keep the old model in `spec.predictor`, and put the new one in `spec.canary` with a
+`trafficPercent`. See docs/guides/canaries.md.
+"""
 
 SPEC_CANARY_IGNORED = define(
     "IC3203",
@@ -37,6 +100,14 @@ SPEC_CANARY_IGNORED = define(
     "spec.canary has no effect in Knative mode",
     "use predictor.canaryTrafficPercent, or deploy in Standard mode",
 )
+"""Cause: Only Standard mode reads `spec.canary`. In Knative mode, the canary is not deployed and
+gets no traffic. A new manifest with the field is rejected with IC1302.
+
+Example: A service in Knative mode was stored with `spec.canary` while no webhook validated it.
+
+Fix: In Knative mode, put the new model in `spec.predictor` and set `canaryTrafficPercent` there.
+See docs/guides/canaries.md.
+"""
 
 CANARY_BEHIND_TRANSFORMER = define(
     "IC3204",
@@ -46,6 +117,33 @@ CANARY_BEHIND_TRANSFORMER = define(
     "never reach a canary",
     "{remedy}",
 )
+"""Cause: The gateway sends requests to the transformer, which calls the stable predictor's Service
+directly. No route splits that call, so the canary gets none of these requests.
+
+Example: The canary gets nothing through the service's URL.
+
+```yaml
+apiVersion: serving.kserve.io/v1beta1
+kind: InferenceService
+metadata:
+  name: iris
+  annotations:
+    serving.kserve.io/deploymentMode: Standard
+spec:
+  predictor:
+    model: {modelFormat: {name: sklearn}, storageUri: gs://models/iris/1}
+  transformer:
+    containers: [{name: kserve-container, image: "registry.example.com/prepare:1"}]
+  canary:
+    - trafficPercent: 10
+      predictor:
+        name: blue
+        model: {modelFormat: {name: sklearn}, storageUri: gs://models/iris/2}
+```
+
+Fix: Add the annotation `ingressctl.dev/split-in-cluster: "true"`. It needs the `istio`,
+`gateway_api` or `envoy` provider. See docs/guides/in-cluster-traffic.md.
+"""
 
 TAG_ROUTING_IGNORED = define(
     "IC3205",
@@ -54,6 +152,30 @@ TAG_ROUTING_IGNORED = define(
     "annotation {annotation} has no effect in Standard mode",
     "enable the compatibility switch tag-routing, or use Knative mode",
 )
+"""Cause: KServe has no tags in Standard mode. ingressctl adds them with the switch `tag-routing`,
+which is off under `--compat kserve`.
+
+Example: The service gets no tag hosts, and the tag header is ignored.
+
+```yaml
+apiVersion: serving.kserve.io/v1beta1
+kind: InferenceService
+metadata:
+  name: iris
+  annotations:
+    serving.kserve.io/deploymentMode: Standard
+    serving.kserve.io/enable-tag-routing: "true"
+spec:
+  predictor:
+    model: {modelFormat: {name: sklearn}, storageUri: gs://models/iris/1}
+```
+
+```sh
+ingressctl check -f example.yaml --against none --compat kserve
+```
+
+Fix: Use `--compat kserve,+tag-routing` for the controller and the CLI, or remove the annotation.
+"""
 
 TIMEOUT_EXCEEDS_MAXIMUM = define(
     "IC3210",
@@ -63,6 +185,23 @@ TIMEOUT_EXCEEDS_MAXIMUM = define(
     "the revision",
     "raise {setting} in ConfigMap config-defaults, or lower the timeout",
 )
+"""Cause: A component's `timeout` exceeds Knative's `max-revision-timeout-seconds`, which is 600 by
+default. Knative rejects the revision, so the change is never deployed.
+
+Example: The predictor asks for 15 minutes.
+
+```yaml
+apiVersion: serving.kserve.io/v1beta1
+kind: InferenceService
+metadata: {name: iris}
+spec:
+  predictor:
+    model: {modelFormat: {name: sklearn}, storageUri: gs://models/iris/1}
+    timeout: 900
+```
+
+Fix: Raise `max-revision-timeout-seconds` in the ConfigMap `config-defaults`, or lower the timeout.
+"""
 
 INVALID_TRAFFIC_WEIGHTS = define(
     "IC3211",
@@ -72,6 +211,14 @@ INVALID_TRAFFIC_WEIGHTS = define(
     "negative, or the actual split differs from the configured one",
     "lower trafficPercent in spec.canary so that the total does not exceed 100",
 )
+"""Cause: The weights of a generated rule do not add up to 100, or one is negative. A gateway
+divides by their sum or rejects the route, so the actual split is not the one that you wrote.
+
+Example: A service was stored with two canaries of 60% each while no webhook validated it. That
+leaves -20 for the stable predictor.
+
+Fix: Lower `trafficPercent` in `spec.canary`, so that the total does not exceed 100.
+"""
 
 KNATIVE_SPLIT_CHANGES = define(
     "IC3220",
@@ -80,6 +227,14 @@ KNATIVE_SPLIT_CHANGES = define(
     "the traffic split changes from {old} to {new}; it is set in {service}, not in the routes",
     "use --write routes,workloads to see the object, or explain --assume ready to trace a request",
 )
+"""Cause: The change moves traffic between Knative revisions. That split is part of the Knative
+Service, which KServe writes, so a diff of the routes does not show it.
+
+Example: `canaryTrafficPercent` rises from 10 to 50 for a service that runs beside KServe. Its
+VirtualService stays the same.
+
+Fix: No change is needed. Check that the new split in the message is the one that you intend.
+"""
 
 CANARY_BEFORE_FIRST_ROLLOUT = define(
     "IC3221",
@@ -89,6 +244,24 @@ CANARY_BEFORE_FIRST_ROLLOUT = define(
     "revision, so the first revision receives all traffic",
     "roll out a first revision, then set the percentage together with the new model",
 )
+"""Cause: `canaryTrafficPercent` splits traffic between the latest revision and the last one that
+had all of it. No such earlier revision is known, so the first revision gets everything.
+
+Example: The service is new, or its history is not in the input.
+
+```yaml
+apiVersion: serving.kserve.io/v1beta1
+kind: InferenceService
+metadata: {name: iris}
+spec:
+  predictor:
+    model: {modelFormat: {name: sklearn}, storageUri: gs://models/iris/1}
+    canaryTrafficPercent: 10
+```
+
+Fix: Deploy the stable model first, and then set the percentage together with the new model. If the
+service is already deployed, compare with `--against cluster` or `--against git:HEAD`.
+"""
 
 TAG_HAS_NO_HOST = define(
     "IC3222",
@@ -97,6 +270,27 @@ TAG_HAS_NO_HOST = define(
     "tag {tag} has no host of its own: {text}",
     "send the header '{header}: {tag}' instead, or shorten the names or change domainTemplate",
 )
+"""Cause: In Standard mode, a tag's host is the domain template applied to `TAG-NAME-predictor`.
+That host is too long, or the template does not use the name. The tag still works by header.
+
+Example: With `stable-` in front, the host's first label has 65 characters.
+
+```yaml
+apiVersion: serving.kserve.io/v1beta1
+kind: InferenceService
+metadata:
+  name: customer-lifetime-value-gradient-boosted
+  annotations:
+    serving.kserve.io/deploymentMode: Standard
+    serving.kserve.io/enable-tag-routing: "true"
+spec:
+  predictor:
+    model: {modelFormat: {name: sklearn}, storageUri: gs://models/iris/1}
+```
+
+Fix: Send the header `Knative-Serving-Tag` to the service's own host, or shorten the name of the
+service or the canary.
+"""
 
 CANARIES_BYPASSED_IN_CLUSTER = define(
     "IC3230",
@@ -105,6 +299,32 @@ CANARIES_BYPASSED_IN_CLUSTER = define(
     "requests from {caller} go directly to the stable predictor and never reach a canary",
     "{remedy}",
 )
+"""Cause: In Standard mode, the gateway splits the traffic. Callers inside the cluster use the
+stable predictor's Service instead, so they never reach a canary.
+
+Example: A cluster-local service has only such callers, so its canary gets nothing.
+
+```yaml
+apiVersion: serving.kserve.io/v1beta1
+kind: InferenceService
+metadata:
+  name: iris
+  annotations:
+    serving.kserve.io/deploymentMode: Standard
+  labels: {networking.kserve.io/visibility: cluster-local}
+spec:
+  predictor:
+    model: {modelFormat: {name: sklearn}, storageUri: gs://models/iris/1}
+  canary:
+    - trafficPercent: 10
+      predictor:
+        name: blue
+        model: {modelFormat: {name: sklearn}, storageUri: gs://models/iris/2}
+```
+
+Fix: Add the annotation `ingressctl.dev/split-in-cluster: "true"`. It needs the `istio`,
+`gateway_api` or `envoy` provider. See docs/guides/in-cluster-traffic.md.
+"""
 
 IN_CLUSTER_SPLIT_UNAVAILABLE = define(
     "IC3231",
@@ -113,231 +333,33 @@ IN_CLUSTER_SPLIT_UNAVAILABLE = define(
     "annotation {annotation} has no effect: {reason}",
     "{remedy}",
 )
+"""Cause: The service asks for its in-cluster traffic to be split, but the provider or the
+configuration offers no route that could do so. In-cluster callers reach only the stable predictor.
 
-GATEWAY_REQUIRES_LOGIN = define(
-    "IC3301",
-    "warning",
-    "gateway requires a login",
-    "{policy} authorizes every request at {entry} through {login}; requests without a session "
-    "or token get a 302 redirect to the login page",
-    "send a token that {login} accepts in an Authorization: Bearer header",
-)
+Example: An Ingress never sees requests from inside the cluster.
 
-POLICY_BLOCKS_KNATIVE_PROBES = define(
-    "IC3302",
-    "error",
-    "policy blocks Knative probes",
-    "{policy} allows only requests with {needs}, so it denies activator and autoscaler probes "
-    "from namespace {knative} (RBAC: access denied); the service stays Unknown or unreachable",
-    "add a rule that allows source namespace {knative} to reach {paths}, and keep the "
-    "existing rules",
-)
+```yaml
+apiVersion: serving.kserve.io/v1beta1
+kind: InferenceService
+metadata:
+  name: iris
+  annotations:
+    serving.kserve.io/deploymentMode: Standard
+    ingressctl.dev/split-in-cluster: "true"
+spec:
+  predictor:
+    model: {modelFormat: {name: sklearn}, storageUri: gs://models/iris/1}
+  canary:
+    - trafficPercent: 10
+      predictor:
+        name: blue
+        model: {modelFormat: {name: sklearn}, storageUri: gs://models/iris/2}
+```
 
-NOT_EVALUATED = define(
-    "IC3304",
-    "warning",
-    "policy or filter not evaluated",
-    "{what} is not evaluated, so the actual result may differ",
-    "",
-)
+```sh
+ingressctl check -f example.yaml --against none --provider ingress
+```
 
-INVALID_REGEX = define(
-    "IC3305",
-    "error",
-    "invalid regular expression",
-    "{text}",
-    "rewrite the expression in RE2 syntax, or match by exact path or prefix",
-)
-
-DESTINATION_NOT_QUALIFIED = define(
-    "IC3306",
-    "warning",
-    "destination host not fully qualified",
-    "Istio does not expand destination host {host}, so it matches no service and requests "
-    "return 503",
-    "use {full}",
-)
-
-BACKEND_NOT_IN_INPUT = define(
-    "IC3307",
-    "warning",
-    "backend not in the input",
-    "{backend}; the gateway returns {status} for requests sent to this backend",
-    "add the Service, or correct the name or port",
-)
-
-ROUTING_LOOP = define(
-    "IC3308",
-    "warning",
-    "routing loop",
-    "{entry} forwards requests for host {host} back to itself",
-    "change the Host rewrite of {rule}",
-)
-
-POLICY_DENIES_REQUEST = define(
-    "IC3309",
-    "warning",
-    "policy denies the request",
-    "{policy} {why}; the request fails with 403 (RBAC: access denied)",
-    "send the credentials that the policy expects, or change the policy",
-)
-
-EARLIER_TIMEOUT_SHORTER = define(
-    "IC3310",
-    "warning",
-    "earlier hop has a shorter timeout",
-    "{tight} times out after {limit}, although {patient} would wait {longer}",
-    "raise the timeout of {tight}, or lower that of {patient}",
-)
-
-IMPLICIT_RETRIES = define(
-    "IC3311",
-    "warning",
-    "implicit retries",
-    "{entry} retries a failed {method} up to {attempts} times, so the model may process a "
-    "request more than once",
-    "set {setting}: 0 in {rule}",
-)
-
-SUBSET_NOT_DEFINED = define(
-    "IC3320",
-    "warning",
-    "subset not defined",
-    "no DestinationRule in the input defines subset {subset} of {host}; without one, the "
-    "gateway returns 503",
-    "add the subset to the host's DestinationRule, or correct its name",
-)
-
-DELEGATE_NOT_APPLIED = define(
-    "IC3321",
-    "warning",
-    "delegate not applied",
-    "{rule} delegates to {delegate}, but {why}",
-    "provide a delegate that has no hosts, is exported to this namespace and only narrows "
-    "the root's match",
-)
-
-DOMAIN_NOT_CLAIMED = define(
-    "IC3322",
-    "warning",
-    "domain not claimed",
-    "Knative serves {host} only with a ClusterDomainClaim for namespace {namespace}, and {why}",
-    "create a ClusterDomainClaim named {host} with spec.namespace {namespace}, or map another "
-    "domain",
-)
-
-LOCAL_GATEWAYS_DIFFER = define(
-    "IC3323",
-    "warning",
-    "KServe and Knative use different local gateways",
-    "requests are forwarded to {entry}, but Knative binds its routes to {local}, so they "
-    "return 404",
-    "set ingress.localGateway and ingress.localGatewayService to the local gateway in config-istio",
-)
-
-HOST_NOT_REWRITTEN_FOR_KNATIVE = define(
-    "IC3324",
-    "warning",
-    "Host not rewritten for Knative",
-    "{backend} leads to {entry}, where the input has no route for host {host}",
-    "rewrite the Host header to {backend}",
-)
-
-AUTHORIZATION_RESULT_UNKNOWN = define(
-    "IC3325",
-    "info",
-    "authorization result unknown",
-    "it is unknown whether the request passes {policy}: {why}",
-    "",
-)
-
-ROUTE_NOT_EXPORTED = define(
-    "IC3326",
-    "warning",
-    "route may not be exported to the gateway",
-    "exportTo must include the namespace of the pods of {entry}, which is unknown",
-    "add the gateway's Deployment or Service to the input",
-)
-
-ROUTES_UNKNOWN = define(
-    "IC3327",
-    "info",
-    "routes of an object unknown",
-    "the routes of this object are not fully known: {text}",
-    "check this object separately; the results for other objects do not include it",
-)
-
-INVALID_ROUTE = define("IC3328", "error", "invalid route", "{judge} rejects {text}", "{remedy}")
-
-LOCAL_GATEWAY_NOT_CONFIGURED = define(
-    "IC3329",
-    "warning",
-    "local gateway not configured",
-    "Knative mode forwards requests to the local gateway, but ingress.{setting} is not set, "
-    "so all of them fail",
-    "set {setting} in the ingress key of inferenceservice-config, such as {example}",
-)
-
-BACKEND_PORT_NOT_FOUND = define(
-    "IC3401",
-    "error",
-    "backend port not found",
-    "{service} has no port {port} (available: {present}), so requests to it fail",
-    "use a port that the Service exposes",
-)
-
-BACKEND_RENAMED = define(
-    "IC3402",
-    "info",
-    "backend renamed",
-    "requests for {old} now go to {new}",
-    "update clients and dashboards that use the old name",
-)
-
-REFERENCE_TO_RENAMED_BACKEND = define(
-    "IC3403",
-    "warning",
-    "reference to a renamed backend",
-    "the route still points to {old}, which is renamed to {new}; requests will return 404",
-    "update the route to use the new name",
-)
-
-ORPHANED_KNATIVE_SERVICE = define(
-    "IC3404",
-    "warning",
-    "orphaned Knative Service",
-    "{old} was replaced by {new} and is no longer managed",
-    "delete the old Knative Service once the new one is ready",
-)
-
-EXTERNALNAME_BACKEND = define(
-    "IC3405",
-    "warning",
-    "ExternalName backend",
-    "{service} has type ExternalName, which {gateway} {verdict}",
-    "{remedy}",
-)
-
-URL_STOPS_ANSWERING = define(
-    "IC3501",
-    "warning",
-    "URL stops answering",
-    "{urls} will stop answering",
-    "see preview -o traffic; if this is intended, accept the change, or pass --ignore IC3501",
-)
-
-PRIVATE_SERVICE_BECOMES_PUBLIC = define(
-    "IC3502",
-    "warning",
-    "private service becomes public",
-    "{urls} will expose what was only reachable inside the cluster",
-    "see preview -o traffic; if this is intended, accept the change, or pass --ignore IC3502",
-)
-
-TRAFFIC_CHANGES_UNKNOWN = define(
-    "IC3503",
-    "warning",
-    "traffic changes unknown",
-    "the routes of this object cannot be compared: {text}",
-    "review this object's change yourself; the traffic report covers all other objects",
-)
+Fix: Remove the obstacle that the message names. See docs/guides/in-cluster-traffic.md for what each
+provider needs.
+"""

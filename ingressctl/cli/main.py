@@ -26,7 +26,7 @@ COMMANDS: Mapping[str, str] = MappingProxyType(
     {
         "preview": "Show what applying files would change.",
         "check": "Find problems in files, directories or a cluster.",
-        "explain": "Show where a request would be routed, and why.",
+        "explain": "Show where a request would go and why, or what a finding means.",
         "describe": "Show why an object is not ready.",
         "get": "List routes or the objects of a kind.",
         "wait": "Wait until an object is ready.",

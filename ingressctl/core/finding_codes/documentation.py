@@ -12,7 +12,7 @@ _SECTIONS = re.compile(r"Cause: (.+?)\n\nExample: (.+?)\n\nFix: (.+)", re.DOTALL
 
 
 class Documentation(Record):
-    """What a code means. Each part is Markdown: paragraphs and fenced code blocks."""
+    """The explanation of a code. Each part is Markdown: paragraphs and fenced code blocks."""
 
     cause: str
     example: str

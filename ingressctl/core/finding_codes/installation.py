@@ -98,8 +98,8 @@ CONFIGURED_GATEWAY_NOT_FOUND = define(
 """Cause: `inferenceservice-config` names a gateway that the cluster does not have. No route that
 binds to it will be served.
 
-Example: `enableGatewayApi` is on, but nobody has created the default Gateway,
-`kserve/kserve-ingress-gateway`.
+Example: `enableGatewayApi` is on, but the default Gateway, `kserve/kserve-ingress-gateway`, was
+never created.
 
 Fix: Create the gateway, which the chart does with `gatewayResource.create`, or put an existing one
 into the key `ingress`.

@@ -79,7 +79,7 @@ MASS_CHANGE_HELD = define(
     "revert the change, or approve it with: {command}",
 )
 """Cause: A change of the routing settings would remove served hosts from many services at once. The
-mass-change guard keeps those hosts until someone approves the change.
+mass-change guard keeps those hosts until the change is approved.
 
 Example: `ingressDomain` is changed by mistake on a cluster with 200 services.
 

@@ -82,7 +82,7 @@ def list_logged_headers(tags: Iterable[TagRoute]) -> tuple[str, ...]:
 
 
 def _describe_tag(entry: Entry, owner: Ref, tags: Sequence[TagRoute]) -> str:
-    """Return the tag that selects the backend, or the one that the client asked for in vain."""
+    """Return the tag that selects the backend, or the requested tag that was ignored."""
     # A route belongs to the service, or to its Knative Service or the KIngress of the same name.
     own = [tag for tag in tags if owner[2:] in (tag.service[2:], tag.source[2:])]
     host = Request("", str(entry.get("host")), "").bare_host.removesuffix(".localhost")

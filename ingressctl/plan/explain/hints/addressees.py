@@ -24,7 +24,7 @@ _API_PATH = re.compile(r"/(?:v\d+|openai)(?:/.*)?$")
 
 
 class _Likeness(NamedTuple):
-    """How closely a URL names an object. The fields are in order of importance."""
+    """The rank of an object that a URL names. The fields are in order of importance."""
 
     has_namespace: bool
     has_component: bool

@@ -160,3 +160,22 @@ def test_an_https_url_is_not_ready_until_a_listener_has_its_host(cluster, desire
     assert "no HTTPS listener of Gateway gateways/public" in get_ready(cluster)["message"]
     serve_https("*.example.com")
     assert get_ready(cluster)["status"] == "True"
+
+
+@pytest.mark.parametrize("desired", [STANDARD, KNATIVE], ids=lambda desired: desired.mode)
+def test_new_keys_end_ready_although_the_first_status_write_fails(cluster, desired):
+    deploy(cluster, build(desired))
+    failures = [ApiStatusError(503, "etcd is unavailable")]
+
+    def fail_once(write):
+        if write.ref == SERVICE and write.subresource == "status" and failures:
+            raise failures.pop()
+
+    cluster.api.intercept, cluster.gateway.is_away = fail_once, True
+    cluster.apply(build(replace(desired, has_keys=True)))
+    cluster.run(2)
+    assert not failures
+    assert get_ready(cluster)["status"] != "True"
+    cluster.gateway.come_back()
+    cluster.settle()
+    assert get_ready(cluster)["status"] == "True"

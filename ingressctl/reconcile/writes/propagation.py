@@ -119,7 +119,7 @@ def should_delay_ready(
     if conditions.get_status(result.status or {}, kind) != "True":
         return False
     if conditions.get_status(obj.get("status") or {}, kind) == "True":
-        is_closing = result.served.is_forwarded and _is_closing(obj, result)
+        is_closing = _is_closing(obj, result)
         return delay > 0 and (is_closing or _replaces_knative_host(obj, result, settings))
     probed = None if routed or result.served.is_forwarded else context.probed
     is_served = probed.follows if probed else None
@@ -144,6 +144,9 @@ def _replaces_knative_host(obj: Raw, result: ReconcileResult, settings: Settings
 
 
 def _is_closing(obj: Raw, result: ReconcileResult) -> bool:
+    """Return whether a gateway may still serve directly what now goes through the second hop."""
+    if not result.served.is_forwarded:
+        return False
     return bool(result.closing) or is_closing_unreported(obj, result)
 
 
@@ -169,10 +172,13 @@ def should_stay_ready(obj: Raw, result: ReconcileResult, delay: float) -> bool:
     """Return whether a Ready owner stays Ready while a gateway catches up.
 
     The old routes still serve, so Ready should not flap on every edit. After the settle time, the
-    status reports that the gateway is behind.
+    status reports that the gateway is behind. An owner that is being closed does not stay Ready,
+    because its old routes still admit anonymous requests.
     """
     kind = result.outcome.ready_condition
     if not kind or not delay or conditions.get_status(obj.get("status") or {}, kind) != "True":
+        return False
+    if _is_closing(obj, result):
         return False
     return conditions.get_reason(result.status or {}, kind) == OUTDATED
 

@@ -19,7 +19,7 @@ from ingressctl.core.table import Request
 from ingressctl.plan.explain import tracer
 from ingressctl.plan.explain.model import Explanation
 from ingressctl.plan.simulate import engine
-from ingressctl.sources.knative import traffic
+from ingressctl.sources.knative.prediction import traffic
 from tests import worlds
 
 PROVIDERS = plugins.load_providers()

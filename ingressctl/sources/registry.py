@@ -12,8 +12,7 @@ from ingressctl.core.settings import Settings
 from ingressctl.core.source import permissions
 from ingressctl.core.source.interface import Source
 from ingressctl.core.source.write_policy import ROUTED, WritePolicy
-from ingressctl.sources.knative import size_limits, webhook
-from ingressctl.sources.knative import source as knative
+from ingressctl.sources.knative.admission import size_limits, webhook
 from ingressctl.sources.knative.configuration import source as configuration
 from ingressctl.sources.knative.domain_mapping import source as domain_mapping
 from ingressctl.sources.knative.ingress import source as kingress
@@ -22,6 +21,7 @@ from ingressctl.sources.knative.pod_autoscaler import source as pod_autoscaler
 from ingressctl.sources.knative.revision import source as revision
 from ingressctl.sources.knative.route import source as route
 from ingressctl.sources.knative.serverless_service import source as serverless_service
+from ingressctl.sources.knative.service import source as knative
 from ingressctl.sources.kserve import source as kserve
 from ingressctl.sources.kserve.llm_service import source as llm_service
 

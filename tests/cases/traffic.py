@@ -21,7 +21,7 @@ from ingressctl.plan.explain import tracer
 from ingressctl.plan.explain.model import Attempt, Branch, iter_leaves
 from ingressctl.providers.contour import config as contour_config
 from ingressctl.reconcile import registry
-from ingressctl.sources.knative import gateways
+from ingressctl.sources.knative.common import gateways
 
 ENTRY_KEYS = frozenset({"via", "request", "expect", "repeat", "clients", "start", "stub"})
 REQUEST_KEYS = frozenset({"method", "host", "path", "headers", "grpc"})

@@ -6,7 +6,7 @@ import pytest
 import yaml
 
 from ingressctl.core import findings
-from ingressctl.sources.knative import config_maps
+from ingressctl.sources.knative.checks import config_maps
 from tests.cli.cli_runner import run
 from tests.cli.knative_manifests import build, config, review, service
 

@@ -9,7 +9,7 @@ import yaml
 
 from ingressctl.reconcile.admission import registration
 from ingressctl.sources import registry
-from ingressctl.sources.knative import admission
+from ingressctl.sources.knative.admission import offline
 from tests.cli.cli_runner import run
 from tests.cli.knative_manifests import build, config, review, service
 
@@ -156,4 +156,4 @@ def test_a_route_to_a_failed_revision_is_reported(write):
 
 
 def test_the_webhook_does_not_intercept_knative_kinds():
-    assert not set(admission.KINDS) & set(registration.list_admitted_kinds(registry.SOURCES))
+    assert not set(offline.KINDS) & set(registration.list_admitted_kinds(registry.SOURCES))

@@ -18,7 +18,7 @@ from ingressctl.core.status import conditions
 from ingressctl.reconcile.admission import registration
 from ingressctl.reconcile.registry import load_providers
 from ingressctl.sources import registry
-from ingressctl.sources.knative.backends import BackendSearch
+from ingressctl.sources.knative.common.backends import BackendSearch
 from ingressctl.sources.knative.ingress import hosts
 from tests import tiers
 from tests.oversized import combinations, generator, readers

@@ -36,7 +36,7 @@ from ingressctl.providers.contour import config as contour_config
 from ingressctl.providers.envoy.knative import gateways as envoy_gateways
 from ingressctl.providers.istio.gateways import qualify_name
 from ingressctl.providers.istio.knative import config as istio_config
-from ingressctl.sources.knative import gateways
+from ingressctl.sources.knative.common import gateways
 from ingressctl.sources.kserve.common import configuration as config
 
 MESH = "mesh"

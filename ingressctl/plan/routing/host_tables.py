@@ -23,7 +23,7 @@ from ingressctl.core.table import Request, Table, UnknownRoute, VirtualHost
 from ingressctl.plan.checks import rule_coverage
 from ingressctl.plan.routing import knative_ingresses, predicted_routes, references
 from ingressctl.plan.routing.host_index import HostIndex
-from ingressctl.sources.knative import domain_mappings
+from ingressctl.sources.knative.domain_mapping import checks as mapping_checks
 from ingressctl.sources.kserve.common import configuration as config
 
 _NAME = re.compile(r"\.Name\b")
@@ -62,7 +62,7 @@ class HostTables:
             if provider.kinds
         }
         self._mappings: dict[str, list[Ref]] = {}
-        for ref in map(ref_of, reader.list(domain_mappings.KIND)):
+        for ref in map(ref_of, reader.list(mapping_checks.KIND)):
             self._mappings.setdefault(ref.name, []).append(ref)
         self._childless_ingresses = knative_ingresses.index_childless(reader)
         self._emitted: dict[Ref, tuple[Raw, ...]] = {}
@@ -93,7 +93,7 @@ class HostTables:
     def check_domain_claims(self, host: str) -> Iterator[Finding]:
         """Report the DomainMappings of a host that lack a claim."""
         for ref in self._mappings.get(host, ()):
-            if finding := domain_mappings.check_claim(ref, self.reader):
+            if finding := mapping_checks.check_claim(ref, self.reader):
                 yield finding
 
     def _emit_missing_routes(self, host: str) -> Iterator[Raw]:

@@ -19,8 +19,8 @@ from ingressctl.core.kinds import CONFIG_MAP, KNATIVE_INGRESS, KNATIVE_SERVICE
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.second_hop import envoy_hop
 from ingressctl.core.snapshot import Reader
-from ingressctl.sources.knative import prediction, traffic
-from ingressctl.sources.knative.prediction import Prediction
+from ingressctl.sources.knative.prediction import network_objects, traffic
+from ingressctl.sources.knative.prediction.network_objects import Prediction
 from ingressctl.sources.kserve.common import configuration
 
 PROVIDER = "knative"
@@ -52,12 +52,12 @@ class Completion(Record):
 
 def list_sources(reader: Reader) -> list[Raw]:
     """Return the Knative Services and DomainMappings."""
-    return [obj for kind in prediction.KINDS for obj in reader.list(kind)]
+    return [obj for kind in network_objects.KINDS for obj in reader.list(kind)]
 
 
 def list_proxied_sources(reader: Reader) -> list[Raw]:
     """Return the sources whose ingress class belongs to a provider without route objects."""
-    names = ((obj, prediction.find_provider(obj, reader)) for obj in list_sources(reader))
+    names = ((obj, network_objects.find_provider(obj, reader)) for obj in list_sources(reader))
     return [obj for obj, name in names if name and not reader.providers[name].kinds]
 
 
@@ -76,7 +76,7 @@ def complete(
     for source in list_sources(reader) if sources is None else sources:
         if not _needs_prediction(source, reader, followed):
             continue
-        item = prediction.predict(source, reader)
+        item = network_objects.predict(source, reader)
         predictions[ref_of(source)] = item
         if item.ingress is None:  # Knative keeps a stored KIngress that it cannot update
             continue
@@ -106,7 +106,7 @@ def is_routed_by_proxy(source: Raw, reader: Reader) -> bool:
 def _needs_prediction(source: Raw, reader: Reader, followed: Container[Ref] | None) -> bool:
     if traffic.is_known_to_be_unserved(source, reader) or is_routed_by_proxy(source, reader):
         return False
-    ref = prediction.get_ingress_ref(source)
+    ref = network_objects.get_ingress_ref(source)
     if not reader.exists(ref):
         return followed is not None or not _has_stored_routes(ref, reader)
     if followed is not None:
@@ -136,4 +136,4 @@ def _is_outdated(source: Raw, ingress: Ref, reader: Reader) -> bool:
     if old is None or (old == source and has_same_config):
         return False
     before = Reader(previous, settings, providers=reader.providers)
-    return prediction.predict(old, before) != prediction.predict(source, reader)
+    return network_objects.predict(old, before) != network_objects.predict(source, reader)

@@ -31,7 +31,7 @@ from ingressctl.plan.simulate import dry_run, engine
 from ingressctl.providers.envoy.knative import gateways
 from ingressctl.reconcile import pipeline
 from ingressctl.reconcile.served import decision
-from ingressctl.sources.knative import traffic
+from ingressctl.sources.knative.prediction import traffic
 
 UNSUPPORTED_FEATURE_CODE = codes.UNSUPPORTED_FEATURE
 """The finding code for a feature that a provider cannot express."""

@@ -9,9 +9,9 @@ from ingressctl.api.kserve.configmaps import ConfigError
 from ingressctl.api.refs import annotations_of, labels_of, ref_of
 from ingressctl.core import naming
 from ingressctl.core.routing import knative_hosts
-from ingressctl.sources.knative import child_ingress
+from ingressctl.sources.knative.common import child_ingress
+from ingressctl.sources.knative.common.reconciliation import Reconciliation
 from ingressctl.sources.knative.domain_mapping import kingress, reconcile, reference
-from ingressctl.sources.knative.reconciliation import Reconciliation
 from ingressctl.sources.knative.route import hosts
 from tests.cases import comparison
 from tests.cases.knative import writes

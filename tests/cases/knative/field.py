@@ -31,14 +31,14 @@ from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Kind, Reader, Snapshot
 from ingressctl.core.source.interface import Reconcile
 from ingressctl.reconcile import pipeline, registry
-from ingressctl.sources.knative import domain_mappings
+from ingressctl.sources.knative.domain_mapping import checks as mapping_checks
 from ingressctl.sources.knative.route import rollout
 from tests.cases import comparison
 
 SERVICE, ROUTE = resources.KSERVICE.identity, resources.ROUTE.identity
 CONFIGURATION, REVISION = resources.CONFIGURATION.identity, resources.REVISION.identity
 KINGRESS, CERTIFICATE = resources.KINGRESS.identity, resources.CERTIFICATE.identity
-MAPPING = domain_mappings.KIND
+MAPPING = mapping_checks.KIND
 ROUTING_KINDS = (MAPPING, ROUTE)
 
 _CLAIMS = re.compile("ClusterDomainClaim|autocreate-cluster-domain-claims|DomainAlreadyClaimed")

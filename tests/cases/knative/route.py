@@ -9,8 +9,8 @@ from dataclasses import replace
 from ingressctl.api.knative import keys
 from ingressctl.api.refs import owner_of, ref_of
 from ingressctl.core import naming
-from ingressctl.sources.knative import child_ingress
-from ingressctl.sources.knative.reconciliation import Reconciliation
+from ingressctl.sources.knative.common import child_ingress
+from ingressctl.sources.knative.common.reconciliation import Reconciliation
 from ingressctl.sources.knative.route import hosts, kingress, placeholders, reconcile
 from tests.cases import comparison
 from tests.cases.knative import traffic, writes

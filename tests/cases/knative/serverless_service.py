@@ -6,7 +6,7 @@ from dataclasses import replace
 
 from ingressctl.core.compat.differences import KSERVE
 from ingressctl.core.snapshot import Reader
-from ingressctl.sources.knative.reconciliation import Reconciliation
+from ingressctl.sources.knative.common.reconciliation import Reconciliation
 from ingressctl.sources.knative.serverless_service import endpoints, reconcile, services
 from tests.cases import comparison
 from tests.cases.knative import writes

@@ -8,7 +8,7 @@ import msgspec
 
 from ingressctl.api.refs import Ref, labels_of, ref_of
 from ingressctl.core.routing import knative_hosts
-from ingressctl.sources.knative import resolution
+from ingressctl.sources.knative.common import resolution
 from ingressctl.sources.knative.route import hosts, rollout, status
 from tests.cases import comparison
 from tests.cases.knative.case import Case

@@ -8,7 +8,7 @@ from ingressctl.api.refs import Raw, labels_of, ref_of
 from ingressctl.core.serving.resources import REVISION
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.status import conditions
-from ingressctl.sources.knative import admission
+from ingressctl.sources.knative.admission import offline
 from ingressctl.sources.knative.configuration.templates import get_template
 
 
@@ -76,7 +76,7 @@ class Revisions:
         """Return whether applying the manifest to the cluster would create a revision."""
         if self._deployed is None:
             return False
-        admitted = admission.admit(
+        admitted = offline.admit(
             self._service,
             old=self._deployed,
             snapshot=self._reads.snapshot,

@@ -12,8 +12,8 @@ from ingressctl.api.knative.serving_config import ConfigKeyError
 from ingressctl.api.refs import Raw, annotations_of, is_terminating, ref_of
 from ingressctl.core.results.outcome import Event
 from ingressctl.core.serving.resources import KSERVICE, ROUTE
-from ingressctl.sources.knative import labeler
-from ingressctl.sources.knative.reconciliation import Reconciliation, read_config_map
+from ingressctl.sources.knative.common import labeler
+from ingressctl.sources.knative.common.reconciliation import Reconciliation, read_config_map
 
 
 def collect(state: Reconciliation, revisions: Sequence[Raw]) -> None:

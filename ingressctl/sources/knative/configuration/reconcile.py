@@ -13,11 +13,11 @@ from ingressctl.core.serving.resources import REVISION
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.status import conditions
 from ingressctl.core.values import replace
-from ingressctl.sources.knative import labeler
-from ingressctl.sources.knative.condition_set import READY
+from ingressctl.sources.knative.common import labeler
+from ingressctl.sources.knative.common.condition_set import READY
+from ingressctl.sources.knative.common.reconciliation import Reconciliation, get_readiness
 from ingressctl.sources.knative.configuration import garbage_collection, restore, revisions
 from ingressctl.sources.knative.configuration.templates import TemplateError
-from ingressctl.sources.knative.reconciliation import Reconciliation, get_readiness
 
 LATEST_CREATED, LATEST_READY = "latestCreatedRevisionName", "latestReadyRevisionName"
 

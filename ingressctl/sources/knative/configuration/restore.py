@@ -9,9 +9,9 @@ from ingressctl.api.knative import names
 from ingressctl.api.refs import Raw, annotations_of, labels_of, ref_of
 from ingressctl.core.serving import generations
 from ingressctl.core.serving.resources import KINGRESS, KSERVICE, ROUTE
-from ingressctl.sources.knative import labeler
+from ingressctl.sources.knative.common import labeler
+from ingressctl.sources.knative.common.reconciliation import Reconciliation
 from ingressctl.sources.knative.configuration import templates
-from ingressctl.sources.knative.reconciliation import Reconciliation
 from ingressctl.sources.knative.route import rollout
 
 

@@ -9,9 +9,9 @@ from ingressctl.api.knative import keys, names
 from ingressctl.api.refs import Raw, annotations_of, labels_of, uid_of
 from ingressctl.core.serving import generations
 from ingressctl.core.serving.resources import REVISION
-from ingressctl.sources.knative import labeler
+from ingressctl.sources.knative.common import labeler
+from ingressctl.sources.knative.common.reconciliation import Reconciliation
 from ingressctl.sources.knative.configuration import templates
-from ingressctl.sources.knative.reconciliation import Reconciliation
 
 
 def choose_name(state: Reconciliation, revisions: Sequence[Raw]) -> str:

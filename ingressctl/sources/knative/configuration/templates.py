@@ -11,7 +11,7 @@ from ingressctl.api.schemas import shapes
 from ingressctl.core.results.outcome import ReconcileFailure
 from ingressctl.core.serving.resources import REVISION
 from ingressctl.core.snapshot import Reader
-from ingressctl.sources.knative.reconciliation import Reconciliation, read_config_map
+from ingressctl.sources.knative.common.reconciliation import Reconciliation, read_config_map
 
 
 class TemplateError(Exception):

@@ -12,8 +12,8 @@ from ingressctl.core.results.shared_objects import SharedChanges, SharedObject
 from ingressctl.core.routing import knative_hosts
 from ingressctl.core.serving.resources import DOMAIN_CLAIM, DOMAIN_MAPPING, KINGRESS
 from ingressctl.core.snapshot import Reader
-from ingressctl.sources.knative import child_ingress
-from ingressctl.sources.knative.reconciliation import Reconciliation
+from ingressctl.sources.knative.common import child_ingress
+from ingressctl.sources.knative.common.reconciliation import Reconciliation
 
 DOMAIN_CLAIMED = "DomainClaimed"
 USER_LABEL = "ingressctl.dev/claimed-by"

@@ -6,7 +6,7 @@ from ingressctl.api.knative import ingresses
 from ingressctl.api.refs import Raw, ref_of, version_of
 from ingressctl.core.results.outcome import Patch
 from ingressctl.core.snapshot import Reader
-from ingressctl.sources.knative import child_ingress
+from ingressctl.sources.knative.common import child_ingress
 
 
 def withdraw(mapping: Raw, reader: Reader) -> tuple[Patch, ...]:

@@ -8,8 +8,8 @@ from ingressctl.api.kserve import route_labels
 from ingressctl.api.refs import Raw, labels_of, ref_of, uid_of
 from ingressctl.api.switches import Switch
 from ingressctl.core.snapshot import Reader
-from ingressctl.sources.knative import child_ingress
-from ingressctl.sources.knative.child_ingress import NO_TLS, Tls
+from ingressctl.sources.knative.common import child_ingress
+from ingressctl.sources.knative.common.child_ingress import NO_TLS, Tls
 from ingressctl.sources.knative.domain_mapping.reference import Backend, get_target
 
 UID_LABEL = keys.DOMAIN_MAPPING_UID

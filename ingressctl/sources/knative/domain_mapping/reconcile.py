@@ -12,12 +12,21 @@ from ingressctl.core.results.shared_objects import Finalizers
 from ingressctl.core.routing import knative_hosts
 from ingressctl.core.serving.resources import CERTIFICATE
 from ingressctl.core.snapshot import Reader
-from ingressctl.sources.knative import certificates, child_ingress
-from ingressctl.sources.knative.certificates import PROVISIONED
-from ingressctl.sources.knative.child_ingress import INGRESS_READY, NO_TLS, HttpOptionError, Tls
+from ingressctl.sources.knative.common import certificates, child_ingress
+from ingressctl.sources.knative.common.certificates import PROVISIONED
+from ingressctl.sources.knative.common.child_ingress import (
+    INGRESS_READY,
+    NO_TLS,
+    HttpOptionError,
+    Tls,
+)
+from ingressctl.sources.knative.common.reconciliation import (
+    NotOwnedError,
+    Reconciliation,
+    is_observed,
+)
 from ingressctl.sources.knative.domain_mapping import claims, kingress, reference
 from ingressctl.sources.knative.domain_mapping.reference import ResolveError
-from ingressctl.sources.knative.reconciliation import NotOwnedError, Reconciliation, is_observed
 
 FINALIZER = "domainmappings.serving.knative.dev"
 REFERENCE_RESOLVED = "ReferenceResolved"

@@ -20,8 +20,7 @@ from ingressctl.core.second_hop import envoy_hop
 from ingressctl.core.snapshot import Claim, Claimant, Reader
 from ingressctl.core.status import conditions, stored_routes
 from ingressctl.core.values import replace
-from ingressctl.sources.knative import model_host
-from ingressctl.sources.knative.ingress import problems, status
+from ingressctl.sources.knative.ingress import model_host, problems, status
 from ingressctl.sources.knative.ingress.problems import Problem
 
 _ANY_HOST = ("*",)

@@ -22,7 +22,7 @@ from ingressctl.core.results.shared_objects import Finalizers
 from ingressctl.core.second_hop import hop_ingress
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.values import replace
-from ingressctl.sources.knative import access
+from ingressctl.sources.knative.common import access
 from ingressctl.sources.knative.ingress import (
     class_change,
     hosts,

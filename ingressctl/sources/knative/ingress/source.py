@@ -13,8 +13,8 @@ from ingressctl.core.source.columns import Column
 from ingressctl.core.source.interface import Source
 from ingressctl.core.source.permissions import KINGRESS
 from ingressctl.core.store import withheld_secrets
-from ingressctl.sources.knative import access, model_host
-from ingressctl.sources.knative.ingress import checks, hosts, reconcile
+from ingressctl.sources.knative.common import access
+from ingressctl.sources.knative.ingress import checks, hosts, model_host, reconcile
 
 _RESOURCE = Resource(*ingresses.KIND, "ingresses", ("v1alpha1",))
 _SECRETS = Resource(*SECRET, "secrets", ("v1",))

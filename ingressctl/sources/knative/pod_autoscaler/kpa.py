@@ -12,7 +12,7 @@ from ingressctl.core.autoscaling.decision import Decision
 from ingressctl.core.autoscaling.runtime import SCALE_REASON, ScalingRequest, ScalingState
 from ingressctl.core.autoscaling.spec import ScalingSpec
 from ingressctl.core.serving import resources
-from ingressctl.sources.knative import labeler
+from ingressctl.sources.knative.common import labeler
 from ingressctl.sources.knative.pod_autoscaler import pods, scale_to_zero
 from ingressctl.sources.knative.pod_autoscaler.state import (
     ACTIVE,

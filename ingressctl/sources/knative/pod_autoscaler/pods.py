@@ -11,7 +11,7 @@ from ingressctl.core.autoscaling.runtime import Pod, ScrapeMode, ScrapeTarget
 from ingressctl.core.routing import knative_hosts
 from ingressctl.core.serving import resources
 from ingressctl.core.status import conditions
-from ingressctl.sources.knative.reconciliation import Reconciliation
+from ingressctl.sources.knative.common.reconciliation import Reconciliation
 
 _MESH_MODES: dict[str, ScrapeMode] = {"enabled": "service", "disabled": "pods"}
 

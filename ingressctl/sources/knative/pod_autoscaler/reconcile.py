@@ -10,9 +10,9 @@ from ingressctl.api.kserve.configmaps import ConfigError
 from ingressctl.api.refs import Raw, annotations_of
 from ingressctl.core.results.outcome import Outcome, ReconcileFailure
 from ingressctl.core.snapshot import Reader
+from ingressctl.sources.knative.common.reconciliation import NotOwnedError, read_config_map
 from ingressctl.sources.knative.pod_autoscaler import hpa, kpa
 from ingressctl.sources.knative.pod_autoscaler.state import ACTIVE, AutoscalerReconciliation
-from ingressctl.sources.knative.reconciliation import NotOwnedError, read_config_map
 
 CONFIGURED = "ConfigurationValid"
 """An informational condition that exists only while config-autoscaler is invalid."""

@@ -18,9 +18,9 @@ from ingressctl.core.results.probes import ProbeRequest
 from ingressctl.core.serving import resources
 from ingressctl.core.serving.activator import stats_stream
 from ingressctl.core.status import conditions
+from ingressctl.sources.knative.common.reconciliation import read_config_map
 from ingressctl.sources.knative.pod_autoscaler import pods
 from ingressctl.sources.knative.pod_autoscaler.state import ACTIVE, AutoscalerReconciliation
-from ingressctl.sources.knative.reconciliation import read_config_map
 
 _ACTIVATION_MARGIN_SECONDS = 30
 """Lets the Deployment report its failure before the pods that explain it are removed."""

@@ -9,7 +9,7 @@ from ingressctl.core.source import permissions, write_policy
 from ingressctl.core.source.columns import Column, build_status_cell
 from ingressctl.core.source.interface import Source, import_on_first_use
 from ingressctl.core.source.permissions import SERVING
-from ingressctl.sources.knative import pod_cache
+from ingressctl.sources.knative.pod_autoscaler import pod_cache
 
 _CHILDREN = (resources.SERVERLESS_SERVICE, resources.METRIC, resources.HPA)
 _OBSERVED = (

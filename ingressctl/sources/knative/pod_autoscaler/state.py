@@ -17,7 +17,7 @@ from ingressctl.core.serving import resources
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.status import conditions
 from ingressctl.core.values import replace
-from ingressctl.sources.knative.reconciliation import Reconciliation
+from ingressctl.sources.knative.common.reconciliation import Reconciliation
 
 ACTIVE = "Active"
 INITIALIZED = "ScaleTargetInitialized"

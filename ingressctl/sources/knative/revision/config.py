@@ -16,7 +16,7 @@ from ingressctl.api.records import Record
 from ingressctl.api.refs import Raw
 from ingressctl.core.routing import knative_hosts
 from ingressctl.core.snapshot import Reader
-from ingressctl.sources.knative.reconciliation import read_config_map
+from ingressctl.sources.knative.common.reconciliation import read_config_map
 
 _LOGGING = "config-logging"
 _LOG_LEVEL_KEY = "loglevel.queueproxy"

@@ -15,7 +15,7 @@ from ingressctl.api.knative import keys
 from ingressctl.api.knative.autoscaling import Annotations
 from ingressctl.api.refs import Raw, annotations_of, labels_of
 from ingressctl.core.serving import resources
-from ingressctl.sources.knative.reconciliation import Reconciliation
+from ingressctl.sources.knative.common.reconciliation import Reconciliation
 from ingressctl.sources.knative.revision import pod_template, queue_proxy
 from ingressctl.sources.knative.revision.config import RevisionConfig
 from ingressctl.sources.knative.revision.view import Revision

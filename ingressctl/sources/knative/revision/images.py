@@ -10,7 +10,7 @@ from ingressctl.api.refs import Raw
 from ingressctl.api.switches import Switch
 from ingressctl.core.results.outcome import Event
 from ingressctl.core.serving.digests import DigestRequest
-from ingressctl.sources.knative.reconciliation import Reconciliation
+from ingressctl.sources.knative.common.reconciliation import Reconciliation
 from ingressctl.sources.knative.revision import deployment, readiness
 from ingressctl.sources.knative.revision.view import Revision
 

@@ -6,7 +6,7 @@ from ingressctl.api.knative import keys
 from ingressctl.api.refs import Raw, is_terminating, labels_of
 from ingressctl.core.kinds import POD
 from ingressctl.core.status import conditions
-from ingressctl.sources.knative.reconciliation import Reconciliation
+from ingressctl.sources.knative.common.reconciliation import Reconciliation
 from ingressctl.sources.knative.revision import pod_failures
 from ingressctl.sources.knative.revision.view import Revision
 

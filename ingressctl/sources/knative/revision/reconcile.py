@@ -12,8 +12,8 @@ from ingressctl.core.serving.digests import DigestRequest
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.status import conditions
 from ingressctl.core.values import replace
-from ingressctl.sources.knative import labeler
-from ingressctl.sources.knative.reconciliation import NotOwnedError, Reconciliation
+from ingressctl.sources.knative.common import labeler
+from ingressctl.sources.knative.common.reconciliation import NotOwnedError, Reconciliation
 from ingressctl.sources.knative.revision import autoscaler, deployment, images, readiness
 from ingressctl.sources.knative.revision import config as configs
 from ingressctl.sources.knative.revision.config import RevisionConfig

@@ -14,8 +14,8 @@ from ingressctl.api.refs import Raw, labels_of, ref_of, version_of
 from ingressctl.core.results.outcome import Patch
 from ingressctl.core.routing import knative_hosts
 from ingressctl.core.snapshot import Reader
-from ingressctl.sources.knative import child_ingress
-from ingressctl.sources.knative.reconciliation import Reconciliation
+from ingressctl.sources.knative.common import child_ingress
+from ingressctl.sources.knative.common.reconciliation import Reconciliation
 from ingressctl.sources.knative.route import hosts
 from ingressctl.sources.knative.route.kingress import TAG_HEADER
 

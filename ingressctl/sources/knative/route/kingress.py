@@ -15,10 +15,10 @@ from ingressctl.core.finding_codes import codes
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.routing import knative_hosts
 from ingressctl.core.snapshot import Reader
-from ingressctl.sources.knative import child_ingress, resolution
-from ingressctl.sources.knative.child_ingress import NO_TLS, Tls
-from ingressctl.sources.knative.reconciliation import read_config_map
-from ingressctl.sources.knative.resolution import TrafficTarget
+from ingressctl.sources.knative.common import child_ingress, resolution
+from ingressctl.sources.knative.common.child_ingress import NO_TLS, Tls
+from ingressctl.sources.knative.common.reconciliation import read_config_map
+from ingressctl.sources.knative.common.resolution import TrafficTarget
 from ingressctl.sources.knative.route import hosts, rollout
 from ingressctl.sources.knative.route.hosts import Hosts
 from ingressctl.sources.knative.route.rollout import Rollout, Share

@@ -8,7 +8,7 @@ from ingressctl.api.knative import keys
 from ingressctl.api.refs import Raw, annotations_of, labels_of, ref_of
 from ingressctl.core.routing.knative_hosts import CLUSTER_LOCAL
 from ingressctl.core.serving.resources import ENDPOINTS, SERVICE
-from ingressctl.sources.knative.reconciliation import Reconciliation
+from ingressctl.sources.knative.common.reconciliation import Reconciliation
 from ingressctl.sources.knative.route import hosts, kingress
 from ingressctl.sources.knative.route.hosts import Hosts
 

@@ -18,16 +18,16 @@ from ingressctl.core.routing import knative_hosts
 from ingressctl.core.serving.resources import CERTIFICATE, ENDPOINTS, KINGRESS, REVISION, SERVICE
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.status.conditions import Status
-from ingressctl.sources.knative import certificates, child_ingress, labeler, resolution
-from ingressctl.sources.knative.certificates import Certificate
-from ingressctl.sources.knative.child_ingress import INGRESS_READY, HttpOptionError
-from ingressctl.sources.knative.reconciliation import (
+from ingressctl.sources.knative.common import certificates, child_ingress, labeler, resolution
+from ingressctl.sources.knative.common.certificates import Certificate
+from ingressctl.sources.knative.common.child_ingress import INGRESS_READY, HttpOptionError
+from ingressctl.sources.knative.common.reconciliation import (
     NotOwnedError,
     Reconciliation,
     get_annotation,
     is_observed,
 )
-from ingressctl.sources.knative.resolution import Resolution, TrafficTarget
+from ingressctl.sources.knative.common.resolution import Resolution, TrafficTarget
 from ingressctl.sources.knative.route import (
     exposure,
     hosts,

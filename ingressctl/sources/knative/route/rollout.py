@@ -12,7 +12,7 @@ from collections.abc import Iterable, Mapping
 import msgspec
 from msgspec.structs import replace
 
-from ingressctl.sources.knative.resolution import TrafficTarget
+from ingressctl.sources.knative.common.resolution import TrafficTarget
 
 ANNOTATION = "networking.internal.knative.dev/rollout"
 SECOND = 10**9

@@ -9,8 +9,7 @@ from ingressctl.core.source import permissions, write_policy
 from ingressctl.core.source.columns import Column, build_status_cell
 from ingressctl.core.source.interface import Source
 from ingressctl.core.source.permissions import SERVING
-from ingressctl.sources.knative import visibility
-from ingressctl.sources.knative.route import exposure, reconcile
+from ingressctl.sources.knative.route import exposure, reconcile, visibility
 
 _CHILDREN = (resources.KINGRESS, resources.CERTIFICATE, resources.SERVICE, resources.ENDPOINTS)
 _TARGETS = (resources.CONFIGURATION, resources.REVISION)

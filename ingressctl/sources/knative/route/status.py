@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping, Sequence
 
 from ingressctl.api.refs import Raw
-from ingressctl.sources.knative.certificates import Certificate
-from ingressctl.sources.knative.resolution import TrafficTarget
+from ingressctl.sources.knative.common.certificates import Certificate
+from ingressctl.sources.knative.common.resolution import TrafficTarget
 from ingressctl.sources.knative.route.hosts import Hosts
 from ingressctl.sources.knative.route.rollout import Rollout
 

@@ -10,9 +10,14 @@ from ingressctl.api.refs import Raw, labels_of, ref_of
 from ingressctl.core.passes import tenancy
 from ingressctl.core.routing import knative_hosts
 from ingressctl.core.serving.resources import CERTIFICATE
-from ingressctl.sources.knative import certificates
-from ingressctl.sources.knative.certificates import CLUSTER_LOCAL, EXTERNAL, TYPE_LABEL, Certificate
-from ingressctl.sources.knative.reconciliation import Reconciliation
+from ingressctl.sources.knative.common import certificates
+from ingressctl.sources.knative.common.certificates import (
+    CLUSTER_LOCAL,
+    EXTERNAL,
+    TYPE_LABEL,
+    Certificate,
+)
+from ingressctl.sources.knative.common.reconciliation import Reconciliation
 from ingressctl.sources.knative.route.hosts import Hosts
 
 _WILDCARD_LABEL = "networking.knative.dev/wildcardDomain"

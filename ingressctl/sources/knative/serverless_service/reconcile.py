@@ -11,7 +11,7 @@ from ingressctl.core.results.outcome import Outcome, ReconcileFailure
 from ingressctl.core.serving import resources
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.values import replace
-from ingressctl.sources.knative.reconciliation import NotOwnedError, Reconciliation
+from ingressctl.sources.knative.common.reconciliation import NotOwnedError, Reconciliation
 from ingressctl.sources.knative.serverless_service import endpoints, pod_addressability, services
 
 _POPULATED = "EndpointsPopulated"

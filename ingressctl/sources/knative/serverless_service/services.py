@@ -14,7 +14,7 @@ from ingressctl.api.knative.names import build_child_name
 from ingressctl.api.refs import Raw, annotations_of, labels_of
 from ingressctl.core.kinds import Resource
 from ingressctl.core.serving import resources
-from ingressctl.sources.knative.reconciliation import Reconciliation
+from ingressctl.sources.knative.common.reconciliation import Reconciliation
 
 
 def get_private_name(name: str) -> str:

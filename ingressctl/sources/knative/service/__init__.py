@@ -1,1 +1,1 @@
-"""The reconciler of Knative Services."""
+"""The source for Knative Services: their children, or only their routes for Envoy."""

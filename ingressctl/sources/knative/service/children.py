@@ -13,9 +13,9 @@ from ingressctl.core.results.outcome import Patch
 from ingressctl.core.routing.knative_hosts import CLUSTER_LOCAL
 from ingressctl.core.serving.resources import CONFIGURATION, ROUTE
 from ingressctl.core.snapshot import Reader
-from ingressctl.sources.knative import labeler
+from ingressctl.sources.knative.common import labeler
+from ingressctl.sources.knative.common.reconciliation import Reconciliation, is_observed
 from ingressctl.sources.knative.configuration import templates
-from ingressctl.sources.knative.reconciliation import Reconciliation, is_observed
 
 
 def sync_configuration(state: Reconciliation) -> Raw | None:

@@ -12,10 +12,10 @@ from ingressctl.core.results.outcome import Outcome
 from ingressctl.core.serving.resources import CONFIGURATION, REVISION
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.values import replace
+from ingressctl.sources.knative.common.reconciliation import NotOwnedError, Reconciliation
 from ingressctl.sources.knative.configuration import revisions, templates
 from ingressctl.sources.knative.configuration.reconcile import LATEST_CREATED, LATEST_READY
 from ingressctl.sources.knative.configuration.templates import TemplateError
-from ingressctl.sources.knative.reconciliation import NotOwnedError, Reconciliation
 from ingressctl.sources.knative.service import children
 
 CONFIGURATIONS_READY, ROUTES_READY = "ConfigurationsReady", "RoutesReady"

@@ -1,4 +1,4 @@
-from ingressctl.sources.knative.condition_set import ConditionSet
+from ingressctl.sources.knative.common.condition_set import ConditionSet
 
 
 def get_ready(conditions):

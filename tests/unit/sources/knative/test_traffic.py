@@ -8,7 +8,7 @@ from ingressctl.api.refs import Raw, Ref
 from ingressctl.core.model import HostGroup, Route, Service
 from ingressctl.core.settings import Assume, Settings
 from ingressctl.core.snapshot import Reader, Snapshot
-from ingressctl.sources.knative import traffic
+from ingressctl.sources.knative.prediction import traffic
 
 
 def config(name: str, **data: str) -> Raw:

@@ -12,9 +12,9 @@ from ingressctl.core.serving.resources import CONFIGURATION, KSERVICE, REVISION,
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.core.status import conditions
-from ingressctl.sources.knative import labeler
+from ingressctl.sources.knative.common import labeler
+from ingressctl.sources.knative.common.reconciliation import Reconciliation
 from ingressctl.sources.knative.configuration import reconcile as configuration
-from ingressctl.sources.knative.reconciliation import Reconciliation
 from ingressctl.sources.knative.service import children
 from ingressctl.sources.knative.service import reconcile as service
 

@@ -12,7 +12,7 @@ from ingressctl.core.results.outcome import Child, Event, Finding, Outcome, Patc
 from ingressctl.core.results.shared_objects import Finalizers, SharedChanges
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.status import conditions
-from ingressctl.sources.knative.condition_set import READY, ConditionSet
+from ingressctl.sources.knative.common.condition_set import READY, ConditionSet
 
 
 class NotOwnedError(Exception):

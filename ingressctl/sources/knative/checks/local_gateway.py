@@ -16,7 +16,8 @@ from ingressctl.core.results.outcome import Finding
 from ingressctl.core.source import route_tables
 from ingressctl.core.source.checks import CheckContext, get_spec
 from ingressctl.core.table import Request, TableRule, apply_filters, set_headers
-from ingressctl.sources.knative import domain_mappings, gateways
+from ingressctl.sources.knative.common import gateways
+from ingressctl.sources.knative.domain_mapping import checks as mapping_checks
 from ingressctl.sources.knative.route import hosts
 
 _PROVIDERS = ("istio", "gateway_api")
@@ -25,13 +26,13 @@ _PROVIDERS = ("istio", "gateway_api")
 def check(context: CheckContext) -> Iterator[Finding]:
     """Report unservable domains, unset or mismatched local gateways and missing Host rewrites."""
     yield from _check_unset_gateway(context)
-    for ref, obj in context.list_objects(domain_mappings.KIND):
+    for ref, obj in context.list_objects(mapping_checks.KIND):
         step = context.steps.get(ref)
         if not (step and step.errors):
-            yield from domain_mappings.check_target(obj, context.reader)
+            yield from mapping_checks.check_target(obj, context.reader)
         if step and any(error.path == "metadata.name" for error in step.errors):
             continue  # the DomainMapping's reconciler has reported the claim
-        if finding := domain_mappings.check_claim(ref, context.reader):
+        if finding := mapping_checks.check_claim(ref, context.reader):
             yield finding
     if context.snapshot.has_any(KNATIVE_SERVICE):
         local = dict(gateways.find(context.reader).local)

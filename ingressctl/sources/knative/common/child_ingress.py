@@ -18,8 +18,8 @@ from ingressctl.core.serving.resources import KINGRESS
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.status import conditions
 from ingressctl.core.values import replace
-from ingressctl.sources.knative import access
-from ingressctl.sources.knative.reconciliation import (
+from ingressctl.sources.knative.common import access
+from ingressctl.sources.knative.common.reconciliation import (
     Reconciliation,
     get_annotation,
     get_readiness,

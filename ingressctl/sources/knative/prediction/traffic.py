@@ -20,8 +20,8 @@ from ingressctl.core.kinds import KNATIVE_CONFIGURATION
 from ingressctl.core.snapshot import Kind, Reader
 from ingressctl.core.source.checks import get_spec
 from ingressctl.core.status import conditions
-from ingressctl.sources.knative import gateways, resolution
-from ingressctl.sources.knative.resolution import TrafficTarget
+from ingressctl.sources.knative.common import gateways, resolution
+from ingressctl.sources.knative.common.resolution import TrafficTarget
 from ingressctl.sources.knative.route import kingress
 
 HTTP1_PORT, H2C_PORT = 80, 81

@@ -24,7 +24,7 @@ from ingressctl.api.refs import (
 from ingressctl.core.results.outcome import Patch
 from ingressctl.core.serving import generations
 from ingressctl.core.serving.resources import CONFIGURATION, KINGRESS, KSERVICE, REVISION, ROUTE
-from ingressctl.sources.knative.reconciliation import Reconciliation, get_readiness
+from ingressctl.sources.knative.common.reconciliation import Reconciliation, get_readiness
 
 ROUTE_FINALIZER = "routes.serving.knative.dev"
 """Knative's finalizer, which a Route still has after a take-over."""

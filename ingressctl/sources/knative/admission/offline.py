@@ -20,7 +20,7 @@ from ingressctl.core.results.outcome import Finding
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Snapshot
 from ingressctl.core.source.checks import CheckContext, get_spec
-from ingressctl.sources.knative import config_maps, examples
+from ingressctl.sources.knative.checks import config_maps, examples
 
 KINDS = tuple(("serving.knative.dev", kind) for kind in validation.KINDS)
 

@@ -17,7 +17,8 @@ from ingressctl.core.model import Host
 from ingressctl.core.passes import ownership
 from ingressctl.core.results.outcome import KEEP_ALL, Outcome, ReconcileFailure
 from ingressctl.core.snapshot import Claim, Claimant, Reader
-from ingressctl.sources.knative import model_host, traffic
+from ingressctl.sources.knative.ingress import model_host
+from ingressctl.sources.knative.prediction import traffic
 
 PROVIDER = "envoy"
 

@@ -22,7 +22,7 @@ from ingressctl.core.route_format import Backend
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.status import route_record
 from ingressctl.core.values import replace
-from ingressctl.sources.knative.backends import HOLDERS, BackendSearch
+from ingressctl.sources.knative.common.backends import HOLDERS, BackendSearch
 
 
 def find_protection(obj: Raw, retained: Iterable[Backend], reader: Reader) -> Protection:

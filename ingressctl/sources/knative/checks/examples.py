@@ -11,7 +11,7 @@ from ingressctl.api.refs import Raw, annotations_of, ref_of
 from ingressctl.core.finding_codes import codes
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.source.checks import CheckContext
-from ingressctl.sources.knative import config_maps
+from ingressctl.sources.knative.checks import config_maps
 
 _PARSERS: Mapping[str, Callable[[Mapping[str, str]], object]] = {
     **{

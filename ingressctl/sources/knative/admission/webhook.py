@@ -1,6 +1,6 @@
 """Default and validate Knative's kinds in a cluster where ingressctl replaces Knative Serving.
 
-Unlike in the offline prediction (`admission`), a missing ConfigMap means Knative's defaults.
+Unlike in the offline prediction (`offline`), a missing ConfigMap means Knative's defaults.
 """
 
 from __future__ import annotations
@@ -23,7 +23,8 @@ from ingressctl.core.serving import resources
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.core.source.interface import Admit
-from ingressctl.sources.knative import admission, config_maps
+from ingressctl.sources.knative.admission import offline
+from ingressctl.sources.knative.checks import config_maps
 
 _Review = Callable[[Raw, Raw | None, validation.Config], Admitted]
 """Defaults and validates an object, given the old one. Raises WrongTypeError."""
@@ -104,7 +105,7 @@ def _load_config(
 ) -> tuple[validation.Config, list[FieldError]]:
     """Return the configuration, and a warning for each ConfigMap that had to be ignored."""
     read = partial(config_maps.read_data, snapshot=snapshot, settings=settings)
-    defaults, autoscaler = admission.UNKNOWN_DEFAULTS, admission.UNKNOWN_AUTOSCALER
+    defaults, autoscaler = offline.UNKNOWN_DEFAULTS, offline.UNKNOWN_AUTOSCALER
     problems = []
     try:
         defaults = serving_config.parse_defaults(read(serving_config.DEFAULTS) or {})

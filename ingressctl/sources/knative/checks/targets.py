@@ -12,7 +12,7 @@ from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Snapshot
 from ingressctl.core.source.checks import CheckContext, get_spec
 from ingressctl.core.status import conditions
-from ingressctl.sources.knative import resolution
+from ingressctl.sources.knative.common import resolution
 
 _FIX_TARGET = "point the target at a ready Revision, or remove it"
 _FIX_TEMPLATE = "fix the cause and apply the corrected template, which creates a new Revision"

@@ -35,10 +35,11 @@ from ingressctl.core.results.outcome import Finding, Outcome
 from ingressctl.core.serving import resources
 from ingressctl.core.serving.resources import KINGRESS, REVISION, ROUTE, SERVICE
 from ingressctl.core.snapshot import Reader, Snapshot
-from ingressctl.sources.knative import child_ingress, traffic
+from ingressctl.sources.knative.common import child_ingress
+from ingressctl.sources.knative.common.resolution import TrafficTarget
 from ingressctl.sources.knative.domain_mapping import claims, reference
 from ingressctl.sources.knative.domain_mapping import reconcile as mapping_reconciler
-from ingressctl.sources.knative.resolution import TrafficTarget
+from ingressctl.sources.knative.prediction import traffic
 from ingressctl.sources.knative.route import reconcile as route_reconciler
 
 KINDS = (resources.KSERVICE.identity, resources.DOMAIN_MAPPING.identity)

@@ -10,9 +10,9 @@ from ingressctl.api.refs import Raw, ref_of
 from ingressctl.core.routing import knative_hosts
 from ingressctl.core.serving.resources import CERTIFICATE
 from ingressctl.core.status import conditions
-from ingressctl.sources.knative import child_ingress
-from ingressctl.sources.knative.child_ingress import Tls
-from ingressctl.sources.knative.reconciliation import (
+from ingressctl.sources.knative.common import child_ingress
+from ingressctl.sources.knative.common.child_ingress import Tls
+from ingressctl.sources.knative.common.reconciliation import (
     NotOwnedError,
     Reconciliation,
     get_annotation,

@@ -11,8 +11,8 @@ from ingressctl.core.results.outcome import Outcome, PrunePolicy, ReconcileFailu
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source import cluster_local
 from ingressctl.core.source.interface import Source
-from ingressctl.sources.knative.condition_set import READY
-from ingressctl.sources.knative.reconciliation import Reconciliation
+from ingressctl.sources.knative.common.condition_set import READY
+from ingressctl.sources.knative.common.reconciliation import Reconciliation
 
 
 def enforce(source: Source) -> Source:

@@ -1,0 +1,1 @@
+"""Defaulting, validation and size limits of Knative's kinds, offline and in the webhook."""

@@ -1,0 +1,1 @@
+"""Checks of Knative's manifests and ConfigMaps that apply to more than one kind."""

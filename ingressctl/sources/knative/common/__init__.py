@@ -1,0 +1,1 @@
+"""Code that the reconcilers of several Knative kinds share."""

@@ -38,4 +38,4 @@ def keep_template_labels(workload: Raw, stored: Raw | None) -> Raw:
 
 
 def _get_template(workload: Raw | None) -> Raw:
-    return get_mapping(get_mapping(workload, "spec"), "template")
+    return get_mapping(workload, "spec", "template")

@@ -54,4 +54,4 @@ def keep_template_metadata(workload: Raw, stored: Raw | None, owner: Raw) -> Raw
 
 
 def _get_template_metadata(workload: Raw | None) -> Raw:
-    return get_mapping(get_mapping(get_mapping(workload, "spec"), "template"), "metadata")
+    return get_mapping(workload, "spec", "template", "metadata")

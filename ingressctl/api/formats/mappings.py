@@ -13,10 +13,25 @@ def omit_empty(**fields: object) -> dict[str, Any]:
     return {name: value for name, value in fields.items() if value}
 
 
-def get_mapping(parent: object, key: str) -> Mapping[str, Any]:
-    """Return `parent[key]`, or an empty mapping if it or the parent is not a mapping."""
-    value = parent.get(key) if isinstance(parent, MAPPINGS) else None
+def get_mapping(value: object, *path: str) -> Raw:
+    """Return the mapping at a path of keys, or an empty one if there is none."""
+    for key in path:
+        value = value.get(key) if isinstance(value, MAPPINGS) else None
     return value if value is not None and isinstance(value, MAPPINGS) else {}
+
+
+def get_list(value: object, key: str) -> list[Any]:
+    """Return the list in a field, or an empty one."""
+    found = get_mapping(value).get(key)
+    return found if isinstance(found, list) else []
+
+
+def get_text(value: object, *path: str) -> str:
+    """Return the scalar at a path as text, or ""."""
+    found = get_mapping(value, *path[:-1]).get(path[-1])
+    if isinstance(found, bool):
+        return str(found).lower()
+    return str(found) if isinstance(found, str | int | float) else ""
 
 
 def list_items(parent: object, field: str) -> list[Raw]:

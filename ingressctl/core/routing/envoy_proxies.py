@@ -33,7 +33,7 @@ def read_exposure(gateway: Raw, reader: Reader) -> Exposure | None:
     """Return how a Gateway is exposed, or None if the input lacks an object that decides it."""
     name = str(get_mapping(gateway, "spec").get("gatewayClassName"))
     gateway_class = reader.get(Ref(GATEWAY[0], "GatewayClass", "", name))
-    infrastructure = get_mapping(get_mapping(gateway, "spec"), "infrastructure")
+    infrastructure = get_mapping(gateway, "spec", "infrastructure")
     own = _load_parameters(infrastructure, ref_of(gateway).namespace, reader)
     shared = gateway_class and _load_parameters(get_mapping(gateway_class, "spec"), "", reader)
     if own is None or shared is None:

@@ -6,6 +6,7 @@ from collections.abc import Callable, Container, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from functools import cached_property
 
+from ingressctl.api.formats.mappings import get_mapping, get_text
 from ingressctl.api.kserve import configmaps
 from ingressctl.api.records import Record
 from ingressctl.api.refs import Raw, Ref, controller_of, labels_of, ref_of
@@ -34,7 +35,6 @@ from ingressctl.plan.coverage.references import Reference
 from ingressctl.plan.coverage.ties import Ties, can_route, is_model
 from ingressctl.plan.installation import controllers
 from ingressctl.plan.manifests import folder_filter, last_applied
-from ingressctl.plan.manifests.values import get_mapping, get_text
 from ingressctl.providers.istio.workloads import ROOT_NAMESPACE
 
 _REVIEW = "review its effect on requests yourself, then accept the change"

@@ -7,6 +7,7 @@ import re
 from collections.abc import Iterator
 from typing import Any
 
+from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.refs import Raw
 from ingressctl.plan.manifests import values
 
@@ -21,7 +22,7 @@ _HOST = re.compile(r"(?<![\w.-])([a-z0-9-]+)(?:\.([a-z0-9-]+))?(?=[.:/;\"'\s]|$)
 def list_entries(config_map: Raw | None) -> list[str]:
     """Return the rules in a proxy's configuration. A file that is not YAML is a single rule."""
     entries: list[str] = []
-    for text in values.get_mapping(config_map, "data").values():
+    for text in get_mapping(config_map, "data").values():
         if isinstance(text, str) and _PROXY.search(text):
             entries += list(_iter_items(values.parse_mapping(text.encode()))) or [text]
     return entries

@@ -7,8 +7,8 @@ from collections.abc import Iterator, Mapping
 from typing import Any, Literal, NamedTuple
 
 from ingressctl.api.annotations import keys
+from ingressctl.api.formats.mappings import get_list, get_mapping, get_text
 from ingressctl.api.refs import INGRESS_CLASS_ANNOTATION, Raw, Ref, annotations_of, ref_of
-from ingressctl.plan.manifests.values import get_list, get_mapping, get_text
 
 Role = Literal["backend", "target", "dependency"]
 """A backend gets the object's requests, a target its settings, and it relies on a dependency."""

@@ -10,11 +10,11 @@ import re
 from collections.abc import Iterable
 from functools import lru_cache
 
+from ingressctl.api.formats.mappings import get_mapping, get_text
 from ingressctl.api.refs import Raw, ref_of
 from ingressctl.plan.coverage import field_rules, leaves, ties
 from ingressctl.plan.installation import controllers
 from ingressctl.plan.manifests import folder_filter
-from ingressctl.plan.manifests.values import get_mapping, get_text
 from ingressctl.plan.repository.unrendered import Unrendered
 from ingressctl.reconcile.resources import kinds
 

@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import Any, NamedTuple
 
+from ingressctl.api.formats.mappings import get_list, get_mapping, get_text
 from ingressctl.api.refs import Raw, labels_of
-from ingressctl.plan.manifests.values import get_list, get_mapping, get_text
 
 Labels = Mapping[str, Any]
 

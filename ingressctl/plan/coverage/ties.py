@@ -14,11 +14,11 @@ from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping
 from itertools import chain, combinations
 
+from ingressctl.api.formats.mappings import get_mapping, get_text
 from ingressctl.api.refs import Raw, Ref, labels_of, ref_of
 from ingressctl.plan.coverage import references
 from ingressctl.plan.coverage.references import Reference
 from ingressctl.plan.manifests import folder_filter
-from ingressctl.plan.manifests.values import get_mapping, get_text
 
 _SERVING_GROUP = re.compile(
     r"serving\.(?:kserve\.io|knative\.dev)|(?:operator|networking\.internal)\.knative\.dev"

@@ -7,6 +7,7 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from itertools import zip_longest
 from typing import Any
 
+from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.refs import Ref
 from ingressctl.core.results.outcome import Origin
 from ingressctl.plan.coverage.gaps import Cause, Gap
@@ -156,7 +157,7 @@ def _has_model_values(value: Any, ties: Ties) -> bool:
         any(_MODEL_VALUE.fullmatch(name.removesuffix("s")) for name in str(key).split("."))
         or (_ROUTE_VALUE.search(str(key)) and _names_model(str(item), ties))
         or _has_model_values(item, ties)
-        for key, item in values.get_mapping(value).items()
+        for key, item in get_mapping(value).items()
     )
 
 

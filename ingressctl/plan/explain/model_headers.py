@@ -10,6 +10,7 @@ import json
 import re
 from collections.abc import Iterator
 
+from ingressctl.api.formats.mappings import get_list, get_mapping
 from ingressctl.api.kserve.llm_services import DEFAULT_MODEL_HEADER
 from ingressctl.api.model_host import MODEL_HEADER
 from ingressctl.api.records import Record
@@ -19,7 +20,6 @@ from ingressctl.core.snapshot import Reader
 from ingressctl.core.table import Request, TableMatch, mismatch
 from ingressctl.core.values import replace
 from ingressctl.plan.explain.model import Explanation
-from ingressctl.plan.manifests.values import get_list, get_mapping
 from ingressctl.plan.routing.host_tables import HostTables
 
 _AI_GATEWAY_HEADER = "x-ai-eg-model"

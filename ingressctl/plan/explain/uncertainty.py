@@ -6,12 +6,12 @@ from collections.abc import Iterator
 from dataclasses import replace
 
 from ingressctl.api.formats import re2
+from ingressctl.api.formats.mappings import get_text
 from ingressctl.api.refs import Raw, Ref, owner_of, ref_of
 from ingressctl.core.installed import find_traits
 from ingressctl.core.kinds import GATEWAY, KNATIVE_ROUTE, LLM_INFERENCE_SERVICE
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.table import Hop, NoRoute, Request, Table, TableRule, host_matches, mismatch
-from ingressctl.plan.manifests.values import get_text
 from ingressctl.providers.istio import gateways
 
 _ISTIO = "networking.istio.io"

@@ -7,13 +7,13 @@ from collections.abc import Container, Iterable, Iterator, Sequence
 from dataclasses import replace
 from typing import get_args
 
+from ingressctl.api.formats.mappings import get_list, get_mapping
 from ingressctl.api.refs import MAPPINGS, Raw, annotations_of, kind_of, labels_of, ref_of
 from ingressctl.core.kinds import DEPLOYMENT
 from ingressctl.core.settings import Part, Settings
 from ingressctl.core.snapshot import Snapshot
 from ingressctl.core.source.installation import InstalledController
 from ingressctl.core.source.permissions import Feature
-from ingressctl.plan.manifests.values import get_list, get_mapping
 from ingressctl.reconcile.resources import rbac
 
 SECRET_NAMESPACES = "ingressctl.dev/secret-namespaces"

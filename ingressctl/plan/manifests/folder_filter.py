@@ -14,6 +14,7 @@ from typing import Any
 
 import orjson
 
+from ingressctl.api.formats.mappings import get_list, get_text
 from ingressctl.api.refs import Kind, Raw, group_of, ref_of
 from ingressctl.core.kinds import CONFIG_MAP, KNATIVE_SERVING
 from ingressctl.plan.manifests import encoding, values, variables, yaml_parser
@@ -109,16 +110,16 @@ def find_skeletons(files: Mapping[str, bytes]) -> set[str]:
 
 def _list_skeletons(data: bytes) -> Iterator[str]:
     for obj in values.iter_objects(data):
-        for step in values.get_list(obj.get("spec"), "steps"):
-            url = values.get_text(step, "input", "url")
-            if url and values.get_text(step, "action").startswith("fetch:"):
+        for step in get_list(obj.get("spec"), "steps"):
+            url = get_text(step, "input", "url")
+            if url and get_text(step, "action").startswith("fetch:"):
                 yield url
 
 
 def _has_placeholders(data: bytes) -> bool:
     """Recognize a template that is valid YAML, because its placeholders are quoted."""
     for obj in values.iter_objects(data) if _PLACEHOLDER.search(data) else ():
-        names = (values.get_text(obj, "metadata", key) for key in ("name", "namespace"))
+        names = (get_text(obj, "metadata", key) for key in ("name", "namespace"))
         if "{{" in "".join(names) or (defines_routing(obj) and _SCAFFOLDING.search(str(obj))):
             return True
     return False
@@ -221,5 +222,5 @@ def _resembles_object(value: Any) -> bool:
 def _list_patches(data: bytes) -> Iterator[str]:
     for document in values.parse_documents(data):
         for key in ("patches", "patchesStrategicMerge"):
-            for entry in values.get_list(document, key):
+            for entry in get_list(document, key):
                 yield str(entry.get("path", "") if isinstance(entry, dict) else entry)

@@ -11,11 +11,11 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
+from ingressctl.api.formats.mappings import get_list, get_mapping, get_text
 from ingressctl.api.kserve import configmaps
 from ingressctl.api.refs import Raw, ref_of
 from ingressctl.core.kinds import FLUX_HELM_RELEASE, K3S_HELM_CHART
 from ingressctl.plan.manifests import partial_config, values
-from ingressctl.plan.manifests.values import get_list, get_mapping, get_text
 
 FileReader = Callable[[str], bytes | None]
 

@@ -11,6 +11,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from typing import Any
 
+from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.kserve import configmaps
 from ingressctl.api.refs import Raw, annotations_of, kind_of, ref_of, uid_of
 from ingressctl.core.kinds import CONFIG_MAP
@@ -55,9 +56,9 @@ def complete(documents: Sequence[Document], base: Snapshot | None = None) -> lis
         return others
     live = base.get(ref_of(partial[-1].obj)) if base else None
     installed = live if live and uid_of(live) else {"data": build_default_data()}
-    data = values.get_mapping(installed, "data")
+    data = get_mapping(installed, "data")
     for item in partial:
-        data = {**data, **values.get_mapping(item.obj, "data")}
+        data = {**data, **get_mapping(item.obj, "data")}
     unmarked = values.merge(partial[-1].obj, {"metadata": {"annotations": {ANNOTATION: None}}})
     if not unmarked["metadata"]["annotations"]:
         del unmarked["metadata"]["annotations"]

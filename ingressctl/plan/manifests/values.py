@@ -1,4 +1,4 @@
-"""Read the fields of other tools' YAML, which nothing has validated."""
+"""Parse and merge other tools' YAML, which nothing has validated."""
 
 from __future__ import annotations
 
@@ -7,29 +7,9 @@ from contextlib import suppress
 from functools import lru_cache
 from typing import Any
 
+from ingressctl.api.formats.mappings import get_list, get_mapping
 from ingressctl.api.refs import Raw
 from ingressctl.plan.manifests import encoding, yaml_parser
-
-
-def get_mapping(value: Any, *path: str) -> Raw:
-    """Return the mapping at a path, or an empty one."""
-    for key in path:
-        value = value.get(key) if isinstance(value, dict) else None
-    return value if isinstance(value, dict) else {}
-
-
-def get_list(value: Any, key: str) -> list[Any]:
-    """Return the list in a field, or an empty one."""
-    found = get_mapping(value).get(key)
-    return found if isinstance(found, list) else []
-
-
-def get_text(value: Any, *path: str) -> str:
-    """Return the scalar at a path as text, or ""."""
-    found = get_mapping(value, *path[:-1]).get(path[-1])
-    if isinstance(found, bool):
-        return str(found).lower()
-    return str(found) if isinstance(found, str | int | float) else ""
 
 
 def merge(base: Any, patch: Any) -> Any:

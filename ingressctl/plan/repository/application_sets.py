@@ -15,9 +15,9 @@ from fnmatch import fnmatchcase
 from itertools import islice
 from typing import Any, NamedTuple
 
+from ingressctl.api.formats.mappings import get_list, get_mapping, get_text
 from ingressctl.api.refs import Raw
 from ingressctl.plan.manifests import values
-from ingressctl.plan.manifests.values import get_list, get_mapping, get_text
 from ingressctl.plan.repository import deployers, path_patterns
 from ingressctl.plan.repository.deployers import UNRESOLVED, Deployer
 from ingressctl.plan.repository.tree import Tree

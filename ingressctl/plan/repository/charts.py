@@ -13,9 +13,9 @@ from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, field
 from typing import Any
 
+from ingressctl.api.formats.mappings import get_list, get_mapping, get_text
 from ingressctl.api.refs import Raw
 from ingressctl.plan.manifests import values
-from ingressctl.plan.manifests.values import get_list, get_mapping, get_text
 from ingressctl.plan.repository.deployers import Deployer
 from ingressctl.plan.repository.tree import Tree
 

@@ -8,9 +8,9 @@ from dataclasses import replace
 from pathlib import PurePath
 from typing import Any
 
+from ingressctl.api.formats.mappings import get_list, get_mapping, get_text
 from ingressctl.api.records import Record
 from ingressctl.plan.manifests import folder_filter, values, yaml_parser
-from ingressctl.plan.manifests.values import get_list, get_mapping, get_text
 from ingressctl.plan.repository import charts, deployers, kustomization, layout, path_patterns
 from ingressctl.plan.repository.deployers import Deployer
 from ingressctl.plan.repository.kustomization import Build

@@ -13,11 +13,11 @@ from typing import Any
 
 import msgspec
 
+from ingressctl.api.formats.mappings import get_list, get_mapping, get_text
 from ingressctl.api.records import Record
 from ingressctl.api.refs import Raw, ref_of
 from ingressctl.core.kinds import ARGO_APPLICATION, FLUX_HELM_RELEASE, FLUX_KUSTOMIZATION
 from ingressctl.plan.manifests import kserve_chart, values
-from ingressctl.plan.manifests.values import get_list, get_mapping, get_text
 
 MENTION = re.compile(rb"kustomize\.toolkit\.fluxcd\.io/v1|kind[\"']?: *[\"']?Application(?:Set)?\b")
 IN_CLUSTER = "in-cluster"

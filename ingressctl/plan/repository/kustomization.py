@@ -15,9 +15,9 @@ from dataclasses import dataclass, field
 from functools import lru_cache
 from typing import Any, NamedTuple
 
+from ingressctl.api.formats.mappings import get_list, get_mapping, get_text
 from ingressctl.plan.manifests import encoding, kserve_chart, yaml_parser, yaml_size
 from ingressctl.plan.manifests.folder_filter import KUSTOMIZATIONS
-from ingressctl.plan.manifests.values import get_list, get_mapping, get_text
 from ingressctl.plan.repository import charts, partial_build, patches
 from ingressctl.plan.repository.charts import Chart
 from ingressctl.plan.repository.tree import Tree

@@ -13,9 +13,9 @@ import re
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
+from ingressctl.api.formats.mappings import get_list, get_mapping, get_text
 from ingressctl.api.refs import Raw, group_of
 from ingressctl.plan.manifests import folder_filter, partial_config, values
-from ingressctl.plan.manifests.values import get_list, get_mapping, get_text
 from ingressctl.plan.repository import patches
 from ingressctl.plan.repository.patches import Patch
 

@@ -6,9 +6,9 @@ import os.path
 from collections.abc import Iterator, Mapping
 from typing import Any, NamedTuple
 
+from ingressctl.api.formats.mappings import get_list, get_mapping, get_text
 from ingressctl.api.refs import Raw, group_of
 from ingressctl.plan.manifests import values
-from ingressctl.plan.manifests.values import get_list, get_mapping, get_text
 
 _CUSTOM_KINDS = frozenset(
     (

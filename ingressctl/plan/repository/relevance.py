@@ -14,10 +14,10 @@ from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, field
 from functools import lru_cache
 
+from ingressctl.api.formats.mappings import get_list, get_text
 from ingressctl.api.refs import Raw, kind_of, ref_of
 from ingressctl.core.kinds import SERVICE
 from ingressctl.plan.manifests import folder_filter, values
-from ingressctl.plan.manifests.values import get_list, get_text
 from ingressctl.plan.repository import deployers, patches
 from ingressctl.plan.repository.charts import Chart
 from ingressctl.plan.repository.kustomization import Build

@@ -12,9 +12,9 @@ from collections import defaultdict
 from collections.abc import Iterable
 from dataclasses import dataclass, field
 
+from ingressctl.api.formats.mappings import get_mapping, get_text
 from ingressctl.api.refs import Raw, ref_of
 from ingressctl.core.kinds import ARGO_APPLICATION_SET
-from ingressctl.plan.manifests.values import get_mapping, get_text
 from ingressctl.plan.repository import deployers, path_patterns
 from ingressctl.plan.repository.deployers import Deployer
 from ingressctl.plan.repository.tree import Tree

@@ -8,12 +8,12 @@ import re
 from collections.abc import Callable, Collection, Iterator, Mapping
 from typing import Any, Literal, NamedTuple
 
+from ingressctl.api.formats.mappings import get_mapping, get_text
 from ingressctl.api.records import Record
 from ingressctl.api.refs import Raw, ref_of
 from ingressctl.core.results.outcome import Origin
 from ingressctl.plan.manifests import folder_filter, kserve_chart, values
 from ingressctl.plan.manifests.loader import Document
-from ingressctl.plan.manifests.values import get_mapping, get_text
 from ingressctl.plan.repository import charts, patches, relevance
 from ingressctl.plan.repository.charts import Chart
 from ingressctl.plan.repository.deployers import Deployer

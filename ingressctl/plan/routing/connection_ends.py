@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 
+from ingressctl.api.formats.mappings import get_list, get_mapping
 from ingressctl.api.knative import ports
 from ingressctl.api.kserve import route_labels
 from ingressctl.api.records import Record
@@ -14,7 +15,6 @@ from ingressctl.core.second_hop.envoy_hop import ENVOY
 from ingressctl.core.snapshot import Reader
 from ingressctl.plan.checks import knative_services
 from ingressctl.plan.installation import controllers
-from ingressctl.plan.manifests.values import get_list, get_mapping
 from ingressctl.plan.routing import cluster_dns, pod_templates
 from ingressctl.plan.routing.gateway_topology import MESH, GatewayTopology
 from ingressctl.plan.routing.network_policies import Pods, Port

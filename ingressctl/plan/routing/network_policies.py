@@ -11,12 +11,12 @@ from typing import Any
 
 import msgspec
 
+from ingressctl.api.formats.mappings import get_list, get_mapping
 from ingressctl.api.formats.selectors import LabelSelector
 from ingressctl.api.records import Record
 from ingressctl.api.refs import Raw, Ref, labels_of, ref_of
 from ingressctl.core.kinds import NETWORK_POLICY
 from ingressctl.core.snapshot import Reader
-from ingressctl.plan.manifests.values import get_list, get_mapping
 from ingressctl.plan.routing import pod_templates
 
 _NAME_LABEL = "kubernetes.io/metadata.name"

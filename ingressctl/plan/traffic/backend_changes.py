@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 
+from ingressctl.api.formats.mappings import get_list, get_mapping
 from ingressctl.api.inference_pools import Pool
 from ingressctl.api.refs import Raw, Ref, controller_of, is_alias, labels_of, ref_of
 from ingressctl.core.kinds import KNATIVE_SERVICE, NAMESPACE, NETWORK_POLICY, SERVICE
@@ -15,7 +16,6 @@ from ingressctl.core.model import Service, Target, WeightedBackend
 from ingressctl.core.snapshot import Reader
 from ingressctl.plan.checks import knative_services
 from ingressctl.plan.explain import pool_members
-from ingressctl.plan.manifests.values import get_list, get_mapping
 from ingressctl.plan.routing import connection_ends, pod_templates
 
 

@@ -6,10 +6,10 @@ from collections.abc import Container, Iterator
 from contextlib import suppress
 from urllib.parse import urlsplit
 
+from ingressctl.api.formats.mappings import get_text
 from ingressctl.api.refs import Ref, controller_of, ref_of
 from ingressctl.core.model import Service, WeightedBackend
 from ingressctl.core.table import Request
-from ingressctl.plan.manifests.values import get_text
 from ingressctl.plan.routing import cluster_dns
 from ingressctl.plan.routing.gateway_topology import MESH
 from ingressctl.plan.simulate.engine import Simulation

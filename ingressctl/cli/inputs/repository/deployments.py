@@ -9,6 +9,7 @@ from dataclasses import dataclass, field, replace
 from functools import cached_property
 from pathlib import Path
 
+from ingressctl.api.formats.mappings import get_list, get_mapping, get_text
 from ingressctl.api.refs import Ref, kind_of, ref_of
 from ingressctl.cli.exit_status import CommandError
 from ingressctl.cli.inputs.loaded_manifests import LoadedManifests
@@ -24,7 +25,7 @@ from ingressctl.core.kinds import (
 from ingressctl.core.results.outcome import Finding, Origin
 from ingressctl.plan.manifests import folder_filter, kserve_chart
 from ingressctl.plan.manifests.loader import Diagnostic, Document
-from ingressctl.plan.manifests.values import get_list, get_mapping, get_text, iter_objects
+from ingressctl.plan.manifests.values import iter_objects
 from ingressctl.plan.manifests.variables import Substitution
 from ingressctl.plan.repository import (
     application_sets,

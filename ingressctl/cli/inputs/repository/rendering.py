@@ -9,6 +9,7 @@ from contextlib import suppress
 from dataclasses import dataclass, field, replace
 from functools import lru_cache, partial
 
+from ingressctl.api.formats.mappings import get_mapping, get_text
 from ingressctl.api.refs import Raw, annotations_of, ref_of
 from ingressctl.cli.exit_status import CommandError, Problem
 from ingressctl.cli.inputs.loaded_manifests import LoadedManifests, RenderedChart
@@ -266,8 +267,8 @@ def _map_lines(data: bytes) -> dict[tuple[str, str], int]:
         with suppress(yaml_parser.YamlError):
             for item in yaml_parser.load(chunk):
                 key = (
-                    values.get_text(item.value, "kind"),
-                    values.get_text(item.value, "metadata", "name"),
+                    get_text(item.value, "kind"),
+                    get_text(item.value, "metadata", "name"),
                 )
                 lines[key] = offset + item.line
     return lines
@@ -316,8 +317,8 @@ def _prepare(unit: Unit, namespace: str, obj: Raw) -> Raw:
             is_known = deployers.UNRESOLVED not in unit.default_namespace
             metadata |= {"namespace": unit.default_namespace} if is_known else {}
         for key in ("labels", "annotations") if unit.deployer else ():
-            if common := values.get_mapping(unit.deployer and unit.deployer.metadata, key):
-                metadata[key] = {**values.get_mapping(metadata, key), **common}
+            if common := get_mapping(unit.deployer and unit.deployer.metadata, key):
+                metadata[key] = {**get_mapping(metadata, key), **common}
         obj = {**obj, "metadata": metadata}
     if unit.substitution and deployers.is_substituted(obj):
         obj = unit.substitution.apply(obj)

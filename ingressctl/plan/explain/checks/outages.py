@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 
+from ingressctl.api.formats.mappings import get_list, get_mapping
 from ingressctl.api.kserve import inferenceservices
 from ingressctl.api.records import Record
 from ingressctl.api.refs import Ref
@@ -15,7 +16,6 @@ from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader
 from ingressctl.plan.checks import knative_services
 from ingressctl.plan.explain.walker import Edge, Step
-from ingressctl.plan.manifests.values import get_list, get_mapping
 from ingressctl.plan.routing import activator_path, connection_ends, network_policies
 from ingressctl.plan.routing.connection_ends import Client
 from ingressctl.plan.routing.gateway_topology import GatewayTopology

@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Callable, Iterator, Sequence
 
+from ingressctl.api.formats.mappings import get_mapping, get_text
 from ingressctl.api.kserve import inferenceservices
 from ingressctl.api.refs import Raw, Ref, kind_of, ref_of
 from ingressctl.core.finding_codes import codes
@@ -15,7 +16,6 @@ from ingressctl.core.table import Hop, Request
 from ingressctl.core.values import replace
 from ingressctl.plan.explain.model import Leaf, iter_leaves
 from ingressctl.plan.explain.tracer import Tracer
-from ingressctl.plan.manifests.values import get_mapping, get_text
 from ingressctl.plan.traffic.checks.traced_urls import TracedUrl
 from ingressctl.sources import registry
 

@@ -42,7 +42,7 @@ def _find_prefix(obj: Raw, reader: Reader) -> str:
         if is_path_prefix(prefix):
             return prefix.removesuffix("/")
     predictor = get_mapping(obj.get("spec"), "predictor")
-    model_format = get_mapping(get_mapping(predictor, "model"), "modelFormat")
+    model_format = get_mapping(predictor, "model", "modelFormat")
     is_hugging_face = model_format.get("name") == "huggingface" or "huggingface" in predictor
     return _HUGGING_FACE_PREFIX if is_hugging_face else ""
 

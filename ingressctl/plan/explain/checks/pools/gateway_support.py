@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from ingressctl.api.formats.mappings import get_list, get_mapping
 from ingressctl.api.gateway_features import ENVOY_GATEWAY
 from ingressctl.api.refs import Raw, ref_of
 from ingressctl.core.finding_codes import codes
@@ -16,7 +17,6 @@ from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader
 from ingressctl.plan.explain.checks.pools import uses
 from ingressctl.plan.explain.checks.pools.uses import PoolUse
-from ingressctl.plan.manifests.values import get_list, get_mapping
 from ingressctl.providers.gateway_api import implementations
 
 _AI_GATEWAY_GROUP = "aigateway.envoyproxy.io"

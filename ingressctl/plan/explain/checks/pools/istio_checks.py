@@ -10,6 +10,7 @@ import re
 from collections import defaultdict
 from collections.abc import Container, Iterator
 
+from ingressctl.api.formats.mappings import get_list, get_mapping
 from ingressctl.api.inference_pools import Pool
 from ingressctl.api.refs import Raw, Ref, controller_of, labels_of, ref_of
 from ingressctl.core.finding_codes import codes
@@ -21,7 +22,6 @@ from ingressctl.core.source.checks import get_age_key, get_spec
 from ingressctl.core.table import patterns
 from ingressctl.plan.explain import pool_members
 from ingressctl.plan.explain.checks.pools import uses
-from ingressctl.plan.manifests.values import get_list, get_mapping
 from ingressctl.plan.routing import pod_templates
 from ingressctl.providers.gateway_api import route_rules
 from ingressctl.providers.istio import gateways

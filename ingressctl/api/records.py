@@ -1,4 +1,4 @@
-"""The base class for immutable records, in place of frozen dataclasses.
+"""The base class for immutable records, and `replace`, which copies any immutable object.
 
 Before Python 3.13, defining a frozen dataclass compiles six methods, which for all of our records
 would take a quarter of a command's run time. A msgspec Struct gets the same methods from C.
@@ -11,6 +11,26 @@ from functools import cache
 from typing import TYPE_CHECKING, Any, dataclass_transform
 
 import msgspec
+
+from ingressctl._deprecated import get_current_member
+
+__all__ = ["Record", "replace"]
+
+if TYPE_CHECKING:
+    # Type checkers verify the field names only for the standard library's function.
+    from dataclasses import replace
+else:
+
+    def replace(value, /, **changes):
+        """Return a copy of a record, value or dataclass with the given fields changed."""
+        if not isinstance(value, msgspec.Struct):
+            return dataclasses.replace(value, **changes)
+        try:
+            return msgspec.structs.replace(value, **changes)
+        except TypeError:
+            # The caller may have used the name that a field had in an earlier release.
+            current = {get_current_member(type(value), name): new for name, new in changes.items()}
+            return msgspec.structs.replace(value, **current)
 
 
 class _DataclassFields:

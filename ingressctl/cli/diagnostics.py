@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 from contextlib import contextmanager
-from dataclasses import replace
 
 import typer
 
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Ref
 from ingressctl.cli import exit_status, options
 from ingressctl.cli.exit_status import CommandError, Problem

@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 from typing import Annotated, ClassVar
 
 import typer
 
 from ingressctl.api.formats import image_references
+from ingressctl.api.records import replace
 from ingressctl.cli import xds_options
 from ingressctl.cli.exit_status import CommandError
 from ingressctl.cli.ingress_classes import FLAG as CLASS_FLAG

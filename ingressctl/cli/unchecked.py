@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import os.path
 from collections.abc import Iterable, Iterator, Sequence
-from dataclasses import replace
 from functools import partial
 
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, controller_of, controller_ref, kind_of, ref_of, uid_of
 from ingressctl.cli import diagnostics, options
 from ingressctl.cli.inputs.command_context import CommandContext

@@ -4,13 +4,14 @@ from __future__ import annotations
 
 import ipaddress
 import re
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, field
 from itertools import combinations
 from typing import TYPE_CHECKING, Annotated, ClassVar
 
 import typer
 
 from ingressctl.api import dns
+from ingressctl.api.records import replace
 from ingressctl.cli.exit_status import CommandError
 from ingressctl.core.settings import Settings
 from ingressctl.providers.envoy.knative import config as kourier_config

@@ -8,11 +8,11 @@ from __future__ import annotations
 
 import bisect
 from collections.abc import Callable, Container, Iterable, Iterator, Mapping, Sequence
-from dataclasses import replace
 from functools import lru_cache
 from typing import TYPE_CHECKING, Any, NamedTuple, TypeVar
 
 from ingressctl.api.formats.budget import Budget
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Kind as Kind  # noqa: PLC0414 - re-exported for users of Snapshot
 from ingressctl.api.refs import Owner, Raw, Ref, controller_of, labels_of, ref_of
 from ingressctl.core.results.probes import ProbeLog

@@ -9,13 +9,11 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable, Iterator, Sequence
-from dataclasses import replace
 from typing import Literal
 
 from ingressctl.api.model_host import MODEL_HEADER
-from ingressctl.api.records import Record
+from ingressctl.api.records import Record, replace
 from ingressctl.api.refs import Ref
-from ingressctl.core import values
 from ingressctl.core.model import HeaderMatch
 from ingressctl.core.table import Request, TableMatch
 from ingressctl.plan.describe import route_rows
@@ -140,7 +138,7 @@ def _iter_silent_rules(
             match for text, match in (old | new).items() if (text in old) != (text in new)
         )
         for probe in probes.list_probes(differing) if differing else ():
-            request = values.replace(
+            request = replace(
                 change.request, method=probe.method, path=probe.path, headers=probe.headers
             )
             before = _resolve(traffic.before, request, change.before)
@@ -148,14 +146,14 @@ def _iter_silent_rules(
             if not (before and after) or before.backends != after.backends:
                 continue
             if (after.match in old) != (before.match in new):
-                yield values.replace(
+                yield replace(
                     change, kind="backend", detail="", request=request, before=before, after=after
                 )
 
 
 def _resolve(state: RoutingState, request: Request, like: Destination) -> Destination | None:
     port = request.port if state.is_public(like.gateway) else 0
-    return state.resolve(values.replace(request, entry=like.gateway, port=port))
+    return state.resolve(replace(request, entry=like.gateway, port=port))
 
 
 def _list_matches(state: RoutingState, host: str) -> dict[str, TableMatch]:

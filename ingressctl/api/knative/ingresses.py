@@ -12,6 +12,7 @@ from typing import Any, Literal
 import msgspec
 
 from ingressctl.api import kinds
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Kind, Owner, Raw, Ref, annotations_of, labels_of, owner_of
 
 KIND: Kind = kinds.KNATIVE_INGRESS
@@ -179,7 +180,7 @@ class KIngress(msgspec.Struct, frozen=True, gc=False):
         A probe path reports `version`, by default the hash, to the backend, which echoes it.
         """
         rules = tuple(_add_probe_paths(rule, version or self.hash) for rule in self.rules)
-        return msgspec.structs.replace(self, rules=rules)
+        return replace(self, rules=rules)
 
 
 def get_class(obj: Raw) -> str:
@@ -269,7 +270,7 @@ def _parse_spec(obj: Raw) -> Spec:
     except msgspec.ValidationError as error:
         problem, _, path = str(error).partition(" - at `$")
         raise IngressTypeError(f"spec{path.rstrip('`')}", problem.replace("`", "")) from None
-    return msgspec.structs.replace(spec, rules=tuple(map(_default_percents, spec.rules)))
+    return replace(spec, rules=tuple(map(_default_percents, spec.rules)))
 
 
 def _convert(spec: Any) -> Spec:
@@ -295,7 +296,6 @@ def _default_percents(rule: Rule) -> Rule:
     """Send all traffic to a path's only backend if it has no percentage."""
     if not any(map(_lacks_percent, rule.paths)):
         return rule
-    replace = msgspec.structs.replace
     paths = tuple(
         replace(path, splits=(replace(path.splits[0], percent=100),))
         if _lacks_percent(path)
@@ -311,11 +311,11 @@ def _lacks_percent(path: Path) -> bool:
 
 def _add_probe_paths(rule: Rule, version: str) -> Rule:
     probes = tuple(
-        msgspec.structs.replace(
+        replace(
             path,
             headers={**path.headers, HASH_HEADER: HeaderMatch(HASH_OVERRIDE)},
             append_headers={**path.append_headers, HASH_HEADER: version},
         )
         for path in rule.paths
     )
-    return msgspec.structs.replace(rule, http=Http((*probes, *rule.paths)))
+    return replace(rule, http=Http((*probes, *rule.paths)))

@@ -14,6 +14,7 @@ import msgspec
 
 from ingressctl.api.formats import integers
 from ingressctl.api.formats.integers import Int32, Int64
+from ingressctl.api.records import replace
 
 GROUP = "serving.kserve.io"
 KIND = (GROUP, "InferenceGraph")
@@ -147,7 +148,7 @@ def parse_lenient(graph: Mapping[str, Any]) -> Spec | None:
     except msgspec.ValidationError:
         return None
     original = {name: _restore_enums(node, nodes[name]) for name, node in parsed.nodes.items()}
-    return msgspec.structs.replace(parsed, nodes=original)
+    return replace(parsed, nodes=original)
 
 
 def _mask_enums(node: Any) -> Any:
@@ -161,12 +162,11 @@ def _mask_enums(node: Any) -> Any:
 
 def _restore_enums(node: Node, raw: Mapping[str, Any]) -> Node:
     steps = [
-        msgspec.structs.replace(step, dependency=original.get("dependency") or "")
+        replace(step, dependency=original.get("dependency") or "")
         for step, original in zip(node.steps or (), raw.get("steps") or (), strict=True)
     ]
-    return msgspec.structs.replace(
-        node, routerType=raw.get("routerType") or "", steps=steps or None
-    )
+    router_type: Any = raw.get("routerType") or ""
+    return replace(node, routerType=router_type, steps=steps or None)
 
 
 def _drop_field(value: Any, field: str) -> Any:

@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
-from dataclasses import replace
 
 from ingressctl.api.kserve import inferenceservices
 from ingressctl.api.kserve.inferenceservices import InferenceService
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, annotations_of, kind_of, owner_of, ref_of, uid_of
 from ingressctl.cli import diagnostics, options
 from ingressctl.cli.canary import deployers, storage, validation

@@ -2,10 +2,8 @@
 
 from __future__ import annotations
 
-from dataclasses import replace
-
 from ingressctl.api.kserve import inferenceservices
-from ingressctl.api.records import Record
+from ingressctl.api.records import Record, replace
 from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.api.schemas import shapes
 from ingressctl.cli import diagnostics, options, targets

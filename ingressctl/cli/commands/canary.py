@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import shlex
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 from functools import partial
 from pathlib import Path
 from typing import Annotated, Literal
@@ -11,6 +11,7 @@ from typing import Annotated, Literal
 import typer
 
 from ingressctl.api.kserve.inferenceservices import TAG_ANNOTATION
+from ingressctl.api.records import replace
 from ingressctl.cli import diagnostics, name_completion, options
 from ingressctl.cli.canary import changes, status, target
 from ingressctl.cli.canary.metrics import MetricsFlags

@@ -3,11 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from dataclasses import replace
 from typing import Annotated, Any
 
 import typer
 
+from ingressctl.api.records import replace
 from ingressctl.cli import diagnostics, options, unchecked
 from ingressctl.cli.exit_status import CommandError
 from ingressctl.cli.gate import acceptance, gate_findings, project_flags, results

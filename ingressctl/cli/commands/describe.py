@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-from dataclasses import replace
 from typing import Annotated, Any, Literal
 
 import typer
 
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref
 from ingressctl.cli import diagnostics, name_completion, options, targets
 from ingressctl.cli.inputs import cluster_reader, command_context

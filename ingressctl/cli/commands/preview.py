@@ -5,11 +5,11 @@ from __future__ import annotations
 import sys
 from collections.abc import Iterator
 from contextlib import nullcontext
-from dataclasses import replace
 from typing import Annotated, Literal
 
 import typer
 
+from ingressctl.api.records import replace
 from ingressctl.cli import diagnostics, options, unchecked
 from ingressctl.cli.gate import project_flags
 from ingressctl.cli.gate.project_flags import Flags

@@ -3,11 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
-from dataclasses import replace
 from typing import Annotated, Literal
 
 import typer
 
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, controller_ref, ref_of
 from ingressctl.cli import diagnostics, options, suggestions
 from ingressctl.cli.exit_status import CommandError

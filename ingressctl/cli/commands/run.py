@@ -7,10 +7,10 @@ import gc
 import os
 import sys
 from collections.abc import Coroutine
-from dataclasses import replace
 from typing import TYPE_CHECKING, Any
 
 from ingressctl.api import dns
+from ingressctl.api.records import replace
 from ingressctl.cli import (
     controller_selection,
     diagnostics,

@@ -5,7 +5,6 @@ from __future__ import annotations
 import asyncio
 import gc
 import signal
-from dataclasses import replace
 from functools import partial
 from typing import Annotated
 
@@ -13,6 +12,7 @@ import typer
 
 from ingressctl.api import dns
 from ingressctl.api.kserve import configmaps
+from ingressctl.api.records import replace
 from ingressctl.cli import diagnostics, options, up_options
 from ingressctl.cli.exit_status import CommandError, Problem
 from ingressctl.cli.inputs import command_context, manifest_files

@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 from collections.abc import Collection
-from dataclasses import replace
 
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Ref
 from ingressctl.cli.inputs.command_context import CommandContext
 from ingressctl.core.finding_codes import codes

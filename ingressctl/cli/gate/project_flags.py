@@ -8,13 +8,13 @@ from __future__ import annotations
 
 import os.path
 from contextlib import suppress
-from dataclasses import fields, replace
+from dataclasses import fields
 from pathlib import Path, PurePosixPath
 from typing import Any, TypeVar
 
 import typer
 
-from ingressctl.api.records import Record
+from ingressctl.api.records import Record, replace
 from ingressctl.cli import options
 from ingressctl.cli.exit_status import CommandError
 from ingressctl.cli.gate import project_file

@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from dataclasses import replace
 from typing import Literal
 
+from ingressctl.api.records import replace
 from ingressctl.cli import options
 from ingressctl.cli.gate import acceptance
 from ingressctl.cli.gate.project_flags import Flags

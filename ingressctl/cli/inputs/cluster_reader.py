@@ -3,13 +3,12 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
-from dataclasses import replace
 from itertools import repeat
 from typing import TYPE_CHECKING, get_args
 
 from ingressctl.api.formats import durations
 from ingressctl.api.knative import keys
-from ingressctl.api.records import Record
+from ingressctl.api.records import Record, replace
 from ingressctl.api.refs import Raw
 from ingressctl.api.schemas import shapes, statuses
 from ingressctl.cli import options

@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
-from dataclasses import replace
 
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, ref_of
 from ingressctl.core.settings import Settings
 from ingressctl.plan.manifests.loader import Document

@@ -4,10 +4,9 @@ from __future__ import annotations
 
 import os.path
 from collections.abc import Iterator
-from dataclasses import replace
 
 from ingressctl.api import limits
-from ingressctl.api.records import Record
+from ingressctl.api.records import Record, replace
 from ingressctl.api.refs import kind_of, ref_of
 from ingressctl.cli import options, suggestions
 from ingressctl.cli.exit_status import CommandError

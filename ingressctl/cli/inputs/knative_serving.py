@@ -3,11 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
-from dataclasses import replace
 
 from ingressctl.api.knative import ingresses, network_config
 from ingressctl.api.knative.network_config import NetworkConfig
 from ingressctl.api.kserve import route_labels
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, controller_of, kind_of, ref_of
 from ingressctl.api.schemas import shapes
 from ingressctl.cli import options

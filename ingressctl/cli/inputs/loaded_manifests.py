@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Mapping
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, field
 
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.cli.exit_status import Problem
 from ingressctl.core.finding_codes import codes

@@ -3,11 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from dataclasses import replace
 from typing import Annotated
 
 import typer
 
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Ref, controller_of, ref_of
 from ingressctl.cli.inputs.command_context import CommandContext
 from ingressctl.cli.output.console import Printer, pluralize

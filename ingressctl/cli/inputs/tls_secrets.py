@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
-from dataclasses import replace
 
 from ingressctl.api import dns
 from ingressctl.api.formats import certificates
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.cli import options
 from ingressctl.cli.inputs import cluster_reader

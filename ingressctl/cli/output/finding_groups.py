@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
-from dataclasses import replace
 
+from ingressctl.api.records import replace
 from ingressctl.core import findings as table
 from ingressctl.core.finding_codes import codes
 from ingressctl.core.results.outcome import Finding

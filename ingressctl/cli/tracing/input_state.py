@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 import re
-from dataclasses import replace
 
+from ingressctl.api.records import replace
 from ingressctl.cli.inputs.command_context import CommandContext
 from ingressctl.cli.output.console import Printer
 from ingressctl.core.snapshot import Reader

@@ -4,9 +4,8 @@ from __future__ import annotations
 
 import json
 from contextlib import suppress
-from dataclasses import replace
 
-from ingressctl.api.records import Record
+from ingressctl.api.records import Record, replace
 from ingressctl.cli.exit_status import CommandError
 from ingressctl.cli.inputs.command_context import CommandContext
 from ingressctl.core.kinds import HTTP_ROUTE

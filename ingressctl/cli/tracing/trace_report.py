@@ -3,10 +3,9 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from dataclasses import replace
 from typing import Literal
 
-from ingressctl.api.records import Record
+from ingressctl.api.records import Record, replace
 from ingressctl.cli import diagnostics, options
 from ingressctl.cli.inputs.command_context import CommandContext
 from ingressctl.cli.output.console import Printer

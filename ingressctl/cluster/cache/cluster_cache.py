@@ -9,10 +9,10 @@ from __future__ import annotations
 import asyncio
 from collections import Counter
 from collections.abc import Callable, Container, Iterable, Mapping
-from dataclasses import replace
 from typing import Protocol
 
 from ingressctl.api.formats import selectors
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Kind, Raw, Ref, annotations_of, labels_of
 from ingressctl.cluster.cache.informers import Informer, InformerState
 from ingressctl.cluster.workqueue import Priority

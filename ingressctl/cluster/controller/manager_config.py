@@ -3,12 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Mapping
-from dataclasses import replace
 from typing import Protocol, runtime_checkable
 
 import msgspec
 
-from ingressctl.api.records import Record
+from ingressctl.api.records import Record, replace
 from ingressctl.api.refs import Kind, Ref
 from ingressctl.cluster.cache.informers import InformerTiming
 from ingressctl.cluster.controller.leader_election import LeaseTiming

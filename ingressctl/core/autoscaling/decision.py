@@ -6,10 +6,9 @@
 from __future__ import annotations
 
 import math
-from dataclasses import replace
 from typing import NamedTuple
 
-from ingressctl.api.records import Record
+from ingressctl.api.records import Record, replace
 from ingressctl.core.autoscaling.load import Load
 from ingressctl.core.autoscaling.spec import ScalingSpec
 

@@ -7,9 +7,10 @@ tests one with ``reads.is_enabled(Switch.PRUNE_STALE_ROUTES)``. See docs/referen
 from __future__ import annotations
 
 from collections.abc import Callable
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, field
 from difflib import get_close_matches
 
+from ingressctl.api.records import replace
 from ingressctl.api.switches import Switch
 from ingressctl.core.compat.difference_tables import graphs, kingress, routes, serving, workloads
 from ingressctl.core.compat.difference_tables.difference import Difference

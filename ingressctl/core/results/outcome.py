@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
-import dataclasses
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from typing import Any, Literal
 
 from ingressctl.api.kserve.inferenceservices import FieldTypeError
 from ingressctl.api.kserve.rollouts import RolloutState
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Kind, Raw, Ref
 from ingressctl.core.autoscaling.runtime import ScalingRequest
 from ingressctl.core.finding_codes import codes
@@ -57,7 +57,7 @@ class Finding:
 
     def lower_if(self, is_minor: bool) -> Finding:
         """Return the finding, at level info if `is_minor`."""
-        return dataclasses.replace(self, is_minor=is_minor)
+        return replace(self, is_minor=is_minor)
 
 
 class Child(Value, frozen=True):

@@ -2,9 +2,7 @@
 
 from __future__ import annotations
 
-from dataclasses import replace
-
-from ingressctl.api.records import Record
+from ingressctl.api.records import Record, replace
 from ingressctl.core.kinds import Resource
 
 Feature = str

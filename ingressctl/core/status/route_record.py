@@ -108,7 +108,8 @@ def _drop_metadata(route: Route) -> Route:
     A missing access policy is left out, so that every release writes the same record.
     """
     kept = tuple(item for item in route.annotations if item[0] == PROVISIONAL_HOSTS)
-    return replace(route, labels=(), annotations=kept, access=route.access or msgspec.UNSET)
+    access: Any = route.access or msgspec.UNSET
+    return replace(route, labels=(), annotations=kept, access=access)
 
 
 def _belongs_to(route: Route, owner: Owner) -> bool:

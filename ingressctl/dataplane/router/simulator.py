@@ -11,7 +11,7 @@ import contextlib
 import itertools
 import re
 from collections.abc import Callable, Iterator, Mapping
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, field
 from http import HTTPStatus
 from typing import Any, Literal
 
@@ -19,7 +19,7 @@ import msgspec
 import orjson
 
 from ingressctl.api.kserve.inferencegraphs import Spec
-from ingressctl.api.records import Record
+from ingressctl.api.records import Record, replace
 from ingressctl.core.compat.differences import Compat
 from ingressctl.dataplane.http import wire
 from ingressctl.dataplane.http.client import targets

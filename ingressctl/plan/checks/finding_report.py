@@ -7,11 +7,10 @@ unused suppression is itself reported, so that obsolete ones get removed.
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping
-from dataclasses import replace
 from typing import TYPE_CHECKING
 
 from ingressctl.api.annotations import keys
-from ingressctl.api.records import Record
+from ingressctl.api.records import Record, replace
 from ingressctl.api.refs import Ref, annotations_of, ref_of
 from ingressctl.core import findings as table
 from ingressctl.core.finding_codes import codes

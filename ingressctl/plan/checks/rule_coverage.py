@@ -4,11 +4,10 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Iterable, Iterator
-from dataclasses import replace
 
 from ingressctl.api.formats import re2
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Ref
-from ingressctl.core import values
 from ingressctl.core.model import Match, PathMatch
 from ingressctl.core.table import (
     Request,
@@ -40,7 +39,7 @@ def list_applicable(host: VirtualHost) -> Iterator[tuple[TableRule, TableMatch]]
                 continue
             path = None if match.match.path in _EVERY_PATH else match.match.path
             rest = tuple(item for item in headers if item not in decided)
-            yield rule, replace(match, match=values.replace(match.match, path=path, headers=rest))
+            yield rule, replace(match, match=replace(match.match, path=path, headers=rest))
 
 
 def is_unconditional(match: TableMatch) -> bool:

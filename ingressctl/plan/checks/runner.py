@@ -6,8 +6,8 @@ The result is sorted so that the output is deterministic.
 from __future__ import annotations
 
 from collections.abc import Container, Iterable, Iterator, Mapping
-from dataclasses import replace
 
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Ref, ref_of
 from ingressctl.core.finding_codes import codes
 from ingressctl.core.results.outcome import Finding

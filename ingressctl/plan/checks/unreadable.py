@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Iterable
-from dataclasses import replace
 
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Kind, Ref
 from ingressctl.core.finding_codes import codes
 from ingressctl.core.findings import format_message

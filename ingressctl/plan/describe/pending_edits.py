@@ -8,10 +8,10 @@ is pending while a text that the spec sets for the pods, such as a storageUri, i
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
-from dataclasses import replace
 from datetime import datetime
 
 from ingressctl.api.kserve import inferenceservices
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Ref
 from ingressctl.core.kinds import DEPLOYMENT, KNATIVE_SERVICE
 from ingressctl.core.provider import Provider

@@ -7,11 +7,10 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable, Iterable, Iterator
-from dataclasses import replace
 
 from ingressctl.api.knative import ingresses
 from ingressctl.api.model_host import MODEL_HEADER
-from ingressctl.api.records import Record
+from ingressctl.api.records import Record, replace
 from ingressctl.api.refs import Ref, controller_ref
 from ingressctl.core.model import HeaderMatch, Match, Redirect, Service, WeightedBackend
 from ingressctl.core.second_hop.envoy_hop import ENVOY

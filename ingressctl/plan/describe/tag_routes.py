@@ -4,13 +4,12 @@ from __future__ import annotations
 
 import shlex
 from collections.abc import Container, Iterable, Iterator, Mapping
-from dataclasses import replace
 from datetime import datetime
 from itertools import groupby
 from urllib.parse import urlsplit
 
 from ingressctl.api.kserve.inferenceservices import TAG_ANNOTATION
-from ingressctl.api.records import Record
+from ingressctl.api.records import Record, replace
 from ingressctl.api.refs import Raw, Ref, annotations_of, kind_of, owner_of, ref_of
 from ingressctl.core.model import HostGroup, Route, Rule, Service, WeightedBackend
 from ingressctl.core.snapshot import Reader

@@ -8,14 +8,13 @@ a gateway accepted. In Knative mode, they come from each Knative Service's `spec
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping
-from dataclasses import replace
 from typing import Any
 
 from ingressctl.api.knative import ingresses
 from ingressctl.api.kserve.inferenceservices import KIND as INFERENCE_SERVICE
 from ingressctl.api.kserve.inferenceservices import FieldTypeError, InferenceService
 from ingressctl.api.kserve.rollouts import Progress
-from ingressctl.api.records import Record
+from ingressctl.api.records import Record, replace
 from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.core.kinds import DEPLOYMENT, POD
 from ingressctl.core.snapshot import Snapshot

@@ -10,10 +10,9 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator
-from dataclasses import replace
 
 from ingressctl.api.kserve.inferenceservices import KIND as INFERENCE_SERVICE
-from ingressctl.api.records import Record
+from ingressctl.api.records import Record, replace
 from ingressctl.api.refs import Ref, controller_ref, is_terminating, kind_of, ref_of
 from ingressctl.core.access import checks as access_checks
 from ingressctl.core.finding_codes import codes

@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable
-from dataclasses import replace
 
+from ingressctl.api.records import replace
 from ingressctl.core.installed import find_traits
 from ingressctl.core.table import Hop, NoRoute, Request, Table, VirtualHost
 from ingressctl.plan.routing import cluster_dns, gateway_topology

@@ -6,10 +6,9 @@ import re
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from urllib.parse import urlsplit
 
-import msgspec
-
 from ingressctl.api.kserve import configmaps, inferencegraphs, inferenceservices
 from ingressctl.api.kserve.inferencegraphs import KIND, Fallback, Node, Spec, Step
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.core import naming
 from ingressctl.core.kinds import KNATIVE_SERVICE
@@ -153,16 +152,16 @@ def _get_url_or_default(target: Step | Fallback, namespace: str, settings: Setti
 
 def _map_spec(spec: Spec, url: Callable[[Step | Fallback], str]) -> Spec:
     nodes = {name: _map_node(node, url) for name, node in spec.nodes.items()}
-    return msgspec.structs.replace(spec, nodes=nodes)
+    return replace(spec, nodes=nodes)
 
 
 def _map_node(node: Node, url: Callable[[Step | Fallback], str]) -> Node:
     steps = [_map_step(step, url) for step in node.steps or ()]
-    return msgspec.structs.replace(node, steps=steps)
+    return replace(node, steps=steps)
 
 
 def _map_step(step: Step, url: Callable[[Step | Fallback], str]) -> Step:
     fallback = step.fallback
     if fallback is not None:
-        fallback = msgspec.structs.replace(fallback, serviceUrl=url(fallback))
-    return msgspec.structs.replace(step, serviceUrl=url(step), fallback=fallback)
+        fallback = replace(fallback, serviceUrl=url(fallback))
+    return replace(step, serviceUrl=url(step), fallback=fallback)

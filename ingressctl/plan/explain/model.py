@@ -3,9 +3,8 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
-from dataclasses import replace
 
-from ingressctl.api.records import Record
+from ingressctl.api.records import Record, replace
 from ingressctl.core.model import WeightedBackend
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.table import Hop, NoRoute, Request

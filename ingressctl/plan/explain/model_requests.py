@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 import json
-from dataclasses import replace
 
 from ingressctl.api import model_host as api
+from ingressctl.api.records import replace
 from ingressctl.core.model import Match
 from ingressctl.core.table import NoRoute, Request, Table, TableMatch, mismatch
 from ingressctl.plan.explain.model import Attempt, Explanation

@@ -9,12 +9,11 @@ simulation first.
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
-from dataclasses import replace
 from datetime import UTC, datetime
 
 from ingressctl.api.inference_pools import Pool
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Ref
-from ingressctl.core import values
 from ingressctl.core.finding_codes import codes
 from ingressctl.core.model import Access, Service, WeightedBackend
 from ingressctl.core.provider import Provider
@@ -162,7 +161,7 @@ class _Trace:
 
     def _describe_edge(self, step: Step, edge: Edge, hop: Hop) -> Branch:
         sent, source, reader = edge.sent, hop.rule.source, self._reader
-        split = values.replace(edge.split, role=backend_roles.find(edge, reader))
+        split = replace(edge.split, role=backend_roles.find(edge, reader))
         branch = Branch(split, edge.share, backend_name(split, reader), sent.host, sent.headers)
         if edge.location:
             return replace(branch, status=hop.rule.status, reason=f"Location: {edge.location}")

@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from dataclasses import replace
 
 from ingressctl.api.formats import re2
 from ingressctl.api.formats.mappings import get_text
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, owner_of, ref_of
 from ingressctl.core.installed import find_traits
 from ingressctl.core.kinds import GATEWAY, KNATIVE_ROUTE, LLM_INFERENCE_SERVICE

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 import re
 from collections.abc import Container, Iterable, Iterator, Sequence
-from dataclasses import replace
 from typing import get_args
 
 from ingressctl.api.formats.mappings import get_list, get_mapping
+from ingressctl.api.records import replace
 from ingressctl.api.refs import MAPPINGS, Raw, annotations_of, kind_of, labels_of, ref_of
 from ingressctl.core.kinds import DEPLOYMENT
 from ingressctl.core.settings import Part, Settings

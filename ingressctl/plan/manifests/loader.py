@@ -9,7 +9,7 @@ from __future__ import annotations
 import re
 import zlib
 from collections.abc import Callable, Iterator, Mapping
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, field
 from functools import lru_cache
 from typing import Any, NamedTuple
 
@@ -17,7 +17,7 @@ import orjson
 
 from ingressctl.api import dns, limits
 from ingressctl.api.formats import integers, spelling
-from ingressctl.api.records import Record
+from ingressctl.api.records import Record, replace
 from ingressctl.api.refs import Raw, ref_of
 from ingressctl.api.schemas import shapes
 from ingressctl.core.results.outcome import Origin

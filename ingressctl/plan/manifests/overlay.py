@@ -9,12 +9,11 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from dataclasses import replace
 from datetime import datetime
 
 from ingressctl.api.knative import config_mistakes
 from ingressctl.api.kserve import configmaps
-from ingressctl.api.records import Record
+from ingressctl.api.records import Record, replace
 from ingressctl.api.refs import Raw, Ref, owner_of, ref_of
 from ingressctl.api.schemas import statuses
 from ingressctl.core.finding_codes import codes

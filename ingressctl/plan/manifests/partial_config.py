@@ -8,11 +8,11 @@ from __future__ import annotations
 
 import json
 from collections.abc import Mapping, Sequence
-from dataclasses import replace
 from typing import Any
 
 from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.kserve import configmaps
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, annotations_of, kind_of, ref_of, uid_of
 from ingressctl.core.kinds import CONFIG_MAP
 from ingressctl.core.snapshot import Snapshot

@@ -10,10 +10,9 @@ runs.
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping
-from dataclasses import replace
 from typing import Any
 
-from ingressctl.api.records import Record
+from ingressctl.api.records import Record, replace
 from ingressctl.api.refs import Ref
 from ingressctl.core.compat.differences import TABLE, Compat
 from ingressctl.core.snapshot import Snapshot

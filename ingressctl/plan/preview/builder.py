@@ -8,12 +8,11 @@ services read a ConfigMap, are nested in that section. Only the parts that ingre
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Mapping
-from dataclasses import replace
 from datetime import datetime
 from functools import partial
 from typing import Literal
 
-from ingressctl.api.records import Record
+from ingressctl.api.records import Record, replace
 from ingressctl.api.refs import Raw, Ref, controller_of, controller_ref, kind_of, ref_of, uid_of
 from ingressctl.core.compat.differences import Compat
 from ingressctl.core.drift import managed_fields

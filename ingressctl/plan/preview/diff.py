@@ -9,10 +9,9 @@ from __future__ import annotations
 import difflib
 import json
 from collections.abc import Iterator, Mapping, Sequence
-from dataclasses import replace
 from typing import Any, Literal
 
-from ingressctl.api.records import Record
+from ingressctl.api.records import Record, replace
 from ingressctl.api.refs import Raw, Ref, controller_ref, kind_of, uid_of
 from ingressctl.core.drift import server_defaults
 from ingressctl.plan.manifests import yaml_writer

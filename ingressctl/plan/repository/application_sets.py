@@ -10,12 +10,13 @@ import json
 import os.path
 import re
 from collections.abc import Callable, Iterable, Iterator
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 from fnmatch import fnmatchcase
 from itertools import islice
 from typing import Any, NamedTuple
 
 from ingressctl.api.formats.mappings import get_list, get_mapping, get_text
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw
 from ingressctl.plan.manifests import values
 from ingressctl.plan.repository import deployers, path_patterns

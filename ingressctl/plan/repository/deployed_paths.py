@@ -4,12 +4,11 @@ from __future__ import annotations
 
 import os.path
 from collections.abc import Iterator, Mapping, Sequence
-from dataclasses import replace
 from pathlib import PurePath
 from typing import Any
 
 from ingressctl.api.formats.mappings import get_list, get_mapping, get_text
-from ingressctl.api.records import Record
+from ingressctl.api.records import Record, replace
 from ingressctl.plan.manifests import folder_filter, values, yaml_parser
 from ingressctl.plan.repository import charts, deployers, kustomization, layout, path_patterns
 from ingressctl.plan.repository.deployers import Deployer

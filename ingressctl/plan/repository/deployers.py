@@ -7,14 +7,13 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable, Iterator, Mapping
-from dataclasses import replace
 from functools import lru_cache
 from typing import Any
 
 import msgspec
 
 from ingressctl.api.formats.mappings import get_list, get_mapping, get_text
-from ingressctl.api.records import Record
+from ingressctl.api.records import Record, replace
 from ingressctl.api.refs import Raw, ref_of
 from ingressctl.core.kinds import ARGO_APPLICATION, FLUX_HELM_RELEASE, FLUX_KUSTOMIZATION
 from ingressctl.plan.manifests import kserve_chart, values

@@ -6,10 +6,9 @@ Services from input manifests are reconciled. Objects already in the cluster are
 from __future__ import annotations
 
 from collections.abc import Mapping
-from dataclasses import replace
 from datetime import datetime
 
-from ingressctl.api.records import Record
+from ingressctl.api.records import Record, replace
 from ingressctl.api.refs import Ref
 from ingressctl.core.provider import Provider
 from ingressctl.core.results.outcome import Finding, ReconcileFailure

@@ -8,11 +8,11 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable, Iterator, Mapping
-from dataclasses import replace
 
 from ingressctl.api.formats import urls
 from ingressctl.api.kserve import configmaps, inferencegraphs, inferenceservices
 from ingressctl.api.model_host import lists_models
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, controller_of, controller_ref, group_of, kind_of, ref_of
 from ingressctl.core.kinds import KNATIVE_INGRESS, KNATIVE_SERVICE
 from ingressctl.core.provider import list_route_kinds

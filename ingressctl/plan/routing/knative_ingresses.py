@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Container, Iterator, Mapping
-from dataclasses import replace
 from datetime import UTC, datetime
 
 from ingressctl.api.knative import ingresses, names
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, annotations_of, is_alias, owner_of, ref_of
 from ingressctl.core.kinds import KNATIVE_INGRESS
 from ingressctl.core.kingress import adapter as adapters

@@ -7,14 +7,13 @@ where the Knative Service's traffic split selects a revision.
 from __future__ import annotations
 
 from collections.abc import Container, Iterator, Mapping
-from dataclasses import replace
 from datetime import UTC, datetime
 
 from ingressctl.api.kserve import configmaps, inferencegraphs, inferenceservices
 from ingressctl.api.model_host import lists_models
-from ingressctl.api.records import Record
+from ingressctl.api.records import Record, replace
 from ingressctl.api.refs import Ref, ref_of
-from ingressctl.core import naming, values
+from ingressctl.core import naming
 from ingressctl.core.finding_codes import codes
 from ingressctl.core.kinds import KNATIVE_INGRESS, KNATIVE_SERVICE, LLM_INFERENCE_SERVICE
 from ingressctl.core.model import Route
@@ -259,4 +258,4 @@ def _emit_knative_routes(
         if route is not None:
             served = decision.restrict_routes(obj, (route,), provider.name, claiming)
             output = provider.emit(served.proxied, reads=reader)
-            yield ref_of(obj), values.replace(output, findings=served.findings)
+            yield ref_of(obj), replace(output, findings=served.findings)

@@ -7,11 +7,11 @@ edit of the model creates the next revision and canaryTrafficPercent can split b
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
-from dataclasses import replace
 from datetime import datetime
 
 from ingressctl.api.knative import names
 from ingressctl.api.kserve import inferenceservices
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, controller_ref, ref_of
 from ingressctl.core.kinds import KNATIVE_CONFIGURATION, KNATIVE_REVISION, KNATIVE_SERVICE
 from ingressctl.core.provider import Provider

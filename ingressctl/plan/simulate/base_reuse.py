@@ -9,10 +9,10 @@ and again afterward, because those may write something that a kept owner has rea
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
-from dataclasses import replace
 from datetime import datetime
 from functools import cache
 
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, controller_ref, owner_of, ref_of
 from ingressctl.core.provider import Provider
 from ingressctl.core.settings import Settings

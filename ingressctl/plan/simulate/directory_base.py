@@ -8,9 +8,9 @@ would generate them. Objects exported from a cluster (with a UID or status) are 
 from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Iterator, Mapping
-from dataclasses import replace
 from datetime import datetime
 
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Kind, Raw, Ref, controller_ref, owner_of, ref_of
 from ingressctl.core.finding_codes import codes
 from ingressctl.core.kinds import KNATIVE_SERVICE

@@ -7,9 +7,9 @@ snapshot is kept.
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping
-from dataclasses import replace
 from typing import NamedTuple
 
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, annotations_of, labels_of, uid_of
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.settings import Settings

@@ -7,7 +7,6 @@ controller calls `reconcile_one` for one object at a time.
 
 from __future__ import annotations
 
-import dataclasses
 from collections.abc import Container, Hashable, Iterable, Iterator, Mapping
 from dataclasses import dataclass
 from datetime import datetime
@@ -236,7 +235,7 @@ def _assume_new_specs_ready(
     fresh = [ref_of(obj) for obj in written if serving_storage.has_new_spec(obj, before)]
     rerouted = (ref for ref in changes.owners if ref.group_kind == ingresses.KIND)
     fresh += (ref for ref in rerouted if ingresses.is_ready(before.get(ref) or {}))
-    return dataclasses.replace(settings, fresh=settings.fresh.union(fresh)) if fresh else settings
+    return replace(settings, fresh=settings.fresh.union(fresh)) if fresh else settings
 
 
 def run_one_pass(

@@ -9,12 +9,11 @@ not touch keeps its observed status, even if it is failing.
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
-from dataclasses import replace
 from datetime import datetime
 
 from ingressctl.api.knative.admission import defaulting
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, controller_ref, labels_of, ref_of
-from ingressctl.core import values
 from ingressctl.core.drift import workloads
 from ingressctl.core.kinds import DEPLOYMENT, KNATIVE_SERVICE
 from ingressctl.core.provider import Provider
@@ -66,7 +65,7 @@ def run(
         )
         for step in later.steps:
             shared = steps[step.ref].written_shared if step.ref in steps else frozenset()
-            steps[step.ref] = values.replace(step, written_shared=step.written_shared | shared)
+            steps[step.ref] = replace(step, written_shared=step.written_shared | shared)
         kept = tuple(step for ref, step in steps.items() if later.snapshot.get(ref))
         result = replace(result, snapshot=later.snapshot, steps=kept)
     return replace(result, started=frozenset(cluster.started))

@@ -6,10 +6,9 @@ or separates from its pods or its port, is known to be broken.
 
 from __future__ import annotations
 
-from dataclasses import replace
-
 from ingressctl.api.formats.mappings import get_list, get_mapping
 from ingressctl.api.inference_pools import Pool
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, controller_of, is_alias, labels_of, ref_of
 from ingressctl.core.kinds import KNATIVE_SERVICE, NAMESPACE, NETWORK_POLICY, SERVICE
 from ingressctl.core.model import Service, Target, WeightedBackend

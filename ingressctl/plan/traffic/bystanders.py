@@ -7,10 +7,10 @@ another service matters only if it shares a host, or if a user-written route may
 from __future__ import annotations
 
 from collections.abc import Collection, Iterator
-from dataclasses import replace
 from itertools import islice
 
 from ingressctl.api.kserve import inferenceservices
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Ref, ref_of
 from ingressctl.core.provider import list_route_kinds
 from ingressctl.core.snapshot import Reader

@@ -8,12 +8,11 @@ from __future__ import annotations
 
 import math
 from collections.abc import Iterator
-from dataclasses import replace
 from typing import Literal
 
 from ingressctl.api.kserve import inferencegraphs, inferenceservices
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Ref, controller_ref, is_alias
-from ingressctl.core import values
 from ingressctl.core.access import policy
 from ingressctl.core.kinds import (
     GATEWAY,
@@ -61,7 +60,7 @@ def _iter_moved_from_guards(changes: list[TrafficChange]) -> Iterator[TrafficCha
         new = change.after if change.kind == "new" and change.is_public else None
         if new and change.owner in guards and not (new.rule.status or _is_closed(new)):
             detail = f"not behind {guards[change.owner]}"
-            yield values.replace(change, kind="unprotected", detail=detail)
+            yield replace(change, kind="unprotected", detail=detail)
 
 
 def _is_closed(destination: Destination) -> bool:
@@ -173,7 +172,7 @@ class _Comparison:
             is_partial = (
                 change.kind == "lost" and change.before and change.before.match in still_served
             )
-            yield values.replace(change, detail="some requests only") if is_partial else change
+            yield replace(change, detail="some requests only") if is_partial else change
 
     def _is_newly_defined(self, gateway: str) -> bool:
         namespace, _, name = gateway.rpartition("/")

@@ -3,13 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Container, Iterable, Mapping
-from dataclasses import replace
 from datetime import datetime
 from typing import get_args
 
-from ingressctl.api.records import Record
+from ingressctl.api.records import Record, replace
 from ingressctl.api.refs import Ref, ref_of
-from ingressctl.core import values
 from ingressctl.core.kinds import SERVICE
 from ingressctl.core.provider import Provider
 from ingressctl.core.results.outcome import Finding
@@ -107,7 +105,7 @@ def _add_waits(change: TrafficChange, started: Mapping[tuple[str, str], Ref]) ->
         if service.group_kind == SERVICE
         for name in (service.name, service.name.rpartition("-")[0])
     )
-    return values.replace(
+    return replace(
         change, waits_for=tuple(sorted({started[key] for key in keys if key in started}))
     )
 

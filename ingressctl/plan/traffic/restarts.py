@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from dataclasses import replace
 from datetime import datetime
 
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, controller_ref, ref_of, uid_of
 from ingressctl.core.drift import workloads
 from ingressctl.core.kinds import DEPLOYMENT, KNATIVE_SERVICE

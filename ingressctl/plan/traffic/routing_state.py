@@ -5,10 +5,11 @@ from __future__ import annotations
 import math
 from collections.abc import Container, Iterable, Iterator
 from contextlib import suppress
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, field
 from functools import cache, lru_cache, partial
 
 from ingressctl.api.formats import durations, re2
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Ref, controller_ref
 from ingressctl.core import table as evaluator
 from ingressctl.core.kinds import AUTHORIZATION_POLICY

@@ -7,9 +7,9 @@ a proxy. These are derived from the base's own specs, or they would all appear t
 from __future__ import annotations
 
 from collections.abc import Callable, Container, Iterator
-from dataclasses import replace
 from datetime import datetime
 
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, annotations_of, controller_ref, labels_of, ref_of
 from ingressctl.core.kinds import KNATIVE_INGRESS, KNATIVE_SERVICE
 from ingressctl.core.snapshot import Reader, Snapshot

@@ -8,8 +8,9 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable, Iterator, Sequence
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, field
 
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.core.finding_codes import codes
 from ingressctl.core.kinds import HTTP_PROXY

@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
-from dataclasses import replace
 
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref
-from ingressctl.core import naming, presence, values
+from ingressctl.core import naming, presence
 from ingressctl.core.kinds import KNATIVE_SERVICE, SERVICE
 from ingressctl.core.model import (
     Filter,
@@ -156,7 +156,7 @@ def expand_prefix_rewrites(rule: TableRule, others: Sequence[TableRule]) -> Iter
     assert rewrite is not None
     bare = rewrite.value.rstrip("/")
     for form, value in zip(forms, (bare or "/", f"{bare}/"), strict=True):
-        match = replace(rule.matches[0], match=values.replace(rule.matches[0].match, path=form))
+        match = replace(rule.matches[0], match=replace(rule.matches[0].match, path=form))
         filters = (
             RewritePath("prefix", value) if item is rewrite else item for item in rule.filters
         )

@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 from contextlib import suppress
-from dataclasses import replace
 
 from ingressctl.api.kserve import configmaps
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Ref
 from ingressctl.core.kinds import CONFIG_MAP, SECRET
 from ingressctl.core.kingress.adapter import read_config

@@ -9,9 +9,9 @@ including the catch-all /.
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, field
 
-from ingressctl.api.records import Record
+from ingressctl.api.records import Record, replace
 from ingressctl.api.refs import Raw, Ref, kind_of, ref_of
 from ingressctl.core.kinds import GRPC_ROUTE
 from ingressctl.core.model import MESH, Match, PathMatch, Service, WeightedBackend

@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from dataclasses import replace
 from typing import Any
 
+from ingressctl.api.records import replace
 from ingressctl.core import emitting, lowering
 from ingressctl.core.model import HostGroup, Match, Route, Rule, Service, WeightedBackend
 from ingressctl.core.results.outcome import Finding

@@ -2,8 +2,7 @@
 
 from __future__ import annotations
 
-from dataclasses import replace
-
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Ref, ref_of
 from ingressctl.core import naming
 from ingressctl.core.finding_codes import codes

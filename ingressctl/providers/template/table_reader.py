@@ -18,12 +18,12 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable, Iterable, Mapping
-from dataclasses import replace
 from typing import Any, Literal
 
 import pydantic
 
 from ingressctl.api.formats import pydantic_errors
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.core.model import (
     Filter,

@@ -7,13 +7,13 @@ import difflib
 import re
 import shutil
 from collections.abc import Iterable
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 from pathlib import Path
 from typing import NamedTuple
 
 from ingressctl.api.knative.autoscaler_config import AutoscalerConfig
 from ingressctl.api.kserve.configmaps import ConfigError
-from ingressctl.api.records import Record
+from ingressctl.api.records import Record, replace
 from ingressctl.core.autoscaling.interface import Activator
 from ingressctl.core.autoscaling.spec import ScalingSpec
 from ingressctl.core.model import Service

@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
-from dataclasses import replace
 
 from ingressctl.api.formats.certificates import CHAIN_FIELD
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw
 from ingressctl.core.kinds import SECRET
 from ingressctl.core.settings import Settings

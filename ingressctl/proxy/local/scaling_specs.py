@@ -3,11 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from dataclasses import replace
 
 from ingressctl.api.knative import autoscaler_config, autoscaling
 from ingressctl.api.knative.autoscaler_config import AutoscalerConfig
 from ingressctl.api.kserve.configmaps import ConfigError
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Ref
 from ingressctl.core.autoscaling import spec
 from ingressctl.core.autoscaling.spec import ScalingSpec

@@ -9,13 +9,13 @@ from __future__ import annotations
 import asyncio
 import contextlib
 from collections.abc import Callable, Iterable
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, field
 from datetime import UTC, datetime
 
 from ingressctl.api.kserve.configmaps import ConfigError
 from ingressctl.api.kserve.inferenceservices import PREVIOUS_TAG
 from ingressctl.api.model_host import INNER_HOST_SUFFIX
-from ingressctl.api.records import Record
+from ingressctl.api.records import Record, replace
 from ingressctl.api.refs import Ref, controller_ref
 from ingressctl.core import findings
 from ingressctl.core.results.outcome import Finding, ReconcileFailure

@@ -3,12 +3,12 @@
 from __future__ import annotations
 
 from contextlib import suppress
-from dataclasses import replace
 
 from ingressctl.api.access import settings
 from ingressctl.api.annotations.registry import ROUTED
 from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.kserve.configmaps import ConfigError
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, annotations_of, format_annotation_path, ref_of
 from ingressctl.core import enforceability
 from ingressctl.core.access import policy

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import dataclasses
 import hashlib
 import json
 from collections.abc import Mapping
@@ -56,7 +55,7 @@ class RoutingInputs(Value, frozen=True):
             compat = Compat.parse(self.compat)
         except UnknownSwitchError:  # recorded by a newer version
             compat = settings.compat
-        return dataclasses.replace(settings, provider=self.provider, compat=compat)
+        return replace(settings, provider=self.provider, compat=compat)
 
     def build_config_maps(self, snapshot: Snapshot, settings: Settings) -> dict[Ref, Raw | None]:
         """Return the ConfigMaps as they are under these inputs; None for one that is absent."""

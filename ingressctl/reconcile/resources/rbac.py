@@ -10,11 +10,10 @@ Objects are written with server-side apply, which needs `create` and `patch` but
 from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Iterator, Mapping
-from dataclasses import replace
 from typing import Any, Literal, Protocol
 
 from ingressctl.api.knative.ingresses import CLASS_SUFFIX
-from ingressctl.api.records import Record
+from ingressctl.api.records import Record, replace
 from ingressctl.core.kinds import (
     CONFIG_MAP,
     DEPLOYMENT,

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Mapping
+from typing import Any
 
 from ingressctl.api.refs import Kind, Raw, Ref, owner_of, ref_of
 from ingressctl.core.model import Access, Route
@@ -81,7 +82,7 @@ class Served(Value, frozen=True):
         """Whether the provider's objects forward the public hosts to the second hop."""
         return self.hop is not None
 
-    def with_outcome(self, **changes: object) -> Served:
+    def with_outcome(self, **changes: Any) -> Served:
         """Return a copy with other fields in the outcome."""
         return replace(self, outcome=replace(self.outcome, **changes))
 

@@ -5,11 +5,12 @@ from __future__ import annotations
 import os
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, field
 from functools import cached_property
 from pathlib import Path
 
 from ingressctl.api.formats.mappings import get_list, get_mapping, get_text
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Ref, kind_of, ref_of
 from ingressctl.cli.exit_status import CommandError
 from ingressctl.cli.inputs.loaded_manifests import LoadedManifests

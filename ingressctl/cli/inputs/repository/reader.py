@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import os.path
 from collections.abc import Collection, Iterator, Mapping
-from dataclasses import replace
 from functools import partial
 
+from ingressctl.api.records import replace
 from ingressctl.cli.inputs.loaded_manifests import LoadedManifests, UnitIndex, is_version
 from ingressctl.cli.inputs.repository import roots
 from ingressctl.cli.inputs.repository.deployments import Deployments

@@ -6,10 +6,11 @@ import os.path
 import re
 from collections.abc import Iterator
 from contextlib import suppress
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, field
 from functools import lru_cache, partial
 
 from ingressctl.api.formats.mappings import get_mapping, get_text
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, annotations_of, ref_of
 from ingressctl.cli.exit_status import CommandError, Problem
 from ingressctl.cli.inputs.loaded_manifests import LoadedManifests, RenderedChart

@@ -8,10 +8,10 @@ from __future__ import annotations
 
 from collections import Counter, deque
 from collections.abc import Iterator, Mapping
-from dataclasses import replace
 from typing import NamedTuple
 from xml.sax.saxutils import escape
 
+from ingressctl.api.records import replace
 from ingressctl.cli.output.diagrams.model import Box, Diagram, Edge
 
 FONT = 13

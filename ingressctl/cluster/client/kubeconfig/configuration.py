@@ -3,13 +3,13 @@
 from __future__ import annotations
 
 import asyncio
-import dataclasses
 import time
 from typing import Any
 
 import msgspec
 from kubernetes.aio.client.configuration import Configuration
 
+from ingressctl.api.records import replace
 from ingressctl.cluster.client.kubeconfig import proxies
 from ingressctl.cluster.client.kubeconfig.auth_providers import load_provider_credentials
 from ingressctl.cluster.client.kubeconfig.credentials import (
@@ -81,7 +81,7 @@ class ClientConfiguration(Configuration):
     def expire_credentials(self) -> None:
         """Make the next request load the credentials again."""
         _plugin_cache.pop(self._build_cache_key(), None)
-        self._credentials = dataclasses.replace(self._credentials, expires_at=0)
+        self._credentials = replace(self._credentials, expires_at=0)
 
     async def refresh_if_expired(self) -> None:
         """Renew expired credentials once for all waiting requests. Raises KubeconfigError."""
@@ -115,7 +115,7 @@ class ClientConfiguration(Configuration):
             issued = await run_plugin(user.exec, self.context.cluster, options)
         elif user.auth_provider and not static.authorization:
             issued = await load_provider_credentials(user.auth_provider, options.timeout)
-            issued = dataclasses.replace(issued, certificate=static.certificate, key=static.key)
+            issued = replace(issued, certificate=static.certificate, key=static.key)
         else:
             return static
         if issued.certificate:  # Do not cache a key pair that cannot be loaded.

@@ -14,8 +14,9 @@ import socket
 import sys
 import time
 from collections.abc import Callable
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 
+from ingressctl.api.records import replace
 from ingressctl.dataplane.router.runtime import graph_loader
 from ingressctl.dataplane.router.runtime.shared_memory import SharedState
 from ingressctl.dataplane.router.runtime.worker_process import (

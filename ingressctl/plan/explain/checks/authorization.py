@@ -8,9 +8,9 @@ reported only if it is certain. The findings never suggest disabling a policy.
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
-from dataclasses import replace
 from typing import Any
 
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, annotations_of, labels_of, ref_of
 from ingressctl.core.finding_codes import codes
 from ingressctl.core.kinds import AUTHORIZATION_POLICY, GATEWAY

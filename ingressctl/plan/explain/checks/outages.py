@@ -2,11 +2,9 @@
 
 from __future__ import annotations
 
-from dataclasses import replace
-
 from ingressctl.api.formats.mappings import get_list, get_mapping
 from ingressctl.api.kserve import inferenceservices
-from ingressctl.api.records import Record
+from ingressctl.api.records import Record, replace
 from ingressctl.api.refs import Ref
 from ingressctl.core.finding_codes import codes
 from ingressctl.core.installed import find_traits

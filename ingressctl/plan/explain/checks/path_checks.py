@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from dataclasses import replace
 
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Ref, labels_of, ref_of
 from ingressctl.core.finding_codes import codes
 from ingressctl.core.installed import find_traits

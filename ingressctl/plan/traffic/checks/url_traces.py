@@ -21,6 +21,7 @@ from ingressctl.core.finding_codes import codes
 from ingressctl.core.kinds import KNATIVE_SERVICE, SERVICE
 from ingressctl.core.model import Service, Target
 from ingressctl.core.results.outcome import Finding
+from ingressctl.core.results.probes import Scheme
 from ingressctl.core.settings import Settings
 from ingressctl.core.source import visibility_mistakes
 from ingressctl.core.source.checks import CheckContext
@@ -397,7 +398,7 @@ class _UrlChecker:
                 return False
             try:
                 parts = urlsplit(location)
-                scheme = "https" if parts.scheme == "https" else "http"
+                scheme: Scheme = "https" if parts.scheme == "https" else "http"
                 request = replace(
                     request, host=parts.netloc, path=parts.path, scheme=scheme, port=parts.port or 0
                 )

@@ -4,11 +4,11 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable, Iterator, Mapping
-from dataclasses import replace
 from typing import Any, TypeVar
 
 from ingressctl.api.formats import durations
 from ingressctl.api.kserve.configmaps import EXAMPLE_KEY, ConfigError
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Ref
 from ingressctl.core.finding_codes import codes
 from ingressctl.core.kinds import CONFIG_MAP, SECRET

@@ -3,11 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from dataclasses import replace
 
 from envoy.config.listener.v3 import listener_pb2
 from google.protobuf.message import Message
 
+from ingressctl.api.records import replace
 from ingressctl.core.snapshot import Snapshot
 from ingressctl.providers.envoy import names
 from ingressctl.providers.envoy.host_bindings import HostKey

@@ -3,13 +3,12 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
-from dataclasses import replace
 from http import HTTPStatus
 
 from envoy.config.route.v3 import route_pb2
 
 from ingressctl.api.model_host import INNER_HOST_SUFFIX, MODEL_HEADER
-from ingressctl.core import values
+from ingressctl.api.records import replace
 from ingressctl.core.access.policy import KEY_HEADERS
 from ingressctl.core.model import HeaderMatch, Match, RewriteHost, RewritePath, SetHeaders
 from ingressctl.core.table import TableRule, VirtualHost
@@ -70,7 +69,7 @@ def _restrict(rule: TableRule, member: Member, inference: Match) -> TableRule:
     """Return a rule of the member's host as it applies to the requests for one model."""
     [original] = rule.matches
     headers = (HeaderMatch(MODEL_HEADER, "exact", member.model), *original.match.headers)
-    match = replace(original, match=values.replace(inference, headers=headers))
+    match = replace(original, match=replace(inference, headers=headers))
     prefix = (RewritePath("regex", f"{member.path_prefix}/", "^/"),) if member.path_prefix else ()
     host = () if member.host.endswith(INNER_HOST_SUFFIX) else (RewriteHost(member.host),)
     filters = (*host, *prefix, SetHeaders((), KEY_HEADERS), *rule.filters)

@@ -6,7 +6,6 @@ A ConfigMap that is not in the snapshot may have any content, so it imposes no r
 from __future__ import annotations
 
 from collections.abc import Iterator
-from dataclasses import replace
 
 from ingressctl.api.admission import Admitted
 from ingressctl.api.knative import autoscaler_config, serving_config
@@ -15,6 +14,7 @@ from ingressctl.api.knative.admission.fields import MAX_INT32, WrongTypeError
 from ingressctl.api.knative.autoscaler_config import AutoscalerConfig
 from ingressctl.api.knative.serving_config import Features
 from ingressctl.api.kserve.configmaps import ConfigError
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, annotations_of, controller_of, labels_of, uid_of
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.settings import Settings

@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
-from dataclasses import replace
 from datetime import datetime
 
 from ingressctl.api import limits
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, is_terminating
 from ingressctl.core.results.outcome import Outcome, PrunePolicy, ReconcileFailure
 from ingressctl.core.snapshot import Reader

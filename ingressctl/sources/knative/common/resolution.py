@@ -3,10 +3,9 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Hashable, Iterable
-from dataclasses import replace
 
 from ingressctl.api.knative import keys
-from ingressctl.api.records import Record
+from ingressctl.api.records import Record, replace
 from ingressctl.api.refs import Kind, Raw, labels_of
 from ingressctl.core.kinds import KNATIVE_CONFIGURATION, KNATIVE_REVISION
 from ingressctl.core.status import conditions

@@ -2,8 +2,7 @@
 
 from __future__ import annotations
 
-from dataclasses import replace
-
+from ingressctl.api.records import replace
 from ingressctl.core.serving import resources
 from ingressctl.core.source import permissions, write_policy
 from ingressctl.core.source.columns import Column, build_status_cell

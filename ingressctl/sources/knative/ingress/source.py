@@ -2,9 +2,8 @@
 
 from __future__ import annotations
 
-from dataclasses import replace
-
 from ingressctl.api.knative import ingresses
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw
 from ingressctl.core.drift import managed_fields
 from ingressctl.core.kinds import ENDPOINT_SLICE, SECRET, Resource

@@ -8,12 +8,12 @@ takes precedence over spec.traffic, and is the only place where rollouts appear.
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
-from dataclasses import replace
 from functools import partial
 
 from ingressctl.api.knative import ingresses
 from ingressctl.api.knative.admission import defaulting
 from ingressctl.api.knative.names import build_revision_name, find_last_generation
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, controller_ref, owner_of, ref_of
 from ingressctl.core import model
 from ingressctl.core.kinds import KNATIVE_CONFIGURATION

@@ -2,9 +2,8 @@
 
 from __future__ import annotations
 
-from dataclasses import replace
-
 from ingressctl.api.knative import keys
+from ingressctl.api.records import replace
 from ingressctl.api.refs import labels_of
 from ingressctl.core.serving import resources
 from ingressctl.core.source import permissions, write_policy

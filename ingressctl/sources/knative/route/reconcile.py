@@ -3,13 +3,13 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
-from dataclasses import replace
 from datetime import UTC, datetime, timedelta
 
 from ingressctl.api import backups
 from ingressctl.api.formats import go_values
 from ingressctl.api.knative import ingresses, keys
 from ingressctl.api.kserve.configmaps import ConfigError
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, annotations_of, is_terminating, labels_of
 from ingressctl.core import naming
 from ingressctl.core.results.outcome import Event, Outcome, ReconcileFailure

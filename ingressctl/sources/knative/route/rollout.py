@@ -10,8 +10,8 @@ import math
 from collections.abc import Iterable, Mapping
 
 import msgspec
-from msgspec.structs import replace
 
+from ingressctl.api.records import replace
 from ingressctl.sources.knative.common.resolution import TrafficTarget
 
 ANNOTATION = "networking.internal.knative.dev/rollout"

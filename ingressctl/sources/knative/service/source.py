@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from dataclasses import replace
 from datetime import datetime
 
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw
 from ingressctl.core.results.outcome import Outcome
 from ingressctl.core.serving.resources import CONFIGURATION, KSERVICE, REVISION, ROUTE

@@ -4,11 +4,11 @@ from __future__ import annotations
 
 import re
 from collections.abc import Collection
-from dataclasses import replace
 
 from ingressctl.api.kserve import rollout_plans
 from ingressctl.api.kserve.inferenceservices import InferenceService
 from ingressctl.api.kserve.rollouts import PLAN_ANNOTATION, read_progress
+from ingressctl.api.records import replace
 from ingressctl.api.refs import annotations_of
 from ingressctl.core.control_annotations import WEIGHTS, is_external
 from ingressctl.core.source.canary_edits import CanaryError, Edit

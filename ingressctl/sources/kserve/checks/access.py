@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from dataclasses import replace
 from itertools import islice
 
 from ingressctl.api import limits
@@ -11,6 +10,7 @@ from ingressctl.api.access import settings
 from ingressctl.api.admission.graphs import locations
 from ingressctl.api.formats import urls
 from ingressctl.api.kserve import inferencegraphs, inferenceservices
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, annotations_of, format_annotation_path, ref_of
 from ingressctl.core.access import policy
 from ingressctl.core.finding_codes import codes

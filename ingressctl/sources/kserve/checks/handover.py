@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from dataclasses import replace
 
 from ingressctl.api.kserve import configmaps, inferencegraphs, inferenceservices
 from ingressctl.api.kserve.configmaps import IngressConfig
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, uid_of
 from ingressctl.core.finding_codes import codes
 from ingressctl.core.kinds import CONFIG_MAP

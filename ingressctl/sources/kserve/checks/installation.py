@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from dataclasses import replace
 
 from ingressctl.api.kserve import configmaps
 from ingressctl.api.kserve.inferenceservices import InferenceService
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.core.finding_codes import codes
 from ingressctl.core.installed import find_traits

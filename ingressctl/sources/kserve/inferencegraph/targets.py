@@ -7,11 +7,10 @@ from __future__ import annotations
 
 from typing import TypeVar
 
-import msgspec
-
 from ingressctl.api.admission.graphs import locations, steps
 from ingressctl.api.kserve import inferencegraphs
 from ingressctl.api.kserve.inferencegraphs import Fallback, Node, Spec, Step
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Ref
 from ingressctl.api.switches import Switch
 from ingressctl.core import naming
@@ -47,7 +46,7 @@ def resolve(namespace: str, spec: Spec, reader: Reader) -> ResolvedGraph:
         name: _resolve_node(namespace, name, node, reader, problems)
         for name, node in sorted(spec.nodes.items())
     }
-    return ResolvedGraph(msgspec.structs.replace(spec, nodes=nodes), tuple(problems))
+    return ResolvedGraph(replace(spec, nodes=nodes), tuple(problems))
 
 
 def _resolve_node(
@@ -63,9 +62,9 @@ def _resolve_node(
         if step.fallback is not None:
             path = f"{location.path}.fallback"
             fallback = _resolve_target(namespace, step.fallback, "", path, reader, problems)
-            step = msgspec.structs.replace(step, fallback=fallback)
-        steps.append(step if not step.serviceUrl else msgspec.structs.replace(step, path=""))
-    return msgspec.structs.replace(node, steps=steps)
+            step = replace(step, fallback=fallback)
+        steps.append(step if not step.serviceUrl else replace(step, path=""))
+    return replace(node, steps=steps)
 
 
 def _resolve_target(
@@ -96,7 +95,7 @@ def _resolve_target(
             UnresolvedTarget(f"{field_path}.{field}", "AddressUnusable", text, waits=True)
         )
         return target
-    return msgspec.structs.replace(target, serviceUrl=url)
+    return replace(target, serviceUrl=url)
 
 
 def _resolve_graph_url(namespace: str, name: str, path: str, reader: Reader) -> str:

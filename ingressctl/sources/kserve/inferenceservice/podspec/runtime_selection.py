@@ -9,12 +9,13 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Mapping
 from contextlib import suppress
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 from functools import cache
 from typing import Any, NamedTuple
 
 from ingressctl.api import limits
 from ingressctl.api.formats import spelling
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, annotations_of, ref_of
 from ingressctl.api.switches import Switch
 from ingressctl.core import presence

@@ -8,14 +8,15 @@ objects.
 from __future__ import annotations
 
 from collections.abc import Iterable
-from typing import Literal, Protocol, get_args, runtime_checkable
+from typing import Any, Literal, Protocol, get_args, runtime_checkable
 
-from ingressctl.api.refs import Owner, Raw, Ref
+from typing_extensions import TypeVar
+
+from ingressctl.api.refs import Kind, Owner, Raw, Ref
 from ingressctl.core.finding_codes import codes
 from ingressctl.core.model import Route
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.results.shared_objects import SharedChanges
-from ingressctl.core.snapshot import Kind, Reader
 from ingressctl.core.table import Table
 from ingressctl.core.values import Value
 
@@ -171,14 +172,21 @@ class TableBuilder(Protocol):
         ...
 
 
-class Provider(Protocol):
-    """A translator between the route model and one type of gateway configuration."""
+_Reader_contra = TypeVar("_Reader_contra", contravariant=True, default=Any)
+
+
+class Provider(Protocol[_Reader_contra]):
+    """A translator between the route model and one type of gateway configuration.
+
+    `reads` is a `snapshot.Reader`. Its type is a parameter because a Reader also carries the
+    providers. `extensions.Extensions` declares the optional members.
+    """
 
     name: str
     kinds: tuple[Kind, ...]
     capabilities: frozenset[Capability]
 
-    def emit(self, routes: tuple[Route, ...], *, reads: Reader) -> ProviderOutput:
+    def emit(self, routes: tuple[Route, ...], *, reads: _Reader_contra) -> ProviderOutput:
         """Translate one owner's routes and report unsupported features."""
         ...
 
@@ -186,10 +194,10 @@ class Provider(Protocol):
         """Combine the outputs of all owners, merging any shared resources."""
         ...
 
-    def read(self, objects: Iterable[Raw], *, reads: Reader) -> Table:
+    def read(self, objects: Iterable[Raw], *, reads: _Reader_contra) -> Table:
         """Build a route table from objects, whichever controller created them."""
         ...
 
-    def readiness(self, route: Route, *, reads: Reader) -> Readiness:
+    def readiness(self, route: Route, *, reads: _Reader_contra) -> Readiness:
         """Return whether the gateway reports the route's object as ready."""
         ...

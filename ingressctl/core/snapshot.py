@@ -15,6 +15,7 @@ from ingressctl.api.formats.budget import Budget
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Kind as Kind  # noqa: PLC0414 - re-exported for users of Snapshot
 from ingressctl.api.refs import Owner, Raw, Ref, controller_of, labels_of, ref_of
+from ingressctl.core.provider import Provider
 from ingressctl.core.results.probes import ProbeLog
 from ingressctl.core.settings import Settings
 from ingressctl.core.values import Value
@@ -22,7 +23,6 @@ from ingressctl.core.values import Value
 if TYPE_CHECKING:
     from ingressctl.core.autoscaling.runtime import AutoscalerView
     from ingressctl.core.model import Route
-    from ingressctl.core.provider import Provider
     from ingressctl.core.serving.digests import DigestLog
 
 
@@ -266,7 +266,7 @@ class Reader:
         world: Snapshot,
         settings: Settings,
         *,
-        providers: Mapping[str, Provider],
+        providers: Mapping[str, Provider[Reader]],
         claimants: tuple[Claimant, ...] = (),
     ) -> None:
         self.snapshot = world

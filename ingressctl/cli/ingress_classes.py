@@ -11,7 +11,7 @@ from ingressctl.api.knative import ingresses
 from ingressctl.api.refs import Kind
 from ingressctl.cli import suggestions
 from ingressctl.cli.exit_status import CommandError
-from ingressctl.core.kingress import adapter as adapters
+from ingressctl.core import extensions
 from ingressctl.core.provider import Provider
 from ingressctl.core.settings import Settings
 from ingressctl.core.source.interface import Reconcile
@@ -40,7 +40,7 @@ def resolve(
         raise CommandError.of(f"{FLAG} conflicts with --no-knative", "remove one of the flags")
     if names and "routes" not in settings.write:
         raise CommandError.of(f"{FLAG} needs to write routes", "add routes to --write")
-    known = {one.ingress_class: name for name, one in adapters.list_adapters(installed).items()}
+    known = {one.ingress_class: name for name, one in extensions.list_adapters(installed).items()}
     for name in names:
         if ingresses.expand_class(name) not in known:
             choices = [item.removesuffix(ingresses.CLASS_SUFFIX) for item in known]

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from ingressctl.api.kserve import configmaps
 from ingressctl.api.refs import Ref
+from ingressctl.core import extensions
 from ingressctl.core.finding_codes import codes
-from ingressctl.core.kingress import adapter
 from ingressctl.core.model import Access
 from ingressctl.core.passes import tenancy
 from ingressctl.core.provider import get_traits
@@ -52,9 +52,9 @@ def check_provider(access: Access, owner: Ref, provider: str, reader: Reader) ->
 
 def check_class(access: Access, owner: Ref, ingress_class: str, reader: Reader) -> Finding | None:
     """Like `check_provider`, for a Knative ingress class, which another controller may serve."""
-    if provider := adapter.find_provider(ingress_class, reader):
+    if provider := extensions.find_class_provider(ingress_class, reader):
         return check_provider(access, owner, provider, reader)
-    installed = adapter.list_adapters(reader.providers).items()
+    installed = extensions.list_adapters(reader.providers).items()
     similar = next((name for name, one in installed if one.ingress_class == ingress_class), "")
     resources = get_traits(reader.providers.get(similar)).access_resources
     return _report(access, owner, f"the controller of ingress class {ingress_class}", resources)

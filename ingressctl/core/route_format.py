@@ -16,7 +16,7 @@ from typing import TYPE_CHECKING, Any
 import orjson
 
 from ingressctl.api.formats.mappings import get_mapping, list_items
-from ingressctl.api.refs import Kind, Raw, Ref, is_alias, kind_of, ref_of
+from ingressctl.api.refs import Raw, Ref, is_alias, ref_of
 from ingressctl.core import naming
 from ingressctl.core.kinds import SERVICE
 from ingressctl.core.model import VARIANT_HEADER, Pairs
@@ -135,16 +135,6 @@ class RouteFormat:
 
 
 DEFAULT = RouteFormat()
-
-
-def get_format(obj: Raw, providers: Mapping[str, object]) -> RouteFormat:
-    """Return the format that one of the providers declares for the object's kind."""
-    kind = kind_of(obj)
-    for provider in providers.values():
-        formats: Mapping[Kind, RouteFormat] = getattr(provider, "route_formats", {})
-        if kind in formats:
-            return formats[kind]
-    return DEFAULT
 
 
 def _dump(spec: object) -> str:

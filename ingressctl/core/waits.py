@@ -21,7 +21,7 @@ from datetime import datetime
 
 from ingressctl.api.refs import Raw
 from ingressctl.core.drift import managed_fields
-from ingressctl.core.route_format import get_format
+from ingressctl.core.extensions import get_format
 from ingressctl.core.snapshot import Reader
 
 TRUNCATION_SECONDS = 1.0

@@ -7,7 +7,7 @@ from collections.abc import Iterable, Mapping
 from ingressctl.api.annotations import registry
 from ingressctl.core.compat import differences
 from ingressctl.core.compat.difference_tables.difference import Difference
-from ingressctl.core.kingress.adapter import get_adapter
+from ingressctl.core.extensions import get_adapter
 from ingressctl.core.provider import EVERYTHING, EXTENDED, Provider, get_traits
 from ingressctl.core.source.permissions import READ, ROUTES, WRITES, PolicyRule
 from ingressctl.reconcile.resources import rbac

@@ -8,6 +8,7 @@ from typing import Any, cast
 
 from prometheus_client import Histogram
 
+from ingressctl.core.extensions import Extensions, get_extensions
 from ingressctl.core.model import Route
 from ingressctl.core.provider import Provider, ProviderOutput
 from ingressctl.core.snapshot import Reader
@@ -23,12 +24,15 @@ def instrument_providers(
     }
 
 
-class _TimedProvider:
+class _TimedProvider(Extensions):
     """Delegates to a provider and times its `emit` calls."""
 
     def __init__(self, provider: Provider, histogram: Histogram, name: str) -> None:
         self.name, self.kinds = provider.name, provider.kinds
         self.capabilities, self.readiness = provider.capabilities, provider.readiness
+        extensions = get_extensions(provider)
+        self.traits, self.route_formats = extensions.traits, extensions.route_formats
+        self.knative, self.meter = extensions.knative, extensions.meter
         self._provider = provider
         self._histogram = histogram.labels(name)
 

@@ -143,30 +143,6 @@ class RouteBuilder(Protocol):
         ...
 
 
-def get_adapter(provider: object) -> Adapter | None:
-    """Return a provider's adapter, or None if it does not serve KIngresses."""
-    adapter: Adapter | None = getattr(provider, "knative", None)
-    return adapter
-
-
-def list_adapters(providers: Mapping[str, object]) -> dict[str, Adapter]:
-    """Return the adapters by the name of their provider."""
-    return {name: adapter for name, one in providers.items() if (adapter := get_adapter(one))}
-
-
-def list_enabled(reader: Reader) -> dict[str, Adapter]:
-    """Return the adapters whose ingress class is served, by the name of their provider."""
-    enabled = reader.settings.ingress_classes
-    installed = list_adapters(reader.providers).items()
-    return {name: one for name, one in installed if enabled is None or one.ingress_class in enabled}
-
-
-def find_provider(ingress_class: str, reader: Reader) -> str:
-    """Return the name of the provider that serves an ingress class, or "" if none does."""
-    enabled = list_enabled(reader).items()
-    return next((name for name, one in enabled if one.ingress_class == ingress_class), "")
-
-
 def read_config(name: str, reader: Reader) -> Mapping[str, str]:
     """Return the data of a ConfigMap in Knative's namespace, which is empty if it is missing.
 

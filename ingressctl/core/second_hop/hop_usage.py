@@ -11,12 +11,12 @@ from ingressctl.api.refs import Owner, Raw, Ref, owner_of
 from ingressctl.core import waits
 from ingressctl.core.access import policy
 from ingressctl.core.drift import managed_fields
+from ingressctl.core.extensions import get_format
 from ingressctl.core.installed import find_traits
 from ingressctl.core.kingress import lookups
 from ingressctl.core.model import Access, Route
 from ingressctl.core.passes import tenancy
 from ingressctl.core.provider import Readiness
-from ingressctl.core.route_format import get_format
 from ingressctl.core.second_hop import envoy_hop, hop_routes
 from ingressctl.core.second_hop.envoy_hop import EnvoyHop
 from ingressctl.core.serving.resources import ENDPOINT_SLICE

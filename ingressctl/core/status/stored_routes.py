@@ -7,6 +7,7 @@ from typing import Any
 
 from ingressctl.api.refs import Kind, Owner, Raw, Ref, kind_of, owner_of
 from ingressctl.core import route_format
+from ingressctl.core.extensions import get_format
 from ingressctl.core.kinds import (
     HTTP_PROXY,
     HTTP_ROUTE,
@@ -16,7 +17,7 @@ from ingressctl.core.kinds import (
     VIRTUAL_SERVICE,
 )
 from ingressctl.core.model import External, RewriteHost, Route, Rule, SetHeaders
-from ingressctl.core.route_format import Backend, get_format
+from ingressctl.core.route_format import Backend
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.status import route_record
 

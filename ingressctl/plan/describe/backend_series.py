@@ -9,7 +9,7 @@ from datetime import UTC, datetime
 from ingressctl.api.formats import request_metrics
 from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.refs import Ref
-from ingressctl.core import backend_metrics
+from ingressctl.core import backend_series
 from ingressctl.core.backend_metrics import Measurement
 from ingressctl.core.kinds import DEPLOYMENT, KNATIVE_SERVICE
 from ingressctl.core.model import Service
@@ -39,7 +39,7 @@ def locate(
             routed = _locate_routed(description, split, name, reader)
             series = (
                 *routed.series,
-                *backend_metrics.locate_by_name(backend, envoy_hop.ENVOY, reader).series,
+                *backend_series.locate_by_name(backend, envoy_hop.ENVOY, reader).series,
                 request_metrics.select_istio_service(backend.namespace, name),
             )
             found[name] = replace(routed, series=tuple(dict.fromkeys(series)))
@@ -75,8 +75,8 @@ def _locate_routed(
     description: Description, split: TrafficSplit, name: str, reader: Reader
 ) -> Measurement:
     if split.owner.group_kind == KNATIVE_SERVICE and (service := reader.get(split.owner)):
-        return backend_metrics.locate_revision(description.obj, service, name, reader)
+        return backend_series.locate_revision(description.obj, service, name, reader)
     if description.step is None or not description.step.outcome.provider:
         return Measurement()
     provider = description.step.outcome.provider
-    return backend_metrics.locate_service(description.obj, name, provider, reader)
+    return backend_series.locate_service(description.obj, name, provider, reader)

@@ -11,6 +11,7 @@ from ingressctl.api.refs import Raw, Ref
 from ingressctl.core import emitting
 from ingressctl.core.backend_metrics import NamedMeter
 from ingressctl.core.control_annotations import is_external
+from ingressctl.core.extensions import Extensions
 from ingressctl.core.kinds import HTTP_PROXY, SERVICE
 from ingressctl.core.lowering import Limits, lower
 from ingressctl.core.model import Route
@@ -47,7 +48,7 @@ def _build_alias(route: Route) -> Raw:
     return {**alias, "spec": {**alias["spec"], "ports": [{**port, "protocol": "TCP"}]}}
 
 
-class Contour:
+class Contour(Extensions):
     """A provider that writes one root HTTPProxy per host.
 
     It offers no path rewrites, because those serve a host that all namespaces share, and Contour

@@ -13,6 +13,7 @@ from typing import Any
 from ingressctl.api.formats import certificates, request_metrics
 from ingressctl.api.refs import Raw
 from ingressctl.core.backend_metrics import NamedMeter
+from ingressctl.core.extensions import Extensions
 from ingressctl.core.finding_codes import codes
 from ingressctl.core.kinds import ENDPOINT_SLICE
 from ingressctl.core.model import Route
@@ -45,7 +46,7 @@ def _select_series(namespace: str, name: str) -> request_metrics.Series:
     return request_metrics.select_envoy_clusters(f"{pattern}([:_].*)?")
 
 
-class Envoy:
+class Envoy(Extensions):
     """A provider that serves routes over xDS and writes only alias Services."""
 
     name = "envoy"

@@ -11,6 +11,7 @@ from ingressctl.api.schemas import route_limits
 from ingressctl.api.switches import Switch
 from ingressctl.core import emitting, lowering
 from ingressctl.core.backend_metrics import COUNT_BACKENDS
+from ingressctl.core.extensions import Extensions
 from ingressctl.core.kinds import GATEWAY, GRPC_ROUTE, HTTP_ROUTE, REFERENCE_GRANT, SERVICE
 from ingressctl.core.kingress.routes import NO_TIMEOUT
 from ingressctl.core.model import HostGroup, Route
@@ -50,7 +51,7 @@ from ingressctl.providers.gateway_api.knative.adapter import GatewayAPIAdapter
 from ingressctl.providers.gateway_api.route_format import HttpRouteFormat
 
 
-class GatewayAPI:
+class GatewayAPI(Extensions):
     """A provider that writes HTTPRoutes for any Gateway API implementation."""
 
     name = "gateway_api"

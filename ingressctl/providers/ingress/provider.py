@@ -7,6 +7,7 @@ from types import MappingProxyType
 
 from ingressctl.api.refs import Raw, ref_of
 from ingressctl.core import lowering
+from ingressctl.core.extensions import Extensions
 from ingressctl.core.kinds import INGRESS, INGRESS_CLASS
 from ingressctl.core.model import Route
 from ingressctl.core.provider import (
@@ -27,7 +28,7 @@ REQUEUE_SECONDS = 30.0
 """Requeue delay while the IngressClass is missing."""
 
 
-class Ingress:
+class Ingress(Extensions):
     """A provider that writes one Ingress per owner."""
 
     name = "ingress"

@@ -8,6 +8,7 @@ from types import MappingProxyType
 from ingressctl.api.formats import request_metrics
 from ingressctl.api.refs import Raw
 from ingressctl.core.backend_metrics import NamedMeter
+from ingressctl.core.extensions import Extensions
 from ingressctl.core.kinds import ISTIO_GATEWAY, SERVICE, VIRTUAL_SERVICE
 from ingressctl.core.model import Route
 from ingressctl.core.provider import (
@@ -28,7 +29,7 @@ from ingressctl.providers.istio.knative.adapter import IstioAdapter
 from ingressctl.providers.istio.route_format import VirtualServiceFormat
 
 
-class Istio:
+class Istio(Extensions):
     """A provider that writes VirtualServices for Istio gateways and sidecars."""
 
     name = "istio"

@@ -12,6 +12,7 @@ import yaml
 from ingressctl.api import dns
 from ingressctl.api.refs import Raw, Ref, kind_of, ref_of
 from ingressctl.core import lowering
+from ingressctl.core.extensions import Extensions
 from ingressctl.core.finding_codes import codes
 from ingressctl.core.model import Route
 from ingressctl.core.provider import (
@@ -72,7 +73,7 @@ def load(given: TemplateSet) -> TemplateProvider:
     return TemplateProvider(parsed, given.folder, compiled)
 
 
-class TemplateProvider:
+class TemplateProvider(Extensions):
     """A provider that renders Jinja2 templates in a sandbox."""
 
     def __init__(

@@ -7,8 +7,8 @@ from datetime import datetime
 from ingressctl.api.refs import Raw, owner_of, ref_of
 from ingressctl.core import waits
 from ingressctl.core.control_annotations import is_external, is_paused
+from ingressctl.core.extensions import get_format
 from ingressctl.core.provider import ProviderOutput
-from ingressctl.core.route_format import get_format
 from ingressctl.core.routing.stages import Stage, Step
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.values import replace

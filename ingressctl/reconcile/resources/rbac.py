@@ -14,6 +14,7 @@ from typing import Any, Literal, Protocol
 
 from ingressctl.api.knative.ingresses import CLASS_SUFFIX
 from ingressctl.api.records import Record, replace
+from ingressctl.core import extensions
 from ingressctl.core.kinds import (
     CONFIG_MAP,
     DEPLOYMENT,
@@ -294,7 +295,7 @@ def get_provider_feature(provider: str) -> Feature:
 def list_roles(providers: Iterable[ProviderInfo]) -> tuple[Role, ...]:
     """Return every role that an installation with these providers might need."""
     ordered = sorted(providers, key=lambda item: item.name)
-    adapter_roles = map(_build_adapter_role, filter(None, map(adapters.get_adapter, ordered)))
+    adapter_roles = map(_build_adapter_role, filter(None, map(extensions.get_adapter, ordered)))
     provider_roles = (*map(build_provider_role, ordered), *(r for r in adapter_roles if r.rules))
     namespaced = (*CONFIGURATION, *COORDINATION, *SERVING_CERTIFICATES, *KNATIVE_SERVING)
     hop_roles = (_build_hop_role(one) for one in ordered if get_traits(one).forwards_to_hop)

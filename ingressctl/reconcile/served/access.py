@@ -9,14 +9,15 @@ from ingressctl.api.annotations.registry import KSERVE
 from ingressctl.api.knative import ingresses
 from ingressctl.api.kserve.configmaps import ConfigError
 from ingressctl.api.refs import Raw, Ref, labels_of, owner_of, ref_of
-from ingressctl.core import enforceability, findings
+from ingressctl.core import enforceability, extensions, findings
 from ingressctl.core.access import checks
+from ingressctl.core.extensions import get_format
 from ingressctl.core.finding_codes import codes
 from ingressctl.core.kinds import KNATIVE_SERVICE
-from ingressctl.core.kingress import adapter, classes
+from ingressctl.core.kingress import classes
 from ingressctl.core.model import Access, Route
 from ingressctl.core.results.outcome import Event, Finding, Outcome
-from ingressctl.core.route_format import Backend, get_format
+from ingressctl.core.route_format import Backend
 from ingressctl.core.routing import knative_hosts
 from ingressctl.core.second_hop import envoy_hop
 from ingressctl.core.snapshot import Reader
@@ -114,7 +115,9 @@ def _hide_service(
     """Take the public hosts from the owner's Knative Services, or report that they stay."""
     if "workloads" in reader.settings.write:
         return visibility.make_private(obj, outcome, reader), obstacle
-    if adapter.find_provider(_find_class(service, reader), reader):  # the KIngress drops them
+    if extensions.find_class_provider(
+        _find_class(service, reader), reader
+    ):  # the KIngress drops them
         return outcome, obstacle
     return outcome, Finding.of(
         codes.KNATIVE_HOST_UNPROTECTED, ref_of(obj), service=str(ref_of(service))

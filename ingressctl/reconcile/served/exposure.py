@@ -10,8 +10,8 @@ from __future__ import annotations
 from collections.abc import Iterable
 
 from ingressctl.api.refs import Raw, Ref, ref_of
+from ingressctl.core.extensions import get_format
 from ingressctl.core.kinds import KNATIVE_SERVICE
-from ingressctl.core.route_format import get_format
 from ingressctl.core.second_hop import envoy_hop
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source import cluster_local

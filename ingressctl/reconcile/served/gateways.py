@@ -11,12 +11,12 @@ from collections.abc import Iterator
 from ingressctl.api.knative import ingresses
 from ingressctl.api.kserve.configmaps import ConfigError
 from ingressctl.api.refs import Raw, Ref, labels_of, ref_of
+from ingressctl.core.extensions import get_format
 from ingressctl.core.finding_codes import codes
 from ingressctl.core.kinds import KNATIVE_SERVICE
 from ingressctl.core.kingress import classes
 from ingressctl.core.model import Route
 from ingressctl.core.results.outcome import Finding
-from ingressctl.core.route_format import get_format
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source import cluster_local
 from ingressctl.core.source.gateway_choice import GatewayChoice

@@ -13,7 +13,7 @@ from collections.abc import Iterable, Iterator
 from ingressctl.api.refs import Kind, Raw, Ref, is_terminating, kind_of, ref_of, uid_of
 from ingressctl.api.switches import Switch
 from ingressctl.core.control_annotations import is_paused
-from ingressctl.core.route_format import get_format
+from ingressctl.core.extensions import get_format
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.core.status import conditions

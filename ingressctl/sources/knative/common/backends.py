@@ -14,9 +14,10 @@ from ingressctl.api.formats.mappings import get_mapping, list_items
 from ingressctl.api.knative import ingresses, keys, names
 from ingressctl.api.kserve import inferencegraphs, inferenceservices
 from ingressctl.api.refs import Raw, Ref, controller_of, group_of, is_alias, kind_of, ref_of
+from ingressctl.core import extensions
 from ingressctl.core.control_annotations import is_paused
 from ingressctl.core.kinds import DEPLOYMENT, KNATIVE_SERVICE, SERVICE
-from ingressctl.core.kingress import adapter, classes, routes
+from ingressctl.core.kingress import classes, routes
 from ingressctl.core.route_format import Backend, parse_service
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.cluster_local import has_any_local_label
@@ -69,7 +70,7 @@ class BackendSearch:
         """An oversized spec leads nowhere, unless another controller serves it."""
         if self._ref.group_kind != ingresses.KIND:
             return ()
-        is_refused = limits.find_violation(self._origin) and adapter.find_provider(
+        is_refused = limits.find_violation(self._origin) and extensions.find_class_provider(
             ingresses.get_class(self._origin), self._reader
         )
         return () if is_refused else ingresses.parse_rules(self._origin)
@@ -154,7 +155,9 @@ class BackendSearch:
     def _find_owners(self, host: str) -> Iterator[Ref]:
         labels = host.split(".")
         patterns = (host, *(".".join(("*", *labels[start + 1 :])) for start in range(len(labels))))
-        served = (one.ingress_class for one in adapter.list_enabled(self._reader).values())
+        served = (
+            one.ingress_class for one in extensions.list_enabled_adapters(self._reader).values()
+        )
         for ingress_class in dict.fromkeys((ingresses.get_class(self._origin), *served)):
             for pattern in patterns:
                 claims = self._reader.claims(classes.get_claim_key(ingress_class, pattern))

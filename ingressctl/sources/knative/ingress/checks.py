@@ -9,8 +9,8 @@ from ingressctl.api.knative import ingresses
 from ingressctl.api.refs import Raw, format_annotation_path
 from ingressctl.api.schemas import unknown_fields
 from ingressctl.api.schemas.unknown_fields import FieldTree, build_tree
+from ingressctl.core import extensions
 from ingressctl.core.finding_codes import codes
-from ingressctl.core.kingress import adapter as adapters
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.source import field_findings
 from ingressctl.core.source.checks import CheckContext
@@ -36,7 +36,9 @@ def check_fields(obj: Raw) -> Iterator[Finding]:
 
 def check_classes(context: CheckContext) -> Iterator[Finding]:
     """Report the KIngresses that no provider serves and no other adapter has reported on."""
-    known = [one.ingress_class for one in adapters.list_adapters(context.reader.providers).values()]
+    known = [
+        one.ingress_class for one in extensions.list_adapters(context.reader.providers).values()
+    ]
     for ref, obj in context.list_objects(ingresses.KIND):
         name = ingresses.get_class(obj)
         if name not in known and not obj.get("status"):

@@ -6,8 +6,7 @@ from datetime import datetime
 
 from ingressctl.api.formats.timestamps import parse_timestamp
 from ingressctl.api.refs import Raw, owner_of, ref_of
-from ingressctl.core import waits
-from ingressctl.core.kingress import adapter as adapters
+from ingressctl.core import extensions, waits
 from ingressctl.core.results.outcome import Outcome
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.status import conditions
@@ -18,7 +17,9 @@ def retire_previous_routes(obj: Raw, outcome: Outcome, reader: Reader, now: date
     """Return an outcome that also prunes what the other enabled classes serve for the KIngress."""
     owner = owner_of(obj)
     others = [
-        one for name, one in adapters.list_enabled(reader).items() if name != outcome.provider
+        one
+        for name, one in extensions.list_enabled_adapters(reader).items()
+        if name != outcome.provider
     ]
     if not others:
         return outcome

@@ -26,9 +26,8 @@ from ingressctl.api.refs import (
     ref_of,
     uid_of,
 )
-from ingressctl.core import naming
+from ingressctl.core import extensions, naming
 from ingressctl.core.kinds import CONFIG_MAP, Resource
-from ingressctl.core.kingress import adapter as adapters
 from ingressctl.core.kingress import classes
 from ingressctl.core.kingress.adapter import Adapter, Translation, TranslationError
 from ingressctl.core.results.outcome import Finding, Outcome
@@ -72,7 +71,7 @@ def find_provider(source: Raw, reader: Reader) -> str:
     except configmaps.ConfigError:
         configured = ""
     name = configured or classes.select_default(ingresses.get_class(stored), None)
-    return adapters.find_provider(name, reader)
+    return extensions.find_class_provider(name, reader)
 
 
 def get_ingress_ref(source: Raw) -> Ref:
@@ -132,7 +131,9 @@ def _translate(source: Raw, outcome: Outcome, related: Sequence[Raw], reader: Re
         return Prediction(failure=failure, findings=outcome.findings)
     ingress = _continue_stored(ingress, source, reader)
     name = ingresses.get_class(ingress)
-    adapter = adapters.list_enabled(reader).get(adapters.find_provider(name, reader))
+    adapter = extensions.list_enabled_adapters(reader).get(
+        extensions.find_class_provider(name, reader)
+    )
     if adapter is None:
         return Prediction(unknown=f"ingress class {name} is not evaluated")
     missing = [obj for obj in related if not reader.exists(ref_of(obj))]

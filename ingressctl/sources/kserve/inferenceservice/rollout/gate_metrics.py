@@ -9,7 +9,7 @@ from ingressctl.api.formats.request_metrics import Series
 from ingressctl.api.kserve.rollout_plans import Plan
 from ingressctl.api.kserve.rollouts import PLAN_PATH, RolloutState
 from ingressctl.api.refs import Ref
-from ingressctl.core import backend_metrics
+from ingressctl.core import backend_metrics, backend_series
 from ingressctl.core.backend_metrics import Measurement
 from ingressctl.core.finding_codes import codes
 from ingressctl.core.kinds import KNATIVE_SERVICE
@@ -38,11 +38,11 @@ def _locate(scope: ServiceScope, component: str, backend: str) -> Measurement:
     service, reader = scope.service, scope.reader
     if scope.is_standard:
         provider = deployment_modes.select_provider(scope.mode, scope.load_ingress(), reader)
-        return backend_metrics.locate_service(service.raw, backend, provider, reader)
+        return backend_series.locate_service(service.raw, backend, provider, reader)
     stored = reader.get(Ref(*KNATIVE_SERVICE, service.namespace, service.object_name(component)))
     if stored is None:
         return Measurement()
-    return backend_metrics.locate_revision(service.raw, stored, backend, reader)
+    return backend_series.locate_revision(service.raw, stored, backend, reader)
 
 
 def check(scope: ServiceScope, plan: Plan, component: str) -> tuple[tuple[Finding, ...], str]:
@@ -81,7 +81,7 @@ def add_series(scope: ServiceScope, state: RolloutState, obstacle: str) -> Rollo
 
 def _list_own_series(scope: ServiceScope, name: str) -> tuple[Series, ...]:
     backend = Service(scope.service.namespace, name)
-    return backend_metrics.locate_by_name(backend, envoy_hop.ENVOY, scope.reader).series
+    return backend_series.locate_by_name(backend, envoy_hop.ENVOY, scope.reader).series
 
 
 def _check_gates(

@@ -1,0 +1,78 @@
+"""Find the Prometheus series in which a gateway counts the requests to one backend."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from ingressctl.api.knative import ingresses, keys
+from ingressctl.api.kserve.configmaps import ConfigError
+from ingressctl.api.refs import Raw, Ref, owner_of, ref_of
+from ingressctl.core import extensions
+from ingressctl.core.backend_metrics import USE_QUERY, Measurement
+from ingressctl.core.extensions import get_extensions
+from ingressctl.core.kinds import SERVICE
+from ingressctl.core.kingress import classes
+from ingressctl.core.model import Service
+from ingressctl.core.second_hop import envoy_hop, hop_usage
+from ingressctl.core.snapshot import Reader
+from ingressctl.core.status import stored_routes
+
+
+def locate_service(owner: Raw, name: str, provider: str, reader: Reader) -> Measurement:
+    """Return the series of a Service to which the owner's own routes lead."""
+    routes = stored_routes.list_objects(owner_of(owner), reader)
+    return _locate(owner, name, provider, routes, reader)
+
+
+def locate_revision(owner: Raw, service: Raw, name: str, reader: Reader) -> Measurement:
+    """Return the series of a revision of a Knative Service, which may be its own `owner`."""
+    ref = ref_of(service)
+    try:
+        ingress_class = _find_class(service, reader)
+    except ConfigError as error:
+        return Measurement(problem=str(error), remedy="fix config-network")
+    is_offline = reader.settings.ingress_classes is None
+    adapters = extensions.list_adapters(reader.providers).items()
+    provider = next((key for key, one in adapters if one.ingress_class == ingress_class), "")
+    if is_offline and not reader.exists(Ref(*ingresses.KIND, ref.namespace, ref.name)):
+        provider = reader.settings.provider or provider
+    if provider not in reader.providers:
+        problem = f"no enabled provider knows the metrics of the ingress class {ingress_class}"
+        return Measurement(problem=problem, remedy=f"enable its provider, or {USE_QUERY}")
+    kinds = (kind for kind in reader.providers[provider].kinds if kind != SERVICE)
+    labels = {keys.ROUTE: ref.name}
+    routes = [obj for kind in kinds for obj in reader.list(kind, ref.namespace, labels)]
+    return _locate(owner, name, provider, routes, reader)
+
+
+def locate_by_name(backend: Service, provider: str, reader: Reader) -> Measurement:
+    """Return the series that a provider's gateway has for a backend without any route object."""
+    return _ask_meter(backend, provider, (), reader)
+
+
+def _find_class(service: Raw, reader: Reader) -> str:
+    ref, settings = ref_of(service), reader.settings
+    stored = ingresses.get_class(reader.get(Ref(*ingresses.KIND, ref.namespace, ref.name)) or {})
+    served = settings.ingress_classes if settings.replaces_serving else None
+    return stored or classes.find_configured(service, reader) or classes.select_default("", served)
+
+
+def _locate(
+    owner: Raw, name: str, provider: str, routes: Sequence[Raw], reader: Reader
+) -> Measurement:
+    """The second hop splits public traffic, and the gateway may still split in-cluster calls."""
+    backend = Service(ref_of(owner).namespace, name)
+    direct = _ask_meter(backend, provider, routes, reader)
+    if hop_usage.select_declared(owner, provider, reader) is None:
+        return direct
+    return Measurement((*locate_by_name(backend, envoy_hop.ENVOY, reader).series, *direct.series))
+
+
+def _ask_meter(
+    backend: Service, provider: str, routes: Sequence[Raw], reader: Reader
+) -> Measurement:
+    meter = get_extensions(reader.providers.get(provider)).meter
+    if meter is None:
+        problem = f"the metrics of the {provider} provider's gateway are not known"
+        return Measurement(problem=problem, remedy=USE_QUERY)
+    return meter.locate(backend, routes, reader)

@@ -10,13 +10,14 @@ from collections.abc import Collection, Iterator, Mapping
 from typing import NamedTuple
 
 from ingressctl.api import backups
-from ingressctl.api.knative import ingresses, keys, names
+from ingressctl.api.knative import ingresses, keys
 from ingressctl.api.kserve import inferencegraphs, inferenceservices, route_labels
 from ingressctl.api.refs import Kind, Raw, Ref, is_terminating, kind_of, labels_of, ref_of, uid_of
-from ingressctl.core import findings
+from ingressctl.core import extensions, findings
 from ingressctl.core.control_annotations import is_paused
 from ingressctl.core.drift import managed_fields
 from ingressctl.core.finding_codes import codes
+from ingressctl.core.installed import load_providers
 from ingressctl.core.kinds import COLLECTOR, CONFIG_MAP, SCALED_OBJECT, Resource
 from ingressctl.core.results.outcome import FREEZE, PRUNE_PUBLIC, Event, Finding, Outcome
 from ingressctl.core.serving import resources
@@ -24,14 +25,14 @@ from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Reader
 
 
-class _Family(NamedTuple):
+class _ChildLabeling(NamedTuple):
     """The label in which children have their owner's name, and the kinds that have it."""
 
     label: str
     kinds: tuple[Kind, ...]
     has_routes: bool = False
     other_labels: tuple[str, ...] = ()
-    """The labels that some providers use instead."""
+    """The labels that some KIngress adapters use instead."""
 
 
 def _list_kinds(*items: Resource) -> tuple[Kind, ...]:
@@ -45,32 +46,32 @@ _WORKLOADS = (
     SCALED_OBJECT,
     COLLECTOR,
 )
-_FAMILIES: Mapping[Kind, _Family] = {
-    inferenceservices.KIND: _Family(route_labels.SERVICE_LABEL, _WORKLOADS, has_routes=True),
-    inferencegraphs.KIND: _Family(route_labels.GRAPH_LABEL, _WORKLOADS, has_routes=True),
-    ingresses.KIND: _Family(
-        ingresses.INGRESS_LABEL, (), has_routes=True, other_labels=(ingresses.CONTOUR_PARENT_LABEL,)
-    ),
-    resources.KSERVICE.identity: _Family(
+_LABELINGS: Mapping[Kind, _ChildLabeling] = {
+    inferenceservices.KIND: _ChildLabeling(route_labels.SERVICE_LABEL, _WORKLOADS, has_routes=True),
+    inferencegraphs.KIND: _ChildLabeling(route_labels.GRAPH_LABEL, _WORKLOADS, has_routes=True),
+    ingresses.KIND: _ChildLabeling(ingresses.INGRESS_LABEL, (), has_routes=True),
+    resources.KSERVICE.identity: _ChildLabeling(
         keys.SERVICE, _list_kinds(resources.CONFIGURATION, resources.ROUTE)
     ),
-    resources.CONFIGURATION.identity: _Family(keys.CONFIGURATION, _list_kinds(resources.REVISION)),
-    resources.REVISION.identity: _Family(
+    resources.CONFIGURATION.identity: _ChildLabeling(
+        keys.CONFIGURATION, _list_kinds(resources.REVISION)
+    ),
+    resources.REVISION.identity: _ChildLabeling(
         keys.REVISION, _list_kinds(resources.DEPLOYMENT, resources.POD_AUTOSCALER)
     ),
-    resources.POD_AUTOSCALER.identity: _Family(
+    resources.POD_AUTOSCALER.identity: _ChildLabeling(
         keys.REVISION, _list_kinds(resources.SERVERLESS_SERVICE, resources.METRIC, resources.HPA)
     ),
-    resources.SERVERLESS_SERVICE.identity: _Family(
+    resources.SERVERLESS_SERVICE.identity: _ChildLabeling(
         keys.SERVERLESS_SERVICE, _list_kinds(resources.SERVICE, resources.ENDPOINTS)
     ),
-    resources.ROUTE.identity: _Family(
+    resources.ROUTE.identity: _ChildLabeling(
         keys.ROUTE,
         _list_kinds(
             resources.KINGRESS, resources.CERTIFICATE, resources.SERVICE, resources.ENDPOINTS
         ),
     ),
-    _DOMAIN_MAPPING: _Family(keys.DOMAIN_MAPPING_UID, ()),
+    _DOMAIN_MAPPING: _ChildLabeling(keys.DOMAIN_MAPPING_UID, ()),
 }
 _OWNER_UID_LABELS = {
     resources.CONFIGURATION.identity: keys.SERVICE_UID,
@@ -104,7 +105,7 @@ def wait_for_owner(obj: Raw, reader: Reader) -> Outcome | None:
     missing = next((owner for owner in owners if not reader.exists(owner)), None)
     if missing is None:
         return None
-    label = _FAMILIES[missing.group_kind].label
+    label = _LABELINGS[missing.group_kind].label
     finding = Finding.of(codes.OWNER_NOT_RESTORED, ref, owner=str(missing), label=label)
     message = f"{findings.format_message(finding)}; {findings.format_help(finding)}"
     events = (Event("Warning", "OwnerNotRestored", message),)
@@ -128,7 +129,7 @@ def _list_labeled_owners(obj: Raw, settings: Settings) -> Iterator[Ref]:
     if settings.replaces_serving and ref.group_kind != resources.KSERVICE.identity:
         kinds.append(resources.KSERVICE.identity)
     for kind in kinds:
-        if (name := labels.get(_FAMILIES[kind].label)) and kind not in settings.absent:
+        if (name := labels.get(_LABELINGS[kind].label)) and kind not in settings.absent:
             yield Ref(*kind, ref.namespace, name)
 
 
@@ -140,17 +141,25 @@ def find_orphans(
     `blocked` has the desired objects whose name is taken.
     """
     ref = ref_of(owner)
-    family = _FAMILIES.get(ref.group_kind)
-    if family is None or not _may_have_orphans(owner, blocked, reader.settings):
+    labeling = _LABELINGS.get(ref.group_kind)
+    if labeling is None or not _may_have_orphans(owner, blocked, reader.settings):
         return ()
-    if ref.group_kind == ingresses.KIND:  # Contour's probe child has no label for its parent
-        blocked = (*blocked, ref._replace(name=names.build_endpoint_probe_name(ref.name)))
-    search = _Search(ref, family, blocked, route_kinds if family.has_routes else (), reader)
+    if ref.group_kind == ingresses.KIND:
+        # Ask every installed adapter, because the class may have changed since the backup.
+        for adapter in extensions.list_adapters(load_providers()).values():
+            if label := adapter.access.owner_label:
+                labeling = labeling._replace(other_labels=(*labeling.other_labels, label))
+            if name_child := adapter.access.name_unlabeled_child:
+                blocked = (*blocked, ref._replace(name=name_child(ref.name)))
+    search = _Search(ref, labeling, blocked, route_kinds if labeling.has_routes else (), reader)
     return tuple(filter(search.is_child, search.list_ownerless()))
 
 
 def _may_have_orphans(owner: Raw, blocked: Collection[Ref], settings: Settings) -> bool:
-    """A Configuration has to find its Revisions before it can tell which name it needs."""
+    """Return whether to search for the owner's orphans now.
+
+    A Configuration always searches, because its Revisions determine which name it needs.
+    """
     kind = kind_of(owner)
     if kind == resources.KSERVICE.identity and not settings.replaces_serving:
         return False
@@ -165,21 +174,21 @@ class _Search:
     def __init__(
         self,
         owner: Ref,
-        family: _Family,
+        labeling: _ChildLabeling,
         blocked: Collection[Ref],
         route_kinds: tuple[Kind, ...],
         reader: Reader,
     ) -> None:
-        self._owner, self._family, self._blocked = owner, family, blocked
+        self._owner, self._labeling, self._blocked = owner, labeling, blocked
         self._route_kinds, self._reader = route_kinds, reader
-        self._labels = (family.label, *family.other_labels)
+        self._labels = (labeling.label, *labeling.other_labels)
         services = self._list(resources.SERVICE.identity) if route_kinds else ()
         self._backends = {ref_of(obj).name for obj in services}
 
     def list_ownerless(self) -> Iterator[Raw]:
         """Yield the candidates. KServe's routes may have no label, and may be obsolete."""
         found = [*filter(None, map(self._reader.get, self._blocked))]
-        for kind in (*self._family.kinds, *self._route_kinds):
+        for kind in (*self._labeling.kinds, *self._route_kinds):
             found += self._list(kind)
         for kind in self._route_kinds if self._backends else ():
             found += self._reader.snapshot.list(kind, self._owner.namespace)
@@ -188,7 +197,11 @@ class _Search:
                 yield obj
 
     def is_child(self, obj: Raw) -> bool:
-        """A user's object can have the label, and another operator's can have had an owner."""
+        """Return whether an ownerless object was generated for this owner.
+
+        No single sign is enough: a user's object can have the label, and another operator's object
+        can have had an owner.
+        """
         ref = ref_of(obj)
         is_needed, is_linked = ref in self._blocked, self._is_linked(obj)
         if not (is_linked or labels_of(obj).keys().isdisjoint(self._labels)):
@@ -202,7 +215,7 @@ class _Search:
     def _is_linked(self, obj: Raw) -> bool:
         """Return whether the label names the owner, or the object routes to its Services."""
         if name := next(filter(None, map(labels_of(obj).get, self._labels)), ""):
-            return name == self._owner.name or self._family.label == keys.DOMAIN_MAPPING_UID
+            return name == self._owner.name or self._labeling.label == keys.DOMAIN_MAPPING_UID
         is_route = kind_of(obj) in self._route_kinds
         named = _list_service_names(obj.get("spec"), self._owner.namespace) if is_route else ()
         return not self._backends.isdisjoint(named)

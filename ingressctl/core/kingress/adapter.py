@@ -101,9 +101,10 @@ It is always true where nothing probes, so that a preview shows the final state.
 
 
 class Access(Value, frozen=True):
-    """The kinds that an adapter uses, from which its RBAC rules and watches are derived.
+    """The kinds that an adapter uses, and how it marks its objects.
 
-    Every adapter can read Services, EndpointSlices, Secrets and Knative's ConfigMaps.
+    The kinds determine its RBAC rules and watches. Every adapter can also read Services,
+    EndpointSlices, Secrets and Knative's ConfigMaps. The marks identify its objects after a restore.
     """
 
     owned: tuple[Kind, ...] = ()
@@ -112,6 +113,10 @@ class Access(Value, frozen=True):
     """The kinds of shared objects that are created and deleted."""
     edited: tuple[Kind, ...] = ()
     read: tuple[Kind, ...] = ()
+    owner_label: str = ""
+    """The label in which owned objects name their KIngress, if it is not the usual one."""
+    name_unlabeled_child: Callable[[str], str] | None = None
+    """Return the name of a KIngress's child KIngress, which has no label for its parent."""
 
 
 class Adapter(Protocol):

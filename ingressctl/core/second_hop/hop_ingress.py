@@ -52,10 +52,9 @@ def split(
     if hop is None:
         return Forwarding(ingress, ingress)
     if hop_usage.select(obj, access, provider, reader) is None:
-        is_served = (
-            hop_usage.is_lingering(obj, hop, reader, now)
-            or _has_parent_at_hop(ingress, hop, reader)
-            or (hop_usage.is_served(obj, hop) and _is_mapped_at_hop(ingress, hop, reader))
+        # The KIngress is not forwarded, but Envoy may still receive requests for it.
+        is_served = hop_usage.is_lingering(obj, hop, reader, now) or any(
+            hop_usage.is_served(caller, hop) for caller in _iter_callers(obj, ingress, hop, reader)
         )
         routes = (_build_inner(ingress, hop, reader),) if is_served else ()
         return Forwarding(ingress, ingress, routes)
@@ -85,27 +84,23 @@ def _is_open(obj: Raw, needed: set[Ref], reader: Reader) -> bool:
     return reader.snapshot.is_live and not route_record.is_protected(obj)
 
 
-def _has_parent_at_hop(ingress: KIngress, hop: EnvoyHop, reader: Reader) -> bool:
-    """Return whether a component's parent takes the hop, and so reaches it inside Envoy."""
-    parents = (
-        reader.get(Ref(*kind, ingress.namespace, ingress.labels[label]))
-        for label, kind in _PARENTS.items()
-        if label in ingress.labels
-    )
-    return any(hop_usage.is_served(parent, hop) for parent in parents if parent)
-
-
-def _is_mapped_at_hop(ingress: KIngress, hop: EnvoyHop, reader: Reader) -> bool:
-    """Return whether a DomainMapping takes the hop, and so reaches this KIngress inside Envoy."""
+def _iter_callers(obj: Raw, ingress: KIngress, hop: EnvoyHop, reader: Reader) -> Iterator[Raw]:
+    """Yield the objects whose routes reach this KIngress inside Envoy if they take the hop."""
+    # An InferenceService or InferenceGraph routes to its components.
+    for label, kind in _PARENTS.items():
+        if label not in ingress.labels:
+            continue
+        if parent := reader.get(Ref(*kind, ingress.namespace, ingress.labels[label])):
+            yield parent
+    # A DomainMapping can keep a KIngress at the hop, but does not bring it there.
+    if not hop_usage.is_served(obj, hop):
+        return
     hosts = {host for rule in ingress.rules for host in rule.hosts}
     selector = {keys.DOMAIN_MAPPING_NAMESPACE: ingress.namespace}
-    return any(
-        path.rewrite_host in hosts
-        for mapping in reader.list(ingresses.KIND, ingress.namespace, selector)
-        if hop_usage.is_served(mapping, hop)
-        for rule in ingresses.parse_rules(mapping)
-        for path in rule.paths
-    )
+    for mapping in reader.list(ingresses.KIND, ingress.namespace, selector):
+        paths = (path for rule in ingresses.parse_rules(mapping) for path in rule.paths)
+        if any(path.rewrite_host in hosts for path in paths):
+            yield mapping
 
 
 def _forward_rule(rule: ingresses.Rule, service: Ref | None) -> ingresses.Rule:

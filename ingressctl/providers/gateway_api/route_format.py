@@ -37,7 +37,7 @@ class HttpRouteFormat(RouteFormat):
         """Yield the backends and mirrors of all active rules."""
         namespace, hosts = ref_of(obj).namespace, self.list_hosts(obj)
         for rule in filterfalse(is_inactive, list_items(obj.get("spec"), "rules")):
-            mirrors = (get_mapping(one, "backendRef") for one in _list(rule, "requestMirror"))
+            mirrors = (get_mapping(mirror, "backendRef") for mirror in _list(rule, "requestMirror"))
             for item in (*list_items(rule, "backendRefs"), *mirrors):
                 service = Ref(*SERVICE, item.get("namespace") or namespace, str(item.get("name")))
                 weight = None if self.is_pinned(rule) else item.get("weight")
@@ -50,7 +50,7 @@ class HttpRouteFormat(RouteFormat):
     def is_status_current(self, obj: Raw) -> bool | None:
         """Read the status of each current parent. That of a former one is never updated."""
         namespace = ref_of(obj).namespace
-        reports: dict[tuple[str, str], list[Raw]] = {
+        reports: dict[str, list[Raw]] = {
             _identify_parent(parent, namespace): []
             for parent in list_items(obj.get("spec"), "parentRefs")
         }
@@ -78,18 +78,19 @@ class HttpRouteFormat(RouteFormat):
         """Replace the parents. A redirect names a listener, so it can only lose parents."""
         spec, namespace = get_mapping(obj, "spec"), ref_of(obj).namespace
         parents = list_items(spec, "parentRefs")
-        stored = [f"{one.get('namespace') or namespace}/{one.get('name')}" for one in parents]
+        stored = [_identify_parent(parent, namespace) for parent in parents]
         if set(stored) == set(names):
             return spec
-        kept = [one for one, name in zip(parents, stored, strict=True) if name in names]
-        if any("sectionName" in one or "port" in one for one in parents):
+        kept = [parent for parent, name in zip(parents, stored, strict=True) if name in names]
+        if any("sectionName" in parent or "port" in parent for parent in parents):
             return {**spec, "parentRefs": kept}
         added = (GatewayRef("gateway", name) for name in names if name not in stored)
         return {**spec, "parentRefs": [*kept, *map(emit.build_parent_ref, added)]}
 
 
-def _identify_parent(parent: Raw, namespace: str) -> tuple[str, str]:
-    return str(parent.get("namespace") or namespace), str(parent.get("name"))
+def _identify_parent(parent: Raw, namespace: str) -> str:
+    """Return a parentRef as NAMESPACE/NAME. `namespace` is that of the route."""
+    return f"{parent.get('namespace') or namespace}/{parent.get('name')}"
 
 
 def _list(parent: Raw, field: str) -> list[Raw]:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
 
-from ingressctl.api.knative import ingresses
+from ingressctl.api.knative import ingresses, names
 from ingressctl.api.knative.ingresses import KIngress
 from ingressctl.api.refs import Raw, labels_of
 from ingressctl.api.switches import Switch
@@ -45,7 +45,11 @@ class ContourAdapter:
     """Serves KIngresses with HTTPProxies."""
 
     ingress_class = ingresses.expand_class("contour")
-    access = Access(owned=(HTTP_PROXY, ingresses.KIND))
+    access = Access(
+        owned=(HTTP_PROXY, ingresses.KIND),
+        owner_label=ingresses.CONTOUR_PARENT_LABEL,
+        name_unlabeled_child=names.build_endpoint_probe_name,
+    )
     rejects_conflicts = False
 
     def translate(self, ingress: KIngress, *, reader: Reader, has_passed: HasPassed) -> Translation:

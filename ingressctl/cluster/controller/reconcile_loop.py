@@ -389,9 +389,8 @@ class Controller:
             self._rollouts.forget(result.ref)
             return plan
         context, now = self._build_apply_context(result), self._now()
-        delay = propagation.compute_delay(
-            obj, result, self.cache.store, context, now, routed=plan.writes_routes
-        )
+        timer = propagation.RouteTimer(obj, result, self.cache.store, context, now)
+        delay = timer.compute_delay(routed=plan.writes_routes)
         return self._rollouts.advance(obj, result, plan, delay=delay, now=now)
 
     def _should_defer_status(self, ref: Ref, plan: planner.WritePlan) -> bool:

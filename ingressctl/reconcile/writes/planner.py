@@ -85,7 +85,7 @@ def build_plan(
 
 
 def _plan_paused(step: ReconcileResult, snapshot: Snapshot, settings: Settings) -> WritePlan:
-    """A pause holds back every write but those that close a private or protected owner."""
+    """Plan for a paused owner: only the writes that close a private or protected one."""
     plan = WritePlan(
         findings=(_report_paused(step.ref),),
         beside_kserve=settings.beside_kserve,
@@ -166,10 +166,14 @@ def _removes_public_routes(result: ReconcileResult) -> bool:
 def _order_creates_first(
     applies: Sequence[Apply], result: ReconcileResult
 ) -> tuple[tuple[Apply, ...], ...]:
-    """An update may refer to a new object, but a rejected create must not keep a route public."""
+    """Group the applies into stages, with creates before updates, which may refer to them.
+
+    While public routes are removed there is one stage, so that a rejected create cannot keep a
+    route public.
+    """
     updates = () if _removes_public_routes(result) else applies
-    second = tuple(one for one in updates if one.uid and one.method == "apply")
-    first = tuple(one for one in applies if one not in second)
+    second = tuple(apply for apply in updates if apply.uid and apply.method == "apply")
+    first = tuple(apply for apply in applies if apply not in second)
     return tuple(filter(None, (first, second)))
 
 
@@ -208,6 +212,7 @@ def _plan(
     context: ApplyContext,
     now: datetime,
 ) -> WritePlan:
+    """Plan for an owner whose deletions and status wait for its routes to reach the gateways."""
     desired = dict(_list_desired(result, settings))
     paused = _find_paused(desired, result, snapshot)
     findings = (*result.findings, *map(_report_paused, paused))
@@ -216,6 +221,8 @@ def _plan(
         return WritePlan(
             events=events, findings=findings, ready_condition=result.outcome.ready_condition
         )
+
+    # Find the objects to create or update.
     paused_refs = frozenset(paused)
     applies = [
         apply
@@ -225,18 +232,26 @@ def _plan(
         if apply.ref not in paused_refs and not apply.is_unsafe_create(context)
     ]
     routed = result.has_more_stages or _has_route_writes(result, applies)
-    prune_set = PruneSet(obj, result, snapshot, settings, kinds)
-    get_delay = partial(propagation.compute_delay, obj, result, snapshot, context, now)
-    pruned_routes = prune_set.select_routes(paused_refs, context, get_delay(routed=routed))
-    delay = get_delay(routed=routed or bool(pruned_routes))
-    traffic_pending = routed or delay or paused or result.errors or result.outcome.keep.names
+
+    # Select the stale routes to delete. Deleting one also restarts the wait for the gateways.
     reader = Reader(snapshot, settings, providers=result.providers)
-    usage = prune_set.find_usage(context, delay)
+    prune_set = PruneSet(result, reader, kinds)
+    timer = propagation.RouteTimer(obj, result, snapshot, context, now)
+    pruned_routes = prune_set.select_routes(
+        paused_refs, context, timer.compute_delay(routed=routed)
+    )
+    delay = timer.compute_delay(routed=routed or bool(pruned_routes))
+
+    # Hold back the updates and deletions of backends that may still receive requests.
+    usage = Usage(obj, result, reader, kinds, context, is_propagating=delay > 0)
     allowed = list(_substitute_interim(applies, result, usage, reader))
+    traffic_pending = routed or delay or paused or result.errors or result.outcome.keep.names
     if traffic_pending:
         allowed = list(scale_downs.defer(obj, allowed, settings))
-    deletes, waiting = prune_set.partition(pruned_routes, paused_refs, context, delay)
-    is_due = not (routed or propagation.is_within_settle_time(result, snapshot, context, now))
+    deletes, waiting = prune_set.partition(pruned_routes, paused_refs, context, usage)
+
+    # Build the status, which reports only what the gateways already serve.
+    is_due = not (routed or timer.is_within_settle_time())
     reported = status_writes.adjust_for_propagation(
         obj, result, settings, context, delay, routed=routed, is_report_due=is_due
     )

@@ -9,6 +9,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Container, Mapping
 from datetime import datetime
+from functools import cached_property
 from typing import Any
 from urllib.parse import urlsplit
 
@@ -47,55 +48,67 @@ class ApplyContext(Value, frozen=True):
 
     def is_incomplete(self, space: KindScope) -> bool:
         """Return whether a kind's list is incomplete in a namespace (None means any)."""
-        return any(
-            gap[:2] == space[:2] and (gap[2] is None or space[2] in (None, gap[2]))
-            for gap in self.incomplete
+        group, kind, namespace = space
+        for gap_group, gap_kind, gap_namespace in self.incomplete:
+            overlaps = gap_namespace is None or namespace in (None, gap_namespace)
+            if overlaps and (gap_group, gap_kind) == (group, kind):
+                return True
+        return False
+
+
+class RouteTimer:
+    """Computes how long one owner's routes still need to reach the gateways."""
+
+    def __init__(
+        self,
+        obj: Raw,
+        result: ReconcileResult,
+        snapshot: Snapshot,
+        context: ApplyContext,
+        now: datetime,
+    ) -> None:
+        self._obj, self._result, self._snapshot = obj, result, snapshot
+        self._context, self._now = context, now
+
+    def compute_delay(self, *, routed: bool) -> float:
+        """Return the seconds until the routes reach the gateways, or 0 if they have.
+
+        `routed` means that routes are being written or deleted now.
+        """
+        settle = self._context.settle
+        if self._result.ref in self._context.unacknowledged:
+            return max(settle, waits.POLL_SECONDS)
+        if routed and settle:
+            return settle
+        return self._earlier_delay
+
+    def is_within_settle_time(self) -> bool:
+        """Return whether one of the route objects was written within the settle time."""
+        return bool(waits.compute_since_write(self._stored_routes, self._context.settle, self._now))
+
+    @cached_property
+    def _earlier_delay(self) -> float:
+        """The seconds that remain from changes before this reconcile."""
+        settle, now = self._context.settle, self._now
+        # The time of an earlier deletion is only recorded in the owner's status.
+        deleted = conditions.get_unsettled_since(self._obj.get("status") or {})
+        # Closing a service also changes the routes of its Knative Services. The previous controller
+        # may not have written those, so a restart begins that wait again.
+        restarted = self._context.started if _may_be_closing(self._obj, self._result) else None
+        return max(
+            waits.compute_propagation(self._stored_routes, self._result.providers, settle, now),
+            waits.compute_settling(settle, restarted, now),
+            waits.compute_settling(settle, deleted, now),
         )
 
-
-def compute_delay(
-    obj: Raw,
-    result: ReconcileResult,
-    snapshot: Snapshot,
-    context: ApplyContext,
-    now: datetime,
-    *,
-    routed: bool,
-) -> float:
-    """Return the seconds until the owner's routes reach the gateways, or 0 if they have.
-
-    `routed` means that routes are being written or deleted now. The time of an earlier deletion is
-    only recorded in the owner's status. Closing a service also changes the routes of its Knative
-    Services, which a previous controller may not have reached, so a restart begins that wait anew.
-    """
-    if result.ref in context.unacknowledged:
-        return max(context.settle, waits.POLL_SECONDS)
-    if routed and context.settle:
-        return context.settle
-    routes = _list_stored_routes(result, snapshot)
-    deleted = conditions.get_unsettled_since(obj.get("status") or {})
-    restarted = context.started if _may_be_closing(obj, result) else None
-    return max(
-        waits.compute_propagation(routes, result.providers, context.settle, now),
-        waits.compute_settling(context.settle, restarted, now),
-        waits.compute_settling(context.settle, deleted, now),
-    )
-
-
-def is_within_settle_time(
-    result: ReconcileResult, snapshot: Snapshot, context: ApplyContext, now: datetime
-) -> bool:
-    """Return whether one of the owner's route objects was written within the settle time."""
-    routes = _list_stored_routes(result, snapshot)
-    return bool(waits.compute_since_write(routes, context.settle, now))
-
-
-def _list_stored_routes(result: ReconcileResult, snapshot: Snapshot) -> list[Raw]:
-    """Return the stored versions of the desired route objects, and the retained ones."""
-    if result.outcome.keep.retains_any and result.served.obj:
-        others = stored_routes.OtherKinds({*result.served.kinds} - {SERVICE})
-        return list(snapshot.owned(owner_of(result.served.obj), but=others))
-    return list(filter(None, map(snapshot.get, map(ref_of, result.output.objects))))
+    @cached_property
+    def _stored_routes(self) -> list[Raw]:
+        """The stored versions of the desired route objects, and the retained ones."""
+        result = self._result
+        if result.outcome.keep.retains_any and result.served.obj:
+            others = stored_routes.OtherKinds({*result.served.kinds} - {SERVICE})
+            return list(self._snapshot.owned(owner_of(result.served.obj), but=others))
+        return list(filter(None, map(self._snapshot.get, map(ref_of, result.output.objects))))
 
 
 def should_delay_ready(
@@ -119,8 +132,10 @@ def should_delay_ready(
     if conditions.get_status(result.status or {}, kind) != "True":
         return False
     if conditions.get_status(obj.get("status") or {}, kind) == "True":
+        # An owner that is Ready already waits again only if it is closing or loses its host.
         is_closing = _is_closing(obj, result)
         return delay > 0 and (is_closing or _replaces_knative_host(obj, result, settings))
+    # For the first Ready, a probe result decides. Without one, the settle time does.
     probed = None if routed or result.served.is_forwarded else context.probed
     is_served = probed.follows if probed else None
     if is_served is None or result.ref in context.unacknowledged:

@@ -14,7 +14,6 @@ from ingressctl.api.refs import Kind, Raw, Ref, is_terminating, kind_of, ref_of,
 from ingressctl.api.switches import Switch
 from ingressctl.core.control_annotations import is_paused
 from ingressctl.core.extensions import get_format
-from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.core.status import conditions
 from ingressctl.core.store.dependencies import KindScope
@@ -51,15 +50,8 @@ def _must_close(stored: Raw, result: ReconcileResult) -> bool:
 class PruneSet:
     """The existing objects that one reconcile marked as stale."""
 
-    def __init__(
-        self,
-        obj: Raw,
-        result: ReconcileResult,
-        snapshot: Snapshot,
-        settings: Settings,
-        kinds: tuple[Kind, ...],
-    ) -> None:
-        found = (snapshot.get(ref) for ref in result.changes.deleted)
+    def __init__(self, result: ReconcileResult, reader: Reader, kinds: tuple[Kind, ...]) -> None:
+        found = (reader.snapshot.get(ref) for ref in result.changes.deleted)
         self._step = result
         self._objects = {ref_of(stale): stale for stale in found if stale is not None}
         self._routes = {
@@ -67,23 +59,10 @@ class PruneSet:
             for ref, stale in self._objects.items()
             if sync_and_prune.is_routing(stale, kinds)
         }
-        self._domain = settings.cluster_domain
-        self._owner, self._kinds = obj, kinds
-        self._reader = Reader(snapshot, settings, providers=result.providers)
-        waits_for_gateway = settings.compat.is_enabled(Switch.WAIT_FOR_GATEWAY)
+        self._domain = reader.settings.cluster_domain
+        waits_for_gateway = reader.is_enabled(Switch.WAIT_FOR_GATEWAY)
         route_status = conditions.get_status(result.status or {}, result.outcome.ready_condition)
         self._unserved = waits_for_gateway and route_status in ("False", "Unknown")
-
-    def find_usage(self, context: ApplyContext, propagation_delay: float) -> Usage:
-        """Return what tells which of the owner's backends are still in use."""
-        return Usage(
-            self._owner,
-            self._step,
-            self._reader,
-            self._kinds,
-            context,
-            is_propagating=propagation_delay > 0,
-        )
 
     def select_routes(
         self, paused: frozenset[Ref], context: ApplyContext, propagation_delay: float
@@ -110,13 +89,14 @@ class PruneSet:
         pruned_routes: frozenset[Ref],
         paused: frozenset[Ref],
         context: ApplyContext,
-        propagation_delay: float,
+        usage: Usage,
     ) -> tuple[tuple[Delete, ...], tuple[Ref, ...]]:
         """Return the deletions to run now, routes first, and the objects to delete later."""
-        usage = self.find_usage(context, propagation_delay)
         now = [Delete(ref, uid_of(self._objects[ref]), first=True) for ref in sorted(pruned_routes)]
+        if self.has_incomplete_input(context):
+            return tuple(now), ()
         later: list[Ref] = []
-        for ref, stored in {} if self.has_incomplete_input(context) else self._objects.items():
+        for ref, stored in self._objects.items():
             if ref in pruned_routes or ref in paused or _is_retained(stored):
                 continue
             if ref in self._routes or usage.is_in_use(ref.name):
@@ -151,11 +131,11 @@ def list_stale_routes(
 ) -> tuple[Delete, ...]:
     """Return the deletions of an owner without backends, which follow the other writes."""
     first = list_exposing_routes(result, snapshot)
-    others = (ref for ref in result.changes.deleted if all(ref != one.ref for one in first))
-    return (
-        *first,
-        *list_deletes(() if has_incomplete_input(result, context) else others, snapshot),
-    )
+    if has_incomplete_input(result, context):
+        return first
+    exposing = {delete.ref for delete in first}
+    others = (ref for ref in result.changes.deleted if ref not in exposing)
+    return (*first, *list_deletes(others, snapshot))
 
 
 def list_exposing_routes(result: ReconcileResult, snapshot: Snapshot) -> tuple[Delete, ...]:

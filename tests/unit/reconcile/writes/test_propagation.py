@@ -175,9 +175,5 @@ def test_ready_is_not_kept_if_the_gateway_is_late_or_it_was_never_ready(
 
 def test_zero_settle_time_causes_no_delay() -> None:
     """Kubernetes timestamps are truncated to whole seconds."""
-    assert (
-        propagation.compute_delay(
-            SERVICE, reconciled(), world(), ApplyContext(settle=0.0), NOW, routed=False
-        )
-        == 0.0
-    )
+    timer = propagation.RouteTimer(SERVICE, reconciled(), world(), ApplyContext(settle=0.0), NOW)
+    assert timer.compute_delay(routed=False) == 0.0

@@ -18,6 +18,7 @@ from typing import Literal
 from ingressctl.api.formats import re2
 from ingressctl.api.model_host import MODEL_HEADER
 from ingressctl.api.refs import Ref
+from ingressctl.core.cors import ANY_ORIGIN
 from ingressctl.core.finding_codes import codes
 from ingressctl.core.model import (
     Access,
@@ -31,9 +32,8 @@ from ingressctl.core.model import (
     SetHeaders,
     WeightedBackend,
 )
+from ingressctl.core.normalization import Normalization
 from ingressctl.core.results.outcome import Finding
-from ingressctl.core.routing.cors import ANY_ORIGIN
-from ingressctl.core.routing.normalization import Normalization
 from ingressctl.core.values import Value, keep_dataclass_functions, replace
 
 NO_BACKEND = 503

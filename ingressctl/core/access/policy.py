@@ -10,9 +10,9 @@ from ingressctl.api.annotations import mistakes
 from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.kserve import cors
 from ingressctl.api.refs import Raw, Ref, format_annotation_path, ref_of
+from ingressctl.core.cors import build_policy
 from ingressctl.core.kinds import SECRET
 from ingressctl.core.model import Access, Cors, Jwt, RateLimit
-from ingressctl.core.routing.cors import build_policy
 from ingressctl.core.values import replace
 
 CLIENT_HEADER = "x-ingressctl-client"

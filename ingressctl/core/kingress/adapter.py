@@ -104,7 +104,7 @@ class Access(Value, frozen=True):
     """The kinds that an adapter uses, and how it marks its objects.
 
     The kinds determine its RBAC rules and watches. Every adapter can also read Services,
-    EndpointSlices, Secrets and Knative's ConfigMaps. The marks identify its objects after a restore.
+    EndpointSlices, Secrets and Knative's ConfigMaps. The marks are used after a restore.
     """
 
     owned: tuple[Kind, ...] = ()

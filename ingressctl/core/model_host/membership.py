@@ -13,6 +13,7 @@ from ingressctl.api import model_host as api
 from ingressctl.api.kserve import configmaps
 from ingressctl.api.kserve.cors import CorsConfig
 from ingressctl.api.refs import Raw, ref_of
+from ingressctl.core import cors
 from ingressctl.core.control_annotations import is_paused
 from ingressctl.core.finding_codes import codes
 from ingressctl.core.model import (
@@ -28,7 +29,6 @@ from ingressctl.core.model import (
 )
 from ingressctl.core.model_host import model_names
 from ingressctl.core.results.outcome import Finding
-from ingressctl.core.routing import cors
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.cluster_local import is_marked_private
 from ingressctl.core.source.model_host import Joined, Routes

@@ -9,7 +9,7 @@ from typing import Any
 from ingressctl.api import dns
 from ingressctl.api.formats.mappings import omit_empty
 from ingressctl.api.refs import Ref
-from ingressctl.core import emitting
+from ingressctl.core import cors, emitting
 from ingressctl.core.kinds import SERVICE
 from ingressctl.core.model import (
     Cors,
@@ -23,7 +23,7 @@ from ingressctl.core.model import (
     SetHeaders,
     WeightedBackend,
 )
-from ingressctl.core.routing import cors, derived_rules, service_protocols
+from ingressctl.core.routing import derived_rules, service_protocols
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.values import replace
 from ingressctl.providers.contour import conditions, config, forwarding, http_proxy, lowering

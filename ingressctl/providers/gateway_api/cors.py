@@ -6,10 +6,9 @@ from typing import Any
 
 from ingressctl.api.gateway_features import Feature
 from ingressctl.api.refs import Raw
-from ingressctl.core import emitting
+from ingressctl.core import cors, emitting
 from ingressctl.core.model import Cors, HeaderMatch, Route
 from ingressctl.core.results.outcome import Finding
-from ingressctl.core.routing import cors
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.values import replace
 from ingressctl.providers.gateway_api import implementations

@@ -15,8 +15,8 @@ from ingressctl.api.records import Record, replace
 from ingressctl.api.refs import Raw, Ref, kind_of, ref_of
 from ingressctl.core.kinds import GRPC_ROUTE
 from ingressctl.core.model import MESH, Match, PathMatch, Service, WeightedBackend
+from ingressctl.core.normalization import Normalization
 from ingressctl.core.results.outcome import Finding
-from ingressctl.core.routing.normalization import Normalization
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source import checks
 from ingressctl.core.table import RejectedRoute, Table, TableMatch, TableRule, VirtualHost

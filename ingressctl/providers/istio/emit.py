@@ -14,7 +14,7 @@ from typing import Any
 from ingressctl.api import dns
 from ingressctl.api.refs import Raw
 from ingressctl.api.switches import Switch
-from ingressctl.core import emitting
+from ingressctl.core import cors, emitting
 from ingressctl.core.model import (
     ACME_PATH,
     ANY,
@@ -34,7 +34,6 @@ from ingressctl.core.model import (
     WeightedBackend,
 )
 from ingressctl.core.naming import internal_host
-from ingressctl.core.routing import cors
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.values import replace
 

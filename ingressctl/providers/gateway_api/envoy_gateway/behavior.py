@@ -10,7 +10,7 @@ from ingressctl.api.kserve.configmaps import ConfigError
 from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.core.kinds import GATEWAY
 from ingressctl.core.model import HeaderMatch
-from ingressctl.core.routing.normalization import Normalization
+from ingressctl.core.normalization import Normalization
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.checks import get_spec
 from ingressctl.core.table import TableRule

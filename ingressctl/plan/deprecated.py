@@ -3,21 +3,26 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping
-from datetime import timedelta
+from datetime import datetime, timedelta
+from functools import partial
 from typing import Any
 
-from ingressctl.api.refs import Raw
+from ingressctl.api.refs import Kind, Raw, Ref
 from ingressctl.core import route_format, waits
 from ingressctl.core.provider import Traits, get_traits
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.settings import Settings
-from ingressctl.core.snapshot import Snapshot
+from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.plan import doc_tables
 from ingressctl.plan.checks import runner
 from ingressctl.plan.checks.infrastructure import gateways
 from ingressctl.plan.checks.routes import backends
 from ingressctl.plan.simulate.engine import Simulation
 from ingressctl.reconcile import registry
+from ingressctl.reconcile.pipeline import ReconcileResult
+from ingressctl.reconcile.writes.propagation import ApplyContext, RouteTimer
+from ingressctl.reconcile.writes.safe_pruning import Delete, PruneSet
+from ingressctl.reconcile.writes.usage import Usage
 from ingressctl.sources.kserve.checks import gateway_settings, renames
 from ingressctl.sources.kserve.checks.context import KServeContext, extend_context
 from ingressctl.sources.kserve.inferenceservice.workloads import knative_traffic
@@ -100,3 +105,43 @@ def find_pending_revision(component: Mapping[str, Any]) -> str:
     created, ready = component.get("latestCreatedRevision"), component.get("latestReadyRevision")
     is_abandoned = ready and ready not in (created, component.get("latestRolledoutRevision"))
     return str(created or "") if is_abandoned else ""
+
+
+def compute_propagation_delay(
+    obj: Raw,
+    result: ReconcileResult,
+    snapshot: Snapshot,
+    context: ApplyContext,
+    now: datetime,
+    *,
+    routed: bool,
+) -> float:
+    """Return the seconds until the owner's routes reach the gateways, or 0 if they have."""
+    return RouteTimer(obj, result, snapshot, context, now).compute_delay(routed=routed)
+
+
+class OwnerPruneSet(PruneSet):
+    """A `PruneSet` that builds its own `Reader` and `Usage`."""
+
+    def __init__(
+        self,
+        obj: Raw,
+        result: ReconcileResult,
+        snapshot: Snapshot,
+        settings: Settings,
+        kinds: tuple[Kind, ...],
+    ) -> None:
+        reader = Reader(snapshot, settings, providers=result.providers)
+        super().__init__(result, reader, kinds)
+        self._build_usage = partial(Usage, obj, result, reader, kinds)
+
+    def partition(  # type: ignore[override]
+        self,
+        pruned_routes: frozenset[Ref],
+        paused: frozenset[Ref],
+        context: ApplyContext,
+        propagation_delay: float,
+    ) -> tuple[tuple[Delete, ...], tuple[Ref, ...]]:
+        """Return the deletions to run now, routes first, and the objects to delete later."""
+        usage = self._build_usage(context, is_propagating=propagation_delay > 0)
+        return super().partition(pruned_routes, paused, context, usage)

@@ -13,7 +13,7 @@ from ingressctl.core import naming
 from ingressctl.core.routing import knative_hosts
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.checks import get_spec
-from ingressctl.sources.knative import traffic
+from ingressctl.sources.knative.prediction import traffic
 
 _COUNTS = ("replicas", "updatedReplicas", "readyReplicas", "availableReplicas")
 _KNATIVE_CONDITIONS = ("Ready", "RoutesReady", "ConfigurationsReady")

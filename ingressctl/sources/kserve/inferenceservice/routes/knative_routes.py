@@ -2,7 +2,7 @@
 
 Requests are forwarded to Knative's local gateway with the Host rewritten to the entry component's.
 Knative's route for that component then splits traffic between revisions (see
-`sources.knative.traffic`).
+`sources.knative.prediction.traffic`).
 """
 
 from __future__ import annotations

@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from ingressctl.plan.traffic.checks.url_traces import FAILURE_CODES
+from ingressctl.plan.traffic.checks.url_checker import FAILURE_CODES
 from tests import tiers
 from tests.cli.cli_runner import run
 from tests.cli.conftest import alone  # noqa: F401

@@ -9,7 +9,7 @@ from ingressctl.core.finding_codes import codes
 from ingressctl.core.results.outcome import Finding
 from ingressctl.plan.checks import finding_report
 from ingressctl.plan.preview.builder import Preview
-from ingressctl.plan.traffic.checks import url_traces
+from ingressctl.plan.traffic.checks import url_checker
 from ingressctl.plan.traffic.report import TrafficReport
 
 UNCHECKED = "some changes were not checked"
@@ -44,7 +44,7 @@ def format_headline(
     lines += _format_lost_splits(findings)
     if traffic.changes:
         return lines
-    if any(item.code in url_traces.FAILURE_CODES and not item.is_minor for item in findings):
+    if any(item.code in url_checker.FAILURE_CODES and not item.is_minor for item in findings):
         return [*lines, "No route changes, but the findings name requests that fail."]
     return lines or ["No traffic changes."]
 

@@ -80,14 +80,14 @@ def _check_routing_object(obj: Raw, ref: Ref) -> Iterator[Finding]:
     is_stub = ref.kind in ("Gateway", "VirtualService") and not get_spec(obj)
     if ref.group_kind in SCHEMAS and not is_stub:
         judge, expected = SCHEMAS[ref.group_kind]
-        for one in schema.validate(obj, expected)[: limits.MAX_FINDINGS]:
+        for error in schema.validate(obj, expected)[: limits.MAX_FINDINGS]:
             yield Finding.of(
                 codes.INVALID_ROUTE,
                 ref,
-                path=one.path,
+                path=error.path,
                 judge=judge,
-                text=one.message,
-                remedy=one.remedy,
+                text=error.message,
+                remedy=error.remedy,
             )
 
 

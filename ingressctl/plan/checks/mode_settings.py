@@ -50,33 +50,45 @@ def find(overlaid: Overlay, simulation: Simulation, settings: Settings) -> Itera
         return
     services = list(_iter_services(simulation))
     for before, after in zip(old, new, strict=True):
-        edited = [one for one in after if one not in before]
+        # Only a pair in which one setting is edited and the other is not can miss services.
+        edited = [setting for setting in after if setting not in before]
+        unedited = [setting for setting in after if setting in before]
         if len(edited) != 1:
             continue
-        (setting,), (other,) = edited, (one for one in after if one not in edited)
-        suffixes = tuple(f".{domain}" for domain in setting.value)
-        missed = [
-            one.ref
-            for one in services
-            if one.mode == other.mode and not f".{one.host}".endswith(suffixes)
-        ]
-        if not missed:
-            continue
-        finding = Finding.of(
-            codes.SETTING_FOR_OTHER_MODE,
-            setting.ref,
-            path=setting.path,
-            setting=setting.name,
-            mode=other.mode,
-            services=f"{missed[0]} and {len(missed) - 1} more use"
-            if missed[1:]
-            else f"{missed[0]} uses",
-            alternative=f"{other.name} in {other.ref}",
-        )
-        is_read = any(one.mode == setting.mode for one in services) or (
-            setting.mode == "Knative" and overlaid.snapshot.has_any(KNATIVE_SERVICE)
-        )
-        yield finding.lower_if(is_read or overlaid.base.get(setting.ref) is None)
+        setting, other = edited[0], unedited[0]
+        if missed := _list_missed(services, setting, other.mode):
+            is_new = overlaid.base.get(setting.ref) is None
+            is_read = _is_read(setting, services, overlaid.snapshot)
+            yield _report(setting, other, missed).lower_if(is_read or is_new)
+
+
+def _list_missed(services: list[_Service], setting: _Setting, mode: str) -> list[Ref]:
+    """Return the services of a mode that are not already under one of the edited domains."""
+    suffixes = tuple(f".{domain}" for domain in setting.value)
+    return [
+        service.ref
+        for service in services
+        if service.mode == mode and not f".{service.host}".endswith(suffixes)
+    ]
+
+
+def _is_read(setting: _Setting, services: list[_Service], snapshot: Snapshot) -> bool:
+    if setting.mode == "Knative" and snapshot.has_any(KNATIVE_SERVICE):
+        return True
+    return any(service.mode == setting.mode for service in services)
+
+
+def _report(setting: _Setting, other: _Setting, missed: list[Ref]) -> Finding:
+    first, *rest = missed
+    return Finding.of(
+        codes.SETTING_FOR_OTHER_MODE,
+        setting.ref,
+        path=setting.path,
+        setting=setting.name,
+        mode=other.mode,
+        services=f"{first} and {len(rest)} more use" if rest else f"{first} uses",
+        alternative=f"{other.name} in {other.ref}",
+    )
 
 
 def _read_pairs(snapshot: Snapshot, settings: Settings) -> list[tuple[_Setting, _Setting]]:

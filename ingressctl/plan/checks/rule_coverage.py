@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Iterable, Iterator
+from typing import NamedTuple
 
 from ingressctl.api.formats import re2
 from ingressctl.api.records import replace
@@ -47,23 +48,32 @@ def is_unconditional(match: TableMatch) -> bool:
     return _is_covered(TableMatch(Match()), match)
 
 
-def list_covered(
-    matches: Iterable[tuple[TableRule, TableMatch]],
-) -> Iterator[tuple[TableRule, TableRule, PathMatch | None]]:
-    """Yield each unreachable rule, with the rule and the path match that take its requests."""
-    by_path: dict[str, list[tuple[TableRule, TableMatch]]] = {}
+class CoveredRule(NamedTuple):
+    """A rule whose requests an earlier rule takes, with the path match of that earlier rule."""
+
+    late: TableRule
+    early: TableRule
+    path: PathMatch | None
+
+
+def list_covered(matches: Iterable[tuple[TableRule, TableMatch]]) -> Iterator[CoveredRule]:
+    """Yield a rule for each of its matches that an earlier match covers."""
+    reachable: dict[str, list[tuple[TableRule, TableMatch]]] = {}
     for rule, match in matches:
+        # Only a match whose path is a prefix of this one's can cover it.
         path = match.match.path.value.lower() if match.match.path else ""
-        earlier = (item for end in range(len(path) + 1) for item in by_path.get(path[:end], ()))
-        winner = next((item for item in earlier if _is_covered(match, item[1])), None)
-        if winner:
-            yield rule, winner[0], winner[1].match.path
+        earlier = (item for end in range(len(path) + 1) for item in reachable.get(path[:end], ()))
+        for early_rule, early_match in earlier:
+            if _is_covered(match, early_match):
+                yield CoveredRule(rule, early_rule, early_match.match.path)
+                break
         else:
-            by_path.setdefault(path, []).append((rule, match))
+            reachable.setdefault(path, []).append((rule, match))
 
 
 def list_unreachable(hosts: Iterable[VirtualHost]) -> list[tuple[TableRule, TableRule]]:
     """Return the rules whose every match is covered on every host, each with a covering rule."""
+    # Count each rule's matches on all hosts, and subtract those that are covered.
     uncovered: Counter[tuple[Ref, str]] = Counter()
     covered = {}
     for host in hosts:

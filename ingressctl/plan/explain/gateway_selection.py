@@ -109,7 +109,9 @@ def _is_bystander(gateway: TableGateway, request: Request, is_related: IsRelated
     pattern, host = next(table.candidates(replace(request, entry=entry)), ("", None))
     if host is None or not pattern.startswith("*") or is_related(host):
         return False
-    return not any(one.entry == entry and request.bare_host in one.hosts for one in table.refusals)
+    return not any(
+        refusal.entry == entry and request.bare_host in refusal.hosts for refusal in table.refusals
+    )
 
 
 def _drop_hostless_misses(gateways: list[TableGateway], request: Request) -> list[TableGateway]:

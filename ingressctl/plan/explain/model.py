@@ -105,14 +105,14 @@ class Explanation(Record):
     @property
     def admitted_request(self) -> Request:
         """The request after authentication, which replaces a key with the client's name."""
-        hop = next((one.answer for one in self.attempts if one.authentication), None)
+        hop = next((attempt.answer for attempt in self.attempts if attempt.authentication), None)
         return replace(self.request, headers=hop.headers) if isinstance(hop, Hop) else self.request
 
     @property
     def is_denied(self) -> bool:
         """Whether a gateway on the way refuses the request's credentials."""
         ends = (leaf.attempts[-1] for attempt in self.attempts for leaf in iter_leaves(attempt))
-        return any(one.authentication and one.authentication.status for one in ends)
+        return any(attempt.authentication and attempt.authentication.status for attempt in ends)
 
 
 def iter_leaves(attempt: Attempt, share: float = 1.0) -> Iterator[Leaf]:

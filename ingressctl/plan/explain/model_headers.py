@@ -60,19 +60,21 @@ def find(explanation: Explanation, tables: HostTables) -> ModelHeader | None:
     for attempt in explanation.attempts:
         if matches := list(_iter_matches(attempt.request, tables)):
             name = matches[0].name
-            same = [one for one in matches if one.name.lower() == name.lower()]
-            is_exact = all(one.kind == "exact" for one in same)
-            values = tuple(sorted({one.value for one in same if is_exact}))
+            same = [header for header in matches if header.name.lower() == name.lower()]
+            is_exact = all(header.kind == "exact" for header in same)
+            values = tuple(sorted({header.value for header in same if is_exact}))
             source = _find_source(name.lower(), attempt.entry, tables.reader)
             return ModelHeader(name, attempt.entry, values, source)
     return None
 
 
 def _iter_matches(request: Request, tables: HostTables) -> Iterator[HeaderMatch]:
-    found = (one for one in tables.get_for_host(request.bare_host) if one.provider == "gateway_api")
+    found = (
+        table for table in tables.get_for_host(request.bare_host) if table.provider == "gateway_api"
+    )
     hosts = (host for table in found for _, host in table.candidates(request))
     for match in (match for host in hosts for rule in host.rules for match in rule.matches):
-        headers = [one for one in match.match.headers if _names_model(one.name.lower())]
+        headers = [header for header in match.match.headers if _names_model(header.name.lower())]
         path = match.match.path
         is_plain = path is None or path.kind != "regex"
         if headers and is_plain and not mismatch(TableMatch(Match(path)), request):
@@ -106,7 +108,9 @@ def _applies_to(extension: Raw, entry: str) -> bool:
     spec, own = get_mapping(extension, "spec"), ref_of(extension).namespace
     targets = [*get_list(spec, "targetRefs"), *filter(None, [spec.get("targetRef")])]
     if targets:
-        return own == namespace and any(get_mapping(one).get("name") == name for one in targets)
+        return own == namespace and any(
+            get_mapping(target).get("name") == name for target in targets
+        )
     labels = get_mapping(spec, "workloadSelector", "labels")
     named = [value for key, value in labels.items() if str(key).endswith("gateway-name")]
     return own in (namespace, "istio-system") and named in ([], [name])

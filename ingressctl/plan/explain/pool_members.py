@@ -31,7 +31,7 @@ def list_pickers(service: Ref, reader: Reader) -> list[PodTemplate]:
 
 def describe(pool: Pool, reader: Reader) -> str:
     """Say where the pool's requests end, and what chooses the pod."""
-    servers = " and ".join(dict.fromkeys(str(one.ref) for one in list_servers(pool, reader)))
+    servers = " and ".join(dict.fromkeys(str(server.ref) for server in list_servers(pool, reader)))
     labels, ports = pod_templates.format_selector(pool.selector), ", ".join(map(str, pool.ports))
     text = f"pods {f'of {servers}' if servers else f'with {labels}'}, port {ports}"
     return f"{text}, picked by {pool.picker} port {pool.picker_port}" if pool.picker else text

@@ -214,7 +214,9 @@ class _Trace:
     def _describe_pool(self, branch: Branch, pool: Pool, source: Ref) -> Branch:
         found = pool_checks.list_for_trace(source, pool.ref, self._reader)
         self.record(found)
-        if any(one.code == codes.POOL_SELECTS_NO_PODS and not one.is_minor for one in found):
+        if any(
+            finding.code == codes.POOL_SELECTS_NO_PODS and not finding.is_minor for finding in found
+        ):
             status = missing_services.UNAVAILABLE_STATUS
             return replace(branch, status=status, reason="the pool has no pods")
         return replace(branch, reason=pool_members.describe(pool, self._reader))

@@ -71,7 +71,7 @@ def _list_unread_routes(table: Table, request: Request, reader: Reader) -> Itera
 
 def _list_model_routes(request: Request, reader: Reader) -> Iterator[Raw]:
     for obj in reader.list(_AI_GATEWAY_ROUTE):
-        parents = (get_text(one, "name") for one in _get_list(obj, "parentRefs"))
+        parents = (get_text(parent, "name") for parent in _get_list(obj, "parentRefs"))
         if request.entry.partition("/")[2] in parents:
             yield obj
     for obj in reader.list(LLM_INFERENCE_SERVICE):

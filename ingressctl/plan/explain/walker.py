@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Sequence
 from http import HTTPStatus
+from typing import NamedTuple
 
 from ingressctl.core.access.policy import CLIENT_HEADER
 from ingressctl.core.model import Access, SetHeaders, Target, WeightedBackend
@@ -22,8 +23,18 @@ from ingressctl.plan.routing.gateway_topology import MESH, GatewayTopology
 MAX_HOPS = 8
 
 Authenticate = Callable[[Access, Request], Authentication]
-_Seen = tuple[tuple[str, int, str, str], ...]
-"""Each (gateway, port, host, path) visited so far, used to detect routing loops."""
+
+
+class _Visit(NamedTuple):
+    """A request's arrival at a gateway. The same one twice is a routing loop."""
+
+    entry: str
+    port: int
+    host: str
+    path: str
+
+
+_Seen = tuple[_Visit, ...]
 
 
 class Edge(Value, frozen=True):
@@ -148,7 +159,7 @@ class Walker:
             refusal = refusals.get(split) if refusals else None
             is_loop, then = False, None
             if entry and share and not (hop.location or refusal):
-                visit = (entry, sent.port, host, hop.path)
+                visit = _Visit(entry, sent.port, host, hop.path)
                 is_loop = visit in seen or len(seen) >= MAX_HOPS
                 is_inside = entry in self._topology.private and request.entry in table.entries
                 if not is_loop:

@@ -121,7 +121,9 @@ def _list_services(
     called = graph_routers.list_called_services(desired.values(), domain)
     return [
         service
-        for service in dict.fromkeys((*routed, *(one for one, _ in called if one not in knative)))
+        for service in dict.fromkeys(
+            (*routed, *(callee for callee, _ in called if callee not in knative))
+        )
         if not any(backend.matches(service) for backend in facts.backends)
     ]
 

@@ -75,7 +75,9 @@ class CommandBackends:
         self, commands: Iterable[Command], activator: Activator, reporter: Reporter
     ) -> None:
         # A revision's name is longer than its Knative Service's, so the most specific comes first.
-        self._commands = sorted(commands, key=lambda one: (-len(one.name), not one.namespace))
+        self._commands = sorted(
+            commands, key=lambda command: (-len(command.name), not command.namespace)
+        )
         self._activator, self._reporter = activator, reporter
         self._backends: dict[Service, _Backend] = {}
         self._parents: dict[Service, str] = {}
@@ -90,8 +92,8 @@ class CommandBackends:
 
     def list_unused(self) -> list[str]:
         """Return the targets of the commands that match no Service."""
-        used = {one for service in self._backends for one in self._list_commands(service)}
-        return [one.target for one in self._commands if one not in used]
+        used = {command for service in self._backends for command in self._list_commands(service)}
+        return [command.target for command in self._commands if command not in used]
 
     def suggest_name(self, target: str) -> str:
         """Return the name of the Service that an unused target is a misspelling of, or ""."""
@@ -130,10 +132,14 @@ class CommandBackends:
             shutil.rmtree(self._directory, ignore_errors=True)
 
     def _find_command(self, service: Service) -> str:
-        return next((one.text for one in self._list_commands(service)), "")
+        return next((command.text for command in self._list_commands(service)), "")
 
     def _list_commands(self, service: Service) -> list[Command]:
-        return [one for one in self._commands if one.matches(service, self._parents[service])]
+        return [
+            command
+            for command in self._commands
+            if command.matches(service, self._parents[service])
+        ]
 
     async def _start_activator(self) -> None:
         self._directory = envoy.create_socket_directory()

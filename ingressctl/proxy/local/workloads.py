@@ -114,6 +114,9 @@ def _select_serving_container(containers: Sequence[Raw] | None) -> Raw:
     """Prefer KServe's main container, then the one with a port, as Knative does."""
     return min(
         (container for container in containers or () if isinstance(container, dict)),
-        key=lambda one: (one.get("name") != _MAIN_CONTAINER, not one.get("ports")),
+        key=lambda container: (
+            container.get("name") != _MAIN_CONTAINER,
+            not container.get("ports"),
+        ),
         default={},
     )

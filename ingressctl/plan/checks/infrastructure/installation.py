@@ -98,10 +98,14 @@ def _check_watched(installation: Installation, context: CheckContext) -> Iterato
     controller may reconcile those.
     """
     found = installation.controllers
-    if not found or not all(one.namespaces and WORKLOADS in one.features for one in found):
+    if not found or not all(
+        controller.namespaces and WORKLOADS in controller.features for controller in found
+    ):
         return
-    watched = {"", *(namespace for one in found for namespace in one.namespaces)}
-    for ref in (one for one in context.steps if one.group_kind not in registry.SIMULATED):
+    watched = {"", *(namespace for controller in found for namespace in controller.namespaces)}
+    for ref in (
+        step_ref for step_ref in context.steps if step_ref.group_kind not in registry.SIMULATED
+    ):
         obj = context.base.get(ref)
         if obj and ref.namespace not in watched and not (obj.get("status") or controller_of(obj)):
             yield Finding.of(codes.NAMESPACE_NOT_WATCHED, ref, namespace=ref.namespace)
@@ -110,7 +114,7 @@ def _check_watched(installation: Installation, context: CheckContext) -> Iterato
 def _check_llm_services(installation: Installation, context: CheckContext) -> Iterator[Finding]:
     """A simulation publishes an LLMInferenceService even if no controller watches the kind."""
     found = installation.controllers
-    if found and not any(LLM_SERVICES in one.features for one in found):
+    if found and not any(LLM_SERVICES in controller.features for controller in found):
         for _, obj in context.list_objects(LLM_INFERENCE_SERVICE):
             if lists_models(obj):
                 text = "the controller does not watch LLMInferenceServices"
@@ -122,14 +126,14 @@ def _check_prometheus(installation: Installation, context: CheckContext) -> Iter
     """Report the gates of rollout plans whose controller has no Prometheus to query."""
     for ref, step in context.steps.items():
         found = [
-            one
-            for one in installation.controllers
-            if not one.namespaces or ref.namespace in one.namespaces
+            controller
+            for controller in installation.controllers
+            if not controller.namespaces or ref.namespace in controller.namespaces
         ]
         if (
             ref.group_kind != kinds.INFERENCE_SERVICE
             or not found
-            or any(one.has_prometheus for one in found)
+            or any(controller.has_prometheus for controller in found)
             or any(item.code == codes.ROLLOUT_PLAN_IGNORED for item in step.outcome.findings)
         ):
             continue

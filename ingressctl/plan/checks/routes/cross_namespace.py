@@ -90,6 +90,8 @@ def _select(holders: list[Raw], *keys: str) -> list[Raw]:
     """Return the mappings at a path, through any lists. Values of other types are skipped."""
     for key in keys:
         values = (holder.get(key) for holder in holders)
-        items = (item for one in values for item in (one if isinstance(one, list) else [one]))
+        items = (
+            item for value in values for item in (value if isinstance(value, list) else [value])
+        )
         holders = [item for item in items if isinstance(item, dict)]
     return holders

@@ -38,7 +38,7 @@ def _check_backend(route: Ref, split: WeightedBackend, context: CheckContext) ->
         return
     service = Ref(*SERVICE, split.target.namespace, split.target.name)
     ports = service_protocols.list_ports(context.snapshot.get(service))
-    port = next((one for one in ports if one.get("port") == split.port), None)
+    port = next((item for item in ports if item.get("port") == split.port), None)
     model = context.get_owner(service)
     if port is None or not _has_selector(service, context):
         return

@@ -216,43 +216,61 @@ def _serialize_match(match: Any) -> bytes:
     return orjson.dumps(match, option=orjson.OPT_SORT_KEYS)
 
 
+class _Slot(NamedTuple):
+    """A match at a host and gateway, which only one route can have."""
+
+    entry: str
+    host: str
+    match: bytes
+
+
 def _check_duplicate_matches(
     claims: Iterable[RouteMatch], context: CheckContext
 ) -> Iterator[Finding]:
     """Report routes that lose to an earlier route with the same host and match."""
-    by_match: dict[tuple[str, str, bytes], list[RouteMatch]] = defaultdict(list)
+    by_slot: dict[_Slot, list[RouteMatch]] = defaultdict(list)
     for claim in claims:
-        by_match[claim.entry, claim.host, claim.match].append(claim)
-    seen: set[tuple[Ref, Ref, str, str]] = set()
-    for (entry, host, _), claimed in by_match.items():
-        winner, *losers = claimed
-        for loser in losers:
-            key = (winner.ref, loser.ref, entry, host)
-            owners = (context.get_owner(loser.ref), context.get_owner(winner.ref))
-            if key in seen or len({*owners}) == 1 or winner.group_backends & loser.group_backends:
-                continue
-            has_same_model = {one.group_kind for one in owners} == {LLM_INFERENCE_SERVICE}
-            seen.add(key)
-            yield Finding.of(
-                codes.ROUTE_SHADOWED,
-                *(owners if has_same_model else ()),
-                loser.ref,
-                winner.ref,
-                host=host,
-                entry=entry,
-                winner=str(winner.ref),
-                loser=str(loser.ref),
-                rank="is older than" if winner.age[:2] < loser.age[:2] else "sorts before",
-                remedy=_select_model_remedy(loser.ref, winner.ref, context)
-                if has_same_model
-                else _SAME_MATCH.format(loser=loser.ref, winner=winner.ref),
-            )
+        by_slot[_Slot(claim.entry, claim.host, claim.match)].append(claim)
+    # The finding does not name the match, so two routes get one for each host.
+    found = (
+        _report_duplicate(loser, winner, context)
+        for winner, *losers in by_slot.values()
+        for loser in losers
+        if _is_rival(loser, winner, context)
+    )
+    yield from dict.fromkeys(found)
+
+
+def _is_rival(loser: RouteMatch, winner: RouteMatch, context: CheckContext) -> bool:
+    """Routes of one owner or of one traffic group repeat a match on purpose."""
+    has_same_owner = context.get_owner(loser.ref) == context.get_owner(winner.ref)
+    return not has_same_owner and winner.group_backends.isdisjoint(loser.group_backends)
+
+
+def _report_duplicate(loser: RouteMatch, winner: RouteMatch, context: CheckContext) -> Finding:
+    refs = [loser.ref, winner.ref]
+    owners = [context.get_owner(ref) for ref in refs]
+    if all(owner.group_kind == LLM_INFERENCE_SERVICE for owner in owners):
+        remedy = _select_model_remedy(loser.ref, winner.ref, context)
+        refs = [*owners, *refs]
+    else:
+        remedy = _SAME_MATCH.format(loser=loser.ref, winner=winner.ref)
+    is_older = winner.age[:2] < loser.age[:2]  # the rest of the key is the name
+    return Finding.of(
+        codes.ROUTE_SHADOWED,
+        *refs,
+        host=winner.host,
+        entry=winner.entry,
+        winner=str(winner.ref),
+        loser=str(loser.ref),
+        rank="is older than" if is_older else "sorts before",
+        remedy=remedy,
+    )
 
 
 def _select_model_remedy(loser: Ref, winner: Ref, context: CheckContext) -> str:
-    one, other = (
-        labels_of(context.snapshot.get(ref) or {}).get(llm_services.GROUP_LABEL)
-        for ref in (loser, winner)
-    )
-    is_grouped = one and (one, loser.namespace) == (other, winner.namespace)
-    return _SAME_GROUP if is_grouped else _SAME_MODEL
+    def get_group(route: Ref) -> str | None:
+        return labels_of(context.snapshot.get(route) or {}).get(llm_services.GROUP_LABEL)
+
+    has_same_group = get_group(loser) == get_group(winner) and loser.namespace == winner.namespace
+    return _SAME_GROUP if get_group(loser) and has_same_group else _SAME_MODEL

@@ -263,13 +263,17 @@ def _describe_denial(policy: Raw, call: RequestAttributes) -> str:
 
 def _check_denial(policies: Attached, call: RequestAttributes) -> Iterator[Finding]:
     results, allowed = _evaluate(policies, "DENY", call), _is_allowed(policies, call)
-    denials = [(ref_of(one), _describe_denial(one, call)) for one, result in results if result]
+    denials = [
+        (ref_of(policy), _describe_denial(policy, call)) for policy, result in results if result
+    ]
     if allowed is False:
         denials += [
             (ref, f"only allows requests with {needs}")
             for ref, needs in _list_requirements(policies)
         ]
-    beyond = {ref_of(one) for one, _ in policies if call.is_ambient and _is_beyond_ztunnel(one)}
+    beyond = {
+        ref_of(policy) for policy, _ in policies if call.is_ambient and _is_beyond_ztunnel(policy)
+    }
     for ref, why in denials:
         note = ", as ztunnel cannot match HTTP fields without a waypoint" if ref in beyond else ""
         reason = f"denies this request{note}" if note else why

@@ -115,22 +115,26 @@ def _check_selector(gateway: Raw, topology: GatewayTopology) -> Iterator[Finding
 
 
 def _check_conflicts(gateway: Raw, other: Raw) -> Iterator[Finding]:
-    for one, two in product(gateways.parse_servers(gateway), gateways.parse_servers(other)):
-        modes = _describe_mode(one), _describe_mode(two)
+    for server, other_server in product(
+        gateways.parse_servers(gateway), gateways.parse_servers(other)
+    ):
+        modes = _describe_mode(server), _describe_mode(other_server)
         if (
-            one.port != two.port
+            server.port != other_server.port
             or modes[0] == modes[1]
             or (gateway is other and modes[0] > modes[1])
         ):
             continue
         # SNI tells TLS servers apart, as long as their hosts differ.
-        has_same_host = {host for _, host in one.hosts} & {host for _, host in two.hosts}
-        if has_same_host or not one.scheme == two.scheme == "https":
+        has_same_host = {host for _, host in server.hosts} & {
+            host for _, host in other_server.hosts
+        }
+        if has_same_host or not server.scheme == other_server.scheme == "https":
             refs = ref_of(gateway), ref_of(other)
             yield Finding.of(
                 codes.SERVERS_CONFLICT,
                 *dict.fromkeys(refs),
-                port=one.port,
+                port=server.port,
                 gateway=str(refs[0]),
                 mode=modes[0],
                 other=str(refs[1]),

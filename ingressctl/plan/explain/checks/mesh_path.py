@@ -78,7 +78,9 @@ def find_envoy_caller(reader: Reader) -> str:
     """Return the namespace as which the built-in gateway calls pods, or "" outside the mesh."""
     modes = ("ambient", "sidecar") if envoy_hop.load(reader) else ("ambient",)
     gateways = map(Pods.of, _list_deployments("gateway", reader))
-    return next((one.namespace for one in gateways if mesh.get_mode(one, reader) in modes), "")
+    return next(
+        (gateway.namespace for gateway in gateways if mesh.get_mode(gateway, reader) in modes), ""
+    )
 
 
 def check_activator_hops(revision: Ref, caller: str, reader: Reader) -> Iterator[Finding]:

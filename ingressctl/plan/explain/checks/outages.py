@@ -156,17 +156,18 @@ def _check_connection(client: Client, service: Ref, port: int, reader: Reader) -
         return None
     policies = tuple(dict.fromkeys(ref for verdict in verdicts for ref in verdict.policies))
     is_likely = all(verdict.is_admitted is False for verdict in verdicts)
-    elsewhere = Pods("", client.pods.labels)
-    is_certain = is_likely and not (
-        client.is_assumed
-        and any(
-            network_policies.evaluate(elsewhere, *server, reader).is_admitted is not False
-            for server in servers
-        )
-    )
+
+    # If the client's namespace is only assumed, it must be blocked from any namespace.
+    is_certain = is_likely
+    if is_likely and client.is_assumed:
+        anywhere = Pods("", client.pods.labels)
+        others = (network_policies.evaluate(anywhere, *server, reader) for server in servers)
+        is_certain = all(verdict.is_admitted is False for verdict in others)
+
     name, names = client.name, " and ".join(map(str, policies))
     if client.pods.namespace:
-        name += f" ({'usually ' * client.is_assumed}in namespace {client.pods.namespace})"
+        qualifier = "usually " if client.is_assumed else ""
+        name += f" ({qualifier}in namespace {client.pods.namespace})"
     if any(pod_port == _TUNNEL_PORT for _, pod_port in servers):
         name += f" on ambient mode's port {_TUNNEL_PORT.number}"
     reason = f"{names} {'blocks' if is_certain else 'may block'} connections from {name}"

@@ -64,13 +64,17 @@ class RequestAttributes(Record):
 def match_any(results: Iterable[bool | None]) -> bool | None:
     """Combine results with a three-valued OR."""
     found = set(results)
-    return True if True in found else None if None in found else False
+    if True in found:
+        return True
+    return None if None in found else False
 
 
 def match_all(results: Iterable[bool | None]) -> bool | None:
     """Combine results with a three-valued AND."""
     found = set(results)
-    return False if False in found else None if None in found else True
+    if False in found:
+        return False
+    return None if None in found else True
 
 
 def match_policy(policy: Raw, call: RequestAttributes) -> bool | None:
@@ -102,7 +106,9 @@ def _reduce_to_tcp(rules: list[Raw], action: str) -> list[Raw]:
 
 
 def _is_http_rule(rule: Raw) -> bool:
-    return any(item.get("key") not in _TCP_KEYS for item in rule.get("when") or ()) or any(
+    if any(item.get("key") not in _TCP_KEYS for item in rule.get("when") or ()):
+        return True
+    return any(
         values and _is_http_field(key)
         for clause, part in _CLAUSES
         for item in rule.get(clause) or ()
@@ -115,7 +121,8 @@ def _remove_http_fields(rule: Raw) -> Raw:
     for clause, part in _CLAUSES:
         fields = (item.get(part) or {} for item in rule.get(clause) or ())
         reduced[clause] = [
-            {part: {key: one[key] for key in one if not _is_http_field(key)}} for one in fields
+            {part: {key: field_set[key] for key in field_set if not _is_http_field(key)}}
+            for field_set in fields
         ]
     return reduced
 

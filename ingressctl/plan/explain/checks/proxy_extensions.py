@@ -35,7 +35,9 @@ def _has_token(policy: Raw, request: Request) -> bool:
     """A RequestAuthentication lets a request without a token pass."""
     rules = get_spec(policy).get("jwtRules") or ()
     names = {
-        str(one.get("name")).lower() for rule in rules for one in rule.get("fromHeaders") or ()
+        str(header.get("name")).lower()
+        for rule in rules
+        for header in rule.get("fromHeaders") or ()
     }
     return not {"authorization", *names}.isdisjoint(request.headers)
 

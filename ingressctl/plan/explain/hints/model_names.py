@@ -35,7 +35,7 @@ def explain(
     backend = leaf.branch.split.target if leaf.branch else None
     if found is None or not isinstance(backend, Service):
         return None
-    if models.is_multi_model(get_mapping(get_spec(service.raw), "predictor")):
+    if models.is_multi_model(get_mapping(service.raw, "spec", "predictor")):
         return None
     containers = _list_containers(backend, snapshot) or _list_specified(service, backend, snapshot)
     by_flag = [name for item in containers if (name := models.get_name_from_args(item))]
@@ -64,8 +64,7 @@ def _list_containers(backend: Service, snapshot: Snapshot) -> list[Raw]:
         return list_items(get_spec(revision), "containers")
     workload = knative_services.find_revision_owner(namespace, name, snapshot)
     workload = workload or snapshot.get(Ref(*DEPLOYMENT, namespace, name))
-    template = get_mapping(get_spec(workload or {}), "template")
-    return list_items(get_spec(template), "containers")
+    return list_items(get_mapping(workload, "spec", "template", "spec"), "containers")
 
 
 def _list_specified(service: InferenceService, backend: Service, snapshot: Snapshot) -> list[Raw]:

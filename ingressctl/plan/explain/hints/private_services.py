@@ -45,7 +45,7 @@ def _iter_reasons(obj: Raw, request: Request, reader: Reader) -> Iterator[Hint]:
         yield from _iter_standard_settings(reader)
         return
     component = _select_component(obj, request)
-    own_labels = get_mapping(get_spec(obj).get(component), "labels")
+    own_labels = get_mapping(obj, "spec", component, "labels")
     if label := _find_label(own_labels, obj, reader):
         yield Hint(f"spec.{component}.labels has {label}: {CLUSTER_LOCAL}", "remove the label")
 

@@ -28,7 +28,7 @@ def explain_shares(service: InferenceService) -> Iterator[Hint]:
                 _format_fix(service),
             )
     for component, _ in service.components:
-        status = get_mapping(service.status.get("components"), component)
+        status = get_mapping(service.status, "components", component)
         created, ready = status.get("latestCreatedRevision"), status.get("latestReadyRevision")
         if created and ready and created != ready:
             yield Hint(

@@ -36,7 +36,7 @@ def _list_problems(policy: Raw, reader: Reader) -> Iterator[str]:
             continue
         ref = Ref(GATEWAY[0], kind, namespace, name)
         if (obj := reader.get(ref)) is None:
-            has_namesake = any(ref_of(one).name == name for one in reader.list(ref.group_kind))
+            has_namesake = any(ref_of(obj).name == name for obj in reader.list(ref.group_kind))
             if has_namesake or presence.is_missing(ref, reader):
                 yield f"targets {ref}, which does not exist"
         elif section and section not in (
@@ -45,13 +45,14 @@ def _list_problems(policy: Raw, reader: Reader) -> Iterator[str]:
             yield f"targets section {section}, which {ref} does not have"
     selectors = [get_mapping(item) for item in get_list(spec, "targetSelectors")]
     is_local = all(
-        one.get("kind") == HTTP_ROUTE[1] and not one.get("namespaces") for one in selectors
+        selector.get("kind") == HTTP_ROUTE[1] and not selector.get("namespaces")
+        for selector in selectors
     )
     routes = reader.list(HTTP_ROUTE, namespace) if selectors and is_local else ()
     is_known = routes and not (
         has_hidden_routes or presence.may_be_installed(namespace, reader.snapshot)
     )
     if is_known and not any(
-        policies.is_selected(policy, policies.Target(one), reader) for one in routes
+        policies.is_selected(policy, policies.Target(route), reader) for route in routes
     ):
         yield f"selects none of the HTTPRoutes in namespace {namespace}"

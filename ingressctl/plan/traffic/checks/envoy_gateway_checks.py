@@ -70,7 +70,7 @@ def _check_timeout(rule: TableRule, context: CheckContext) -> Iterator[Finding]:
         return
     route, owner = context.snapshot.get(rule.source) or {}, context.get_owner(rule.source)
     is_knative = INGRESS_LABEL in labels_of(route)
-    is_probe = any(one.match.headers for one in rule.matches) and is_knative
+    is_probe = any(match.match.headers for match in rule.matches) and is_knative
     if (is_knative or owner != rule.source) and not is_probe:
         yield Finding.of(
             codes.GATEWAY_DEFAULT_TIMEOUT,

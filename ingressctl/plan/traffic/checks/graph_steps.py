@@ -64,7 +64,9 @@ def _describe_failure(url: str, namespace: str, tracer: Tracer) -> tuple[str, st
     for leaf in (leaf for attempt in explanation.attempts for leaf in iter_leaves(attempt)):
         if leaf.share and leaf.branch and leaf.status:
             return leaf.branch.reason, f"correct the URL, or {_USE_NAME}"
-    ports = [one.get("port") for one in get_mapping(reader.get(service), "spec").get("ports") or ()]
+    ports = [
+        item.get("port") for item in get_mapping(reader.get(service), "spec").get("ports") or ()
+    ]
     if ports and port not in ports and not _maps_no_ports(service, reader):
         return f"{service} has no port {port}", f"use port {ports[0]}, or {_USE_NAME}"
     return None

@@ -58,7 +58,7 @@ def _list_hop_callers(service: Ref, context: CheckContext) -> set[str]:
     """Return the second hop's namespace, if a Knative Service or its owner takes the hop."""
     reader = context.reader
     holders = filter(None, map(reader.get, (service, context.get_owner(service))))
-    is_forwarded = any(hop_usage.select_declared(one, "istio", reader) for one in holders)
+    is_forwarded = any(hop_usage.select_declared(holder, "istio", reader) for holder in holders)
     return {mesh_path.find_envoy_caller(reader)} - {""} if is_forwarded else set()
 
 
@@ -80,4 +80,6 @@ def _check_webhooks(context: CheckContext) -> Iterator[Finding]:
 def _find_webhook_port(deployment: Raw) -> int:
     pod = get_spec(get_spec(deployment).get("template") or {})
     ports = (port for item in pod.get("containers") or () for port in item.get("ports") or ())
-    return next((one.get("containerPort") or 0 for one in ports if one.get("name") == "webhook"), 0)
+    return next(
+        (port.get("containerPort") or 0 for port in ports if port.get("name") == "webhook"), 0
+    )

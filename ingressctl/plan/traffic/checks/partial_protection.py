@@ -65,7 +65,7 @@ def check(context: CheckContext) -> Iterator[Finding]:
         unprotected = [endpoint for endpoint, policy in found if policy is None]
         policy = next((policy for _, policy in found if policy), None)
         if policy and unprotected:
-            protected = _name_endpoints(endpoint for endpoint, one in found if one == policy)
+            protected = _name_endpoints(item for item, guard in found if guard == policy)
             yield Finding.of(
                 codes.PARTIAL_PROTECTION,
                 service,
@@ -80,10 +80,10 @@ def check(context: CheckContext) -> Iterator[Finding]:
 def _name_endpoints(endpoints: Iterable[Endpoint], taken: Sequence[str] = ()) -> list[str]:
     """Name each host and path once, with the gateway and port if the name is in `taken`."""
     names = set()
-    for one in endpoints:
-        ports = f", port {' and '.join(map(str, one.ports))}" if one.ports else ""
-        name = one.host + one.path
-        names.add(f"{name} (at {one.entry}{ports})" if name in taken else name)
+    for endpoint in endpoints:
+        ports = f", port {' and '.join(map(str, endpoint.ports))}" if endpoint.ports else ""
+        name = endpoint.host + endpoint.path
+        names.add(f"{name} (at {endpoint.entry}{ports})" if name in taken else name)
     return sorted(name for name in names if not any(name.startswith(f"{o}/") for o in names))
 
 

@@ -70,7 +70,9 @@ def _find_obstacle(use: PoolUse, reader: Reader) -> tuple[str, str] | None:
 
 def _list_accepting(use: PoolUse, reader: Reader) -> set[str]:
     """Return the Gateways that have accepted any pool of the same API group."""
-    conditions = (one for obj in reader.list(use.pool.group_kind) for one in _iter_conditions(obj))
+    conditions = (
+        condition for obj in reader.list(use.pool.group_kind) for condition in _iter_conditions(obj)
+    )
     return {
         entry for entry, kind, status, _ in conditions if (kind, status) == ("Accepted", "True")
     }
@@ -82,8 +84,8 @@ def _iter_conditions(obj: Raw) -> Iterator[tuple[str, object, object, object]]:
     for parent in map(get_mapping, (*get_list(status, "parents"), *get_list(status, "parent"))):
         gateway = get_mapping(parent, "parentRef")
         entry = f"{gateway.get('namespace') or ref_of(obj).namespace}/{gateway.get('name')}"
-        for one in map(get_mapping, get_list(parent, "conditions")):
-            yield entry, one.get("type"), one.get("status"), one.get("reason")
+        for condition in map(get_mapping, get_list(parent, "conditions")):
+            yield entry, condition.get("type"), condition.get("status"), condition.get("reason")
 
 
 def _lacks_istio_flag(reader: Reader) -> bool:

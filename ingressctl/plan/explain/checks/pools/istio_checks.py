@@ -39,9 +39,9 @@ def check_tls(pool: Pool, entry: str, reader: Reader) -> Iterator[Finding]:
     host = internal_host(pool.picker.name, pool.ref.namespace, reader.settings.cluster_domain)
     rule = _find_destination_rule(host, pool.ref.namespace, entry.partition("/")[0], reader)
     tls, pickers = _get_tls(rule, pool.picker_port), pool_members.list_pickers(pool.picker, reader)
-    values = [pod_templates.get_flag(one, "secure-serving") or "" for one in pickers]
+    values = [pod_templates.get_flag(picker, "secure-serving") or "" for picker in pickers]
     is_plain = any(value.lower() in ("false", "f", "0") for value in values)
-    has_certificate = any(pod_templates.get_flag(one, "cert-path") for one in pickers)
+    has_certificate = any(pod_templates.get_flag(picker, "cert-path") for picker in pickers)
     is_sent = tls.get("mode") in ("SIMPLE", "MUTUAL")
     is_verified = not any(map(tls.get, ("insecureSkipVerify", "caCertificates", "credentialName")))
     name = ref_of(rule) if rule else None
@@ -100,7 +100,7 @@ def _get_tls(rule: Raw | None, port: int) -> Raw:
     """The settings of a port replace the general ones."""
     policy = get_mapping(rule, "spec", "trafficPolicy")
     by_port = get_list(policy, "portLevelSettings")
-    own = (one for one in by_port if get_mapping(one, "port").get("number") == port)
+    own = (setting for setting in by_port if get_mapping(setting, "port").get("number") == port)
     return get_mapping(next(own, policy), "tls")
 
 
@@ -108,15 +108,17 @@ def has_picker_per_backend(reader: Reader) -> bool:
     """Return whether the snapshot has istiod, and all its revisions have that fix."""
     found = [obj for obj in reader.list(DEPLOYMENT) if ref_of(obj).name.startswith("istiod")]
     versions = list(map(_read_version, found))
-    return bool(versions) and all(one >= (1, 32) or (1, 29, 9) <= one < (1, 30) for one in versions)
+    return bool(versions) and all(
+        version >= (1, 32) or (1, 29, 9) <= version < (1, 30) for version in versions
+    )
 
 
 def _read_version(istiod: Raw) -> tuple[int, ...]:
     """Return the version in the image's tag, or else in the label, or nothing."""
     containers = get_list(get_mapping(istiod, "spec", "template", "spec"), "containers")
     tags = (
-        str(get_mapping(one).get("image")).partition("@")[0].rpartition(":")[2]
-        for one in containers
+        str(get_mapping(container).get("image")).partition("@")[0].rpartition(":")[2]
+        for container in containers
     )
     for text in (*tags, str(labels_of(istiod).get("app.kubernetes.io/version"))):
         if found := _VERSION.match(text):
@@ -129,7 +131,7 @@ def check_backends(route: Raw, reader: Reader) -> Iterator[Finding]:
     ref = ref_of(route)
     for index, rule in enumerate(route_rules.list_specs(route)):
         *others, last = uses.list_backends(rule, route) or (ref,)
-        pools = [one for one in (*others, last) if uses.is_pool(one)]
+        pools = [backend for backend in (*others, last) if uses.is_pool(backend)]
         if pools and set(others) - {last}:
             effect = (
                 f"the picker of {last} handles all its requests, and they all get 503 while that "
@@ -163,7 +165,7 @@ def check_rule_names(entries: Container[str], reader: Reader) -> Iterator[Findin
                     by_name[attached.entry, attached.listener, host, name].append((route, backend))
     reported: set[Ref] = set()
     for (entry, *_, name), rules in by_name.items():
-        youngest = next((one for one in reversed(rules) if uses.is_pool(one[1])), None)
+        youngest = next((named for named in reversed(rules) if uses.is_pool(named[1])), None)
         for route, backend in rules:
             if youngest and backend != youngest[1] and ref_of(route) not in reported:
                 reported.add(ref_of(route))

@@ -30,7 +30,7 @@ def check(pool: Pool, reader: Reader) -> Iterator[Finding]:
         remedy = "use a Service that selects the picker's pods"
         yield _report(pool, "is an ExternalName, which gateways refuse", remedy, reader)
     elif service_checks.get_target_port(service, port) is None:
-        ports = ", ".join(str(one.get("port")) for one in get_spec(service).get("ports") or ())
+        ports = ", ".join(str(port.get("port")) for port in get_spec(service).get("ports") or ())
         remedy = f"name the picker's gRPC port in {pool.picker_path}; the Service has {ports or 0}"
         yield _report(pool, f"has no port {port}", remedy, reader)
     else:
@@ -56,9 +56,9 @@ def check_sharing(pools: Iterable[Pool], reader: Reader) -> Iterator[Finding]:
 def _has_workload(pool: Pool, reader: Reader) -> bool:
     """Files with the picker's pods are meant to have its Service too."""
     return any(
-        (pool.picker and one.ref.name == pool.picker.name)
-        or pod_templates.get_flag(one, "pool-name") == pool.ref.name
-        for one in pod_templates.list_templates(reader, pool.ref.namespace)
+        (pool.picker and template.ref.name == pool.picker.name)
+        or pod_templates.get_flag(template, "pool-name") == pool.ref.name
+        for template in pod_templates.list_templates(reader, pool.ref.namespace)
     )
 
 

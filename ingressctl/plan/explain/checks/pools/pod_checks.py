@@ -27,7 +27,7 @@ def check(pool: Pool, reader: Reader) -> Iterator[Finding]:
     if not pod_templates.can_evaluate(pool.selector):
         return
     servers = pool_members.list_servers(pool, reader)
-    if servers and not all(_is_scaled_to_zero(one, reader) for one in servers):
+    if servers and not all(_is_scaled_to_zero(server, reader) for server in servers):
         yield from _check_ports(pool, servers, reader)
         return
     remedy = (
@@ -54,14 +54,20 @@ def _suggest_selector(pool: Pool, reader: Reader) -> str:
     namespace = pool.ref.namespace
     pickers = pool_members.list_pickers(pool.picker, reader) if pool.picker else []
     templates = [
-        one for one in pod_templates.list_templates(reader, namespace) if one not in pickers
+        template
+        for template in pod_templates.list_templates(reader, namespace)
+        if template not in pickers
     ]
     owner = controller_ref(reader.get(pool.ref) or {})
     name = owner.name if owner and owner.group_kind == LLM_INFERENCE_SERVICE else ""
-    meant = [one for one in templates if one.ref.name in (pool.ref.name, f"{name}-kserve")]
+    meant = [
+        template for template in templates if template.ref.name in (pool.ref.name, f"{name}-kserve")
+    ]
     if not presence.may_be_installed(namespace, reader.snapshot):
-        meant += (one for one in templates if service_checks.is_similar(pool.selector, one))
-        meant += (one for one in templates if _lacks_pool(one, pool, reader))
+        meant += (
+            template for template in templates if service_checks.is_similar(pool.selector, template)
+        )
+        meant += (template for template in templates if _lacks_pool(template, pool, reader))
     if meant:
         return service_checks.describe_labels(meant[0])
     return "correct the selector, or deploy the model" if _has_all_pods(namespace, reader) else ""
@@ -85,7 +91,7 @@ def _has_all_pods(namespace: str, reader: Reader) -> bool:
 
 def _check_ports(pool: Pool, servers: list[PodTemplate], reader: Reader) -> Iterator[Finding]:
     """Pods that declare no port may listen on any."""
-    declared = {str(port.get("containerPort")) for one in servers for port in one.ports}
+    declared = {str(port.get("containerPort")) for server in servers for port in server.ports}
     if declared and pool.ports and declared.isdisjoint(map(str, pool.ports)):
         yield Finding.of(
             codes.PORT_NOT_SERVED,

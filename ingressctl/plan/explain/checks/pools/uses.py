@@ -41,16 +41,18 @@ def list_backends(rule: Raw, route: Raw) -> list[Ref]:
     """Return the backends that get a share of a rule's requests, in their order."""
     own = ref_of(route).namespace
     return [
-        Ref(*backends.get_kind(one), one.get("namespace") or own, str(one.get("name")))
-        for one in rule.get("backendRefs") or ()
-        if one.get("weight") != 0
+        Ref(*backends.get_kind(backend), backend.get("namespace") or own, str(backend.get("name")))
+        for backend in rule.get("backendRefs") or ()
+        if backend.get("weight") != 0
     ]
 
 
 def iter_attachments(route: Raw, reader: Reader) -> Iterator[Attachment]:
     """Yield the listeners of Gateways that accept a route."""
     results = route_attachment.attach_route(route, reader=reader)
-    return (one for one in results if isinstance(one, Attachment) and one.entry != MESH.name)
+    return (
+        result for result in results if isinstance(result, Attachment) and result.entry != MESH.name
+    )
 
 
 def with_owners(reader: Reader, *refs: Ref) -> tuple[Ref, ...]:

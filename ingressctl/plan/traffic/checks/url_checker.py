@@ -1,0 +1,238 @@
+"""Trace one URL as its clients would call it, and report what fails or is exposed."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from functools import partial
+from itertools import chain, islice, product
+
+from ingressctl.api.kserve.inferenceservices import CLUSTER_LOCAL
+from ingressctl.api.refs import Raw, Ref, kind_of, labels_of, ref_of
+from ingressctl.core import findings
+from ingressctl.core.finding_codes import codes
+from ingressctl.core.kinds import SERVICE
+from ingressctl.core.model import Service, Target
+from ingressctl.core.results.outcome import Finding
+from ingressctl.core.results.probes import Scheme
+from ingressctl.core.source import visibility_mistakes
+from ingressctl.core.source.checks import CheckContext
+from ingressctl.core.table import Hop, Request, VirtualHost
+from ingressctl.core.values import replace
+from ingressctl.plan.checks import knative_services
+from ingressctl.plan.describe import owner_chain, ready_state
+from ingressctl.plan.explain import pool_members
+from ingressctl.plan.explain.checks import policy_rules
+from ingressctl.plan.explain.model import Attempt, Explanation, Leaf, iter_leaves
+from ingressctl.plan.explain.tracer import Tracer
+from ingressctl.plan.traffic.checks.request_failures import FailureFinder
+from ingressctl.plan.traffic.checks.traced_urls import TracedUrl
+from ingressctl.plan.traffic.checks.written_routes import WrittenRoutes
+from ingressctl.sources import registry
+
+FAILURE_CODES = frozenset(
+    {
+        codes.ROUTING_LOOP,
+        codes.POLICY_BLOCKS_KNATIVE_PROBES,
+        codes.POLICY_DENIES_REQUEST,
+        codes.POLICY_DENIES_ALL_REQUESTS,
+        codes.REQUEST_FAILS,
+        codes.LOCAL_GATEWAY_IS_PUBLIC,
+        codes.GATEWAY_SELECTS_NO_PODS,
+        codes.SERVICE_SELECTS_NO_PODS,
+        codes.PORT_NOT_SERVED,
+        codes.SERVERS_CONFLICT,
+        codes.NETWORK_POLICY_BLOCKS,
+        codes.NETWORK_POLICY_MAY_BLOCK,
+    }
+)
+"""The findings of a trace that `check` reports, besides all errors."""
+
+_MAX_OPERATIONS = 16
+_CREDENTIALS = {"authorization": "Bearer TOKEN"}
+
+
+class UrlChecker:
+    """Checks the URLs of one simulation. `written` collects the user-written rules among them."""
+
+    def __init__(self, tracer: Tracer, context: CheckContext) -> None:
+        self._tracer = tracer
+        self._context = context
+        self._snapshot = context.snapshot
+        self._failures = FailureFinder(tracer, context)
+        self.written = WrittenRoutes(tracer, context, self._find_root_model)
+
+    def check(self, url: TracedUrl) -> Iterator[Finding]:
+        """Yield the findings for a published URL or a user-written rule."""
+        # Trace the request to the models that get a share of it.
+        request, explanation = self._trace(url)
+        attempts = self._select_attempts(url, explanation.attempts)
+        leaves = [leaf for attempt in attempts for leaf in iter_leaves(attempt) if leaf.share]
+        models = [found for leaf in leaves if (found := self._find_model(leaf))]
+        is_written = url.rule is not None
+        if is_written:
+            self.written.add(url, leaves)
+
+        # Keep the trace's own findings about failures. A denial matters only in front of a model.
+        for finding in explanation.findings:
+            if finding.code == codes.POLICY_DENIES_REQUEST:
+                if models or not is_written:
+                    yield finding.lower_if(self._can_pass(url, request))
+            elif _is_failure(finding, url):
+                yield finding
+
+        # Check where the request ends.
+        if is_written or self._is_expected_to_answer(url.subject):
+            yield from self._report_first_failure(url, request, leaves)
+        if is_written and request.entry not in self._tracer.topology.private:
+            yield from self._check_exposure(url, explanation, models)
+
+    def _report_first_failure(
+        self, url: TracedUrl, request: Request, leaves: Sequence[Leaf]
+    ) -> Iterator[Finding]:
+        for leaf in leaves:
+            failure = self._failures.find(url, request, leaf)
+            if failure is None:
+                continue
+            answers = [attempt.answer for attempt in leaf.attempts]
+            routes = (answer.rule.source for answer in answers if isinstance(answer, Hop))
+            # A failure of the whole host stays the same finding if the model's path changes.
+            is_whole_host = url.rule is None and not answers[-1].virtual_host
+            yield Finding.of(
+                codes.REQUEST_FAILS,
+                *dict.fromkeys((url.subject, *routes)),
+                url=url.url.removesuffix(url.request.path) if is_whole_host else url.url,
+                problem=failure.problem,
+                remedy=failure.remedy,
+            )
+            return
+
+    def _select_attempts(self, url: TracedUrl, attempts: Sequence[Attempt]) -> Sequence[Attempt]:
+        """Return the attempts at the gateways that a URL's clients reach."""
+        # For an in-cluster URL, explain also shows why the public gateways do not serve it.
+        if private := [
+            attempt for attempt in attempts if attempt.entry in self._tracer.topology.private
+        ]:
+            return private
+        # A model's host resolves to a Service or to a gateway that names it, not to a catch-all.
+        host = url.request.bare_host
+        is_named = any(attempt.answer.virtual_host == host for attempt in attempts)
+        is_in_cluster = host.endswith(f".svc.{self._context.reader.settings.cluster_domain}")
+        if url.rule is None and (is_named or is_in_cluster):
+            return [attempt for attempt in attempts if attempt.answer.virtual_host != "*"]
+        return attempts
+
+    def _trace(self, url: TracedUrl) -> tuple[Request, Explanation]:
+        """Return the request that reaches the gateway, and its trace.
+
+        A load balancer may map a published URL's port to another, and terminate its TLS.
+        """
+        request = url.request
+        if url.rule is not None:
+            return request, self._tracer.trace(request, request.entry)
+        is_related = partial(self._leads_to, url.subject)
+        explanation = self._tracer.trace(request, request.entry, is_related)
+        listeners = self._iter_listeners(url) if explanation.missed else ()
+        for scheme, port in sorted(listeners, reverse=True):
+            if request.scheme in (scheme, "https"):
+                request = replace(request, scheme=scheme, port=port)
+                return request, self._tracer.trace(request, is_related=is_related)
+        return request, explanation
+
+    def _iter_listeners(self, url: TracedUrl) -> Iterator[tuple[Scheme, int]]:
+        """Yield the scheme and port of each public listener that serves a URL's host."""
+        request, private = url.request, self._tracer.topology.private
+        for table in self._tracer.tables.get_for_host(request.bare_host):
+            for entry in (entry for entry in table.entries if entry not in private):
+                for _, host in table.candidates(replace(request, entry=entry, port=0)):
+                    if request.bare_host in host.hosts or self._leads_to(url.subject, host):
+                        yield from ((host.scheme or request.scheme, port) for port in host.ports)
+
+    def _leads_to(self, subject: Ref, host: VirtualHost) -> bool:
+        """A wildcard host that serves other applications or models says nothing about a URL."""
+        targets = {split.target for rule in host.rules for split, _ in rule.shares()}
+        if any(map(self._tracer.topology.find_gateway, targets)):
+            return True
+        routes = map(self._snapshot.get, {rule.source for rule in host.rules})
+        return any(
+            obj and ref_of(owner_chain.find_root(obj, self._snapshot)) == subject
+            for obj in chain(routes, map(self._find_backend_model, targets))
+        )
+
+    def _is_expected_to_answer(self, subject: Ref) -> bool:
+        """An object that is stopped, unready or invalid is reported as that."""
+        step = self._context.steps.get(subject)
+        is_unready = ready_state.get_condition(
+            self._snapshot.get(subject) or {}, "Ready"
+        ).is_unready
+        return not (is_unready or (step and step.errors))
+
+    def _can_pass(self, url: TracedUrl, request: Request) -> bool:
+        """Return whether the policies admit a client with credentials, on some path of the URL."""
+        request = replace(request, headers={**request.headers, **_CREDENTIALS})
+        for candidate in (request, *self._iter_allowed_operations(url, request)):
+            result = self._tracer.trace(candidate, candidate.entry)
+            is_routed = any(isinstance(attempt.answer, Hop) for attempt in result.attempts)
+            is_denied = any(item.code == codes.POLICY_DENIES_REQUEST for item in result.findings)
+            if is_routed and not is_denied:
+                return True
+        return False
+
+    def _iter_allowed_operations(self, url: TracedUrl, request: Request) -> Iterator[Request]:
+        """Yield a request for each operation that a policy names, if the real one is unknown."""
+        spec = (self._snapshot.get(url.subject) or {}).get("spec") or {}
+        has_runtime = "predictor" in spec and "containers" not in spec["predictor"]
+        if url.rule is None and has_runtime:
+            return
+        # A policy on the model sees the path after a user-written rule has removed its prefix.
+        prefixes = dict.fromkeys(("", request.path.rstrip("/") if url.rule else ""))
+        operations = islice(policy_rules.list_operations(self._context.reader), _MAX_OPERATIONS)
+        for (method, path), prefix in product(operations, prefixes):
+            full_path = prefix + path if path else request.path
+            yield replace(request, method=method or request.method, path=full_path)
+
+    def _find_model(self, leaf: Leaf) -> Raw | None:
+        """Return the Knative Service, or else the owner of the Service, that a request ends at."""
+        return self._find_backend_model(leaf.branch.split.target) if leaf.branch else None
+
+    def _find_root_model(self, leaf: Leaf) -> Raw | None:
+        model = self._find_model(leaf)
+        return model and owner_chain.find_root(model, self._snapshot)
+
+    def _find_backend_model(self, target: Target) -> Raw | None:
+        if pool := pool_members.find(target, self._context.reader):
+            owner = owner_chain.find_root(self._snapshot.get(pool.ref) or {}, self._snapshot)
+            return owner if kind_of(owner) in registry.BY_KIND else None
+        if not isinstance(target, Service):
+            return None
+        if found := knative_services.find_revision_owner(
+            target.namespace, target.name, self._snapshot
+        ):
+            return found
+        service = self._snapshot.get(Ref(*SERVICE, target.namespace, target.name))
+        root = service and owner_chain.find_root(service, self._snapshot)
+        return root if root and kind_of(root) in registry.BY_KIND else None
+
+    def _check_exposure(
+        self, url: TracedUrl, explanation: Explanation, models: list[Raw]
+    ) -> Iterator[Finding]:
+        guards = (codes.GATEWAY_REQUIRES_LOGIN, codes.POLICY_DENIES_REQUEST)
+        is_guarded = any(item.code in guards for item in explanation.findings)
+        entry = url.request.entry
+        is_internal = any(word in entry for word in ("internal", "private", "local"))
+        for obj in models:
+            root = owner_chain.find_root(obj, self._snapshot)
+            if CLUSTER_LOCAL in map(labels_of(root).get, visibility_mistakes.KEYS):
+                yield Finding.of(
+                    codes.PRIVATE_BACKEND_EXPOSED,
+                    url.subject,
+                    ref_of(root),
+                    url=url.url,
+                    service=str(ref_of(root)),
+                    entry=entry or "of the default class",
+                ).lower_if(is_guarded or is_internal)
+
+
+def _is_failure(finding: Finding, url: TracedUrl) -> bool:
+    if finding.code == codes.BACKEND_NOT_IN_INPUT:  # other checks read only some kinds of routes
+        return url.rule is not None and finding.refs[0] == url.subject
+    return finding.code in FAILURE_CODES or findings.get_level(finding) == "error"

@@ -107,6 +107,9 @@ def test_other_ways_to_be_private_are_named(explain):
     objects = [config(disableIngressCreation=True), service("Standard")]
     assert "sets ingress.disableIngressCreation" in explain(STANDARD, objects)
     labels = {"networking.knative.dev/visibility": "cluster-local"}
+    out = explain(KNATIVE, [service("Knative", predictor={"model": MODEL, "labels": labels})])
+    assert "spec.predictor.labels has networking.knative.dev/visibility" in out
+    assert "IC2011" not in out
     spec = {"template": {"spec": {"containers": [{"image": "server:1"}]}}}
     standalone = build("serving.knative.dev/v1", "Service", "churn", labels=labels, spec=spec)
     assert "call http://churn.growth.svc.cluster.local/" in explain(KNATIVE, [standalone])
@@ -144,6 +147,32 @@ def test_a_tag_in_the_wrong_place_is_redirected(explain):
 def test_prev_needs_a_canary(explain):
     out = explain("prev-churn-predictor.growth.example.com", [service("Knative")])
     assert "only while an earlier revision serves beside a canary" in out
+    first = service("Knative", predictor={"model": MODEL, "canaryTrafficPercent": 10})
+    out = explain("prev-churn-predictor.growth.example.com", [first])
+    assert "no earlier revision is known" in out
+
+
+def test_a_tag_host_of_a_stopped_service_names_the_annotation(explain):
+    stopped = service("Standard", annotations={**TAGS, "serving.kserve.io/stop": "true"})
+    out = explain("blue-churn-predictor-growth.example.com", [stopped])
+    assert "is stopped by the annotation" in out
+
+
+def test_a_withdrawn_route_names_its_finding(explain):
+    protected = service("Standard", annotations={"ingressctl.dev/api-keys": "keys"})
+    out = explain(STANDARD, [protected], "--provider", "istio")
+    assert "growth/churn: no public route is published" in out
+
+
+def test_mistakes_of_in_cluster_clients_are_named(explain):
+    objects = [service("Standard", annotations=TAGS, labels=PRIVATE)]
+    address = "churn-predictor.growth.svc.cluster.local"
+    assert f"answers at http://{address}" in explain("churn.growth.svc.cluster.local", objects)
+    assert "goes straight to a Service" in explain(
+        address, objects, "-H", "Knative-Serving-Tag: blue"
+    )
+    out = explain(f"latest-{address}", [service("Knative", labels=PRIVATE)])
+    assert "lacks the annotation" in out
 
 
 def runtime():

@@ -27,6 +27,7 @@ from ingressctl.core.results.outcome import Finding, Origin
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.core.table import Request
+from ingressctl.plan.explain.hints import addressees
 from ingressctl.plan.manifests.overlay import Overlay
 from ingressctl.plan.routing.host_index import ANY_HOST, list_host_patterns
 from ingressctl.plan.simulate import dry_run, engine
@@ -37,6 +38,13 @@ from ingressctl.sources.kserve.inferenceservice import readiness
 
 UNRESOLVED_STEP_CODE = codes.STEP_TARGET_UNAVAILABLE
 """The finding code for a graph step whose target cannot be called yet."""
+
+_WITHDRAWAL_CODES = (
+    codes.ACCESS_NOT_ENFORCEABLE,
+    codes.AUTHENTICATION_REQUIRED,
+    codes.GATEWAY_NOT_CONFIGURED,
+    codes.GATEWAY_CHOICE_REFUSED,
+)
 
 MAX_SERVICES = 1000
 """Above this many input objects, nothing is reconciled just to produce a hint."""
@@ -62,6 +70,8 @@ def build_hints(
     simulation = _simulate_candidates(request, overlaid, settings, now, providers)
     if denied := tuple(_explain_denied_host(request, simulation)):
         return denied
+    if withdrawn := tuple(_explain_withdrawn_routes(request, simulation)):
+        return withdrawn
     waiting = tuple(
         _explain_unrouted_services(request, simulation, registry.list_routing_kinds(providers))
     )
@@ -93,6 +103,17 @@ def _explain_denied_host(request: Request, simulation: engine.Simulation) -> Ite
                 yield f"ingress.tenants keeps this host from {result.ref}: {message}"
 
 
+def _explain_withdrawn_routes(request: Request, simulation: engine.Simulation) -> Iterator[str]:
+    """Name the findings for which an object that the host resembles gets no public route."""
+    for result in simulation.steps:
+        for item in result.findings:
+            if item.code in _WITHDRAWAL_CODES and addressees.is_named(
+                result.ref, request.bare_host
+            ):
+                yield f"{result.ref}: {findings.format_message(item)} ({item.code})"
+                yield f"help: {findings.format_help(item)}"
+
+
 def _simulate_candidates(
     request: Request,
     overlaid: Overlay,
@@ -103,7 +124,7 @@ def _simulate_candidates(
     """Reconcile the inputs and the objects that the host resembles, unless there are too many."""
     applied, _ = dry_run.apply(overlaid, settings)
     stored = (ref_of(obj) for kind in pipeline.SOURCES for obj in applied.snapshot.list(kind))
-    similar = (ref for ref in stored if _is_likely_host(request.bare_host, ref))
+    similar = (ref for ref in stored if addressees.is_named(ref, request.bare_host))
     only = frozenset((*(item.ref for item in applied.inputs), *similar))
     if len(only) > MAX_SERVICES:
         only = frozenset()
@@ -120,7 +141,7 @@ def _explain_unrouted_services(
     }
     for obj in simulation.snapshot.list(KIND):
         ref = ref_of(obj)
-        if not _is_likely_host(request.bare_host, ref) or has_routes.get(ref):
+        if not addressees.is_named(ref, request.bare_host) or has_routes.get(ref):
             continue
         if _is_routed(obj, simulation.snapshot, kinds):
             continue
@@ -152,7 +173,7 @@ def _is_routed(obj: Raw, snapshot: Snapshot, kinds: tuple[Kind, ...]) -> bool:
 def _explain_unrouted_graphs(request: Request, simulation: engine.Simulation) -> Iterator[str]:
     """Explain why the graphs that the host resembles have no route."""
     for result in simulation.steps:
-        if result.ref.group_kind != GRAPH or not _is_likely_host(request.bare_host, result.ref):
+        if result.ref.group_kind != GRAPH or not addressees.is_named(result.ref, request.bare_host):
             continue
         reasons = [
             findings.format_message(item)
@@ -166,7 +187,7 @@ def _explain_unrouted_graphs(request: Request, simulation: engine.Simulation) ->
 def check_internal_domain(request: Request, reader: Reader) -> Iterator[Finding]:
     """Report services that the host resembles but that Knative's domain makes internal."""
     for obj in reader.list(KIND):
-        if not _is_likely_host(request.bare_host, ref_of(obj)):
+        if not addressees.is_named(ref_of(obj), request.bare_host):
             continue
         try:
             service = InferenceService(obj)
@@ -175,13 +196,6 @@ def check_internal_domain(request: Request, reader: Reader) -> Iterator[Finding]
         found = internal_domain.check_service(service, reader)
         if found is not None and service.status.get("deploymentMode") not in STANDARD_MODES:
             yield found
-
-
-def _is_likely_host(host: str, ref: Ref) -> bool:
-    """Return whether the host starts with the object's name and contains its namespace."""
-    first = host.partition(".")[0]
-    has_name = first == ref.name or first.startswith(f"{ref.name}-")
-    return has_name and ref.namespace in host.replace(".", "-")
 
 
 def _is_stopped(obj: Raw) -> bool:

@@ -47,6 +47,12 @@ def find_named(request: Request, snapshot: Snapshot) -> Raw | None:
     return max(candidates, key=lambda candidate: candidate[0])[1] if candidates else None
 
 
+def is_named(ref: Ref, host: str) -> bool:
+    """Return whether a host has both an object's name and its namespace."""
+    likeness = _compare(host, ref)
+    return likeness is not None and likeness.has_namespace
+
+
 def get_api_path(request: Request) -> str:
     """Return the path without the prefix that a path template adds for the gateway."""
     found = _API_PATH.search(request.bare_path)

@@ -4,11 +4,14 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from datetime import datetime
+from itertools import islice
 
+from ingressctl.api.annotations import keys
 from ingressctl.api.kserve import inferenceservices
 from ingressctl.api.kserve.inferenceservices import FieldTypeError, InferenceService
 from ingressctl.api.refs import Raw, kind_of, ref_of
 from ingressctl.core.kinds import KNATIVE_SERVICE
+from ingressctl.core.model import Service
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.table import NoRoute, Request
 from ingressctl.plan.describe import tag_routes
@@ -23,6 +26,7 @@ from ingressctl.plan.explain.hints import (
 from ingressctl.plan.explain.hints.hint import Hint
 from ingressctl.plan.explain.hints.tag_selectors import TagSelector
 from ingressctl.plan.explain.model import Explanation, Leaf, iter_leaves
+from ingressctl.plan.routing import cluster_dns
 
 
 def list_hints(explanation: Explanation, reader: Reader, now: datetime) -> tuple[str, ...]:
@@ -30,32 +34,38 @@ def list_hints(explanation: Explanation, reader: Reader, now: datetime) -> tuple
     request = explanation.request
     leaves = [leaf for attempt in explanation.attempts for leaf in iter_leaves(attempt)]
     if all(isinstance(leaf.attempts[-1].answer, NoRoute) for leaf in leaves):
-        hints = list(_explain_unrouted(explanation, reader, now))
+        hints = list(islice(_explain_unrouted(explanation, reader, now), 1))
     else:
         hints = list(_explain_routed(request, leaves, reader, now))
     return tuple(line for hint in dict.fromkeys(hints) for line in hint.lines)
 
 
 def _explain_unrouted(explanation: Explanation, reader: Reader, now: datetime) -> Iterator[Hint]:
+    """Yield the causes for which no route matches, the most fundamental first."""
     request = explanation.request
     obj = addressees.find_named(request, reader.snapshot)
     if obj is None:
         return
-    if not explanation.private and (private := private_services.explain(obj, request, reader)):
+    is_in_cluster = explanation.private or ".svc." in f"{request.bare_host}."
+    if not is_in_cluster and (private := private_services.explain(obj, request, reader)):
         yield private
-        return
-    selector = tag_selectors.read_host(obj, request)
-    if selector is None:
-        return
-    routes = tag_routes.find_in_snapshot([ref_of(obj)], reader, now=now)
-    # If the host is right, the gateway rejects its route, and the trace has the reason.
-    if all(route.host != request.bare_host for route in routes):
-        yield from _explain_tag(obj, selector, routes, reader)
+    if selector := tag_selectors.read_host(obj, request):
+        routes = tag_routes.find_in_snapshot([ref_of(obj)], reader, now=now)
+        # If the host is right, the gateway rejects its route, and the trace has the reason.
+        if all(route.host != request.bare_host for route in routes):
+            yield from _explain_tag(obj, selector, routes, reader)
+    is_unknown_local_host = is_in_cluster and explanation.missed
+    if is_unknown_local_host and (
+        address := private_services.explain_wrong_address(obj, request, reader)
+    ):
+        yield address
 
 
 def _explain_routed(
     request: Request, leaves: list[Leaf], reader: Reader, now: datetime
 ) -> Iterator[Hint]:
+    targets = (leaf.branch.split.target for leaf in leaves if leaf.branch and leaf.share)
+    backends = {target.name for target in targets if isinstance(target, Service)}
     for leaf in leaves:
         obj = addressees.find_reached(leaf, reader.snapshot) if leaf.share else None
         if obj is None:
@@ -65,7 +75,7 @@ def _explain_routed(
         if (service := _parse_service(obj)) is None:
             continue
         if not ignored:
-            yield from unready_canaries.explain_shares(service)
+            yield from unready_canaries.explain_shares(service, backends)
         if wrong_name := model_names.explain(service, leaf, request, reader.snapshot):
             yield wrong_name
 
@@ -78,7 +88,12 @@ def _explain_header(
     if selector is None or tag_selectors.is_matched(selector, leaf):
         return
     routes = tag_routes.find_in_snapshot([ref_of(obj)], reader, now=now)
-    for hint in _explain_tag(obj, selector, routes, reader):
+    hints = list(_explain_tag(obj, selector, routes, reader))
+    is_direct = leaf.attempts[-1].provider == cluster_dns.PROVIDER
+    if is_direct and not hints and kind_of(obj) == inferenceservices.KIND:
+        fix = f'add the annotation {keys.SPLIT_IN_CLUSTER}: "true", or use the public URL'
+        hints = [Hint("the request goes straight to a Service, so no gateway reads it", fix)]
+    for hint in hints:
         yield Hint(f"the header {selector.header} is ignored: {hint.cause}", hint.fix)
 
 

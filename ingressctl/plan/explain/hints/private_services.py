@@ -1,4 +1,4 @@
-"""Explain why a service or graph has no public URL."""
+"""Explain why a service or graph has no public URL, and name its URL inside the cluster."""
 
 from __future__ import annotations
 
@@ -35,6 +35,15 @@ def explain(obj: Raw, request: Request, reader: Reader) -> Hint | None:
         url = address + addressees.get_api_path(request)
         fix = f"call {url} from inside the cluster, or {fix}"
     return Hint(cause, fix)
+
+
+def explain_wrong_address(obj: Raw, request: Request, reader: Reader) -> Hint | None:
+    """Return the in-cluster URL of an object, if a request uses another cluster-local host."""
+    address = _find_address(obj, reader)
+    if not address or urlsplit(address).hostname == request.bare_host:
+        return None
+    cause = f"inside the cluster, {ref_of(obj)} answers at {address}"
+    return Hint(cause, f"call {address}{addressees.get_api_path(request)}")
 
 
 def _iter_reasons(obj: Raw, request: Request, reader: Reader) -> Iterator[Hint]:

@@ -9,7 +9,7 @@ from ingressctl.api.annotations import keys
 from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.kserve.inferenceservices import DEFAULT_TAG_HEADER
 from ingressctl.api.records import Record
-from ingressctl.api.refs import Raw, annotations_of, kind_of, ref_of
+from ingressctl.api.refs import Raw, annotations_of, ref_of
 from ingressctl.core.kinds import KNATIVE_SERVICE
 from ingressctl.core.table import Hop, Request
 from ingressctl.plan.explain.model import Leaf
@@ -21,7 +21,7 @@ class TagSelector(Record):
     tag: str
     header: str = ""
     is_guess: bool = False
-    """Whether the host lacks a component's name, so that `tag` may be a misspelling instead."""
+    """Whether the host is not known to have a tag's form, so that `tag` may be a misspelling."""
 
 
 def read_header(obj: Raw, request: Request) -> TagSelector | None:
@@ -56,15 +56,18 @@ def read_host(obj: Raw, request: Request) -> TagSelector | None:
 
 
 def _iter_untagged_hosts(obj: Raw) -> Iterator[tuple[str, bool]]:
-    """Yield the hosts of the components, then the service's, to which no tag can be added."""
-    status = get_mapping(obj, "status")
-    components = get_mapping(status, "components")
-    for name in components:
-        yield _get_host(get_mapping(components, name)), False
-    if kind_of(obj) == KNATIVE_SERVICE:
-        yield _get_host(status) or ref_of(obj).name, False
-    else:
-        yield _get_host(status), True
+    """Yield the hosts that may have been tagged, each with whether that is only a guess."""
+    ref, status = ref_of(obj), get_mapping(obj, "status")
+    if ref.group_kind == KNATIVE_SERVICE:
+        yield _get_host(status) or ref.name, False
+        return
+    for component in get_mapping(status, "components"):
+        yield _get_host(get_mapping(status, "components", component)), False
+    # Before a status has the predictor's URL, assume the default templates of both modes.
+    yield f"{ref.name}-predictor-{ref.namespace}", True
+    yield f"{ref.name}-predictor", True
+    # Tags have no host of this form, but users expect one.
+    yield _get_host(status), True
 
 
 def _get_host(status: Raw) -> str:

@@ -16,12 +16,15 @@ from ingressctl.plan.explain.hints.tag_selectors import TagSelector
 from ingressctl.sources.kserve.inferenceservice.routes import variant_options
 
 LATEST_TAG = "latest"
+FULL_PERCENT = 100
 
 
 def explain_for_inference_service(
     service: InferenceService, selector: TagSelector, routes: Sequence[TagRoute], reader: Reader
 ) -> Hint | None:
     """Return the first condition that the tag fails. `routes` are the tags that work."""
+    if service.stopped or not service.status:  # then no URL answers, with or without a tag
+        return None
     is_standard = addressees.is_standard(service.raw)
     declared = _list_tags(service) if is_standard else (LATEST_TAG, PREVIOUS_TAG)
     if selector.is_guess and selector.tag not in declared:
@@ -39,12 +42,7 @@ def explain_for_inference_service(
     if is_standard and (unready := unready_canaries.explain_tag(service, selector.tag)):
         return unready
     if is_previous and all(route.tag != PREVIOUS_TAG for route in routes):
-        return Hint(
-            f"{service.ref} has the tag {PREVIOUS_TAG!r} only while an earlier revision serves "
-            "beside a canary",
-            "set canaryTrafficPercent below 100 when you change the model, or use the tag "
-            f"{LATEST_TAG!r}",
-        )
+        return _explain_missing_previous(service)
     return _explain_selector(service.ref, selector, routes)
 
 
@@ -87,6 +85,18 @@ def _explain_missing_annotation(service: Ref, tag: str, declared: Sequence[str])
     if tag not in declared:
         fix += f", and use one of these tags: {', '.join(declared)}"
     return Hint(cause, fix)
+
+
+def _explain_missing_previous(service: InferenceService) -> Hint:
+    cause = (
+        f"{service.ref} has the tag {PREVIOUS_TAG!r} only while an earlier revision serves beside "
+        "a canary"
+    )
+    percents = (component.canaryTrafficPercent for _, component in service.components)
+    if any(percent is not None and percent < FULL_PERCENT for percent in percents):
+        fix = "roll out one model first; if it is deployed, pass --against cluster or git:HEAD"
+        return Hint(f"{cause}, and no earlier revision is known", fix)
+    return Hint(cause, "set canaryTrafficPercent below 100 when you change the model")
 
 
 def _explain_unknown(service: Ref, tag: str, declared: Sequence[str]) -> Hint:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
 
 from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.kserve.inferenceservices import Canary, InferenceService
@@ -18,10 +18,10 @@ def explain_tag(service: InferenceService, tag: str) -> Hint | None:
     return Hint(cause, _format_fix(service))
 
 
-def explain_shares(service: InferenceService) -> Iterator[Hint]:
-    """Yield a hint for each canary or new revision that would have traffic if it were ready."""
+def explain_shares(service: InferenceService, backends: Collection[str]) -> Iterator[Hint]:
+    """Yield a hint for each unready canary or new revision that a request's `backends` lack."""
     for canary in _list_unready(service):
-        if canary.trafficPercent:
+        if canary.trafficPercent and service.canary_name(canary) not in backends:
             yield Hint(
                 f"canary {canary.predictor.name} of {service.ref} has no ready pod, so the stable "
                 f"predictor gets its {canary.trafficPercent}%",
@@ -30,7 +30,7 @@ def explain_shares(service: InferenceService) -> Iterator[Hint]:
     for component, _ in service.components:
         status = get_mapping(service.status, "components", component)
         created, ready = status.get("latestCreatedRevision"), status.get("latestReadyRevision")
-        if created and ready and created != ready:
+        if created and ready and created not in (ready, *backends):
             yield Hint(
                 f"the new revision {created} of {service.ref} has no ready pod, so it gets no "
                 f"traffic, and the tag 'latest' still means {ready}",

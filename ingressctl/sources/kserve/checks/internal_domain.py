@@ -8,9 +8,6 @@ from __future__ import annotations
 
 from ingressctl.api.kserve import configmaps
 from ingressctl.api.kserve.inferenceservices import (
-    CLUSTER_LOCAL,
-    KNATIVE_VISIBILITY,
-    KSERVE_VISIBILITY,
     InferenceService,
 )
 from ingressctl.api.refs import Ref
@@ -19,11 +16,13 @@ from ingressctl.core.finding_codes import codes
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.routing import knative_hosts
 from ingressctl.core.snapshot import Reader
+from ingressctl.core.source.cluster_local import has_any_local_label
 
 
 def check_service(service: InferenceService, reader: Reader) -> Finding | None:
     """Return a finding if a Knative-mode service is internal because of its domain."""
-    if CLUSTER_LOCAL in map(service.labels.get, (KNATIVE_VISIBILITY, KSERVE_VISIBILITY)):
+    entry_labels = dict(service.components)[service.entry].labels or {}
+    if has_any_local_label(service.labels) or has_any_local_label(entry_labels):
         return None
     domain = f"svc.{reader.settings.cluster_domain}"
     url = _get_status_url(service) or _predict_url(service, reader)

@@ -7,6 +7,8 @@ import re
 from collections.abc import Iterable
 
 from ingressctl.api.dns import LABEL_LIMIT
+from ingressctl.api.formats.mappings import get_list, get_text
+from ingressctl.api.refs import Raw, ref_of
 
 CONTOUR_PROBE_DOMAIN = "net-contour.invalid"
 
@@ -62,3 +64,15 @@ def _digest(text: str) -> str:
 def build_endpoint_probe_name(ingress: str) -> str:
     """Return the name of the child KIngress that loads a KIngress's backends into Contour."""
     return build_child_name(f"{ingress}--", "ep")
+
+
+def predict_latest_revision(service: Raw) -> str:
+    """Return the template's name, else ``NAME-00001`` or the revision after the pinned ones.
+
+    A canary splits traffic between the latest and a pinned revision, so the two must differ.
+    """
+    if name := get_text(service, "spec", "template", "metadata", "name"):
+        return name
+    own_name = ref_of(service).name
+    pinned = (get_text(entry, "revisionName") for entry in get_list(service.get("spec"), "traffic"))
+    return build_revision_name(own_name, find_last_generation(own_name, pinned) + 1)

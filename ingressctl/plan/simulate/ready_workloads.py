@@ -13,7 +13,6 @@ from ingressctl.core import naming
 from ingressctl.core.routing import knative_hosts
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.checks import get_spec
-from ingressctl.sources.knative.prediction import traffic
 
 _COUNTS = ("replicas", "updatedReplicas", "readyReplicas", "availableReplicas")
 _KNATIVE_CONDITIONS = ("Ready", "RoutesReady", "ConfigurationsReady")
@@ -49,11 +48,11 @@ def continue_revisions(obj: Raw, previous: Raw, reader: Reader, *, has_new_pods:
 
     The object itself is returned if it names its revision, or would get that number anyway.
     """
-    name, ready = ref_of(obj).name, reader.assuming_ready()
+    name = ref_of(obj).name
     if ref_of(get_spec(obj).get("template") or {}).name:
         return obj
     old, new = (
-        names.find_last_generation(name, [traffic.get_latest_ready_revision(item, reader=ready)])
+        names.find_last_generation(name, [names.predict_latest_revision(item)])
         for item in (previous, obj)
     )
     expected = old + 1 if has_new_pods else old

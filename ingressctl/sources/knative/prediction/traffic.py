@@ -12,7 +12,7 @@ from functools import partial
 
 from ingressctl.api.knative import ingresses
 from ingressctl.api.knative.admission import defaulting
-from ingressctl.api.knative.names import build_revision_name, find_last_generation
+from ingressctl.api.knative.names import predict_latest_revision
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, controller_ref, owner_of, ref_of
 from ingressctl.core import model
@@ -98,19 +98,7 @@ def get_latest_ready_revision(obj: Raw, *, reader: Reader) -> str:
     assumed = filter(None, (ref_of(obj), controller_ref(obj)))
     if name or not any(map(reader.assumes_ready, assumed)):
         return name
-    return _predict_latest_revision(obj)
-
-
-def _predict_latest_revision(obj: Raw) -> str:
-    """Return the template's name, else ``NAME-00001`` or the revision after the pinned ones.
-
-    A canary splits traffic between the latest and a pinned revision, so the two must differ.
-    """
-    spec, service = get_spec(obj), ref_of(obj).name
-    if name := ((spec.get("template") or {}).get("metadata") or {}).get("name"):
-        return str(name)
-    pinned = (str(entry.get("revisionName") or "") for entry in spec.get("traffic") or ())
-    return build_revision_name(service, find_last_generation(service, pinned) + 1)
+    return predict_latest_revision(obj)
 
 
 class _RuleConverter:

@@ -6,6 +6,8 @@ or separates from its pods or its port, is known to be broken.
 
 from __future__ import annotations
 
+from typing import NamedTuple
+
 from ingressctl.api.formats.mappings import get_list, get_mapping
 from ingressctl.api.inference_pools import Pool
 from ingressctl.api.records import replace
@@ -18,68 +20,86 @@ from ingressctl.plan.explain import pool_members
 from ingressctl.plan.routing import connection_ends, pod_templates
 
 
+class _PoolChange(NamedTuple):
+    """Why an InferencePool stops answering, and where it leads now. Either may be ""."""
+
+    loss: str
+    move: str
+
+
 class BackendChanges:
     """Compares the Services, pools, pods and NetworkPolicies of two snapshots."""
 
     def __init__(self, before: Reader, after: Reader) -> None:
         self._before, self._after = before, after
         self._is_changed: dict[Service, bool] = {}
-        self._pools: dict[Target, tuple[str, str]] = {}
+        self._pools: dict[Target, _PoolChange] = {}
         self.unknown: dict[Ref, str] = {}
         """Why each changed backend, among those asked about, may or may not answer."""
-        has_policies = any(one.has_any(NETWORK_POLICY) for one in (before, after))
+        has_policies = before.has_any(NETWORK_POLICY) or after.has_any(NETWORK_POLICY)
         self.affects_policies = has_policies and _read_selected(before) != _read_selected(after)
         """Whether NetworkPolicies may admit other connections than before."""
 
     def is_changed(self, split: WeightedBackend) -> bool:
         """Return whether requests to a backend may end differently."""
-        if not isinstance(target := split.target, Service):
-            return self._compare_pool(target) != ("", "")
+        target = split.target
+        if not isinstance(target, Service):
+            return any(self._compare_pool(target))
         if target not in self._is_changed:
-            ref = Ref(*SERVICE, target.namespace, target.name)
-            old, new = self._before.snapshot.get(ref), self._after.snapshot.get(ref)
-            self._is_changed[target] = old is not None and (
-                new is None or old.get("spec") != new.get("spec") or self._has_lost_pods(old, new)
-            )
+            self._is_changed[target] = self._compare_service(target)
         return self._is_changed[target]
+
+    def _compare_service(self, target: Service) -> bool:
+        """Return whether an existing Service is deleted, edited or separated from its pods."""
+        ref = Ref(*SERVICE, target.namespace, target.name)
+        old, new = self._before.snapshot.get(ref), self._after.snapshot.get(ref)
+        if old is None:
+            return False
+        return new is None or old.get("spec") != new.get("spec") or self._has_lost_pods(old, new)
 
     def find_loss(self, split: WeightedBackend) -> str:
         """Return why a backend stops answering, or ""."""
-        if not isinstance(split.target, Service):
-            return self._compare_pool(split.target)[0]
-        if not (self.is_changed(split) and isinstance(target := split.target, Service)):
+        target = split.target
+        if not isinstance(target, Service):
+            return self._compare_pool(target).loss
+        if not self.is_changed(split):
             return ""
-        ref, snapshot = Ref(*SERVICE, target.namespace, target.name), self._after.snapshot
-        old, new = self._before.snapshot.get(ref) or {}, snapshot.get(ref)
+        ref = Ref(*SERVICE, target.namespace, target.name)
+        old, new = self._before.snapshot.get(ref) or {}, self._after.snapshot.get(ref)
         if new is None:
-            is_knative = knative_services.is_placeholder(*ref[2:], snapshot)
-            is_kept = is_knative or knative_services.find_revision_owner(*ref[2:], snapshot)
-            return "" if is_kept else f"{ref} is deleted"
+            return "" if self._is_kept_by_knative(target) else f"{ref} is deleted"
         ports = _list_ports(new)
         if split.port and ports and split.port not in ports and ports != _list_ports(old):
             return f"{ref} has no port {split.port}"
         if self._has_lost_pods(old, new):
             return f"{ref} selects no pods"
-        selector = pod_templates.get_selector(new)
-        if selector != pod_templates.get_selector(old) and not (
-            controller_of(new) or _has_pods(new, self._after)
-        ):
+        # A user's new selector may match pods that the input lacks.
+        has_new_selector = pod_templates.get_selector(new) != pod_templates.get_selector(old)
+        if has_new_selector and not controller_of(new) and not _has_pods(new, self._after):
             self.unknown[ref] = "its selector changes, and the input lacks the pods that it selects"
         return ""
 
+    def _is_kept_by_knative(self, target: Service) -> bool:
+        """Return whether an absent Service is one that Knative creates for a route or revision."""
+        namespace, name, snapshot = target.namespace, target.name, self._after.snapshot
+        if knative_services.is_placeholder(namespace, name, snapshot):
+            return True
+        return bool(knative_services.find_revision_owner(namespace, name, snapshot))
+
     def describe_move(self, split: WeightedBackend) -> str:
         """Return the new pods, ports and picker of an InferencePool if they change, or else ""."""
-        return "" if isinstance(split.target, Service) else self._compare_pool(split.target)[1]
+        return "" if isinstance(split.target, Service) else self._compare_pool(split.target).move
 
-    def _compare_pool(self, target: Target) -> tuple[str, str]:
-        """Return why a pool stops answering, and where it leads now."""
+    def _compare_pool(self, target: Target) -> _PoolChange:
         if target not in self._pools:
-            old, new = (pool_members.find(target, one) for one in (self._before, self._after))
-            is_moved = old and new and replace(old, fails_open=new.fails_open, ref=new.ref) != new
-            self._pools[target] = (
-                self._find_pool_loss(old, new) if old else "",
-                pool_members.describe(new, self._after) if new and is_moved else "",
-            )
+            old = pool_members.find(target, self._before)
+            new = pool_members.find(target, self._after)
+            loss = self._find_pool_loss(old, new) if old else ""
+            move = ""
+            # Neither the failure mode nor the API group changes where requests go.
+            if old and new and replace(old, fails_open=new.fails_open, ref=new.ref) != new:
+                move = pool_members.describe(new, self._after)
+            self._pools[target] = _PoolChange(loss, move)
         return self._pools[target]
 
     def _find_pool_loss(self, old: Pool, new: Pool | None) -> str:

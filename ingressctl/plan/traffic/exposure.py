@@ -68,9 +68,10 @@ class Exposure:
             yield from iter_services(step.splits)
 
     def _may_reach(self, rule: TableRule, later: TableRule, gateways: Sequence[str]) -> bool:
-        """The routes of LLMInferenceServices match any host, so a host alone does not select one.
+        """Return whether a rule's requests can reach a later rule for the same host.
 
-        They are reached only at their own Gateway, and the model host adds one service's path.
+        The routes of LLMInferenceServices match any host, but they are reached only at their own
+        Gateway, and the model host adds one service's path.
         """
         state = self._before
         source, owner = state.find_owner(rule.source), state.find_owner(later.source)

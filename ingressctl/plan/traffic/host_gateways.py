@@ -7,12 +7,21 @@ whose clients never connect to its gateway. Its changes are reported once, under
 from __future__ import annotations
 
 from collections.abc import Iterator
+from typing import NamedTuple
 
 from ingressctl.api.refs import Ref
 from ingressctl.core.kinds import SERVICE
 from ingressctl.core.model import Service, Target
 from ingressctl.core.table import VirtualHost
 from ingressctl.plan.traffic.routing_state import RoutingState
+
+
+class _Wildcard(NamedTuple):
+    """A virtual host that matches a host at a gateway that does not name it."""
+
+    state: RoutingState
+    virtual_host: VirtualHost
+    gateway: str
 
 
 class HostGateways:
@@ -42,26 +51,33 @@ class HostGateways:
 
     def _find_unrelated(self, host: str) -> frozenset[str]:
         """Return the gateways that match the host only with wildcards for other services."""
+        # Collect the gateways that name the host, and whom they serve it for.
+        own: set[str] = set()
         named = [(state, item) for state in self._states for item in state.hosts.get(host, ())]
-        own = {gateway for _, item in named for gateway in item.entries or ("",)}
-        others = [
-            (state, item, gateway)
+        for _, virtual_host in named:
+            own.update(virtual_host.entries or ("",))
+        wildcards = [
+            _Wildcard(state, virtual_host, gateway)
             for state in self._states
-            for item in state.find_virtual_hosts(host)
-            for gateway in item.entries or ("",)
+            for virtual_host in state.find_virtual_hosts(host)
+            for gateway in virtual_host.entries or ("",)
             if gateway not in own
         ]
-        if not named or not others:
+        if not named or not wildcards:
             return frozenset()
         parties = {party for state, item in named for party in self._get_parties(state, item)}
-        related = {
-            gateway
-            for state, item, gateway in others
-            if state.topology.is_addressed(gateway, host)
-            or not parties.isdisjoint(self._get_parties(state, item))
-            or any(state.list_next_hosts(rule, host) for rule in item.rules)
-        }
-        return frozenset(gateway for _, _, gateway in others) - related
+        # Another gateway is unrelated unless one of its wildcards is related.
+        related = {item.gateway for item in wildcards if self._is_related(item, host, parties)}
+        return frozenset(item.gateway for item in wildcards) - related
+
+    def _is_related(self, wildcard: _Wildcard, host: str, parties: set[Ref | Target]) -> bool:
+        """Return whether the host's clients may use a wildcard, or it leads to the same parties."""
+        state, virtual_host = wildcard.state, wildcard.virtual_host
+        if state.topology.is_addressed(wildcard.gateway, host):
+            return True
+        if not parties.isdisjoint(self._get_parties(state, virtual_host)):
+            return True
+        return any(state.list_next_hosts(rule, host) for rule in virtual_host.rules)
 
     def _get_parties(self, state: RoutingState, item: VirtualHost) -> frozenset[Ref | Target]:
         if id(item) not in self._parties:  # the states keep their virtual hosts alive

@@ -35,11 +35,12 @@ class PathIndex:
 
 
 def _get_required_header(matches: tuple[TableMatch, ...]) -> tuple[str, str] | None:
-    """An empty value is left out, because an absent header may count as one."""
+    """Return the name and value of a header that a rule requires, if it has a single match."""
     headers = matches[0].match.headers if len(matches) == 1 else ()
-    return next(
-        ((one.name, one.value) for one in headers if one.kind == "exact" and one.value), None
-    )
+    for header in headers:
+        if header.kind == "exact" and header.value:  # an absent header may count as an empty one
+            return header.name, header.value
+    return None
 
 
 def _get_prefix(match: TableMatch) -> str:

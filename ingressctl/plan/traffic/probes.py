@@ -52,27 +52,41 @@ def _list_probes(
     matches: tuple[TableMatch, ...], model_paths: frozenset[PathMatch]
 ) -> tuple[Request, ...]:
     index = PathIndex((match,) for match in matches)
-    paths = dict.fromkeys(("/", *(path for match in matches for path in _list_paths(match))))
-    if any(map(_list_paths, matches)):
-        paths[f"/{OTHER}"] = None
+    # Paths that satisfy the same matches are routed alike.
+    paths_by_fit: dict[tuple[int, ...], list[str]] = {}
+    for path in _collect_paths(matches, index):
+        paths_by_fit.setdefault(_find_fitting(path, matches, index, model_paths), []).append(path)
+    # Two of them are kept to tell rewrites apart, and combined with the matches' other conditions.
+    requests: list[Request] = []
+    for fitting, paths in paths_by_fit.items():
+        for path in dict.fromkeys((paths[0], max(paths, key=len))):
+            requests += _combine(path, [matches[position] for position in fitting])
+    return tuple(requests)
+
+
+def _collect_paths(matches: tuple[TableMatch, ...], index: PathIndex) -> list[str]:
+    """Return paths for each match, one for none of them, and those that two may share."""
+    own = [path for match in matches for path in _list_paths(match)]
+    paths = ["/", *own, f"/{OTHER}"] if own else ["/"]
     for match in {item.match.path: item for item in matches}.values():
-        paths.update(dict.fromkeys(islice(_iter_overlaps(match, matches, index), MAX_COMBINATIONS)))
-    # Paths that satisfy the same matches are routed alike. Two are kept to tell rewrites apart.
-    classes: dict[tuple[int, ...], list[str]] = {}
-    for path in paths:
-        if path.startswith("/"):
-            near = index.find(path)
-            specific = [one for one in near if matches[one].match.path]
-            fitting = tuple(item for item in specific if _has_path(matches[item], path))
-            if not any(matches[item].match.path in model_paths for item in fitting):
-                fitting = tuple(sorted({*near}.difference(specific).union(fitting)))
-            classes.setdefault(fitting, []).append(path)
-    return tuple(
-        probe
-        for fitting, found in classes.items()
-        for path in dict.fromkeys((found[0], max(found, key=len)))
-        for probe in _combine(path, [matches[item] for item in fitting])
-    )
+        paths += islice(_iter_overlaps(match, matches, index), MAX_COMBINATIONS)
+    return [path for path in dict.fromkeys(paths) if path.startswith("/")]
+
+
+def _find_fitting(
+    path: str, matches: tuple[TableMatch, ...], index: PathIndex, model_paths: frozenset[PathMatch]
+) -> tuple[int, ...]:
+    """Return the positions of the matches whose conditions a request for the path is given."""
+    near = index.find(path)
+    for_any_path = [position for position in near if not matches[position].match.path]
+    for_this_path = [
+        position
+        for position in near
+        if matches[position].match.path and _has_path(matches[position], path)
+    ]
+    if any(matches[position].match.path in model_paths for position in for_this_path):
+        return tuple(for_this_path)
+    return tuple(sorted(for_any_path + for_this_path))
 
 
 def list_values(match: HeaderMatch) -> tuple[str, ...]:
@@ -85,6 +99,7 @@ def list_values(match: HeaderMatch) -> tuple[str, ...]:
 
 
 def _list_paths(match: TableMatch) -> tuple[str, ...]:
+    """Return paths in and near a match: ``/v1/``, ``/v1``, ``/v1/other``, ``/v1other``."""
     path = match.match.path
     if (
         path is None
@@ -130,6 +145,7 @@ def _has_path(match: TableMatch, path: str) -> bool:
 
 
 def _iter_conditions(match: TableMatch) -> Iterator[Condition]:
+    """Yield values that satisfy a match, varying one at a time, and those that it excludes."""
     choices = {item.name.lower(): list_values(item) for item in match.match.headers}
     choices |= {f"?{item.name}": list_values(item) for item in match.query}
     if match.match.method:
@@ -141,17 +157,24 @@ def _iter_conditions(match: TableMatch) -> Iterator[Condition]:
 
 
 def _combine(path: str, matches: list[TableMatch]) -> Iterator[Request]:
+    """Yield a request for no condition, for each one, and for two or three of them at once."""
     conditions = dict.fromkeys(item for match in matches for item in _iter_conditions(match))
-    used = {dict(condition).get(":method") for condition in conditions}
-    method = next((name for name in _METHODS if name not in used), "HEAD")
+    # A request without a condition on the method has one that no rule tests.
+    tested = {dict(condition).get(":method") for condition in conditions}
+    method = next((name for name in _METHODS if name not in tested), "HEAD")
     combined = (sum(group, ()) for size in (2, 3) for group in combinations(conditions, size))
     every: Iterable[Condition] = ((), *conditions, *islice(combined, MAX_COMBINATIONS))
-    for condition in dict.fromkeys(tuple(sorted(dict(item).items())) for item in every):
-        query = "&".join(f"{name[1:]}={value}" for name, value in condition if name.startswith("?"))
-        headers = {
-            name: value
-            for name, value in condition
-            if name == MODEL_HEADER or not name.startswith((":", "?"))
-        }
-        target = f"{path}?{query}" if query else path
-        yield Request(dict(condition).get(":method", method), "", target, headers)
+    # Where combined conditions name the same thing, the last value counts.
+    distinct = dict.fromkeys(tuple(sorted(dict(condition).items())) for condition in every)
+    return (_build_request(path, dict(condition), method) for condition in distinct)
+
+
+def _build_request(path: str, condition: dict[str, str], default_method: str) -> Request:
+    parameters, headers = [], {}
+    for name, value in condition.items():
+        if name.startswith("?"):
+            parameters.append(f"{name[1:]}={value}")
+        elif name == MODEL_HEADER or not name.startswith(":"):
+            headers[name] = value
+    target = f"{path}?{'&'.join(parameters)}" if parameters else path
+    return Request(condition.get(":method", default_method), "", target, headers)

@@ -60,6 +60,7 @@ def _expand(nodes: Any) -> list[str]:
 
 
 def _expand_node(operator: str, value: Any) -> list[str]:
+    """Return the texts that stand for one node of the syntax tree."""
     match operator:
         case "LITERAL":
             return [chr(value)]
@@ -74,25 +75,26 @@ def _expand_node(operator: str, value: Any) -> list[str]:
         case "MAX_REPEAT" | "MIN_REPEAT":
             low, high, body = value
             texts = _expand(body)
+            # Repeat each text as rarely as allowed, and then once more: a{2,} gives aa and aaa.
+            repeats = [(text, low) for text in texts]
             longer = texts[:1] if low else texts
-            repeats = [(text, low) for text in texts] + [
-                (text, min(high, low + 1)) for text in longer
-            ]
+            repeats += ((text, min(high, low + 1)) for text in longer)
             return [text * count for text, count in repeats if len(text) * count <= _MAX_LENGTH]
     return []
 
 
 def _expand_class(members: Any) -> list[str]:
+    """Return a character for each member of a class, and both ends of a range."""
     if members[0][0].name == "NEGATE":
         excluded = "".join(map(_list_characters, members[1:]))
         return [char for char in _ALPHABET if char not in excluded][:1]
-    return [
-        char
-        for member in members
-        for char in (
-            map(chr, member[1]) if member[0].name == "RANGE" else _list_characters(member)[:1]
-        )
-    ]
+    characters: list[str] = []
+    for operator, value in members:
+        if operator.name == "RANGE":
+            characters += map(chr, value)
+        else:
+            characters += _list_characters((operator, value))[:1]
+    return characters
 
 
 def _list_characters(member: Any) -> str:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Container, Iterator
 from contextlib import suppress
+from typing import NamedTuple
 from urllib.parse import urlsplit
 
 from ingressctl.api.formats.mappings import get_text
@@ -14,9 +15,16 @@ from ingressctl.plan.routing import cluster_dns
 from ingressctl.plan.routing.gateway_topology import MESH
 from ingressctl.plan.simulate.engine import Simulation
 from ingressctl.plan.traffic.backend_changes import BackendChanges
-from ingressctl.plan.traffic.model import TrafficChange
+from ingressctl.plan.traffic.model import ChangeKind, Destination, TrafficChange
 from ingressctl.plan.traffic.routing_state import RoutingState
 from ingressctl.reconcile import pipeline
+
+
+class _Address(NamedTuple):
+    """A request for an in-cluster URL, and the Service that it reaches directly."""
+
+    request: Request
+    backend: WeightedBackend
 
 
 def list_addresses(simulation: Simulation) -> dict[Ref, str]:
@@ -46,8 +54,7 @@ def iter_lost(
         if not (backends.affects_policies or backends.is_changed(split)):
             continue
         if (old := before.resolve(request)) and not after.resolve(request):
-            subject = f"http://{request.host}/*"
-            yield TrafficChange("lost", owner, subject, "", request.bare_host, False, request, old)
+            yield _build_change("lost", owner, request, old, None)
 
 
 def iter_new(
@@ -55,21 +62,31 @@ def iter_new(
 ) -> Iterator[TrafficChange]:
     """Yield the addresses of new models, except for the `skipped` ones that have other URLs."""
     for owner, url in addresses.items():
-        is_new = owner not in skipped and before.reader.snapshot.get(owner) is None
-        if is_new and (found := _parse(url, before, after)) and (new := after.resolve(found[0])):
-            request, subject = found[0], f"http://{found[0].host}/*"
-            yield TrafficChange(
-                "new", owner, subject, "", request.bare_host, False, request, None, new
-            )
+        if owner in skipped or before.reader.snapshot.get(owner) is not None:
+            continue
+        if (found := _parse(url, before, after)) is None:
+            continue
+        request = found.request
+        if new := after.resolve(request):
+            yield _build_change("new", owner, request, None, new)
 
 
-def _parse(url: str, *states: RoutingState) -> tuple[Request, WeightedBackend] | None:
-    """Return None for a host that has routes, which `comparison` covers."""
+def _build_change(
+    kind: ChangeKind, owner: Ref, request: Request, old: Destination | None, new: Destination | None
+) -> TrafficChange:
+    subject = f"http://{request.host}/*"
+    return TrafficChange(
+        kind, owner, subject, host=request.bare_host, request=request, before=old, after=new
+    )
+
+
+def _parse(url: str, *states: RoutingState) -> _Address | None:
+    """Parse a Service's URL. Return None for a host that has routes, which `comparison` covers."""
     with suppress(ValueError):
         parts = urlsplit(url)
         host, port = parts.hostname or "", parts.port or cluster_dns.HTTP_PORT
         ref = cluster_dns.parse_service_host(host, states[0].reader.settings.cluster_domain)
         if ref and not any(host in state.hosts for state in states):
             request = Request("POST", parts.netloc, "/", {}, MESH, "http", port)
-            return request, WeightedBackend(Service(ref.namespace, ref.name), port)
+            return _Address(request, WeightedBackend(Service(ref.namespace, ref.name), port))
     return None

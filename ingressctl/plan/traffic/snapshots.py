@@ -42,6 +42,7 @@ def simulate_base(preview: Preview, reader: Reader, now: datetime) -> Simulation
     Only the owners that the change affects are reconciled. The others share the preview's result.
     """
     base, after = preview.overlay.base, preview.simulation
+    # Collect what the change removes or edits.
     removed = {ref for ref in map(ref_of, base) if after.snapshot.get(ref) is None}
     edited = [item.ref for item in preview.sections if item.own]
     if reader.settings.replaces_serving:  # Serving changes objects that are sources themselves
@@ -51,6 +52,7 @@ def simulate_base(preview: Preview, reader: Reader, now: datetime) -> Simulation
     changes.sources &= any(step.output.routes for step in after.steps)
     if changes.sources and all(ref.group_kind in pipeline.SOURCES for ref in preview.changed):
         changes.hosts = engine.list_moved_hosts(changes.refs, base, after.snapshot, reader.settings)
+    # An owner that read none of it has the same result in both states. Reconcile the others.
     shared = {
         step.ref: step
         for step in after.steps
@@ -63,6 +65,7 @@ def simulate_base(preview: Preview, reader: Reader, now: datetime) -> Simulation
     }
     base = base.overlay(_iter_missing_configuration(preview))
     result = _reconcile(base, owners, reader, now)
+    # Of everything that was generated, add only the workloads that the base lacks.
     workloads = (
         obj
         for snapshot, refs in ((result.snapshot, owners), (after.snapshot, shared))
@@ -138,10 +141,12 @@ def apply_knative_changes(
         previous = before.snapshot.get(ref) or obj
         if is_serving and not is_predicted(stored) and previous.get("spec") != stored.get("spec"):
             continue
+        # KServe writes the desired Service if that has changed.
         if ref in old and ref in new and old[ref] != new[ref]:
             desired = {"labels": labels_of(new[ref]), "annotations": annotations_of(new[ref])}
             metadata = {**obj["metadata"], **desired}
             obj = {**obj, "metadata": metadata, "spec": new[ref]["spec"]}
+        # Knative then replaces the traffic in the status, so the spec must be used instead.
         if _get_traffic(previous) != _get_traffic(obj):
             obj = {**obj, "status": {**(obj.get("status") or {}), "traffic": []}}
         if obj is not stored:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable, Iterator, Sequence
+from typing import NamedTuple
 
 from ingressctl.api.formats.mappings import get_mapping, get_text
 from ingressctl.api.kserve import inferenceservices
@@ -22,10 +23,25 @@ from ingressctl.sources import registry
 FindModel = Callable[[Leaf], Raw | None]
 """Return the top-level object that a request ends at, if it is a model."""
 
+
+class _Timeout(NamedTuple):
+    """A route's timeout, and how a message names it."""
+
+    seconds: float | None
+    text: str
+
+
+class _ModelAtHost(NamedTuple):
+    """A model, and a host at which user-written rules lead to it."""
+
+    host: str
+    model: Ref
+
+
 _DEFAULT_TIMEOUTS = {
-    "contour": ("Contour", 15.0),
-    "openshift": ("OpenShift's router", 30.0),
-    "nginx": ("ingress-nginx", 60.0),
+    "contour": _Timeout(15, "15s (the default of Contour)"),
+    "openshift": _Timeout(30, "30s (the default of OpenShift's router)"),
+    "nginx": _Timeout(60, "60s (the default of ingress-nginx)"),
 }
 """The defaults that route tables leave out, because an administrator can change them."""
 
@@ -35,15 +51,20 @@ _KNOWN_FORMATS = (*_NAMED_FORMATS, "pytorch", "onnx", "triton", "tensorrt", "mlf
 """Any other server may have paths of its own."""
 
 _INFERENCE = re.compile(
+    # /v1/models/iris:predict and /v1/models/iris/versions/2:classify
     r"/v1/models/(?P<v1>[^/]+)(/(versions|labels)/[^/]+)?:(predict|explain|classify|regress)"
+    # /v2/models/iris/infer
     r"|/v2/models/(?P<v2>[^/]+)(/versions/[^/]+)?/(infer|generate|generate_stream)"
+    # /openai/v1/chat/completions and /v1/embeddings
     r"|(/openai)?/v\d/(chat/completions|completions|embeddings|rerank|responses|messages|audio/\w+)"
+    # /invocations, /predictions/iris and /inference.GRPCInferenceService/ModelInfer
     r"|/invocations|/predictions/.+|/\w+(\.\w+)+/\w+"
 )
 _OPERATIONAL = re.compile(
     r"/(?:metrics|health(?:z|y|check)?|ready(?:z)?|readiness|live(?:z|ness)?|ping|docs|openapi"
     r"|repository)(?:[/._-]|$)|/models/?$"
 )
+"""Matches paths that are not for inference, such as ``/metrics`` and ``/v2/health/ready``."""
 
 
 class WrittenRoutes:
@@ -51,10 +72,11 @@ class WrittenRoutes:
 
     def __init__(self, tracer: Tracer, context: CheckContext, find_model: FindModel) -> None:
         self._tracer, self._context, self._find_model = tracer, context, find_model
-        self._urls: dict[tuple[str, Ref], list[TracedUrl]] = {}
-        self._doubled: dict[tuple[str, Ref], str] = {}
+        self._urls: dict[_ModelAtHost, list[TracedUrl]] = {}
+        self._doubled: dict[_ModelAtHost, str] = {}
         """The path that a model receives, where a rewrite doubles its first slash."""
         self._too_short: dict[tuple[Ref, Ref], Finding] = {}
+        """The first finding about a timeout, by route and model."""
 
     def add(self, url: TracedUrl, leaves: Sequence[Leaf]) -> None:
         """Record where the sample request of a rule ends."""
@@ -63,49 +85,48 @@ class WrittenRoutes:
             is_own = isinstance(first, Hop) and first.rule.source == url.subject
             if not (model and is_own) or kind_of(model) != inferenceservices.KIND:
                 continue
+            # A rule for probes or metrics is not expected to carry inference requests.
             if _OPERATIONAL.search(_get_received_path(leaf)) and not self._can_infer(url, model):
                 continue
-            self._urls.setdefault((url.request.host, ref_of(model)), []).append(url)
+            self._urls.setdefault(_ModelAtHost(url.request.host, ref_of(model)), []).append(url)
             if finding := _check_timeout(url.subject, leaf, model):
                 self._too_short.setdefault((url.subject, ref_of(model)), finding)
 
     def iter_findings(self) -> Iterator[Finding]:
         """Report the routes that end requests too early, or that no inference request passes."""
         yield from self._too_short.values()
-        for (host, ref), urls in self._urls.items():
-            model = self._context.snapshot.get(ref) or {}
-            if _get_format(model) in _KNOWN_FORMATS and not any(
-                self._can_infer(url, model) for url in urls
-            ):
-                path = self._get_sample_path(model)
-                finding = Finding.of(
-                    codes.ROUTE_MISSES_INFERENCE_PATH,
-                    urls[0].subject,
-                    ref,
-                    host=host,
-                    model=str(ref),
-                    sample=path,
-                    remedy=self._suggest_fix(host, ref),
-                )
-                yield finding.lower_if(any(map(_has_regex, urls)) and not self._is_plain(urls))
+        for key, urls in self._urls.items():
+            model = self._context.snapshot.get(key.model) or {}
+            if _get_format(model) not in _KNOWN_FORMATS:
+                continue
+            if any(self._can_infer(url, model) for url in urls):
+                continue
+            finding = Finding.of(
+                codes.ROUTE_MISSES_INFERENCE_PATH,
+                urls[0].subject,
+                key.model,
+                host=key.host,
+                model=str(key.model),
+                sample=self._get_sample_path(model),
+                remedy=self._suggest_fix(key),
+            )
+            # A regular expression with a rewrite may accept a path that was not tried.
+            yield finding.lower_if(any(map(_has_regex, urls)) and any(map(_has_filters, urls)))
 
-    def _suggest_fix(self, host: str, model: Ref) -> str:
-        if path := self._doubled.get((host, model)):
+    def _suggest_fix(self, key: _ModelAtHost) -> str:
+        if path := self._doubled.get(key):
             return f"the rewrite yields {path}; end the matched prefix with a slash"
         return (
             "match or rewrite to that path; a PathPrefix matches whole segments, so "
             "/v1/models/iris does not match /v1/models/iris:predict"
         )
 
-    def _is_plain(self, urls: list[TracedUrl]) -> bool:
-        """Without a rewrite, the paths that were tried are the only ones that could work."""
-        return not any(url.rule and (url.rule.filters or url.rule.backend_filters) for url in urls)
-
     def _get_sample_path(self, model: Raw) -> str:
         get_sample = registry.BY_KIND[kind_of(model)].get_sample_request
         return get_sample(model, self._context.simulation)[0] if get_sample else "/"
 
     def _can_infer(self, url: TracedUrl, model: Raw) -> bool:
+        """Return whether an inference request may pass a rule. Record a doubled slash."""
         for request in _list_attempts(url, ref_of(model).name, self._get_sample_path(model)):
             for attempt in self._tracer.trace(request, request.entry).attempts:
                 for leaf in iter_leaves(attempt):
@@ -114,7 +135,8 @@ class WrittenRoutes:
                     if attempt.unknown or _is_served(path, model):
                         return True
                     if path.startswith("//") and _is_served(path[1:], model):
-                        self._doubled.setdefault((url.request.host, ref_of(model)), path)
+                        key = _ModelAtHost(url.request.host, ref_of(model))
+                        self._doubled.setdefault(key, path)
         return False
 
 
@@ -124,10 +146,11 @@ def _list_attempts(url: TracedUrl, name: str, sample: str) -> Iterator[Request]:
     paths += ("/openai/v1/chat/completions", "/inference.GRPCInferenceService/ModelInfer")
     matched = (item.match.path for item in url.rule.matches) if url.rule else ()
     own, mark, query = url.request.path.partition("?")
-    heads = (own, *(path.value for path in matched if path and path.kind != "regex"))
-    tails = [path[cut.start() :] for path in paths for cut in re.finditer("[/:]", path)]
-    joined = (head.rstrip("/") + tail for head in heads for tail in tails)
-    for path in dict.fromkeys((*paths, *heads, *joined)):
+    prefixes = (own, *(path.value for path in matched if path and path.kind != "regex"))
+    # /v1/models/iris:predict also ends in /models/iris:predict, /iris:predict and :predict.
+    suffixes = [path[cut.start() :] for path in paths for cut in re.finditer("[/:]", path)]
+    joined = (prefix.rstrip("/") + suffix for prefix in prefixes for suffix in suffixes)
+    for path in dict.fromkeys((*paths, *prefixes, *joined)):
         if path.startswith("/"):
             yield replace(url.request, method="POST", path=path + mark + query)
 
@@ -135,6 +158,10 @@ def _list_attempts(url: TracedUrl, name: str, sample: str) -> Iterator[Request]:
 def _has_regex(url: TracedUrl) -> bool:
     matches = url.rule.matches if url.rule else ()
     return any(item.match.path and item.match.path.kind == "regex" for item in matches)
+
+
+def _has_filters(url: TracedUrl) -> bool:
+    return bool(url.rule and (url.rule.filters or url.rule.backend_filters))
 
 
 def _get_received_path(leaf: Leaf) -> str:
@@ -145,7 +172,7 @@ def _get_received_path(leaf: Leaf) -> str:
 
 
 def _get_format(model: Raw) -> str:
-    """Return "" if a transformer's container receives the requests."""
+    """Return a model's format, or "" if a transformer's container receives the requests."""
     if get_mapping(model, "spec", "transformer"):
         return ""
     predictor = get_mapping(model, "spec", "predictor")
@@ -154,40 +181,55 @@ def _get_format(model: Raw) -> str:
 
 
 def _is_served(path: str, model: Raw) -> bool:
-    """An argument or a variable in the spec may give the model another name."""
+    """Return whether a model's server may answer an inference request for a path."""
     if (found := _INFERENCE.fullmatch(path)) is None:
         return False
-    name, fields = found["v1"] or found["v2"], get_mapping(model, "spec", "predictor", "model")
-    return (
-        name in (None, ref_of(model).name)
-        or _get_format(model) not in _NAMED_FORMATS
-        or bool(fields.get("runtime") or not fields.keys() & {"storageUri", "storage", "args"})
-        or name in str((fields.get("args"), fields.get("env")))
-    )
+    name = found["v1"] or found["v2"]
+    if name in (None, ref_of(model).name) or _get_format(model) not in _NAMED_FORMATS:
+        return True
+    # The path names another model. A runtime of the user's own may serve that.
+    fields = get_mapping(model, "spec", "predictor", "model")
+    if fields.get("runtime") or fields.keys().isdisjoint(("storageUri", "storage", "args")):
+        return True
+    # An argument or a variable may give the model that name.
+    return name in str((fields.get("args"), fields.get("env")))
 
 
 def _check_timeout(route: Ref, leaf: Leaf, model: Raw) -> Finding | None:
-    target = leaf.branch.split.target if leaf.branch else None
-    name = target.name.removeprefix(ref_of(model).name) if isinstance(target, Service) else ""
-    component = next((one for one in ("transformer", "explainer") if one in name), "predictor")
-    wanted, first = get_mapping(model, "spec", component).get("timeout"), leaf.attempts[0]
-    if not (isinstance(wanted, int) and first.limit and isinstance(first.answer, Hop)):
+    """Report a route that ends requests sooner than the model's own timeout does."""
+    desired = get_mapping(model, "spec", _find_component(leaf, model)).get("timeout")
+    timeout = _find_timeout(leaf)
+    if not isinstance(desired, int) or timeout is None:
         return None
-    seconds, text, rule = first.limit.seconds, first.limit.text, first.answer.rule
-    # Of the Ingress controllers, only ingress-nginx gives its backends a protocol.
-    is_nginx = first.provider == "ingress" and any(split.protocol for split in rule.splits)
-    default = _DEFAULT_TIMEOUTS.get("nginx" if is_nginx else first.provider)
-    if default and not (rule.timeout or rule.start_timeout):
-        gateway, seconds = default
-        text = f"{seconds:g}s (the default of {gateway})"
-    if not seconds or seconds >= wanted:
+    if not timeout.seconds or timeout.seconds >= desired:
         return None
     model_ref = ref_of(model)
     return Finding.of(
         codes.ROUTE_TIMEOUT_TOO_SHORT,
         route,
         model_ref,
-        limit=text,
+        limit=timeout.text,
         model=str(model_ref),
-        wanted=wanted,
+        wanted=desired,
     )
+
+
+def _find_component(leaf: Leaf, model: Raw) -> str:
+    """Return the component at which a request ends, by the name of its Service."""
+    target = leaf.branch.split.target if leaf.branch else None
+    suffix = target.name.removeprefix(ref_of(model).name) if isinstance(target, Service) else ""
+    return next((name for name in ("transformer", "explainer") if name in suffix), "predictor")
+
+
+def _find_timeout(leaf: Leaf) -> _Timeout | None:
+    """Return the timeout at a request's first gateway, which may be that gateway's default."""
+    first = leaf.attempts[0]
+    if not (first.limit and isinstance(first.answer, Hop)):
+        return None
+    rule = first.answer.rule
+    # Of the Ingress controllers, only ingress-nginx gives its backends a protocol.
+    is_nginx = first.provider == "ingress" and any(split.protocol for split in rule.splits)
+    default = _DEFAULT_TIMEOUTS.get("nginx" if is_nginx else first.provider)
+    if default and not (rule.timeout or rule.start_timeout):
+        return default
+    return _Timeout(first.limit.seconds, first.limit.text)

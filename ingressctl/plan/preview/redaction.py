@@ -9,6 +9,7 @@ import base64
 from collections.abc import Container, Mapping
 from typing import Any
 
+from ingressctl.api.formats.masking import MASK
 from ingressctl.api.knative import keys
 from ingressctl.api.refs import Raw
 from ingressctl.plan.manifests import last_applied
@@ -29,7 +30,6 @@ _HIDDEN_KEYS: Mapping[str, Container[str]] = {
     "labels": {"ingressctl.dev/pod-inputs"},
 }
 """Bookkeeping. When the label's hash changes, the diff shows the pod template that caused it."""
-MASK = "***"
 
 _SERVICE_DEFAULTS: Mapping[str, Any] = {
     "internalTrafficPolicy": "Cluster",

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from ingressctl.api.formats import re2
+from ingressctl.api.formats import masking, re2
 from ingressctl.api.refs import Kind, Raw, Ref
 from ingressctl.core.kinds import CLUSTER_STORAGE_CONTAINER
 from ingressctl.core.snapshot import Reader
@@ -38,7 +38,7 @@ def _find_problem(container: Raw | None, uri: str) -> str:
     if (spec.get("workloadType") or INIT_CONTAINER) != INIT_CONTAINER:
         return f"does not have workloadType {INIT_CONTAINER}"
     if not any(_is_format_match(entry, uri) for entry in spec.get("supportedUriFormats") or ()):
-        return f'does not support storageUri "{uri}"'
+        return f'does not support storageUri "{masking.mask_text(uri)}"'
     return ""
 
 

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import re
 
+from ingressctl.api.formats import masking
 from ingressctl.api.refs import Raw
 from ingressctl.api.switches import Switch
 from ingressctl.core.finding_codes import codes
@@ -60,7 +61,9 @@ def check(scope: ServiceScope, result: ComponentsResult, component: str, raw: Ra
         return
     if scope.assumes_ready and not scope.reader.has_any(STORAGE_CONTAINER):
         result.findings.append(
-            Finding.of(codes.STORAGE_CONTAINER_ASSUMED, scope.service.ref, uri=uri)
+            Finding.of(
+                codes.STORAGE_CONTAINER_ASSUMED, scope.service.ref, uri=masking.mask_text(uri)
+            )
         )
     elif storage_containers.select(uri, None, scope.reader) is None:
         raise ComponentError(_format_unsupported(uri), component)
@@ -90,5 +93,5 @@ def _format_unsupported(uri: str) -> str:
     return (
         f"StorageURI not supported: storageUri, must be one of: [{', '.join(SCHEMES)}] or match "
         "https://{}.blob.core.windows.net/{}/{} or be an absolute or relative local path. "
-        f"StorageUri [{uri}] is not supported"
+        f"StorageUri [{masking.mask_text(uri)}] is not supported"
     )

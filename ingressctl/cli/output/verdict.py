@@ -4,10 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
 
-from ingressctl.core import lowering
 from ingressctl.core.finding_codes import codes
 from ingressctl.core.results.outcome import Finding
-from ingressctl.plan.checks import finding_report
+from ingressctl.plan.checks import finding_report, ignored_settings
 from ingressctl.plan.preview.builder import Preview
 from ingressctl.plan.traffic.checks import url_checker
 from ingressctl.plan.traffic.report import TrafficReport
@@ -41,7 +40,7 @@ def format_headline(
         or finding_report.has_provider_failure(preview.findings)
     ):
         lines.append("Traffic changes are unknown for the objects that have errors.")
-    lines += _format_lost_splits(findings)
+    lines += format_lost_splits(findings)
     if traffic.changes:
         return lines
     if any(item.code in url_checker.FAILURE_CODES and not item.is_minor for item in findings):
@@ -49,12 +48,10 @@ def format_headline(
     return lines or ["No traffic changes."]
 
 
-def _format_lost_splits(findings: Sequence[Finding]) -> list[str]:
+def format_lost_splits(findings: Sequence[Finding]) -> list[str]:
     """Return a line for each provider that drops a canary, which the routes cannot show."""
-    losses = [dict(item.args) for item in findings if item.code == codes.UNSUPPORTED_FEATURE]
-    providers = {
-        str(loss["provider"]) for loss in losses if lowering.is_lost_split(str(loss["what"]))
-    }
+    losses = filter(ignored_settings.is_lost_split, findings)
+    providers = {str(dict(finding.args)["provider"]) for finding in losses}
     return [
         f"A canary gets no traffic with provider {provider}; choose another with --provider."
         for provider in sorted(providers)

@@ -12,17 +12,9 @@ from ingressctl.cli import plugins
 from ingressctl.cli.output import route_diff_format
 from tests import builders
 from tests.cli.cli_runner import run
-from tests.cli.traffic_reports import DOMAIN, PRIVATE, service, virtual_service
+from tests.cli.traffic_reports import DOMAIN, GRANT, PRIVATE, service, virtual_service
 
 MODES = ("Standard", "Knative")
-GRANT = yaml.safe_load("""
-apiVersion: gateway.networking.k8s.io/v1beta1
-kind: ReferenceGrant
-metadata: {name: local-gateway, namespace: istio-system}
-spec:
-  from: [{group: gateway.networking.k8s.io, kind: HTTPRoute, namespace: ns}]
-  to: [{group: "", kind: Service}]
-""")
 
 
 def tagged(obj):
@@ -88,8 +80,8 @@ def test_a_standard_canary_reads_alike_on_every_provider(preview, provider):
     before, after = build_change("canary", "Standard")
     assert list_route_lines(preview([before], [after], "--provider", provider).out) == [
         "  iris-ns.example.com, and 1 more host",
-        "    ~ /*                          iris-predictor       100% -> 90%",
-        "                                  iris-blue-predictor    0% -> 10%",
+        "    ~ /*                          iris-predictor       100% -> 90%  gs://m/1",
+        "                                  iris-blue-predictor    0% -> 10%  gs://m/1",
         "    + Knative-Serving-Tag: blue   iris-blue-predictor",
         "  + blue-iris-predictor-ns.example.com   iris-blue-predictor",
     ]
@@ -102,8 +94,8 @@ def test_a_knative_canary_reads_alike_on_every_provider(preview, provider):
     # Providers differ in the number of in-cluster hosts that they serve.
     assert [re.sub(r", and \d more.*|  \(\d of.*", "", line) for line in out.splitlines()[1:6]] == [
         "  iris.ns.example.com",
-        "    ~ /*                            iris-predictor-00001  100% -> 90%",
-        "                                    iris-predictor-00002    0% -> 10%",
+        "    ~ /*                            iris-predictor-00001  100% -> 90%  gs://m/1",
+        "                                    iris-predictor-00002    0% -> 10%  gs://m/2",
         "    ~ Knative-Serving-Tag: latest   iris-predictor-00001 -> iris-predictor-00002",
         "    + Knative-Serving-Tag: prev     iris-predictor-00001",
     ]

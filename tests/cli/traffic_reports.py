@@ -17,6 +17,14 @@ DOMAIN = {
     "metadata": {"name": "config-domain", "namespace": "knative-serving"},
     "data": {"example.com": ""},
 }
+GRANT = yaml.safe_load("""
+apiVersion: gateway.networking.k8s.io/v1beta1
+kind: ReferenceGrant
+metadata: {name: local-gateway, namespace: istio-system}
+spec:
+  from: [{group: gateway.networking.k8s.io, kind: HTTPRoute, namespace: ns}]
+  to: [{group: "", kind: Service}]
+""")
 
 
 def service(name="iris", *, labels=None, uri="gs://m/1", canary=None, **predictor):

@@ -298,19 +298,19 @@ def _print(
             printer.print_objects(objects, output_format)
             printer.info(totals)
         case "github":
-            lines = preview_format.format_github(result, findings, traffic.changes, notice)
+            lines = preview_format.format_github(result, findings, traffic, notice)
             printer.print_lines(lines)
         case "traffic":
             printer.print_lines(verdict.format_headline(result, traffic, findings))
             printer.print_lines(
-                traffic_format.format_report(traffic.changes, printer.paint, everything=everything)
+                traffic_format.format_report(traffic, printer.paint, everything=everything)
             )
             printer.print_lines([totals])
         case "traffic-json":
-            printer.print_json(traffic_format.to_json(traffic.changes, findings))
+            printer.print_json(traffic_format.to_json(traffic, findings))
         case "html":
             data = content.build(
-                traffic.after, tags=result.tags, findings=findings, changes=traffic.changes
+                traffic.after, tags=result.tags, findings=findings, traffic=traffic
             )
             printer.print_raw(page.render(data))
         case _:

@@ -15,7 +15,6 @@ from ingressctl.plan.describe import tag_routes
 from ingressctl.plan.preview import diff
 from ingressctl.plan.preview.builder import Preview, Section
 from ingressctl.plan.preview.diff import Change
-from ingressctl.plan.traffic.model import TrafficChange
 from ingressctl.plan.traffic.report import TrafficReport
 
 BodyFormatter = Callable[[Change, str], Iterable[str]]
@@ -47,7 +46,7 @@ def format_summary(preview: Preview, paint: Colorizer) -> Iterator[str]:
 def format_github(
     preview: Preview,
     findings: tuple[Finding, ...],
-    traffic: tuple[TrafficChange, ...] = (),
+    traffic: TrafficReport | None = None,
     notice: str = "",
 ) -> Iterator[str]:
     """Format a Markdown comment with totals, traffic changes, findings and collapsed diffs."""
@@ -55,9 +54,11 @@ def format_github(
     yield ""
     if caveat := verdict.format_caveat(findings):
         yield from (f"> **Warning:** {caveat}", "")
+    for line in verdict.format_lost_splits(findings):
+        yield from (f"> **Warning:** {markdown.format_code(line)}", "")
     if notice:
         yield from (f"> **Notice:** {notice}.", "")
-    if traffic:
+    if traffic and traffic.changes:
         yield from ("#### Traffic", "")
         yield from markdown.format_block(
             traffic_format.format_report(traffic, Colorizer(False)), "text"

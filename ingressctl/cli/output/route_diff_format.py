@@ -14,13 +14,14 @@ from ingressctl.cli.output.console import Colorizer
 from ingressctl.core.compat import differences
 from ingressctl.core.results.outcome import Origin
 from ingressctl.plan import route_diff
-from ingressctl.plan.manifests import yaml_writer
-from ingressctl.plan.preview import diff
+from ingressctl.plan.preview import diff, field_summary
 from ingressctl.plan.preview.builder import Preview, Section
 from ingressctl.plan.preview.diff import Change
+from ingressctl.plan.preview.field_summary import FieldSummary
 from ingressctl.plan.route_diff import Harm, HostGroup, RouteDiff, RuleChange
 from ingressctl.plan.traffic.model import ChangeKind, TrafficChange, format_shares
 from ingressctl.plan.traffic.report import TrafficReport
+from ingressctl.plan.traffic.rule_names import ANY_REQUEST
 
 COLORS: Mapping[str, str] = {"+": "green", "-": "red", "!": "red", "~": "yellow", "@": "cyan"}
 MAX_OWNERS = 20
@@ -28,8 +29,13 @@ MAX_URLS = 6
 """The number of URLs that are listed for each kind of harm to an owner."""
 MAX_OBJECT_LINES = 5
 """Above this many objects, an owner's objects share one line for each action."""
+MAX_FIELDS = 6
+"""The number of changed fields that are shown with their values, beside models and shares."""
+MAX_KEY_FIELDS = 20
 MAX_COLUMN = 44
 
+_GAP = 3
+"""The spaces between a label and its cells."""
 _NOTES: Mapping[ChangeKind, str] = {"rewrite": "forwarded path", "mirror": "mirrored to"}
 _KNATIVE_INTERNALS = frozenset(
     ("Endpoints", "EndpointSlice", "Image", "Metric", "PodAutoscaler", "ServerlessService")
@@ -63,7 +69,11 @@ class RouteDiffFormatter(Record):
         owners = _collect_owners(preview, traffic)
         shown = owners if self.everything else owners[:MAX_OWNERS]
         for owner in shown:
-            routes = route_diff.build(owner.ref, owner.traffic, traffic) if traffic else None
+            routes = None
+            if traffic:
+                routes = route_diff.build(
+                    owner.ref, owner.traffic, traffic, every_rule=self.everything
+                )
             yield from self._format_owner(owner, routes)
         if rest := owners[len(shown) :]:
             counts = Counter(kind for one in rest for kind in {item.kind for item in one.traffic})
@@ -79,22 +89,23 @@ class RouteDiffFormatter(Record):
         title = f"{owner.ref} ({owner.origin})" if owner.origin else str(owner.ref)
         own = owner.own
         if own and not (owner.traffic or owner.generated):
-            yield from self._format_object(own, title, "", with_fields=True)
+            yield from self._format_edit(own, title, "")
             return
         action = f": {own.action}" if own and own.action != "changed" else ""
         yield self.paint("bold", title + action)
         if routes:
             yield from self._format_routes(routes, owner.ref)
         if own and not action:
-            yield from self._format_object(own, _name(own.ref, owner.ref), "  ", with_fields=True)
+            yield from self._format_edit(own, _name(own.ref, owner.ref), "  ")
         yield from self._format_generated(owner)
 
     def _format_routes(self, routes: RouteDiff, owner: Ref) -> Iterator[str]:
         yield from self._format_harms(routes.harms)
         matches = (rule.match for group in routes.groups for rule in group.rules)
         column = _choose_column(matches)
+        models = dict(routes.models)
         for group in routes.groups:
-            yield from self._format_group(group, column)
+            yield from self._format_group(group, column, models)
         if routes.waits_for:
             names = " and ".join(_name(ref, owner) for ref in routes.waits_for)
             yield from self._format_line("  ", f"once the new pods of {names} are ready")
@@ -115,18 +126,23 @@ class RouteDiffFormatter(Record):
             if rest := len(found) - len(shown):
                 yield f"    and {rest} more (--show-all lists them)"
 
-    def _format_group(self, group: HostGroup, column: int) -> Iterator[str]:
+    def _format_group(self, group: HostGroup, column: int, models: dict[str, str]) -> Iterator[str]:
+        """Format the rules of some hosts. A model is taken out of `models` once it is shown."""
         first, *others = group.rules
-        cells = _format_effect(first)
-        if not (others or cells[1:]) and first.match == route_diff.ANY_REQUEST:
-            hosts = self._format_hosts(group, self.width - len(cells[0]) - 7)
-            if len(hosts) + len(cells[0]) + 7 <= self.width:
+        has_model = any(name in models for name, _ in first.after)
+        effects = {rule: _format_effect(rule, models) for rule in group.rules}
+        # A single effect on every request shares the line of its hosts. A model needs more room.
+        cells = effects[first]
+        if not (others or cells[1:] or has_model) and first.match == ANY_REQUEST:
+            room = self.width - len(cells[0]) - len("  ~ ") - _GAP
+            hosts = self._format_hosts(group, room)
+            if len(hosts) <= room:
                 yield from self._format_row(f"  {first.mark} ", hosts, len(hosts), cells)
                 return
         margin = "  + " if group.is_new else "  "
         yield from self._format_line(margin, self._format_hosts(group, self.width - len(margin)))
         for rule, count in group.rules.items():
-            cells = _format_effect(rule)
+            cells = effects[rule]
             if count < len(group.hosts):
                 cells[0] += f"  ({count} of {len(group.hosts)} hosts)"
             yield from self._format_row(f"    {rule.mark} ", rule.match, column, cells)
@@ -156,6 +172,31 @@ class RouteDiffFormatter(Record):
             if names:
                 yield from self._format_line(f"  {mark} ", ", ".join(names))
 
+    def _format_edit(self, change: Change, name: str, indent: str) -> Iterator[str]:
+        """Format an object that a user wrote, with the old and new values of its fields."""
+        fields = field_summary.summarize(change) if change.action == "changed" else []
+        # A single value shares the line of its object if it fits.
+        if len(fields) == 1 and fields[0].mark == "~":
+            line = f"{name}: {_format_field(fields[0])}"
+            if len(indent) + 2 + len(line) <= self.width:
+                name, fields = line, []
+        yield from self._format_object(change, name, indent, with_fields=False)
+        shown = fields if self.everything else _select_fields(fields)
+        for item in shown:
+            yield from self._format_values(item, f"{indent}    {item.mark} ")
+        if rest := len(fields) - len(shown):
+            yield f"{indent}      and {rest} more (--show-all lists them)"
+
+    def _format_values(self, item: FieldSummary, margin: str) -> Iterator[str]:
+        """Format a field on one line, or else with each value on a line of its own."""
+        lines = [margin + _format_field(item)]
+        if len(lines[0]) > self.width and item.values:
+            below = " " * (len(margin) + 2)
+            first, *second = item.values
+            lines = [margin + item.path, f"{below}   {first}"]
+            lines += (f"{below}-> {value}" for value in second)
+        return self._colorize(margin, lines)
+
     def _format_object(
         self, change: Change, name: str, indent: str, *, with_fields: bool
     ) -> Iterator[str]:
@@ -170,7 +211,7 @@ class RouteDiffFormatter(Record):
         self, margin: str, label: str, column: int, cells: Sequence[str]
     ) -> Iterator[str]:
         """Format a label, and the cells below each other in a column to its right."""
-        start = len(margin) + max(column, len(label)) + 3
+        start = len(margin) + max(column, len(label)) + _GAP
         if start + max(map(len, cells)) <= self.width:
             lines = [f"{margin}{label}".ljust(start) + cells[0]]
             lines += (" " * start + cell for cell in cells[1:])
@@ -178,7 +219,9 @@ class RouteDiffFormatter(Record):
             below = " " * (len(margin) + 4)
             lines = layout.wrap(margin + label, self.width, below)
             lines += (
-                line for cell in cells for line in layout.wrap(below + cell, self.width, below)
+                line
+                for cell in cells
+                for line in layout.wrap(below + cell, self.width, below + "  ")
             )
         return self._colorize(margin, lines)
 
@@ -235,7 +278,7 @@ def _format_harm_detail(harm: Harm) -> str:
     return f"({harm.detail})" if harm.kind == "lost" and harm.detail else harm.detail
 
 
-def _format_effect(rule: RuleChange) -> list[str]:
+def _format_effect(rule: RuleChange, models: dict[str, str]) -> list[str]:
     """Return a line for each backend of a split, or else one line."""
     if rule.detail:
         prefix = "" if rule.kind == "backend" else f"{_NOTES.get(rule.kind, rule.kind)} "
@@ -243,28 +286,48 @@ def _format_effect(rule: RuleChange) -> list[str]:
     if rule.mark == "-":
         return [f"now goes to {format_shares(rule.after)}"]
     old, new = dict(rule.before), dict(rule.after)
-    if len(old) <= 1 and len(new) == 1:
+    # A backend's model is shown only the first time, so the lines of the tags stay short.
+    shown = {name: models.pop(name) for name in old | new if name in models}
+    lead = ["starts answering"] if rule.is_summary and rule.kind == "new" else []
+    if not old and len(new) == 1:
+        return ["  ".join((*(lead or new), *shown.values()))]
+    if len(old) == len(new) == 1 and not shown:
         return [" -> ".join((*old, *new))]
-    names = sorted(old | new, key=lambda name: (-old.get(name, 0), -new.get(name, 0), name))
-    column = max(map(len, names))
+    return [*lead, *_format_split(old, new, shown)]
+
+
+def _format_split(
+    old: Mapping[str, float], new: Mapping[str, float], models: Mapping[str, str]
+) -> Iterator[str]:
+    """Yield a row for each backend, as in ``iris-predictor  100% -> 90%  gs://models/iris/1``."""
+    names = sorted({*old, *new}, key=lambda name: (-old.get(name, 0), -new.get(name, 0), name))
     sides = (old, new) if old else (new,)
-    digits = [max(len(f"{side.get(name, 0):g}") for name in names) for side in sides]
-    return [
-        f"{name:<{column}}  "
-        + " -> ".join(
-            f"{side.get(name, 0):>{size}g}%" for side, size in zip(sides, digits, strict=True)
-        )
-        for name in names
-    ]
+    columns = [_align([f"{side.get(name, 0):g}%" for name in names]) for side in sides]
+    width = max(map(len, names))
+    for name, *shares in zip(names, *columns, strict=True):
+        yield f"{name:<{width}}  {' -> '.join(shares)}  {models.get(name, '')}".rstrip()
+
+
+def _align(cells: list[str]) -> list[str]:
+    width = max(map(len, cells))
+    return [cell.rjust(width) for cell in cells]
+
+
+def _select_fields(fields: list[FieldSummary]) -> list[FieldSummary]:
+    """Keep the fields that name a model or a share, and the first of the others."""
+    key_fields = [item for item in fields if item.is_key_field][:MAX_KEY_FIELDS]
+    others = [item for item in fields if not item.is_key_field][:MAX_FIELDS]
+    kept = {*key_fields, *others}
+    return [item for item in fields if item in kept]
+
+
+def _format_field(item: FieldSummary) -> str:
+    return f"{item.path} {' -> '.join(item.values)}".rstrip()
 
 
 def _format_fields(change: Change, width: int) -> str:
     """Format the only changed field with its values if they fit, or else the fields' paths."""
-    fields = list(diff.compare_fields(change.before, change.after))
-    if len(fields) == 1 and diff.is_short(only := fields[0]):
-        old, new = (yaml_writer.dump(value).strip() for value in (only.old, only.new))
-        if len(text := f"{only.path} {old} -> {new}") <= width:
-            return text
-    # A rule's key in a list is its whole match.
-    paths = dict.fromkeys(re.sub(r"\[[^\w].*\]", "[]", one.path) for one in fields)
-    return layout.abbreviate(list(paths), width, "field")
+    fields = field_summary.list_replaced(change)
+    if len(fields) == 1 and len(text := _format_field(fields[0])) <= width:
+        return text
+    return layout.abbreviate(list(dict.fromkeys(item.path for item in fields)), width, "field")

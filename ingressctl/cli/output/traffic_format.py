@@ -3,16 +3,17 @@
 from __future__ import annotations
 
 import math
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from itertools import groupby
 from typing import Any
 
 from ingressctl.cli.output.console import Colorizer, finding_to_json, pluralize
 from ingressctl.core.results.outcome import Finding
 from ingressctl.plan import route_diff
-from ingressctl.plan.traffic import report
+from ingressctl.plan.traffic import llm_selectors, report
 from ingressctl.plan.traffic.model import ChangeKind, Destination, TrafficChange
-from ingressctl.plan.traffic.report import ChangeGroup
+from ingressctl.plan.traffic.report import ChangeGroup, TrafficReport
+from ingressctl.plan.traffic.served_models import ServedModels
 from ingressctl.reconcile import pipeline
 
 TITLES: Mapping[ChangeKind, str] = {
@@ -24,6 +25,7 @@ TITLES: Mapping[ChangeKind, str] = {
     "gateway": "Gateway changes",
     "backend": "Backend changes",
     "weight": "Weights shift",
+    "step": "Graph steps shift",
     "timeout": "Timeout changes",
     "rewrite": "Forwarded path changes",
     "mirror": "Mirroring changes",
@@ -36,31 +38,45 @@ MAX_OWNERS = 3
 
 
 def format_report(
-    changes: tuple[TrafficChange, ...], paint: Colorizer, *, everything: bool = False
+    traffic: TrafficReport, paint: Colorizer, *, everything: bool = False
 ) -> Iterator[str]:
     """Format each group with its first URLs, or with all of them if `everything` is set."""
-    found = report.group_changes(route_diff.drop_grpc_twins(changes))
+    found = report.group_changes(route_diff.drop_grpc_twins(traffic.changes))
     for kind, groups in groupby(found, key=lambda group: group.kind):
         yield paint(_COLORS.get(kind, "yellow"), f"{TITLES[kind]}:")
         for group in groups:
-            yield f"  {_format_group(group)}"
+            yield f"  {_format_group(group, everything=everything)}"
             if len(group.owners) > 1:
                 owners = group.owners if everything else group.owners[:MAX_OWNERS]
                 more = ", ..." if owners != group.owners else ""
                 yield f"    ({', '.join(map(str, owners))}{more})"
-            subjects = list(dict.fromkeys(map(_format_subject, group.changes)))
-            shown = subjects if everything else subjects[:MAX_SUBJECTS]
-            yield from (f"    {subject}" for subject in shown)
-            if rest := len(subjects) - len(shown):
-                yield f"    and {rest} more (--show-all lists them)"
+            subjects = (format_subject(change, every_rule=everything) for change in group.changes)
+            yield from _format_list(subjects, everything=everything)
+            yield from _format_list(_iter_models(group, traffic), everything=everything)
 
 
-def _format_group(group: ChangeGroup) -> str:
+def _format_list(lines: Iterable[str], *, everything: bool) -> Iterator[str]:
+    distinct = list(dict.fromkeys(lines))
+    shown = distinct if everything else distinct[:MAX_SUBJECTS]
+    yield from (f"    {line}" for line in shown)
+    if rest := len(distinct) - len(shown):
+        yield f"    and {rest} more (--show-all lists them)"
+
+
+def _iter_models(group: ChangeGroup, traffic: TrafficReport) -> Iterator[str]:
+    for change in group.changes:
+        for backend, model in traffic.models.compare(change).items():
+            yield f"{backend} serves {model}"
+
+
+def _format_group(group: ChangeGroup, *, everything: bool) -> str:
     noun = (
         "service" if all(ref.group_kind in pipeline.SOURCES for ref in group.owners) else "object"
     )
     owners = pluralize(len(group.owners), noun) if group.owners[1:] else group.owners[0]
     urls = pluralize(len({item.subject for item in group.changes}), "URL")
+    if not everything and all(map(llm_selectors.is_model, group.changes)):
+        urls = pluralize(len({change.selector for change in group.changes}), "model")
     return f"{owners}: {group.detail or urls}{_format_waits(group)}"
 
 
@@ -73,48 +89,57 @@ def _format_waits(group: ChangeGroup) -> str:
     )
 
 
-def _format_subject(change: TrafficChange) -> str:
-    return change.subject + (" (in the cluster)" if change.host and not change.is_public else "")
+def format_subject(change: TrafficChange, *, every_rule: bool = False) -> str:
+    """Format a change's URL, or its language model unless `every_rule` is set."""
+    subject = change.subject
+    if change.kind == "step":
+        subject = f"{subject} of {change.owner}"
+    elif change.selector and not every_rule:
+        subject = f"{change.selector} at {llm_selectors.format_location(change)}"
+    return subject + (" (in the cluster)" if change.host and not change.is_public else "")
 
 
-def to_json(changes: tuple[TrafficChange, ...], findings: tuple[Finding, ...]) -> dict[str, Any]:
+def to_json(traffic: TrafficReport, findings: tuple[Finding, ...]) -> dict[str, Any]:
     """Convert the complete report to JSON values."""
     return {
         "groups": [
             {
                 "kind": group.kind,
-                "summary": _format_group(group),
-                "changes": [_change_to_json(change) for change in group.changes],
+                "summary": _format_group(group, everything=True),
+                "changes": [_change_to_json(change, traffic.models) for change in group.changes],
             }
-            for group in report.group_changes(changes)
+            for group in report.group_changes(traffic.changes)
         ],
         "findings": [finding_to_json(finding) for finding in findings],
     }
 
 
-def _change_to_json(change: TrafficChange) -> dict[str, Any]:
+def _change_to_json(change: TrafficChange, models: ServedModels) -> dict[str, Any]:
     common = {"owner": change.owner._asdict(), "subject": change.subject, "detail": change.detail}
     if (request := change.request) is None:
         return common
     return {
         **common,
         "visibility": "public" if change.is_public else "cluster-local",
+        **({"selector": change.selector} if change.selector else {}),
         "request": {
             "method": request.method,
             "url": f"{request.scheme}://{request.host}:{request.port}{request.path}",
             "headers": dict(request.headers),
         },
-        "before": change.before and _destination_to_json(change.before),
-        "after": change.after and _destination_to_json(change.after),
+        "before": change.before and _destination_to_json(change.before, models.earlier or models),
+        "after": change.after and _destination_to_json(change.after, models),
         **({"waitsFor": [ref._asdict() for ref in change.waits_for]} if change.waits_for else {}),
     }
 
 
-def _destination_to_json(destination: Destination) -> dict[str, Any]:
+def _destination_to_json(destination: Destination, models: ServedModels) -> dict[str, Any]:
+    served = {name: models.find(backend) for name, backend in destination.targets}
     return {
         "gateway": destination.gateway,
         "route": destination.rule.source._asdict(),
         "match": destination.match,
         "backends": dict(destination.backends),
+        "models": {name: model for name, model in served.items() if model},
         "timeoutSeconds": 0 if destination.timeout == math.inf else destination.timeout,
     }

@@ -11,6 +11,7 @@ import json
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any, Literal
 
+from ingressctl.api.formats import masking
 from ingressctl.api.records import Record, replace
 from ingressctl.api.refs import Raw, Ref, controller_ref, kind_of, uid_of
 from ingressctl.core.drift import server_defaults
@@ -81,11 +82,12 @@ def compare(
 
 
 def format_unified(item: Change, *, margin: str = "", context: int = 3) -> list[str]:
-    """Return a unified diff whose hunk headers name the first changed field."""
+    """Return a unified diff without credentials. Its hunk headers name the first changed field."""
+    before, after = masking.mask_pair(item.before, item.after)
     if item.action != "changed":
-        mark, value = MARKS[item.action], item.after or item.before
+        mark, value = MARKS[item.action], after or before
         return yaml_writer.dump_lines(value, ordered=True, margin=f"{margin}{mark}")
-    old, new = _to_lines(item.before), _to_lines(item.after)
+    old, new = _to_lines(before), _to_lines(after)
     matcher = difflib.SequenceMatcher(
         None, [line.text for line in old], [line.text for line in new], autojunk=False
     )
@@ -145,15 +147,6 @@ class _Absent:
 ABSENT = _Absent()
 
 
-def is_short(field: FieldChange) -> bool:
-    """Return whether both values are set and are single-line scalars."""
-    values = (field.old, field.new)
-    return all(
-        value is not ABSENT and not isinstance(value, Mapping | list) and "\n" not in str(value)
-        for value in values
-    )
-
-
 def compare_fields(before: Any, after: Any, path: str = "") -> Iterator[FieldChange]:
     """Yield each field that differs, in the order of the new object."""
     if isinstance(before, Mapping) and isinstance(after, Mapping):
@@ -182,7 +175,7 @@ def _parse_embedded_json(value: Any) -> dict[str, Any] | None:
 
 
 def _compare_lists(before: list[Any], after: list[Any], path: str) -> Iterator[FieldChange]:
-    old, new = _index_by_identity(before), _index_by_identity(after)
+    old, new = index_by_identity(before), index_by_identity(after)
     for name in (*new, *(name for name in old if name not in new)):
         yield from compare_fields(old.get(name, ABSENT), new.get(name, ABSENT), f"{path}[{name}]")
     common = [name for name in old if name in new]
@@ -190,7 +183,7 @@ def _compare_lists(before: list[Any], after: list[Any], path: str) -> Iterator[F
         yield FieldChange(f"{path} (order)", list(old), list(new))
 
 
-def _index_by_identity(values: list[Any]) -> dict[str, Any]:
+def index_by_identity(values: list[Any]) -> dict[str, Any]:
     """Index list items by identity, numbering duplicates."""
     named: dict[str, Any] = {}
     for value in values:
@@ -216,14 +209,15 @@ def _identify(value: Any) -> str:
 
 
 def _get_item_name(value: Mapping[str, Any]) -> str:
-    """Return the name of a backend, host, canary, container or port, or ""."""
+    """Return the name of a backend, host, canary, container, port, step or revision, or ""."""
     inner = value.get("destination") or value.get("predictor")
     if isinstance(inner, Mapping):
         named = inner.get("host") or inner.get("name")
         return f"{named}{_format_suffix(inner.get('subset'), '/')}" if named else ""
     if "name" in value:
         return f"{value['name']}{_format_suffix(value.get('sectionName'), '/')}"
-    keys = ("host", "path", "type", "port", "key")
+    steps = ("serviceName", "nodeName", "graphName", "serviceUrl")
+    keys = ("host", "path", "type", "port", "key", *steps, "tag", "revisionName")
     return next((str(value[key]) for key in keys if isinstance(value.get(key), str | int)), "")
 
 

@@ -6,10 +6,10 @@ another service matters only if it shares a host, or if a user-written route may
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterator
+from collections.abc import Collection, Iterator, Mapping
 from itertools import islice
 
-from ingressctl.api.kserve import inferenceservices
+from ingressctl.api.kserve import inferencegraphs, inferenceservices
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Ref, ref_of
 from ingressctl.core.provider import list_route_kinds
@@ -19,6 +19,9 @@ from ingressctl.plan.simulate import serving_storage
 from ingressctl.plan.simulate.engine import Simulation
 from ingressctl.reconcile import pipeline
 
+_Owners = Mapping[Ref, Ref]
+"""Maps an InferenceService, and each object that is generated for it, to that service."""
+
 
 def leave_out(
     before: Simulation, after: Simulation, changed: Collection[Ref], reader: Reader
@@ -26,30 +29,59 @@ def leave_out(
     """Return both states without the bystanders of the `changed` objects."""
     if any(ref.group_kind not in pipeline.SOURCES for ref in changed):
         return before, after
+    # Every unchanged InferenceService is a candidate, together with its generated objects.
     owners = {
-        member: ref
-        for ref in map(ref_of, after.snapshot.list(inferenceservices.KIND))
-        if ref not in changed
-        for member in (ref, *serving_storage.list_descendants((ref,), after.snapshot))
+        member: service
+        for service in map(ref_of, after.snapshot.list(inferenceservices.KIND))
+        if service not in changed
+        for member in (service, *serving_storage.list_descendants((service,), after.snapshot))
     }
-    named = references.list_names(after.snapshot) | references.list_names(before.snapshot)
-    involved = {ref for ref in owners.values() if ref.name in named}
-    involved.update(
-        owner
-        for member, owner in owners.items()
-        if member != owner and before.snapshot.get(member) != after.snapshot.get(member)
-    )
-    proxied = [{step.ref: step.output.routes for step in one.steps} for one in (before, after)]
-    involved.update(ref for ref in owners.values() if proxied[0].get(ref) != proxied[1].get(ref))
+    involved = {
+        *_iter_referenced(owners, before, after, changed),
+        *_iter_altered(owners, before, after),
+        *_iter_sharing_hosts(owners, before, after, reader),
+    }
+    dropped = {member for member, service in owners.items() if service not in involved}
+    return _drop(before, dropped), _drop(after, dropped)
+
+
+def _iter_referenced(
+    owners: _Owners, before: Simulation, after: Simulation, changed: Collection[Ref]
+) -> Iterator[Ref]:
+    """Yield the services that a user-written route or a changed graph may send requests to."""
+    names = references.list_names(after.snapshot) | references.list_names(before.snapshot)
+    called = set()
+    for graph in (ref for ref in changed if ref.group_kind == inferencegraphs.KIND):
+        for state in (before, after):
+            spec = inferencegraphs.parse_lenient(state.snapshot.get(graph) or {})
+            for step in inferencegraphs.iter_targets(spec) if spec else ():
+                called.add(Ref(*inferenceservices.KIND, graph.namespace, step.serviceName))
+    return (service for service in owners.values() if service.name in names or service in called)
+
+
+def _iter_altered(owners: _Owners, before: Simulation, after: Simulation) -> Iterator[Ref]:
+    """Yield the services whose generated objects, or whose routes in a proxy, differ."""
+    for member, service in owners.items():
+        if member != service and before.snapshot.get(member) != after.snapshot.get(member):
+            yield service
+    old_routes = {step.ref: step.output.routes for step in before.steps}
+    new_routes = {step.ref: step.output.routes for step in after.steps}
+    yield from (ref for ref in owners.values() if old_routes.get(ref) != new_routes.get(ref))
     # A proxy has a table only while it has a route, so one of its services always stays.
-    involved.update(islice((ref for ref in owners.values() if proxied[0].get(ref)), 1))
-    users: dict[str, set[Ref]] = {}
+    yield from islice((ref for ref in owners.values() if old_routes.get(ref)), 1)
+
+
+def _iter_sharing_hosts(
+    owners: _Owners, before: Simulation, after: Simulation, reader: Reader
+) -> Iterator[Ref]:
+    """Yield the objects that have a wildcard host, or a host that another object has too."""
+    users_by_host: dict[str, set[Ref]] = {}
     for state in (before, after):
         for ref, host in _iter_hosts(state, reader):
-            users.setdefault(host, set()).add(owners.get(ref, ref))
-    involved.update(*(refs for host, refs in users.items() if len(refs) > 1 or "*" in host))
-    dropped = {member for member, owner in owners.items() if owner not in involved}
-    return _drop(before, dropped), _drop(after, dropped)
+            users_by_host.setdefault(host, set()).add(owners.get(ref, ref))
+    for host, users in users_by_host.items():
+        if len(users) > 1 or "*" in host:
+            yield from users
 
 
 def _iter_hosts(state: Simulation, reader: Reader) -> Iterator[tuple[Ref, str]]:

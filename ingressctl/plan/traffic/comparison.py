@@ -7,8 +7,8 @@ demonstrates it, so renaming or reordering rules without effect reports nothing.
 from __future__ import annotations
 
 import math
-from collections.abc import Iterator
-from typing import Literal
+from collections.abc import Iterator, Mapping
+from typing import Literal, NamedTuple
 
 from ingressctl.api.kserve import inferencegraphs, inferenceservices
 from ingressctl.api.records import replace
@@ -26,18 +26,57 @@ from ingressctl.core.table import Request, TableMatch, TableRule, VirtualHost, h
 from ingressctl.plan.describe.route_rows import HOST_HEADERS
 from ingressctl.plan.routing import cluster_dns
 from ingressctl.plan.routing.gateway_topology import MESH
-from ingressctl.plan.traffic import probes
+from ingressctl.plan.traffic import llm_selectors, probes
 from ingressctl.plan.traffic.exposure import Exposure
 from ingressctl.plan.traffic.host_gateways import HostGateways
-from ingressctl.plan.traffic.model import ChangeKind, Destination, TrafficChange, format_shares
+from ingressctl.plan.traffic.model import (
+    ChangeKind,
+    Destination,
+    Shares,
+    TrafficChange,
+    format_shares,
+    format_shift,
+)
 from ingressctl.plan.traffic.routing_state import RoutingState, iter_services
 
-Listener = tuple[Literal["http", "https"], int]
-Effect = tuple[ChangeKind, str]
 Answers = dict[str, Destination]
 """The destination of one request at each gateway that answers it."""
 
-_DEFAULT_LISTENERS: tuple[Listener, ...] = (("http", 80), ("https", 443))
+
+class Listener(NamedTuple):
+    """The scheme and port on which a gateway receives requests."""
+
+    scheme: Literal["http", "https"]
+    port: int
+
+
+class Effect(NamedTuple):
+    """One way in which a request is handled differently."""
+
+    kind: ChangeKind
+    detail: str = ""
+
+
+class _Gateways(NamedTuple):
+    """The public gateways of a host, or its private ones, before and after the change."""
+
+    is_public: bool
+    old: list[str]
+    new: list[str]
+
+
+class _ChangeKey(NamedTuple):
+    """What the requests that demonstrate one change have in common."""
+
+    effect: Effect
+    owner: Ref
+    old_match: str
+    new_match: str
+    model: str
+    """The language model that the request names, since one rule may match several."""
+
+
+_DEFAULT_LISTENERS = (Listener("http", 80), Listener("https", 443))
 _WILDCARD_LABEL = "any-host"
 _MODEL_KINDS = frozenset({inferenceservices.KIND, inferencegraphs.KIND, KNATIVE_SERVICE})
 
@@ -45,30 +84,36 @@ _MODEL_KINDS = frozenset({inferenceservices.KIND, inferencegraphs.KIND, KNATIVE_
 def compare(before: RoutingState, after: RoutingState) -> tuple[TrafficChange, ...]:
     """Return the route changes, sorted by host."""
     comparison = _Comparison(before, after)
-    changes = [one for host in comparison.list_hosts() for one in comparison.compare_host(host)]
+    changes = [
+        change for host in comparison.list_hosts() for change in comparison.compare_host(host)
+    ]
     return (*changes, *_iter_moved_from_guards(changes))
 
 
 def _iter_moved_from_guards(changes: list[TrafficChange]) -> Iterator[TrafficChange]:
-    """Yield the new public URLs that replace ones behind a gateway's policy, and are not."""
+    """Yield the new, open public URLs that replace ones behind a gateway's policy."""
     guards = {
-        one.owner: one.before.guard
-        for one in changes
-        if one.kind == "lost" and one.before and one.before.guard
+        change.owner: change.before.guard
+        for change in changes
+        if change.kind == "lost" and change.before and change.before.guard
     }
     for change in changes:
-        new = change.after if change.kind == "new" and change.is_public else None
-        if new and change.owner in guards and not (new.rule.status or _is_closed(new)):
+        if change.kind != "new" or not change.is_public or change.owner not in guards:
+            continue
+        if change.after and not change.after.rule.status and not _is_closed(change.after):
             detail = f"not behind {guards[change.owner]}"
             yield replace(change, kind="unprotected", detail=detail)
 
 
 def _is_closed(destination: Destination) -> bool:
+    """Return whether anonymous clients are kept out, by the route or by a gateway's policy."""
     access = destination.rule.access
     return bool(destination.guard or (access and access.requires_credentials))
 
 
 class _Comparison:
+    """Sends the requests that tell each host's rules apart to both states."""
+
     def __init__(self, before: RoutingState, after: RoutingState) -> None:
         self.before, self.after = before, after
         self.hosts = before.hosts.keys() | after.hosts.keys()
@@ -95,34 +140,46 @@ class _Comparison:
         )
 
     def compare_host(self, host: str) -> Iterator[TrafficChange]:
+        """Yield the changes for a host, at its public gateways and at its private ones."""
+        # Skip a host whose rules, gateways and backends are the same at every hop.
         old, new = _collect_hops(self.before, host), _collect_hops(self.after, host)
         is_same = old == new and self.before.topology.private == self.after.topology.private
         if is_same and not self._has_changed_backends(new):
             return
+        # Derive requests from the rules of both states.
         matches = _list_matches(old + new)
-        named = {*_iter_model_paths(self.before, old), *_iter_model_paths(self.after, new)}
-        samples = probes.list_probes(matches, frozenset(named))
+        model_paths = {*_iter_model_paths(self.before, old), *_iter_model_paths(self.after, new)}
+        samples = probes.list_probes(matches, frozenset(model_paths))
+        name = host.replace("*", _WILDCARD_LABEL)
+        # Send them to each listener.
         for is_public in (True, False):
-            sides = (
-                self.gateways.group(self.before, host, is_public),
-                self.gateways.group(self.after, host, is_public),
-            )
-            if not any(sides):
+            old_hosts = self.gateways.group(self.before, host, is_public)
+            new_hosts = self.gateways.group(self.after, host, is_public)
+            if not (old_hosts or new_hosts):
                 continue
+            gateways = self._select_gateways(host, _Gateways(is_public, [*old_hosts], [*new_hosts]))
             listening = [
-                item
-                for state, side in zip((self.before, self.after), sides, strict=True)
-                for name in side
-                if not state.topology.ignores_ports(name)
-                for item in side[name]
+                *_iter_with_ports(self.before, old_hosts),
+                *_iter_with_ports(self.after, new_hosts),
             ]
             for scheme, port in _list_listeners(listening, matches):
-                name = host.replace("*", _WILDCARD_LABEL)
                 requests = [
                     Request(probe.method, name, probe.path, probe.headers, "", scheme, port)
                     for probe in samples
                 ]
-                yield from self._compare_requests(host, is_public, requests, *map(list, sides))
+                yield from self._compare_requests(host, requests, gateways)
+
+    def _select_gateways(self, host: str, found: _Gateways) -> _Gateways:
+        """Leave out the gateways whose responses for a host are no URL of anyone."""
+        old, new = found.old, found.new
+        # What a wildcard answers for a model's own host is no URL of the wildcard's owner.
+        if self._is_models_host(self.after, self.before, host):
+            old = []
+        if self._is_models_host(self.before, self.after, host):
+            new = []
+        if host == "*":  # any host was only assumed for a Gateway that the files lacked
+            old = [name for name in old if not self._is_newly_defined(name)]
+        return _Gateways(found.is_public, old, new)
 
     def _has_changed_backends(self, items: list[VirtualHost]) -> bool:
         backends = self.after.backend_changes
@@ -132,46 +189,38 @@ class _Comparison:
         )
 
     def _compare_requests(
-        self,
-        host: str,
-        is_public: bool,
-        requests: list[Request],
-        old_gateways: list[str],
-        new_gateways: list[str],
+        self, host: str, requests: list[Request], gateways: _Gateways
     ) -> Iterator[TrafficChange]:
-        found: dict[object, TrafficChange] = {}
+        """Yield each change once, with the first request that demonstrates it."""
+        found: dict[_ChangeKey, TrafficChange] = {}
         still_served: set[str] = set()
-        is_added = self._is_models_host(self.after, self.before, host)
-        is_removed = self._is_models_host(self.before, self.after, host)
-        # What a wildcard answers for a model's own host is no URL of the wildcard's owner.
-        old_gateways = [] if is_added else old_gateways
-        new_gateways = [] if is_removed else new_gateways
-        if host == "*":  # any host was only assumed for a Gateway that the files lacked
-            old_gateways = [name for name in old_gateways if not self._is_newly_defined(name)]
         for request in requests:
-            before = self._resolve(self.before, request, old_gateways)
-            after = self._resolve(self.after, request, new_gateways)
+            before = self._resolve(self.before, request, gateways.old)
+            after = self._resolve(self.after, request, gateways.new)
             if after:
-                still_served.update(item.match for item in before.values())
+                still_served.update(destination.match for destination in before.values())
             for old, new in _pair(before, after):
-                effects = self._list_effects(request, old, new, is_public)
+                effects = list(self._iter_effects(request, old, new, gateways.is_public))
                 if old and new and old.gateway != new.gateway and old.gateway in after:
                     # An additional gateway takes no requests from the one that still answers.
-                    effects = (effect for effect in effects if effect[0] == "public")
-                for kind, detail in (*effects, *_compare_gateways(before, after)):
-                    main = (old if kind in ("shadowed", "lost") else new) or old
-                    assert main is not None
-                    texts = (old.match if old else "", new.match if new else "")
-                    key = (kind, main.owner, texts, "" if kind == "rewrite" else detail)
+                    effects = [effect for effect in effects if effect.kind == "public"]
+                for effect in (*effects, *_compare_gateways(before, after)):
+                    key = _identify(effect, request, old, new)
                     if key not in found:
-                        url = _format_url(host, request, texts)
                         found[key] = TrafficChange(
-                            kind, main.owner, url, detail, host, is_public, request, old, new
+                            kind=effect.kind,
+                            owner=key.owner,
+                            subject=_format_url(host, request, key.old_match, key.new_match),
+                            detail=effect.detail,
+                            host=host,
+                            is_public=gateways.is_public,
+                            request=request,
+                            before=old,
+                            after=new,
                         )
-        for change in found.values():
-            is_partial = (
-                change.kind == "lost" and change.before and change.before.match in still_served
-            )
+        # A rule is lost only in part if another of its requests is still answered.
+        for key, change in found.items():
+            is_partial = change.kind == "lost" and key.old_match in still_served
             yield replace(change, detail="some requests only") if is_partial else change
 
     def _is_newly_defined(self, gateway: str) -> bool:
@@ -218,33 +267,40 @@ class _Comparison:
                 answers[gateway] = destination
         return answers
 
-    def _list_effects(
+    def _iter_effects(
         self, request: Request, old: Destination | None, new: Destination | None, is_public: bool
     ) -> Iterator[Effect]:
+        """Yield what changes for one request at one gateway."""
+        # No route answers any longer.
         if new is None:
             if old and _is_called_directly(self.after, request, old):
-                yield "backend", f"{format_shares(old.backends)} -> the host itself"
+                yield Effect("backend", f"{format_shares(old.backends)} -> the host itself")
             else:
-                yield "lost", ""
+                yield Effect("lost")
             return
         is_exposed = is_public and self._was_private(request, old, new)
         if is_exposed:
-            yield "public", ""
+            yield Effect("public")
+        # A route answers in both states.
         if old is not None:
             if old.owner != new.owner and self._is_still_defined(old, request):
-                yield "shadowed", f"by {new.owner}"
+                yield Effect("shadowed", f"by {new.owner}")
             yield from _compare_destinations(old, new)
+        # No route answered before.
         elif _is_called_directly(self.before, request, new):
-            yield "backend", f"the host itself -> {format_shares(new.backends)}"
+            yield Effect("backend", f"the host itself -> {format_shares(new.backends)}")
         elif not is_exposed:
-            yield "new", ""
+            yield Effect("new")
 
     def _was_private(self, request: Request, old: Destination | None, new: Destination) -> bool:
+        """Return whether a public request reaches something that was cluster-local."""
+        # The URL was public already, but it may lead elsewhere now.
         if old is not None:
             return old.services != new.services and self.exposure.was_private(new, is_new_url=False)
+        # The same URL answered inside the cluster. It was private unless another port was public.
         if any(
-            item.owner == new.owner or item.backends == new.backends
-            for item in self._iter_private_answers(request)
+            private.owner == new.owner or private.backends == new.backends
+            for private in self._iter_private_answers(request)
         ):
             public = list(self.gateways.group(self.before, request.host, True))
             return not self._resolve(self.before, replace(request, port=0), public)
@@ -259,13 +315,42 @@ class _Comparison:
                 yield from self._resolve(self.before, sent, [gateway]).values()
 
     def _is_still_defined(self, old: Destination, request: Request) -> bool:
-        stored = self.after.reader.snapshot.get(old.rule.source)
+        """Return whether the rule that used to answer a request still exists."""
+        current = self.after.reader.snapshot.get(old.rule.source)
         previous = self.before.reader.snapshot.get(old.rule.source)
-        return bool(stored and previous and stored.get("spec") == previous.get("spec")) or any(
-            (rule.source, rule.matches) == (old.rule.source, old.rule.matches)
-            for item in self.after.find_virtual_hosts(request.host)
-            for rule in item.rules
+        if current and previous and current.get("spec") == previous.get("spec"):
+            return True
+        return any(
+            rule.source == old.rule.source and rule.matches == old.rule.matches
+            for virtual_host in self.after.find_virtual_hosts(request.host)
+            for rule in virtual_host.rules
         )
+
+
+def _identify(
+    effect: Effect, request: Request, old: Destination | None, new: Destination | None
+) -> _ChangeKey:
+    """Return the key of an effect. It belongs to the owner that loses or gets the request."""
+    affected = old if effect.kind in ("shadowed", "lost") or new is None else new
+    assert affected is not None
+    if effect.kind == "rewrite":  # its detail has the path of each request
+        effect = Effect("rewrite")
+    return _ChangeKey(
+        effect=effect,
+        owner=affected.owner,
+        old_match=old.match if old else "",
+        new_match=new.match if new else "",
+        model=llm_selectors.find_named_model(affected, request),
+    )
+
+
+def _iter_with_ports(
+    state: RoutingState, hosts_by_gateway: Mapping[str, list[VirtualHost]]
+) -> Iterator[VirtualHost]:
+    """Yield the virtual hosts of the gateways at which a request's port matters."""
+    for gateway, virtual_hosts in hosts_by_gateway.items():
+        if not state.topology.ignores_ports(gateway):
+            yield from virtual_hosts
 
 
 def _is_accidental(state: RoutingState, request: Request, found: Destination) -> bool:
@@ -314,26 +399,27 @@ def _list_matches(items: list[VirtualHost]) -> tuple[TableMatch, ...]:
 
 def _iter_model_paths(state: RoutingState, items: list[VirtualHost]) -> Iterator[PathMatch]:
     """Yield the paths that KServe derives from the names of an LLMInferenceService or its model."""
-    if state.reader.has_any(LLM_INFERENCE_SERVICE):
-        for rule in (rule for item in items for rule in item.rules):
-            owner, path = state.find_owner(rule.source), rule.matches and rule.matches[0].match.path
-            own = (f"/{owner.namespace}/{owner.name}/", f"/publishers/{owner.namespace}/")
-            if (
-                owner.group_kind == LLM_INFERENCE_SERVICE
-                and path
-                and f"{path.value}/".startswith(own)
-            ):
-                yield path
+    if not state.reader.has_any(LLM_INFERENCE_SERVICE):
+        return
+    for rule in (rule for item in items for rule in item.rules):
+        owner = state.find_owner(rule.source)
+        path = rule.matches[0].match.path if rule.matches else None
+        if owner.group_kind != LLM_INFERENCE_SERVICE or path is None:
+            continue
+        prefixes = (f"/{owner.namespace}/{owner.name}/", f"/publishers/{owner.namespace}/")
+        if f"{path.value}/".startswith(prefixes):
+            yield path
 
 
 def _list_listeners(items: list[VirtualHost], matches: tuple[TableMatch, ...]) -> list[Listener]:
-    found: set[Listener] = {
-        (item.scheme or ("https" if port == 443 else "http"), port)
-        for item in items
-        for port in item.ports
-    }
+    """Return the listeners of virtual hosts, or else port 80 and the ports that rules test."""
+    found = set()
+    for item in items:
+        for port in item.ports:
+            usual_scheme: Literal["http", "https"] = "https" if port == 443 else "http"
+            found.add(Listener(item.scheme or usual_scheme, port))
     if not found:
-        found = {("http", match.port) for match in matches if match.port}
+        found = {Listener("http", match.port) for match in matches if match.port}
         found.add(_DEFAULT_LISTENERS[0])
     return sorted(found)
 
@@ -350,61 +436,56 @@ def _pair(
 
 
 def _compare_destinations(old: Destination, new: Destination) -> Iterator[Effect]:
+    """Yield the differences between two destinations of one request."""
     if new.error_percent > old.error_percent:
-        yield "lost", ""
-    yield from _compare_access(old.rule, new.rule)
-    yield from _compare_guards(old, new)
+        yield Effect("lost")
+    # A response from the gateway itself, such as a redirect, has no credentials and no timeout.
+    is_forwarded = not (old.rule.status or new.rule.status)
+    if is_forwarded and old.rule.access != new.rule.access:
+        yield _compare_access(old.rule, new.rule)
+    if is_forwarded and old.guard != new.guard:
+        yield _compare_guards(old, new)
     if old.backends != new.backends:
-        is_shift = not dict(old.backends).keys().isdisjoint(dict(new.backends))
-        is_replaced = all(
-            dict(a.backends).keys() - dict(b.backends) for a, b in ((old, new), (new, old))
-        )
-        if is_shift and not is_replaced:
-            yield "weight", _format_shift(dict(old.backends), dict(new.backends))
-        else:
-            yield "backend", f"{format_shares(old.backends)} -> {format_shares(new.backends)}"
-    # A response from the gateway itself, such as a redirect, has no timeout.
-    if old.timeout != new.timeout and not (old.rule.status or new.rule.status):
-        yield "timeout", f"{_format_timeout(old.timeout)} -> {_format_timeout(new.timeout)}"
+        yield _compare_backends(old.backends, new.backends)
+    if is_forwarded and old.timeout != new.timeout:
+        yield Effect("timeout", f"{_format_timeout(old.timeout)} -> {_format_timeout(new.timeout)}")
     if old.paths and new.paths and old.paths != new.paths:
-        yield "rewrite", f"{', '.join(old.paths)} -> {', '.join(new.paths)}"
+        yield Effect("rewrite", f"{', '.join(old.paths)} -> {', '.join(new.paths)}")
     if old.mirrors != new.mirrors:
-        yield "mirror", f"{format_shares(old.mirrors)} -> {format_shares(new.mirrors)}"
+        yield Effect("mirror", f"{format_shares(old.mirrors)} -> {format_shares(new.mirrors)}")
 
 
-def _compare_access(old: TableRule, new: TableRule) -> Iterator[Effect]:
-    if old.access == new.access or old.status or new.status:  # a redirect needs no credentials
-        return
-    before, after = (policy.describe(one.access) if one.access else "none" for one in (old, new))
+def _compare_backends(old: Shares, new: Shares) -> Effect:
+    """Call it a shift of weights if backends are only added or only removed."""
+    old_names, new_names = dict(old).keys(), dict(new).keys()
+    has_common = not old_names.isdisjoint(new_names)
+    if has_common and (old_names <= new_names or new_names <= old_names):
+        return Effect("weight", format_shift(old, new))
+    return Effect("backend", f"{format_shares(old)} -> {format_shares(new)}")
+
+
+def _compare_access(old: TableRule, new: TableRule) -> Effect:
     was_closed = old.access and old.access.requires_credentials
-    if was_closed and not (new.access and new.access.requires_credentials):
-        yield "unprotected", ""
-    else:
-        yield "access", f"{before} -> {after}" if before != after else f"{after}, other settings"
+    is_closed = new.access and new.access.requires_credentials
+    if was_closed and not is_closed:
+        return Effect("unprotected")
+    before, after = (policy.describe(rule.access) if rule.access else "none" for rule in (old, new))
+    if before == after:
+        return Effect("access", f"{after}, other settings")
+    return Effect("access", f"{before} -> {after}")
 
 
-def _compare_guards(old: Destination, new: Destination) -> Iterator[Effect]:
-    if old.guard == new.guard or old.rule.status or new.rule.status:
-        return
+def _compare_guards(old: Destination, new: Destination) -> Effect:
     if _is_closed(new):
-        yield "access", f"{old.guard or 'none'} -> {new.guard or 'none'}"
-    else:
-        yield "unprotected", f"not behind {old.guard}"
+        return Effect("access", f"{old.guard or 'none'} -> {new.guard or 'none'}")
+    return Effect("unprotected", f"not behind {old.guard}")
 
 
 def _compare_gateways(before: Answers, after: Answers) -> list[Effect]:
     if not before or not after or before.keys() == after.keys():
         return []
     names = (", ".join(sorted(name or "default" for name in side)) for side in (before, after))
-    return [("gateway", " -> ".join(names))]
-
-
-def _format_shift(old: dict[str, float], new: dict[str, float]) -> str:
-    return ", ".join(
-        f"{name} {old.get(name, 0):g}% -> {new.get(name, 0):g}%"
-        for name in old | new
-        if old.get(name) != new.get(name)
-    )
+    return [Effect("gateway", " -> ".join(names))]
 
 
 def _format_timeout(seconds: float | None) -> str:
@@ -413,9 +494,14 @@ def _format_timeout(seconds: float | None) -> str:
     return "none" if math.isinf(seconds) else f"{seconds:g}s"
 
 
-def _format_url(host: str, request: Request, matches: tuple[str, str]) -> str:
+def _format_url(host: str, request: Request, old_match: str, new_match: str) -> str:
     """Format the URL with the more specific of the old and new match."""
-    old, new = matches
-    match = max(new, old, key=lambda text: (bool(text), text != "/*", len(text.rstrip("/*"))))
+    match = max(new_match, old_match, key=_rank_specificity)
     port = "" if (request.scheme, request.port) in _DEFAULT_LISTENERS else f":{request.port}"
-    return f"{request.scheme}://{host}{port}{'' if match.startswith('/') else ' '}{match}"
+    separator = "" if match.startswith("/") else " "
+    return f"{request.scheme}://{host}{port}{separator}{match}"
+
+
+def _rank_specificity(match: str) -> tuple[bool, bool, int]:
+    """Rank no match lowest, then the match for any request, then the others by their length."""
+    return (bool(match), match != "/*", len(match.rstrip("/*")))

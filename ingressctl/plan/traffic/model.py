@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import Literal
 
 from ingressctl.api.refs import Ref
+from ingressctl.core.model import WeightedBackend
 from ingressctl.core.table import Request, TableRule
 from ingressctl.core.values import Value
 
@@ -17,6 +18,7 @@ ChangeKind = Literal[
     "gateway",
     "backend",
     "weight",
+    "step",
     "timeout",
     "rewrite",
     "mirror",
@@ -51,15 +53,17 @@ class Destination(Value, frozen=True):
     """The percentage of the requests that get an error from a gateway."""
     guard: Ref | None = None
     """The first gateway's own policy that keeps anonymous clients out."""
+    targets: tuple[tuple[str, WeightedBackend], ...] = ()
+    """The `backends` that requests are forwarded to, by their name there."""
 
 
 class TrafficChange(Value, frozen=True):
-    """One effect on traffic. `request` demonstrates it, except for a restart."""
+    """One effect on traffic. `request` demonstrates it, except for a graph's steps or a restart."""
 
     kind: ChangeKind
     owner: Ref
     subject: str
-    """A URL pattern, or the workload that restarts."""
+    """A URL pattern, a graph's node, or the workload that restarts."""
     detail: str = ""
     host: str = ""
     is_public: bool = False
@@ -68,9 +72,21 @@ class TrafficChange(Value, frozen=True):
     after: Destination | None = None
     waits_for: tuple[Ref, ...] = ()
     """The workloads whose new pods must become ready before the change takes effect."""
+    selector: str = ""
+    """The language model, or the path of its service, if all of its rules change in this way."""
 
 
 def format_shares(shares: Shares) -> str:
     """Format ``a:80 70%, b:80 30%``, omitting a share of 100%."""
     parts = (name if share == 100 else f"{name} {share:g}%" for name, share in shares)
     return ", ".join(parts) or "none"
+
+
+def format_shift(before: Shares, after: Shares) -> str:
+    """Format the shares that change, as in ``a:80 100% -> 70%, b:80 0% -> 30%``."""
+    old, new = dict(before), dict(after)
+    return ", ".join(
+        f"{name} {old.get(name, 0):g}% -> {new.get(name, 0):g}%"
+        for name in old | new
+        if old.get(name) != new.get(name)
+    )

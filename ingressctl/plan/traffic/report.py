@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Container, Iterable, Mapping
+from collections.abc import Container, Iterable, Iterator, Mapping
 from datetime import datetime
 from typing import get_args
 
@@ -17,11 +17,20 @@ from ingressctl.plan.manifests import overlay
 from ingressctl.plan.preview.builder import Preview
 from ingressctl.plan.routing import proxy_routes
 from ingressctl.plan.simulate.engine import Simulation
-from ingressctl.plan.traffic import bystanders, comparison, restarts, service_urls, snapshots
+from ingressctl.plan.traffic import (
+    bystanders,
+    comparison,
+    graph_shares,
+    llm_selectors,
+    restarts,
+    service_urls,
+    snapshots,
+)
 from ingressctl.plan.traffic.backend_changes import BackendChanges
 from ingressctl.plan.traffic.checks import unknown_changes
 from ingressctl.plan.traffic.model import ChangeKind, TrafficChange
 from ingressctl.plan.traffic.routing_state import RoutingState
+from ingressctl.plan.traffic.served_models import ServedModels
 
 
 class TrafficReport(Record):
@@ -30,6 +39,8 @@ class TrafficReport(Record):
     changes: tuple[TrafficChange, ...]
     before: RoutingState
     after: RoutingState
+    models: ServedModels
+    """The models of the backends after the change, which also knows those before it."""
     failures: tuple[Finding, ...] = ()
     """The changed objects whose routes could not be compared."""
 
@@ -55,6 +66,7 @@ def build_report(
 
     The report's states lack the routes of unaffected services, unless `with_all_routes` is set.
     """
+    # Complete both snapshots, so that they differ only by the effects of the change.
     base = preview.overlay.base
     fresh = settings.fresh | {ref_of(obj) for obj in base if not overlay.is_live(obj)}
     settings = replace(settings, fresh=fresh)
@@ -66,6 +78,8 @@ def build_report(
     )
     followed = snapshots.list_followed(preview, after, is_serving=is_serving)
     restarted = tuple(restarts.iter_restarts(before, after, reader, now))
+
+    # Read the route tables, which is the main cost.
     if not with_all_routes:
         before, after = bystanders.leave_out(before, after, preview.changed, reader)
 
@@ -74,45 +88,60 @@ def build_report(
         current = Reader(simulation.snapshot, settings, providers=providers)
         return snapshots.read_state(current, tables, followed)
 
-    previous, state = read(before), read(after)
-    backends = state.backend_changes = BackendChanges(previous.reader, state.reader)
-    routed = comparison.compare(previous, state)
-    routed_owners = {item.owner for item in routed}
+    old, new = read(before), read(after)
+
+    # Compare the routes, and the in-cluster addresses that need none.
+    backends = new.backend_changes = BackendChanges(old.reader, new.reader)
+    routed = comparison.compare(old, new)
+    routed_owners = {change.owner for change in routed}
     changes = (
-        *routed,
-        *service_urls.iter_lost(service_urls.list_addresses(before), previous, state, backends),
-        *service_urls.iter_new(service_urls.list_addresses(after), previous, state, routed_owners),
+        *llm_selectors.annotate(routed, old, new),
+        *service_urls.iter_lost(service_urls.list_addresses(before), old, new, backends),
+        *service_urls.iter_new(service_urls.list_addresses(after), old, new, routed_owners),
+        *graph_shares.iter_changes(preview.changed, old.reader, new.reader),
         *restarted,
     )
+    return TrafficReport(
+        changes=tuple(_iter_certain(changes, preview, new)),
+        before=old,
+        after=new,
+        models=ServedModels(new.reader, earlier=ServedModels(old.reader)),
+        failures=unknown_changes.check(old, new, backends),
+    )
+
+
+def _iter_certain(
+    changes: Iterable[TrafficChange], preview: Preview, after: RoutingState
+) -> Iterator[TrafficChange]:
+    """Yield the changes that will really happen, each with the workloads that it waits for."""
     # A failed reconcile emits nothing, but the controller keeps the owner's routes.
     failed = {ref for ref, _ in preview.errors}
-    unknown = {item.source for table in state.tables for item in table.unknown}
-    kept = (item for item in changes if item.owner not in failed and not _is_unsure(item, unknown))
-    started = {ref[2:]: ref for ref in preview.simulation.started}
-    annotated = (_add_waits(item, started) for item in kept) if started else kept
-    failures = unknown_changes.check(previous, state, backends)
-    return TrafficReport(tuple(annotated), previous, state, failures)
+    unreadable = {route.source for table in after.tables for route in table.unknown}
+    started = {(ref.namespace, ref.name): ref for ref in preview.simulation.started}
+    for change in changes:
+        if change.owner not in failed and not _is_unsure(change, unreadable):
+            yield _add_waits(change, started) if started else change
 
 
 def _add_waits(change: TrafficChange, started: Mapping[tuple[str, str], Ref]) -> TrafficChange:
     """Name the starting workloads that the change sends requests to."""
     if change.after is None or change.kind not in ("backend", "weight", "new", "public"):
         return change
-    # A revision's Service has the name of its Knative Service and a suffix.
-    keys = (
-        (service.namespace, name)
-        for service in change.after.services
-        if service.group_kind == SERVICE
-        for name in (service.name, service.name.rpartition("-")[0])
-    )
-    return replace(
-        change, waits_for=tuple(sorted({started[key] for key in keys if key in started}))
-    )
+    workloads = set()
+    for service in change.after.services:
+        # A revision's Service has the name of its Knative Service and a suffix.
+        for name in (service.name, service.name.rpartition("-")[0]):
+            workload = started.get((service.namespace, name))
+            if workload and service.group_kind == SERVICE:
+                workloads.add(workload)
+    return replace(change, waits_for=tuple(sorted(workloads)))
 
 
-def _is_unsure(change: TrafficChange, unknown: Container[Ref]) -> bool:
+def _is_unsure(change: TrafficChange, unreadable: Container[Ref]) -> bool:
     """Return whether a URL may only appear lost because its route can no longer be read."""
-    return change.kind == "lost" and bool(change.before and change.before.rule.source in unknown)
+    if change.kind != "lost" or change.before is None:
+        return False
+    return change.before.rule.source in unreadable
 
 
 def group_changes(changes: Iterable[TrafficChange]) -> list[ChangeGroup]:
@@ -120,20 +149,18 @@ def group_changes(changes: Iterable[TrafficChange]) -> list[ChangeGroup]:
     grouped: dict[tuple[ChangeKind, str], list[TrafficChange]] = {}
     for change in sorted(changes, key=lambda item: not item.is_public):
         grouped.setdefault((change.kind, _generalize(change)), []).append(change)
-    groups = (
-        ChangeGroup(
-            kind,
-            detail if len({item.detail for item in items}) > 1 else items[0].detail,
-            tuple(dict.fromkeys(item.owner for item in items)),
-            tuple(items),
-        )
-        for (kind, detail), items in grouped.items()
-    )
+    groups = []
+    for (kind, general_detail), members in grouped.items():
+        details = {change.detail for change in members}
+        detail = members[0].detail if len(details) == 1 else general_detail
+        owners = tuple(dict.fromkeys(change.owner for change in members))
+        groups.append(ChangeGroup(kind, detail, owners, tuple(members)))
     order = get_args(ChangeKind)
     return sorted(groups, key=lambda group: (order.index(group.kind), -len(group.owners)))
 
 
 def _generalize(change: TrafficChange) -> str:
+    """Return the detail with placeholders for its owner: ``NAME-predictor.NAMESPACE:80``."""
     if change.kind not in ("backend", "weight", "mirror"):
         return change.detail
     text = f" {change.detail}"

@@ -5,10 +5,11 @@ from __future__ import annotations
 from collections.abc import Iterator
 from datetime import datetime
 
+from ingressctl.api.formats.mappings import get_text
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, controller_ref, ref_of, uid_of
 from ingressctl.core.drift import workloads
-from ingressctl.core.kinds import DEPLOYMENT, KNATIVE_SERVICE
+from ingressctl.core.kinds import DEPLOYMENT, KNATIVE_SERVICE, LLM_INFERENCE_SERVICE
 from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.plan.simulate import engine, rollout
 from ingressctl.plan.simulate.engine import Simulation
@@ -34,6 +35,15 @@ def iter_restarts(
     }
     for ref, owner in found.items():
         yield TrafficChange("restart", owner or ref, str(ref), _DETAILS[ref.group_kind])
+    yield from _iter_replaced_language_models(before.snapshot, after.snapshot)
+
+
+def _iter_replaced_language_models(before: Snapshot, after: Snapshot) -> Iterator[TrafficChange]:
+    """Yield the LLMInferenceServices that load another model. Their workloads are not predicted."""
+    for old in before.list(LLM_INFERENCE_SERVICE):
+        new = after.get(ref_of(old))
+        if new and get_text(old, "spec", "model", "uri") != get_text(new, "spec", "model", "uri"):
+            yield TrafficChange("restart", ref_of(old), str(ref_of(old)), "new model")
 
 
 def _iter_desired(
@@ -49,6 +59,7 @@ def _iter_desired(
             child.ref: child.body for child in outcome.children if child.ref.group_kind in _DETAILS
         }
 
+    # A result that both states share cannot have other workloads.
     previous = {step.ref: step for step in before.steps}
     steps = [
         step
@@ -57,6 +68,7 @@ def _iter_desired(
     ]
     if not steps:
         return
+    # Building workloads is costly, so do it only for the owners that read a relevant change.
     refs = (
         *(step.ref for step in steps),
         *(ref for ref in map(ref_of, after.start) if ref.group_kind not in pipeline.SOURCES),
@@ -72,6 +84,9 @@ def _iter_desired(
 
 
 def _is_replaced(old: Raw, new: Raw) -> bool:
+    """Return whether a workload's pods get another template."""
     before, after = ((obj.get("spec") or {}).get("template") or {} for obj in (old, new))
+    if before == after:
+        return False
     # A template from a cluster includes the API server's defaults.
-    return before != after and not (uid_of(old) and workloads.has_desired_template(old, new))
+    return not (uid_of(old) and workloads.has_desired_template(old, new))

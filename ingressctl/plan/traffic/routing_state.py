@@ -39,6 +39,7 @@ class _Trace:
 
     known_hosts: Container[str]
     backends: dict[str, float] = field(default_factory=dict)
+    targets: dict[str, WeightedBackend] = field(default_factory=dict)
     mirrors: dict[str, float] = field(default_factory=dict)
     services: list[Ref] = field(default_factory=list)
     paths: set[str] = field(default_factory=set)
@@ -62,7 +63,9 @@ class _Trace:
         elif edge.is_loop:
             self.add("routing loop", share, is_answered=False)
         else:
-            self.add(format_backend(edge.split) + (note and f" ({note})"), share, is_answered=True)
+            name = format_backend(edge.split) + (f" ({note})" if note else "")
+            self.add(name, share, is_answered=True)
+            self.targets[name] = edge.split
             self.paths.add(edge.sent.path)
             self.services += iter_services((edge.split,))
 
@@ -156,32 +159,36 @@ class RoutingState:
             return None
         rule = trace.deciding or hop.rule
         return Destination(
-            request.entry,
-            self.find_owner(rule.source),
-            rule,
-            _format_match(rule, request),
-            _sort_shares(trace.backends),
-            tuple(trace.services),
-            trace.timeout,
-            tuple(sorted(trace.paths)),
-            _sort_shares(trace.mirrors),
-            round(trace.error_percent, 4),
-            self._find_guard(request, hop.rule) if self._has_guards else None,
+            gateway=request.entry,
+            owner=self.find_owner(rule.source),
+            rule=rule,
+            match=_format_match(rule, request),
+            backends=_sort_shares(trace.backends),
+            services=tuple(trace.services),
+            timeout=trace.timeout,
+            paths=tuple(sorted(trace.paths)),
+            mirrors=_sort_shares(trace.mirrors),
+            error_percent=round(trace.error_percent, 4),
+            guard=self._find_guard(request, hop.rule) if self._has_guards else None,
+            targets=tuple(trace.targets.items()),
         )
 
     def _find_guard(self, request: Request, rule: TableRule) -> Ref | None:
-        route, ports = (
-            self.reader.snapshot.get(rule.source),
-            (request.port,) if request.port else (),
-        )
-        entry, reader = request.entry, self.reader
-        if route and (found := security_policies.find(route, rule.name, entry, ports, reader)):
-            return found
-        if not (entry and self.is_public(entry) and reader.has_any(AUTHORIZATION_POLICY)):
+        """Return the first gateway's own policy that keeps anonymous clients from a rule."""
+        gateway, reader = request.entry, self.reader
+        # Envoy Gateway attaches a SecurityPolicy to the route or to its listener.
+        if route := reader.snapshot.get(rule.source):
+            ports = (request.port,) if request.port else ()
+            found = security_policies.find(route, rule.name, gateway, ports, reader)
+            if found:
+                return found
+        # Istio applies an AuthorizationPolicy to the gateway's pods.
+        if not (gateway and self.is_public(gateway) and reader.has_any(AUTHORIZATION_POLICY)):
             return None
-        return authorization.find_restriction(self._gateway_pods(entry), request, reader, entry)
+        return authorization.find_restriction(self._gateway_pods(gateway), request, reader, gateway)
 
     def _is_cut_off(self, step: Step, edge: Edge) -> bool:
+        """Return whether a backend is certain to fail. A possible outage is kept in `doubts`."""
         if self.backend_changes and self.backend_changes.find_loss(edge.split):
             return True
         outage = self._outages.find(step, edge)
@@ -190,7 +197,7 @@ class RoutingState:
         return bool(outage and outage.is_certain)
 
     def _resolve_undecided(self, request: Request) -> Destination | None:
-        """A rule that cannot be evaluated may serve the request, so its URL is not lost."""
+        """Return an unknown backend if a rule that cannot be evaluated may serve the request."""
         for table in self._undecided:
             for rule, reason in uncertainty.list_undecided_rules(table, request):
                 owner, match = self.find_owner(rule.source), _format_match(rule, request)
@@ -217,9 +224,11 @@ class RoutingState:
     def _sum_up(
         self, step: Step, hop: Hop, share: float, trace: _Trace, *, is_first: bool = False
     ) -> None:
+        """Add where a hop sends its `share` of the requests, following the later hops."""
         rule = hop.rule
         if outage := self._outages.find_at_gateway(step):
             self.doubts[outage.service, outage.reason] = outage
+        # The gateway responds itself.
         if not step.edges:
             trace.add(format_response(rule), share, is_answered=rule.status < 400)
             if hop.location:
@@ -229,19 +238,23 @@ class RoutingState:
             trace.timeout = min(_parse_timeout(timeout), trace.timeout or math.inf)
         for split, fraction in rule.mirrors:
             trace.mirrors[format_backend(split)] = share * fraction
+        # Each backend is another gateway, or the end of the request.
         for edge in step.edges:
             if edge.then:
                 self._sum_up_next(edge.then, share * edge.share, trace, is_second=is_first)
-            elif (
-                edge.share and not (edge.location or edge.refusal) and self._is_cut_off(step, edge)
-            ):
-                trace.add("status 503", share * edge.share, is_answered=False)
             elif edge.share:
-                changes = self.backend_changes
-                note = changes.describe_move(edge.split) if changes else ""
-                trace.add_backend(edge, share * edge.share, note)
+                self._sum_up_backend(step, edge, share * edge.share, trace)
+
+    def _sum_up_backend(self, step: Step, edge: Edge, share: float, trace: _Trace) -> None:
+        is_forwarded = not (edge.location or edge.refusal)
+        if is_forwarded and self._is_cut_off(step, edge):
+            trace.add("status 503", share, is_answered=False)
+            return
+        note = self.backend_changes.describe_move(edge.split) if self.backend_changes else ""
+        trace.add_backend(edge, share, note)
 
     def _sum_up_next(self, step: Step, share: float, trace: _Trace, *, is_second: bool) -> None:
+        """Add what a later gateway does with the requests that are forwarded to it."""
         request = step.request
         if isinstance(hop := step.answer, Hop):
             if is_second and self.topology.is_second_hop(request.entry):

@@ -11,18 +11,23 @@ from typing import Any
 from ingressctl.api.formats import re2
 from ingressctl.api.refs import Ref
 from ingressctl.cli.output import traffic_format, verdict
-from ingressctl.cli.output.console import Colorizer, format_findings
+from ingressctl.cli.output.console import Colorizer, format_findings, pluralize
 from ingressctl.core import findings as definitions
 from ingressctl.core.access import policy
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.table import TableMatch, TableRule, header_matches
 from ingressctl.plan import route_diff
+from ingressctl.plan.checks import finding_report
 from ingressctl.plan.describe import route_rows
 from ingressctl.plan.describe.route_rows import is_knative_probe
 from ingressctl.plan.describe.tag_routes import TagRoute
 from ingressctl.plan.traffic.checks import harms
 from ingressctl.plan.traffic.model import TrafficChange
+from ingressctl.plan.traffic.report import TrafficReport
 from ingressctl.plan.traffic.routing_state import RoutingState, format_backend, format_response
+from ingressctl.plan.traffic.served_models import ServedModels
+
+MAX_SUMMARY_URLS = 3
 
 
 @dataclass
@@ -34,6 +39,8 @@ class _Row:
     owner: str
     visibility: str
     access: str = ""
+    lost: bool = False
+    """Whether requests that the host answered before the change now fail."""
     rules: list[dict[str, Any]] = field(default_factory=list)
     tags: list[str] = field(default_factory=list)
     notes: dict[str, str] = field(default_factory=dict)
@@ -59,13 +66,37 @@ def build(
     *,
     tags: Iterable[TagRoute],
     findings: tuple[Finding, ...],
-    changes: tuple[TrafficChange, ...] = (),
+    traffic: TrafficReport | None = None,
     include: Callable[[Ref], bool] = lambda _: True,
 ) -> dict[str, Any]:
     """Return the page's data. `include` selects routes by the object that defines them."""
+    changes = tuple(route_diff.drop_grpc_twins(traffic.changes)) if traffic else ()
     rows = _Rows(state)
+    _add_routes(rows, state, traffic.models if traffic else ServedModels(state.reader), include)
+    _add_changes(rows, changes)
+    _annotate(rows, state, tags, findings, traffic.changes if traffic else ())
+    ordered = sorted(rows.values(), key=_rank_row)
+    return {
+        "summary": _summarize(ordered, changes, findings, is_preview=traffic is not None),
+        "rows": [
+            {key: value for key, value in vars(row).items() if key != "sources"} for row in ordered
+        ],
+        "caveat": " ".join(
+            (verdict.format_caveat(findings), *verdict.format_lost_splits(findings))
+        ).strip(),
+        "traffic": list(traffic_format.format_report(traffic, Colorizer(False))) if traffic else [],
+        "findings": list(format_findings(findings, Colorizer(False))),
+    }
+
+
+def _add_routes(
+    rows: _Rows, state: RoutingState, models: ServedModels, include: Callable[[Ref], bool]
+) -> None:
+    """Add the rules that the gateways serve, and the routes that they reject."""
     for gateway, host, rule in _iter_rules(state):
-        if include(rule.source) and (described := _describe_rule(rule, gateway, host, state)):
+        if not include(rule.source):
+            continue
+        if described := _describe_rule(rule, gateway, host, state, models):
             row = rows[gateway, host, state.find_owner(rule.source)]
             row.sources.add(rule.source)
             if described not in row.rules:
@@ -73,29 +104,62 @@ def build(
             if rule.access:
                 label = "protected" if rule.access.requires_credentials else "limited"
                 row.access = f"{label}: {policy.describe(rule.access)}"
-    for refusal in (
-        item for table in state.tables for item in table.refusals if include(item.source)
-    ):
-        for host in refusal.hosts or ("*",):
+    refusals = (refusal for table in state.tables for refusal in table.refusals)
+    for refusal in refusals:
+        for host in (refusal.hosts or ("*",)) if include(refusal.source) else ():
             row = rows[refusal.entry, host, state.find_owner(refusal.source)]
             row.notes[f"Rejected: {refusal.reason}"] = "error"
-    for change in route_diff.drop_grpc_twins(changes):
+
+
+def _add_changes(rows: _Rows, changes: Iterable[TrafficChange]) -> None:
+    """Note each change on its row. A host that is lost gets a row without rules."""
+    for change in changes:
         if destination := change.after or change.before:
-            text = f"{traffic_format.TITLES[change.kind]}: {change.detail or change.subject}"
-            rows[destination.gateway, change.host, change.owner].notes[text] = change.kind
-    _annotate(rows, state, tags, findings, changes)
-    ordered = sorted(
-        rows.values(),
-        key=lambda row: (not row.notes, row.visibility != "public", row.gateway, row.host),
+            row = rows[destination.gateway, change.host, change.owner]
+            subject = change.selector or change.subject
+            text = subject if change.kind == "lost" else change.detail or subject
+            if change.kind == "lost" and change.detail and not change.selector:
+                text += f" ({change.detail})"
+            row.notes[f"{traffic_format.TITLES[change.kind]}: {text}"] = change.kind
+            row.lost |= change.kind == "lost"
+
+
+def _rank_row(row: _Row) -> tuple[bool, bool, bool, bool, str, str]:
+    """Sort lost URLs first, then other harms, then other changes and findings."""
+    is_harmed = any(kind in route_diff.HARMFUL_KINDS for kind in row.notes.values())
+    is_public = row.visibility == "public"
+    return (not row.lost, not is_harmed, not row.notes, not is_public, row.gateway, row.host)
+
+
+def _summarize(
+    rows: list[_Row],
+    changes: tuple[TrafficChange, ...],
+    findings: tuple[Finding, ...],
+    *,
+    is_preview: bool,
+) -> list[dict[str, str]]:
+    """Return the lines that open the page, most serious first, each with its CSS class."""
+    lines = []
+    for kind, title in traffic_format.TITLES.items():
+        ordered = sorted(
+            (change for change in changes if change.kind == kind),
+            key=lambda change: not change.is_public,
+        )
+        if subjects := list(dict.fromkeys(map(traffic_format.format_subject, ordered))):
+            listed = ", ".join(subjects[:MAX_SUMMARY_URLS])
+            rest = len(subjects) - MAX_SUMMARY_URLS
+            text = f"{title}: {listed}" + (f", and {rest} more" if rest > 0 else "")
+            lines.append({"text": text, "kind": kind})
+    if is_preview and not changes:
+        lines.append({"text": "No route changes were found.", "kind": "total"})
+    served = [row for row in rows if row.rules]
+    totals = (
+        f"{pluralize(len({row.host for row in served}), 'host')} at "
+        f"{pluralize(len({row.gateway for row in served}), 'gateway')}; "
+        f"{pluralize(finding_report.count(findings, 'error'), 'error')}, "
+        f"{pluralize(finding_report.count(findings, 'warning'), 'warning')}"
     )
-    return {
-        "rows": [
-            {key: value for key, value in vars(row).items() if key != "sources"} for row in ordered
-        ],
-        "caveat": verdict.format_caveat(findings),
-        "traffic": list(traffic_format.format_report(changes, Colorizer(False))),
-        "findings": list(format_findings(findings, Colorizer(False))),
-    }
+    return [*lines, {"text": totals, "kind": "total"}]
 
 
 def _iter_rules(state: RoutingState) -> Iterator[tuple[str, str, TableRule]]:
@@ -106,19 +170,21 @@ def _iter_rules(state: RoutingState) -> Iterator[tuple[str, str, TableRule]]:
                 yield from ((gateway, host, rule) for rule in rules)
 
 
-def _describe_rule(rule: TableRule, gateway: str, host: str, state: RoutingState) -> dict[str, Any]:
-    """Return nothing if the rule only applies to other gateways or hosts."""
+def _describe_rule(
+    rule: TableRule, gateway: str, host: str, state: RoutingState, models: ServedModels
+) -> dict[str, Any]:
+    """Return the page's data for a rule, or nothing if it applies to other gateways or hosts."""
     matches = [item for item in rule.matches if _is_applicable(item, gateway, host)]
     if rule.matches and not matches:
         return {}
     errors = {item.split: f" ({item.reason})" for item in rule.refused}
     backends = [
-        (format_backend(split) + errors.get(split, ""), round(share * 100, 2))
+        (format_backend(split) + errors.get(split, ""), round(share * 100, 2), models.find(split))
         for split, share in rule.shares()
     ]
     return {
         "matches": list(dict.fromkeys(map(route_rows.format_match, matches))) or ["/*"],
-        "backends": [(format_response(rule), 100)] if rule.status else backends,
+        "backends": [(format_response(rule), 100, "")] if rule.status else backends,
         "details": [
             *(f"continues at {name}" for name in state.list_next_hosts(rule, host)),
             *(f"mirrors {share:.0%} to {format_backend(split)}" for split, share in rule.mirrors),

@@ -14,9 +14,9 @@ function element(tag, className, ...children) {
   return node;
 }
 
-function renderBackend([name, percent]) {
+function renderBackend([name, percent, model]) {
   const meter = Object.assign(element("meter", ""), { max: 100, value: percent });
-  return element("div", "", meter, `${percent}% ${name}`);
+  return element("div", "", meter, `${percent}% ${name}`, ...(model ? [element("div", "muted model", model)] : []));
 }
 
 function renderRule(rule) {
@@ -41,11 +41,13 @@ function render(limit) {
     (!onlyFlagged || Object.keys(row.notes).length) && words.every((word) => searchTexts[index].includes(word)));
   const sections = new Map();
   for (const row of rows.slice(0, limit)) {
-    if (!sections.has(row.gateway)) {
-      const title = element("h2", "", `Gateway ${row.gateway} `, element("span", "badge", row.visibility));
-      sections.set(row.gateway, element("section", "", title));
+    // Lost URLs are sorted first, and get sections of their own above those of all gateways.
+    const name = `${row.lost ? "Stops answering at gateway" : "Gateway"} ${row.gateway} `;
+    if (!sections.has(name)) {
+      const title = element("h2", "", name, element("span", "badge", row.visibility));
+      sections.set(name, element("section", "", title));
     }
-    sections.get(row.gateway).append(renderRow(row));
+    sections.get(name).append(renderRow(row));
   }
   byId("routes").replaceChildren(...(rows.length ? sections.values() : ["No routes found."]));
   byId("count").textContent = `${rows.length} of ${data.rows.length} routes`;
@@ -54,6 +56,7 @@ function render(limit) {
 }
 
 Object.assign(byId("caveat"), { textContent: data.caveat, hidden: !data.caveat });
+byId("summary").append(...data.summary.map((line) => element("div", `note ${line.kind}`, line.text)));
 for (const id of ["traffic", "findings"]) {
   byId(id).hidden = !data[id].length;
   byId(id).querySelector("pre").textContent = data[id].join("\n");

@@ -8,7 +8,7 @@ from ingressctl.api.kserve import inferenceservices
 from ingressctl.api.refs import Ref
 from ingressctl.core.finding_codes import codes
 from ingressctl.core.results.outcome import Finding
-from ingressctl.plan.traffic import affected_requests
+from ingressctl.plan.traffic import affected_requests, llm_selectors
 from ingressctl.plan.traffic.model import ChangeKind, TrafficChange
 
 FINDING_CODES: Mapping[ChangeKind, str] = {
@@ -35,11 +35,24 @@ def iter_findings(changes: tuple[TrafficChange, ...]) -> Iterator[Finding]:
 
 def _summarize(changes: list[TrafficChange]) -> str:
     """Describe one change and count the others. A redirect's match is the hardest to read."""
+    if all(change.selector for change in changes):
+        return _summarize_selectors(changes)
     first = min(changes, key=_is_redirect)
     text = affected_requests.describe(first)
     if first.detail:
         text += f" ({first.detail})"
     others = len({(change.subject, change.detail) for change in changes}) - 1
+    return f"{text} and {others} more" if others else text
+
+
+def _summarize_selectors(changes: list[TrafficChange]) -> str:
+    """Name the language models, instead of the many rules that KServe writes for each."""
+    first = min(changes, key=lambda change: not llm_selectors.is_model(change))
+    subject = first.selector
+    if not llm_selectors.is_model(first):
+        subject = f"paths under {subject.removesuffix('/*')}"
+    text = f"{subject} at {llm_selectors.format_location(first)}"
+    others = len({(change.selector, change.host) for change in changes}) - 1
     return f"{text} and {others} more" if others else text
 
 

@@ -1,0 +1,138 @@
+"""Sum up the rules of an LLMInferenceService by what a client selects with them.
+
+KServe writes a rule for each API path, in three forms: below the service's own path, below the
+model's path, and with a header that names the model. A reader wants to know only which model, or
+which service's path, starts or stops answering.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable, Iterator
+from contextlib import suppress
+from typing import NamedTuple
+
+from ingressctl.api.formats import re2
+from ingressctl.api.records import replace
+from ingressctl.api.refs import Ref
+from ingressctl.core.kinds import LLM_INFERENCE_SERVICE
+from ingressctl.core.table import Request, TableMatch, header_matches
+from ingressctl.plan.describe import route_rows
+from ingressctl.plan.traffic.model import ChangeKind, Destination, TrafficChange
+from ingressctl.plan.traffic.routing_state import RoutingState
+
+_SUMMED_UP_KINDS: tuple[ChangeKind, ...] = ("lost", "new", "public", "gateway", "backend", "weight")
+"""The other kinds, such as a timeout, often differ from one API path to the next."""
+_MODEL_LABEL = "model "
+_API_PATH = re.compile(r"(?:/v1/(?:chat/)?\w+)?/?$")
+"""The end of ``/lab/chat/v1/chat/completions`` that follows the prefix."""
+
+
+class _Selector(NamedTuple):
+    """A label such as ``model qwen``, and the path that selects it without the first slash.
+
+    For a model, that path is also the value of the header: ``publishers/lab/models/qwen``.
+    """
+
+    label: str
+    key: str
+
+
+def annotate(
+    changes: Iterable[TrafficChange], before: RoutingState, after: RoutingState
+) -> Iterator[TrafficChange]:
+    """Set the `selector` of each change that stands for a whole model or service path."""
+    for change in changes:
+        selector = _find_selector(change)
+        if selector is None or _is_partial(change, selector, before, after):
+            yield change
+        else:
+            yield replace(change, selector=selector.label)
+
+
+def _find_selector(change: TrafficChange) -> _Selector | None:
+    owner = change.owner
+    destination = change.before if change.kind == "lost" else change.after
+    if change.kind not in _SUMMED_UP_KINDS or not (destination and change.request):
+        return None
+    if (match := _find_match(destination)) is None:
+        return None
+    key = find_named_model(destination, change.request) or _get_path_key(match)
+    if key == f"{owner.namespace}/{owner.name}":
+        return _Selector(f"/{key}/*", key)
+    if key.startswith(prefix := _get_model_prefix(owner)):
+        return _Selector(_MODEL_LABEL + key.removeprefix(prefix), key)
+    return None
+
+
+def _get_model_prefix(owner: Ref) -> str:
+    return f"publishers/{owner.namespace}/models/"
+
+
+def find_named_model(destination: Destination, request: Request) -> str:
+    """Return the value of the model header if an LLMInferenceService's rule tests it, or "".
+
+    The value comes from the request, since one regular expression may match every adapter.
+    """
+    match = _find_match(destination)
+    for header in match.match.headers if match else ():
+        value = request.header(header.name.lower()) or ""
+        if value.startswith(_get_model_prefix(destination.owner)):
+            return value
+    return ""
+
+
+def _find_match(destination: Destination) -> TableMatch | None:
+    """Return the match that selected a destination, if it belongs to an LLMInferenceService."""
+    if destination.owner.group_kind == LLM_INFERENCE_SERVICE:
+        for match in destination.rule.matches:
+            if route_rows.format_match(match) == destination.match:
+                return match
+    return None
+
+
+def _get_path_key(match: TableMatch) -> str:
+    path = match.match.path
+    return _API_PATH.sub("", path.value, count=1).removeprefix("/") if path else ""
+
+
+def _is_partial(
+    change: TrafficChange, selector: _Selector, before: RoutingState, after: RoutingState
+) -> bool:
+    """Return whether a lost or new rule is only one of the ways to select its model."""
+    if change.kind == "lost" and change.before:
+        return _has_rule(after, change.host, change.before.gateway, selector)
+    if change.kind == "new" and change.after:
+        return _has_rule(before, change.host, change.after.gateway, selector)
+    return False
+
+
+def _has_rule(state: RoutingState, host: str, gateway: str, selector: _Selector) -> bool:
+    """Return whether any rule of a host at a gateway tests for the selector."""
+    return any(
+        _is_selected_by(match, selector)
+        for virtual_host in state.find_virtual_hosts(host)
+        if gateway in (virtual_host.entries or ("",))
+        for rule in virtual_host.rules
+        for match in rule.matches
+    )
+
+
+def _is_selected_by(match: TableMatch, selector: _Selector) -> bool:
+    with suppress(re2.PatternError):
+        if any(header_matches(header, selector.key) for header in match.match.headers):
+            return True
+    return _get_path_key(match) == selector.key
+
+
+def is_model(change: TrafficChange) -> bool:
+    """Return whether a change stands for a model, and not for a path or a single rule."""
+    return change.selector.startswith(_MODEL_LABEL)
+
+
+def format_location(change: TrafficChange) -> str:
+    """Name the host of a change, or its gateway if the routes match any host."""
+    destination = change.after or change.before
+    if change.host == "*" and destination and destination.gateway:
+        return f"gateway {destination.gateway}"
+    return change.host

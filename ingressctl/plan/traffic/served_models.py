@@ -1,0 +1,239 @@
+"""Name the model, or else the image, that a backend serves.
+
+Specs are preferred to workloads, because KServe may be the one that updates those, and because the
+image of an assumed runtime is only a guess. A backend whose model is not known gets no name.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+from contextlib import suppress
+from itertools import pairwise
+from typing import NamedTuple
+
+from ingressctl.api.formats import masking
+from ingressctl.api.formats.mappings import get_list, get_mapping, get_text
+from ingressctl.api.knative import names
+from ingressctl.api.kserve import inferencegraphs, inferenceservices
+from ingressctl.api.kserve.inferenceservices import InferenceService
+from ingressctl.api.refs import Kind, Raw, Ref, controller_ref, ref_of
+from ingressctl.core.kinds import (
+    DEPLOYMENT,
+    DESTINATION_RULE,
+    KNATIVE_REVISION,
+    KNATIVE_SERVICE,
+    LLM_INFERENCE_SERVICE,
+    SERVICE,
+)
+from ingressctl.core.model import Service, Target, WeightedBackend
+from ingressctl.core.snapshot import Reader
+from ingressctl.plan.explain import pool_members
+from ingressctl.plan.routing import pod_templates
+from ingressctl.plan.traffic import graph_shares
+from ingressctl.plan.traffic.model import TrafficChange
+
+_SOURCE_URI = "internal.serving.kserve.io/storage-initializer-sourceuri"
+_MODEL_FLAGS = ("--model_id", "--model")
+"""The flags with which the Hugging Face runtime and vLLM download a model themselves."""
+
+
+class ModelChange(NamedTuple):
+    """What a backend serves before and after a change. Either is "" if it is absent or unknown."""
+
+    old: str
+    new: str
+
+    def __str__(self) -> str:
+        """Format the model, or ``old -> new`` if the backend gets another one."""
+        if self.old and self.new and self.old != self.new:
+            return f"{self.old} -> {self.new}"
+        return self.new or self.old
+
+
+class ServedModels:
+    """Finds the models of backends in a snapshot. `earlier` is the state before a change."""
+
+    def __init__(self, reader: Reader, earlier: ServedModels | None = None) -> None:
+        self._reader = reader
+        self.earlier = earlier
+        self._found: dict[tuple[Target, str], str] = {}
+
+    def find(self, backend: WeightedBackend) -> str:
+        """Return a backend's model or image without credentials, or "" if it is unknown."""
+        key = (backend.target, backend.subset)
+        if key not in self._found:
+            self._found[key] = masking.mask_text(self._describe(backend))
+        return self._found[key]
+
+    def compare(self, change: TrafficChange) -> dict[str, ModelChange]:
+        """Return the models of the backends whose share a change alters, by backend name.
+
+        A new URL counts only if it leads to a new model.
+        """
+        if change.kind == "step":
+            return self._compare_steps(change)
+        if change.kind not in ("backend", "weight", "new"):
+            return {}
+        found = {}
+        for destination in filter(None, (change.before, change.after)):
+            for name, backend in destination.targets:
+                old = self.earlier.find(backend) if self.earlier else ""
+                model = ModelChange(old, self.find(backend))
+                is_news = change.kind != "new" or model.old != model.new
+                if any(model) and is_news:
+                    found[name] = model
+        return found
+
+    def _compare_steps(self, change: TrafficChange) -> dict[str, ModelChange]:
+        """Return the models of the InferenceServices that a graph's node calls."""
+        earlier = self.earlier or self
+        found = {}
+        for shift in graph_shares.list_shifts(change.owner, earlier._reader, self._reader):
+            targets = dict(shift.before + shift.after) if shift.subject == change.subject else {}
+            for name in targets:
+                ref = Ref(*inferenceservices.KIND, change.owner.namespace, name)
+                model = ModelChange(earlier._describe_predictor(ref), self._describe_predictor(ref))
+                if any(model):
+                    found[name] = model
+        return found
+
+    def _describe_predictor(self, service: Ref) -> str:
+        """Return a service's model, or "" while a canary shares its requests with another."""
+        spec = get_mapping(self._reader.get(service), "spec")
+        predictor = get_mapping(spec, "predictor")
+        has_canary = spec.get("canary") or predictor.get("canaryTrafficPercent") in range(100)
+        return "" if has_canary else masking.mask_text(_describe_spec(predictor))
+
+    def _describe(self, backend: WeightedBackend) -> str:
+        target = backend.target
+        if not isinstance(target, Service):
+            pool = pool_members.find(target, self._reader)
+            return self._describe_pods(pool.ref, pool.selector) if pool else ""
+        if (revision := self._describe_revision(target)) is not None:
+            return revision
+        if component := self._find_component(target):
+            return _describe_spec(component)
+        ref = Ref(*SERVICE, target.namespace, target.name)
+        selector = pod_templates.get_selector(self._reader.get(ref) or {})
+        if backend.subset:
+            labels = self._find_subset_labels(target, backend.subset)
+            selector = {**selector, **labels} if selector and labels else {}
+        return self._describe_pods(ref, selector)
+
+    def _describe_revision(self, target: Service) -> str | None:
+        """Return a Knative revision's model, "" if it is unknown, or None for another backend."""
+        # A revision never changes, so what it served before is still right.
+        if self.earlier and (known := self.earlier._describe_revision(target)):
+            return known
+        # The current spec describes only the latest revision.
+        services = list(self._iter_prefixes(KNATIVE_SERVICE, target))
+        for service in services:
+            if _get_latest_revision(service) == target.name:
+                return self._describe_knative_service(service)
+        if stored := self._find_revision_template(target):
+            return "" if self._is_router(target) else _describe_template(stored)
+        # A Knative Service's own name stands for all of its revisions.
+        return (
+            ""
+            if self._reader.exists(Ref(*KNATIVE_SERVICE, target.namespace, target.name))
+            else None
+        )
+
+    def _describe_knative_service(self, service: Raw) -> str:
+        """Describe the component that a Knative Service runs, or else its own template."""
+        ref = ref_of(service)
+        if not controller_ref(service):
+            return _describe_template(get_mapping(service, "spec", "template"))
+        return _describe_spec(self._find_component(Service(ref.namespace, ref.name)) or {})
+
+    def _find_revision_template(self, target: Service) -> Raw:
+        """Return a Revision, or else its Deployment's template. A dump may have only the latter."""
+        if revision := self._reader.get(Ref(*KNATIVE_REVISION, target.namespace, target.name)):
+            return revision
+        deployment = self._reader.get(
+            Ref(*DEPLOYMENT, target.namespace, f"{target.name}-deployment")
+        )
+        owner = controller_ref(deployment or {})
+        is_revisions = owner is not None and owner.group_kind == KNATIVE_REVISION
+        return get_mapping(deployment, "spec", "template") if is_revisions else {}
+
+    def _is_router(self, revision: Service) -> bool:
+        """Return whether a revision runs the router of a graph, which serves no model itself."""
+        name = revision.name.rpartition("-")[0]
+        return self._reader.exists(Ref(*inferencegraphs.KIND, revision.namespace, name))
+
+    def _find_component(self, target: Service) -> Raw | None:
+        """Return the spec of the InferenceService's component or canary that has this name."""
+        for obj in self._iter_prefixes(inferenceservices.KIND, target):
+            with suppress(ValueError):  # a malformed service has no backends
+                service = InferenceService(obj)
+                for name, _ in service.components:
+                    if service.object_name(name) == target.name:
+                        return get_mapping(obj, "spec", name)
+                written = get_list(obj.get("spec"), "canary")
+                for canary, spec in zip(service.canaries, written, strict=False):
+                    if service.canary_name(canary) == target.name:
+                        return get_mapping(spec, "predictor")
+        return None
+
+    def _iter_prefixes(self, kind: Kind, target: Service) -> Iterator[Raw]:
+        """Yield the objects whose name starts the target's, as iris does for iris-predictor."""
+        name = target.name
+        while name := name.rpartition("-")[0]:
+            if obj := self._reader.get(Ref(*kind, target.namespace, name)):
+                yield obj
+
+    def _find_subset_labels(self, target: Service, subset: str) -> Mapping[str, str]:
+        for rule in self._reader.list(DESTINATION_RULE, target.namespace):
+            if get_text(rule, "spec", "host").partition(".")[0] == target.name:
+                for item in get_list(rule.get("spec"), "subsets"):
+                    if get_text(item, "name") == subset:
+                        return get_mapping(item, "labels")
+        return {}
+
+    def _describe_pods(self, ref: Ref, selector: Mapping[str, str]) -> str:
+        """Describe the pods of a Service or an InferencePool, if they all serve the same."""
+        owner = controller_ref(self._reader.get(ref) or {})
+        if owner and owner.group_kind == LLM_INFERENCE_SERVICE:
+            return get_text(self._reader.get(owner), "spec", "model", "uri")
+        if owner or not selector:  # a generated workload may be outdated or assumed
+            return ""
+        templates = pod_templates.find(selector, self._reader, ref.namespace)
+        workloads = (self._reader.get(template.ref) for template in templates)
+        found = {_describe_template(get_mapping(obj, "spec", "template")) for obj in workloads}
+        return found.pop() if len(found) == 1 else ""
+
+
+def _get_latest_revision(service: Raw) -> str:
+    """Return the revision that a Knative Service's template describes."""
+    created = get_text(service, "status", "latestCreatedRevisionName")
+    ready = get_text(service, "status", "latestReadyRevisionName")
+    return created or ready or names.predict_latest_revision(service)
+
+
+def _describe_template(template: Raw) -> str:
+    """Describe a pod template or a Revision. KServe annotates its own with their model."""
+    uri = get_text(template, "metadata", "annotations", _SOURCE_URI)
+    return uri or _describe_spec(get_mapping(template, "spec"))
+
+
+def _describe_spec(spec: Raw) -> str:
+    """List the models and the image of a component or a pod spec, as far as it names them."""
+    # A component has its container under `model` or under the name of a framework.
+    frameworks = [value for value in spec.values() if isinstance(value, dict)]
+    containers = [*frameworks, *map(get_mapping, get_list(spec, "containers")[:1])]
+    models = [get_text(item, "uri") for item in get_list(spec, "storageUris")]
+    models += (model for container in containers for model in _iter_models(container))
+    images = (get_text(container, "image") for container in containers)
+    return ", ".join(dict.fromkeys(filter(None, (*models, *images))))
+
+
+def _iter_models(container: Raw) -> Iterator[str]:
+    """Yield the model from each field in which a container can name one, or "" if it is unset."""
+    yield get_text(container, "storageUri")
+    yield get_text(container, "storage", "path")
+    for variable in get_list(container, "env"):
+        if get_text(variable, "name") == masking.MODEL_VARIABLE:
+            yield get_text(variable, "value")
+    words = [word for item in get_list(container, "args") for word in str(item).split("=", 1)]
+    yield from (value for flag, value in pairwise(words) if flag in _MODEL_FLAGS)

@@ -8,7 +8,7 @@ import yaml
 
 from ingressctl.api.refs import Ref
 from ingressctl.cluster.client.api_errors import ApiStatusError
-from ingressctl.core.kinds import DEPLOYMENT, GATEWAY, HTTP_ROUTE
+from ingressctl.core.kinds import DEPLOYMENT, GATEWAY, HTTP_ROUTE, KNATIVE_SERVICE
 from ingressctl.core.status import conditions
 from ingressctl.sources.kserve.inferenceservice.workloads.grace_periods import FIELD
 from tests.cli.cli_runner import run
@@ -179,3 +179,23 @@ def test_new_keys_end_ready_although_the_first_status_write_fails(cluster, desir
     cluster.gateway.come_back()
     cluster.settle()
     assert get_ready(cluster)["status"] == "True"
+
+
+def test_a_removed_tag_stays_until_the_status_has_the_routes_without_it(cluster):
+    def fail_status(write):
+        if write.ref == SERVICE and write.subresource == "status":
+            raise ApiStatusError(503, "etcd is unavailable")
+
+    def list_tags():
+        service = cluster.api.objects[Ref(*KNATIVE_SERVICE, SERVICE.namespace, "m-predictor")]
+        return [target.get("tag") for target in service["spec"]["traffic"]]
+
+    stable = replace(KNATIVE, has_tags=True, has_keys=True)
+    deploy(cluster, build(stable), build(replace(stable, canary=Model("v2"), percent=10)))
+    cluster.api.intercept = fail_status
+    cluster.apply(build(stable))
+    cluster.run(10)
+    assert "prev" in list_tags()
+    cluster.api.intercept = lambda _: None
+    cluster.settle()
+    assert "prev" not in list_tags()

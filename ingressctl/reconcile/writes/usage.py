@@ -22,7 +22,7 @@ from ingressctl.core.kinds import KNATIVE_SERVICE
 from ingressctl.core.route_format import Backend
 from ingressctl.core.routing import knative_hosts
 from ingressctl.core.snapshot import Reader
-from ingressctl.core.status import stored_routes
+from ingressctl.core.status import route_record, stored_routes
 from ingressctl.reconcile.diff import sync_and_prune
 from ingressctl.reconcile.pipeline import ReconcileResult
 from ingressctl.reconcile.writes.propagation import ApplyContext
@@ -73,7 +73,18 @@ class Usage:
             name = knative_hosts.render_tagged_name(ref_of(service).name, tag, reader=self._reader)
         except naming.InvalidNameError:  # Knative cannot serve this tag either
             return False
-        return self.is_in_use(name)
+        return self.is_in_use(name) or self._is_recorded(name)
+
+    def _is_recorded(self, name: str) -> bool:
+        """Return whether the xDS routes in the stored status refer to the name.
+
+        The proxies return to those routes while the owner is unready. Deletions need no such
+        check, because they follow the status write. Updates precede it, and it may fail.
+        """
+        if not self._result.records_routes:
+            return False
+        recorded = stored_routes.iter_route_backends(route_record.read(self._obj) or ())
+        return any(backend.leads_to(name) for backend in recorded)
 
     @property
     def _protects_backends(self) -> bool:

@@ -76,9 +76,9 @@ def test_preview_reports_the_models_that_are_gained_lost_and_shifted(base, tmp_p
         if HOST in line:
             sections.setdefault(title, []).append(line.split()[-1])
     assert sections == {
-        "Stops answering:": ["model=old", "model=plain"],
-        "Weights shift:": ["model=llm"],
-        "New:": ["model=new"],
+        "Stops answering:": ["old", "plain"],
+        "Weights shift:": ["llm"],
+        "New:": ["new"],
     }
 
 

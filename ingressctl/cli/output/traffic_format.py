@@ -10,7 +10,7 @@ from typing import Any
 from ingressctl.cli.output.console import Colorizer, finding_to_json, pluralize
 from ingressctl.core.results.outcome import Finding
 from ingressctl.plan import route_diff
-from ingressctl.plan.traffic import llm_selectors, report
+from ingressctl.plan.traffic import affected_requests, llm_selectors, report
 from ingressctl.plan.traffic.model import ChangeKind, Destination, TrafficChange
 from ingressctl.plan.traffic.report import ChangeGroup, TrafficReport
 from ingressctl.plan.traffic.served_models import ServedModels
@@ -91,7 +91,7 @@ def _format_waits(group: ChangeGroup) -> str:
 
 def format_subject(change: TrafficChange, *, every_rule: bool = False) -> str:
     """Format a change's URL, or its language model unless `every_rule` is set."""
-    subject = change.subject
+    subject = affected_requests.format_for_list(change)
     if change.kind == "step":
         subject = f"{subject} of {change.owner}"
     elif change.selector and not every_rule:

@@ -35,6 +35,13 @@ def describe(change: TrafficChange) -> str:
     return f"{requests} to {target}" + (f" with {conditions}" if conditions else "")
 
 
+def format_for_list(change: TrafficChange) -> str:
+    """Return a subject such as ``http://a.example.com/v1/*``, or words if it has conditions."""
+    match = _find_match(change)
+    has_conditions = match.match.method or any(_iter_conditions(match))
+    return describe(change) if has_conditions else change.subject
+
+
 def _find_match(change: TrafficChange) -> TableMatch:
     """Return the match of the old or the new rule with which the subject ends."""
     for destination in filter(None, (change.before, change.after)):

@@ -21,6 +21,7 @@ from ingressctl.plan.checks import finding_report
 from ingressctl.plan.describe import route_rows
 from ingressctl.plan.describe.route_rows import is_knative_probe
 from ingressctl.plan.describe.tag_routes import TagRoute
+from ingressctl.plan.traffic import affected_requests
 from ingressctl.plan.traffic.checks import harms
 from ingressctl.plan.traffic.model import TrafficChange
 from ingressctl.plan.traffic.report import TrafficReport
@@ -116,7 +117,7 @@ def _add_changes(rows: _Rows, changes: Iterable[TrafficChange]) -> None:
     for change in changes:
         if destination := change.after or change.before:
             row = rows[destination.gateway, change.host, change.owner]
-            subject = change.selector or change.subject
+            subject = change.selector or affected_requests.format_for_list(change)
             text = subject if change.kind == "lost" else change.detail or subject
             if change.kind == "lost" and change.detail and not change.selector:
                 text += f" ({change.detail})"

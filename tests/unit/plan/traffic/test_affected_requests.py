@@ -51,3 +51,5 @@ def test_a_match_is_described_in_words(origin, match, expected):
     before = Destination("edge", ROUTE, rule, text, (), (), None, (), ())
     change = TrafficChange("lost", ROUTE, subject, before=before)
     assert affected_requests.describe(change) == expected
+    listed = expected if "requests to" in expected else subject
+    assert affected_requests.format_for_list(change) == listed

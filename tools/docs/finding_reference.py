@@ -7,6 +7,7 @@ import re
 
 from ingressctl.cli import finding_help
 from ingressctl.core import findings
+from tools.docs import code_links
 
 SECTIONS = {
     "IC1": "Manifests and configuration",
@@ -41,7 +42,7 @@ def format_reference() -> str:
             blocks.append(f"**{_capitalize(definition.title)}** (`{definition.level}`)")
             for heading, text in texts[code].sections.items():
                 blocks.append(f"*{heading}:* " + _PAGE.sub(r"[\g<0>](../\1)", text))
-    return "\n\n".join(blocks) + "\n"
+    return code_links.add_links("\n\n".join(blocks) + "\n", code_links.REFERENCE)
 
 
 def _get_section(code: str) -> str:

@@ -4,7 +4,7 @@
 
 NAME is a key of TABLES, ``file PATH`` for a manifest, or ``run ARGS`` for the output of
 ``ingressctl ARGS`` on a terminal and its exit code. The Mode column of the configuration reference
-is generated too.
+is generated too, and so are the links from finding codes to their reference.
 """
 
 from __future__ import annotations
@@ -21,7 +21,7 @@ from pathlib import Path
 
 from ingressctl.cli import plugins, reference
 from ingressctl.plan import doc_tables
-from tools.docs import finding_reference, mode_column
+from tools.docs import code_links, finding_reference, mode_column
 
 ROOT = Path(__file__).resolve().parents[2]
 PAGES = sorted([*ROOT.glob("*.md"), *ROOT.glob("docs/**/*.md"), *ROOT.glob("examples/*.md")])
@@ -90,8 +90,9 @@ def _read_terminal(reader: int) -> str:
 
 
 def regenerate(page: Path) -> None:
-    """Rewrite the generated blocks of a page."""
-    page.write_text(BLOCK.sub(_regenerate_block, page.read_text("utf-8")), "utf-8")
+    """Rewrite the generated blocks of a page, and link its finding codes."""
+    text = BLOCK.sub(_regenerate_block, page.read_text("utf-8"))
+    page.write_text(code_links.add_links(text, page), "utf-8")
 
 
 def _regenerate_block(block: re.Match[str]) -> str:

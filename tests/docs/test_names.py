@@ -25,6 +25,7 @@ FOREIGN_FLAGS = {
     "--from-backup",
     "--include-namespaces",
     "--kube-version",
+    "--model_id",
     "--model_name",
     "--namespace-mappings",
     "--status-include-resources",

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import copy
 import json
+import re
 
 import pytest
 import yaml
@@ -185,7 +186,7 @@ def test_installed_controller_turns_the_simulation_on(api, cluster, files):
     assert run("preview", *files(HELLO), *cluster).out.startswith("0 to create, 0 to change")
     result = run("preview", *files(UPDATED), *cluster)
     assert "+ created Revision demo/hello-00002" in result.out
-    assert "hello-00001 -> hello-00002" in result.out
+    assert re.search(r"hello-00001 +100% -> +0%.*\n +hello-00002 +0% -> 100%", result.out)
     dry_run = run("canary", "hello", "set", "hello-00001=100", "--dry-run", *cluster)
     assert "~ changed Route demo/hello" in dry_run.out
     assert (

@@ -126,10 +126,19 @@ def report_failures(
     *,
     with_ignored: bool = True,
 ) -> bool:
-    """Print the findings and errors for the inputs. Return whether any input failed."""
+    """Print the findings and errors for the inputs. Return whether any input failed.
+
+    Without `with_ignored`, the caller reports the ineffective settings of the admitted objects.
+    """
     exit_flags = exit_flags or options.ExitFlags()
+    rejected = {ref for finding in state.rejections for ref in finding.refs}
+    mistakes = (
+        finding
+        for finding in check_inputs(context)
+        if with_ignored or finding.code not in ignored_settings.CODES or rejected & {*finding.refs}
+    )
     reported = prepare_findings(
-        (*check_inputs(context), *state.rejections, *state.failures), context, exit_flags
+        (*mistakes, *state.rejections, *state.failures), context, exit_flags
     )
     printer.print_findings(reported, threshold=exit_flags.fail_on)
     if with_ignored:

@@ -10,6 +10,7 @@ from collections.abc import Iterable, Iterator, Mapping
 from datetime import datetime
 from typing import Any
 
+from ingressctl.api.formats import field_paths
 from ingressctl.api.knative import ingresses
 from ingressctl.api.kserve.inferenceservices import KIND as INFERENCE_SERVICE
 from ingressctl.api.kserve.rollouts import Progress
@@ -73,13 +74,13 @@ class RootCause(Record):
     def from_finding(finding: Finding, default: Ref) -> RootCause:
         """Convert a finding. `default` is used if it names no object."""
         ref = finding.refs[0] if finding.refs else default
-        message = _prefix_path(finding.path, table.format_message(finding))
+        message = field_paths.prefix_message(finding.path, table.format_message(finding))
         return RootCause(ref, finding.code, message, table.format_help(finding))
 
     @staticmethod
     def from_error(error: ReconcileFailure, ref: Ref) -> RootCause:
         """Convert a reconcile error."""
-        return RootCause(ref, "", _prefix_path(error.path, error.message))
+        return RootCause(ref, "", field_paths.prefix_message(error.path, error.message))
 
     @property
     def text(self) -> str:
@@ -350,10 +351,6 @@ def _find_cause(
     if first_error is not None:
         return RootCause.from_finding(first_error, node.ref)
     return _to_cause(found) if found is not None else None
-
-
-def _prefix_path(path: str, message: str) -> str:
-    return message if path in message else f"{path}: {message}"
 
 
 def _to_cause(node: OwnerNode) -> RootCause:

@@ -173,7 +173,7 @@ def _iter_unpruned(context: CommandContext, accounting: Accounting) -> Iterator[
     is_copy = context.files.is_version_of(context.base_files)
     for ref, origin in context.base_origins.items() if shared or is_copy else ():
         is_missing = ref not in present and (is_copy or origin.file in shared)
-        if is_missing and _is_route_or_policy(ref) and accounting.ties.has(ref):
+        if is_missing and _is_route_or_policy(ref) and accounting.related.has(ref):
             yield Gap(ref, objects.NOT_PRUNED, (origin,), (str(ref),))
 
 
@@ -193,7 +193,8 @@ def _iter_unrendered(context: CommandContext, accounting: Accounting) -> Iterato
     after = context.files.unrendered
     if context.base_files is None or _is_live(context):
         for item in after:
-            if item.form in ("Chart", "Template") and unrendered.is_tied(item, accounting.ties):
+            is_template = item.form in ("Chart", "Template")
+            if is_template and unrendered.is_related(item, accounting.related):
                 origins = tuple(part.origin for part in item.parts.values())
                 yield Gap(unrendered.get_ref(item), unrendered.NOT_COMPARED, origins, (item.name,))
         return
@@ -202,9 +203,9 @@ def _iter_unrendered(context: CommandContext, accounting: Accounting) -> Iterato
     prunes, is_changed = context.prunes and is_copy, context.changed_files.has
     if changes := unrendered.find_changes(before, after, prunes=prunes, is_changed=is_changed):
         # An installer that is added where no model runs yet changes no request.
-        has_models = accounting.ties.has_models
+        has_models = accounting.related.has_models
         kept = [item for item in changes if has_models or not _is_new_installer(item, after)]
-        yield from unrendered.iter_gaps(kept, accounting.ties)
+        yield from unrendered.iter_gaps(kept, accounting.related)
 
 
 def _is_new_installer(versions: tuple[Unrendered, ...], after: Sequence[Unrendered]) -> bool:

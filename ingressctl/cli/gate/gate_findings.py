@@ -12,7 +12,7 @@ from ingressctl.core.findings import is_warning_or_error
 from ingressctl.core.results.outcome import Finding, Origin
 from ingressctl.plan.checks.finding_report import Comparison
 from ingressctl.plan.coverage import screening
-from ingressctl.plan.coverage.ties import Ties
+from ingressctl.plan.coverage.relations import RelatedObjects
 
 
 def adjust(
@@ -41,9 +41,9 @@ def _list_assumed_routes(context: CommandContext) -> set[Ref]:
     origins = {item.origin for chart in deleted if chart.uses_defaults for item in chart.documents}
     if not origins:
         return set()
-    ties = Ties(context.overlay.base)
+    related = RelatedObjects(context.overlay.base)
     refs = (ref for ref, origin in context.base_origins.items() if origin in origins)
-    return {ref for ref in refs if not ties.has(ref)}
+    return {ref for ref in refs if not related.has(ref)}
 
 
 def _lower_if_expected(

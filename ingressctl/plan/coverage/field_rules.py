@@ -1,9 +1,13 @@
-"""Say for each field of a routing object whether it is evaluated, or cannot affect a request.
+"""Classify each field of a routing object as evaluated, irrelevant to requests, or not checked.
 
-A pattern is a dotted path without list indexes, and covers everything below it. ``{a,b}`` stands
-for either name, and ``=VALUE`` restricts a pattern to that value, where ``{}`` is an empty mapping.
-A field that no pattern covers is not checked, so this is the place to record that the checks have
-learned to read one.
+A pattern is a dotted path without list indexes, and covers everything below it:
+
+    spec.rules.matches            that field of every rule, with its subfields
+    spec.{hosts,gateways}         either field
+    spec.replicas=0               only that value
+    spec.router={}                only an empty mapping
+
+A field that no pattern covers is not checked. When a check starts to read a field, add it here.
 """
 
 from __future__ import annotations
@@ -258,6 +262,7 @@ _READ_KEYS = re.compile(
     r"|projectcontour\.io/ingress\.class|haproxy\.router\.openshift\.io/(?:timeout|rewrite-target)"
     rf"|istio\.io/dry-run|{_MESH_KEYS}"
 )
+"""The labels and annotations that are evaluated, such as ``serving.kserve.io/stop``."""
 _INERT_KEYS = re.compile(
     r"[^/]*"  # Kubernetes reserves keys without a prefix for users
     r"|(?:[a-z.]+\.)?(?:argoproj\.io|backstage\.io|fluxcd\.io|helm\.sh|k14s\.io|prometheus\.io"
@@ -265,6 +270,7 @@ _INERT_KEYS = re.compile(
     r"|[^/]*/(?:.*[-_.])?(?:comment|contact|cost-?center|description|display-name|docs"
     r"|documentation|maintainer|notes?|owners?|runbook|team|ticket)"
 )
+"""Those that only describe an object, such as ``helm.sh/chart`` or ``example.com/owner``."""
 _TRAFFIC_KEYS = re.compile(
     r"auth(?!or\b)|cilium|contour|dns|envoy|gateway|ingress|istio|knative|kong|linkerd"
     r"|load-?balancer|mesh|metallb|network|proxy|rout(?:e|ing)|tailscale|timeout|tls|traefik"
@@ -279,8 +285,8 @@ def classify(leaf: Leaf, rules: FieldRules) -> Treatment:
     if _covers(rules.unchecked, leaf):
         return "unchecked"
     if key := get_metadata_key(leaf):
-        is_open = rules.is_route and leaf.path[:2] == ("metadata", "annotations")
-        return _classify_key(key, leaf.value, is_open=is_open)
+        is_route_annotation = rules.is_route and leaf.path[:2] == ("metadata", "annotations")
+        return _classify_key(key, leaf.value, is_route_annotation=is_route_annotation)
     if _covers(rules.evaluated, leaf):
         return "evaluated"
     if _covers(rules.inert, leaf):
@@ -314,18 +320,27 @@ def read_mesh_settings(found: Iterable[Leaf]) -> set[tuple[tuple[str, ...], str]
 
 def get_metadata_key(leaf: Leaf) -> str:
     """Return the key of a label or annotation of an object or its pods, or else ""."""
-    is_entry = leaf.path[-2:-1] == ("annotations",) or leaf.path[:-1] == ("metadata", "labels")
-    return leaf.path[-1] if is_entry and "infrastructure" not in leaf.path else ""
+    if "infrastructure" in leaf.path:  # a Gateway passes these on to its Service and pods
+        return ""
+    is_annotation = leaf.path[-2:-1] == ("annotations",)
+    is_own_label = leaf.path[:-1] == ("metadata", "labels")
+    return leaf.path[-1] if is_annotation or is_own_label else ""
 
 
-def _classify_key(key: str, value: str, *, is_open: bool) -> Treatment:
+def _classify_key(key: str, value: str, *, is_route_annotation: bool) -> Treatment:
+    """Return how a change of a label or annotation is treated."""
     if (key, value) == _OPENSHIFT_ROUTE_LABEL:
         return "unchecked"
-    if _READ_KEYS.fullmatch(key) or (is_open and key in nginx_annotations.READ_ANNOTATIONS):
+    if _READ_KEYS.fullmatch(key):
         return "evaluated"
-    if _INERT_KEYS.fullmatch(key) or not (is_open or _TRAFFIC_KEYS.search(key.lower())):
+    if is_route_annotation and key in nginx_annotations.READ_ANNOTATIONS:
+        return "evaluated"
+    if _INERT_KEYS.fullmatch(key):
         return "inert"
-    return "unchecked"
+    # A gateway may read any annotation of a route. Elsewhere, the key must suggest traffic.
+    if is_route_annotation or _TRAFFIC_KEYS.search(key.lower()):
+        return "unchecked"
+    return "inert"
 
 
 def _covers(patterns: str, leaf: Leaf) -> bool:
@@ -334,6 +349,13 @@ def _covers(patterns: str, leaf: Leaf) -> bool:
 
 @lru_cache(maxsize=256)
 def _compile(patterns: str) -> re.Pattern[str]:
+    """Translate patterns into one regular expression that matches the start of ``PATH=VALUE``."""
     syntax = str.maketrans({".": r"\.", "{": "(?:", ",": "|", "}": ")"})
-    ended = (item.translate(syntax) + ("$" if "=" in item else "[.=]") for item in patterns.split())
-    return re.compile("|".join(ended).replace("=(?:)", r"=\{\}"))
+    alternatives = []
+    for pattern in patterns.split():
+        # The {} after an equals sign is an empty mapping, not an empty group.
+        expression = pattern.translate(syntax).replace("=(?:)", r"=\{\}")
+        # A value must match whole. A path must end with a whole field name.
+        end = "$" if "=" in pattern else "[.=]"
+        alternatives.append(expression + end)
+    return re.compile("|".join(alternatives))

@@ -24,7 +24,7 @@ class Cause(NamedTuple):
 
 
 class Gap(Record):
-    """An object, or a chart or file in the guise of one, whose change is not checked."""
+    """A change that is not checked. For a chart or file, `ref` has its form as the kind."""
 
     ref: Ref
     cause: Cause
@@ -53,7 +53,8 @@ def _build_finding(gaps: Sequence[Gap]) -> Finding:
     details = _summarize(item for gap in gaps for item in gap.details)
     refs = list(dict.fromkeys(gap.ref for gap in gaps))
     text = cause.text.replace("{details}", details)
-    if refs[1:] and not all(ref.name in text for ref in refs):
+    # Name the objects if there are several, unless the cause already does.
+    if len(refs) > 1 and not all(ref.name in text for ref in refs):
         text += f" ({_summarize(map(str, refs))})"
     finding = Finding.of(
         codes.UNKNOWN_OBJECTS_CHANGED,
@@ -67,5 +68,5 @@ def _build_finding(gaps: Sequence[Gap]) -> Finding:
 
 def _summarize(names: Iterable[str]) -> str:
     unique = list(dict.fromkeys(names))
-    more = f" and {len(unique) - MAX_NAMES} more" if unique[MAX_NAMES:] else ""
+    more = f" and {len(unique) - MAX_NAMES} more" if len(unique) > MAX_NAMES else ""
     return ", ".join(unique[:MAX_NAMES]) + more

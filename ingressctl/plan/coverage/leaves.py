@@ -16,13 +16,22 @@ _IDENTIFYING_FIELDS = ("name", "match", "matches", "conditions")
 
 
 class Leaf(NamedTuple):
-    """A scalar or an empty mapping. `path` has no list indexes, and so names a field of a kind."""
+    """A scalar or an empty mapping. `path` has no list indexes, and so names a field of a kind.
+
+    For example, ``spec.ports[1].port: 80`` has the path ``("spec", "ports", "port")``, the value
+    ``"80"`` and the indexes ``(1,)``.
+    """
 
     path: Path
     value: str
     indexes: tuple[int, ...]
     identities: tuple[str, ...]
     """The name or the match of each list item on the path, or else its whole content."""
+
+    @property
+    def setting(self) -> tuple[Path, str]:
+        """The field and its value, regardless of the list item that has them."""
+        return self.path, self.value
 
 
 def list_leaves(obj: Raw | None) -> list[Leaf]:
@@ -31,12 +40,16 @@ def list_leaves(obj: Raw | None) -> list[Leaf]:
         return []
     metadata = {key: obj["metadata"].get(key) for key in ("labels", "annotations")}
     fields = {"metadata": metadata, **get_content(obj)}
-    # An empty mapping has a meaning inside a spec, but not in place of one.
-    return [
-        leaf
-        for leaf in _flatten(fields, Leaf((), "", (), ()))
-        if leaf.value != "{}" or len(leaf.path) > (2 if leaf.path[0] == "metadata" else 1)
-    ]
+    return [leaf for leaf in _flatten(fields, Leaf((), "", (), ())) if not _is_empty_section(leaf)]
+
+
+def _is_empty_section(leaf: Leaf) -> bool:
+    """Return whether the leaf is ``{}`` in place of a whole spec, or of all labels or annotations.
+
+    Only inside such a section does an empty mapping have a meaning.
+    """
+    section_depth = 2 if leaf.path[0] == "metadata" else 1
+    return leaf.value == "{}" and len(leaf.path) <= section_depth
 
 
 def subtract(leaves: Sequence[Leaf], others: Sequence[Leaf]) -> list[Leaf]:
@@ -45,15 +58,16 @@ def subtract(leaves: Sequence[Leaf], others: Sequence[Leaf]) -> list[Leaf]:
     A leaf stays the same if its list items keep their positions, or else their names or matches.
     So neither inserting a rule nor editing its match counts as a change of its other fields.
     """
-    by_index = {(leaf.path, leaf.value, leaf.indexes) for leaf in others}
-    by_identity = Counter((leaf.path, leaf.value, leaf.identities) for leaf in others)
-    moved = []
+    by_index = {(leaf.setting, leaf.indexes) for leaf in others}
+    unmatched = Counter((leaf.setting, leaf.identities) for leaf in others)
+    missing = []
     for leaf in leaves:
-        by_identity[leaf.path, leaf.value, leaf.identities] -= 1
-        is_matched = by_identity[leaf.path, leaf.value, leaf.identities] >= 0
-        if not is_matched and (leaf.path, leaf.value, leaf.indexes) not in by_index:
-            moved.append(leaf)
-    return moved
+        # Each of the other leaves can match one leaf by identity.
+        if unmatched[leaf.setting, leaf.identities] > 0:
+            unmatched[leaf.setting, leaf.identities] -= 1
+        elif (leaf.setting, leaf.indexes) not in by_index:
+            missing.append(leaf)
+    return missing
 
 
 def list_changed(before: Raw | None, after: Raw | None) -> list[Leaf]:
@@ -64,12 +78,22 @@ def list_changed(before: Raw | None, after: Raw | None) -> list[Leaf]:
 
 def list_reordered(old: Sequence[Leaf], new: Sequence[Leaf]) -> list[Leaf]:
     """Return a leaf of each field that keeps its values, but has them in another order."""
-    sequences: dict[Path, tuple[list[str], list[str]]] = {}
-    for side, found in enumerate((old, new)):
-        for leaf in found:
-            sequences.setdefault(leaf.path, ([], []))[side].append(leaf.value)
-    paths = {path for path, (a, b) in sequences.items() if a != b and sorted(a) == sorted(b)}
-    return list({leaf.path: leaf for leaf in new if leaf.path in paths}.values())
+    old_values, new_values = _group_values(old), _group_values(new)
+    last_leaves = {leaf.path: leaf for leaf in new}
+    reordered = []
+    for path, values in new_values.items():
+        previous = old_values.get(path, [])
+        if values != previous and sorted(values) == sorted(previous):
+            reordered.append(last_leaves[path])
+    return reordered
+
+
+def _group_values(leaves: Sequence[Leaf]) -> dict[Path, list[str]]:
+    """Return the values of each field, in the order of the lists."""
+    values: dict[Path, list[str]] = {}
+    for leaf in leaves:
+        values.setdefault(leaf.path, []).append(leaf.value)
+    return values
 
 
 def get_content(obj: Raw | None) -> Raw:
@@ -78,11 +102,14 @@ def get_content(obj: Raw | None) -> Raw:
 
 
 def _flatten(value: Any, parent: Leaf) -> Iterator[Leaf]:
+    """Yield the leaves of a value. `parent` holds its position in the object."""
     path, _, indexes, identities = parent
     if isinstance(value, list):
         seen: Counter[str] = Counter()
         for index, item in enumerate(value):
-            seen[name := _identify(item)] += 1  # two rules with one match are not alike
+            # Number the items with one identity, such as two rules with the same match.
+            name = _identify(item)
+            seen[name] += 1
             inner = Leaf(path, "", (*indexes, index), (*identities, f"{name} {seen[name]}"))
             yield from _flatten(_to_entry(item), inner)
     elif isinstance(value, dict) and value:
@@ -94,6 +121,7 @@ def _flatten(value: Any, parent: Leaf) -> Iterator[Leaf]:
 
 
 def _identify(item: Any) -> str:
+    """Return what identifies a list item: its name or match, or else its whole content."""
     fields = item if isinstance(item, dict) else {}
     name = next((fields[key] for key in _IDENTIFYING_FIELDS if fields.get(key)), item)
     return json.dumps(name, sort_keys=True, default=str)

@@ -22,8 +22,12 @@ def list_changed(before: Raw | None, after: Raw | None) -> list[str]:
         tree = unknown_fields.FIELD_TREES.get(kind)
     if tree is None:
         return []
-    found = (one for obj in (before, after) if obj for one in field_findings.report(obj, tree))
-    paths = dict.fromkeys(one.path for one in found if one.code == codes.FIELD_MAY_BE_NEWER)
+    paths = dict.fromkeys(
+        finding.path
+        for version in filter(None, (before, after))
+        for finding in field_findings.report(version, tree)
+        if finding.code == codes.FIELD_MAY_BE_NEWER
+    )
     return [
         f"{path} of {kind}"
         for path in paths

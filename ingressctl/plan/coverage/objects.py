@@ -28,11 +28,11 @@ from ingressctl.plan.coverage import (
     references,
     selectors,
 )
-from ingressctl.plan.coverage.field_rules import FieldRules
+from ingressctl.plan.coverage.field_rules import FieldRules, Treatment
 from ingressctl.plan.coverage.gaps import Cause, Gap
 from ingressctl.plan.coverage.leaves import Leaf
 from ingressctl.plan.coverage.references import Reference
-from ingressctl.plan.coverage.ties import Ties, can_route, is_model
+from ingressctl.plan.coverage.relations import RelatedObjects, can_route, is_model
 from ingressctl.plan.installation import controllers
 from ingressctl.plan.manifests import folder_filter, last_applied
 from ingressctl.providers.istio.workloads import ROOT_NAMESPACE
@@ -117,10 +117,10 @@ class Accounting:
     """The objects that fail to reconcile both before and after the change."""
 
     @cached_property
-    def ties(self) -> Ties:
-        """The tied objects. An ordinary edit of a model does not need them."""
+    def related(self) -> RelatedObjects:
+        """The related objects. An ordinary edit of a model does not need them."""
         changed = (obj for obj in self.after if obj is not self.before.get(ref_of(obj)))
-        return Ties((*self.before, *changed))
+        return RelatedObjects((*self.before, *changed))
 
     def iter_gaps(self, change: ObjectChange) -> Iterator[Gap]:
         """Yield what is not checked about one change."""
@@ -137,9 +137,11 @@ class Accounting:
             NAMESPACE_DELETED: self._list_namespace_members,
         }
         origins = (change.origin,) if change.origin else ()
+        # These causes count only for a related object. That test is slow, so it comes last.
         for cause, find in finders.items():
-            if (details := find(change)) and self.ties.has(change.ref):
+            if (details := find(change)) and self.related.has(change.ref):
                 yield Gap(change.ref, cause, origins, tuple(details))
+        # These have their own test of whether a model is affected.
         if names := controllers.list_routing_changes(change.before or obj, obj):
             yield Gap(change.ref, CONTROLLER_SETTINGS, origins, tuple(names))
         if names := self._list_proxied_models(change):
@@ -150,11 +152,12 @@ class Accounting:
     def iter_shadowed_gaps(self, change: ObjectChange) -> Iterator[Gap]:
         """Yield the edit of a definition that another one overrides, if it could have mattered."""
         is_routing = folder_filter.defines_routing(change.after or {})
-        if _may_change_routes(change) and (is_routing or self.ties.has(change.ref)):
+        if _may_change_routes(change) and (is_routing or self.related.has(change.ref)):
             origins = (change.origin,) if change.origin else ()
             yield Gap(change.ref, SHADOWED, origins, (str(change.ref),))
 
     def _list_failing(self, change: ObjectChange) -> list[str]:
+        """Name the object if it fails to reconcile, and its edit may change routes."""
         is_edit = bool(change.before and change.after) and change.ref in self.failing
         return [str(change.ref)] if is_edit and _may_change_routes(change) else []
 
@@ -164,9 +167,11 @@ class Accounting:
             return []
         old, new = map(proxy_tables.list_entries, (change.before, change.after))
         names = []
-        for entry in (item for item in (*old, *new) if (item in old) != (item in new)):
+        removed = [entry for entry in old if entry not in new]
+        added = [entry for entry in new if entry not in old]
+        for entry in (*removed, *added):
             for name, namespace in proxy_tables.iter_hosts(entry):
-                model = self.ties.find_model(name, namespace or change.ref.namespace)
+                model = self.related.find_model(name, namespace or change.ref.namespace)
                 obj = model and self.after.get(model)
                 if obj and (entry in old or "cluster-local" in labels_of(obj).values()):
                     names.append(str(model))
@@ -177,16 +182,16 @@ class Accounting:
         if not (change.before and change.after):
             return []
         edits = selectors.list_label_edits(change.before, change.after)
-        if not (edits and self.ties.has(change.ref)):
+        if not (edits and self.related.has(change.ref)):
             return []
-        namespaces = ("", ROOT_NAMESPACE, change.ref.namespace or change.ref.name)
-        return [
-            ref
-            for obj in self._policies
-            if (ref := ref_of(obj)) != change.ref
-            and (ref.namespace in namespaces or not change.ref.namespace)
-            and any(selectors.is_selection_changed(obj, *edit) for edit in edits)
-        ]
+        found = []
+        for policy in self._policies:
+            ref = ref_of(policy)
+            if ref == change.ref or not _can_select(ref, change.ref):
+                continue
+            if any(selectors.is_selection_changed(policy, edit.old, edit.new) for edit in edits):
+                found.append(ref)
+        return found
 
     @cached_property
     def _policies(self) -> list[Raw]:
@@ -202,19 +207,22 @@ class Accounting:
         return found
 
     def _list_unread(self, change: ObjectChange) -> list[str]:
+        """Name the changed fields that nothing evaluates, or the kind if nothing reads it."""
         rules, kind = get_rules(change.ref), change.ref.kind
+        # Other findings report these deletions.
         if change.after is None and (change.ref in self.lost or kind in ("Namespace", "Secret")):
             return []
-        if change.before is None and kind in _INSTALLER_KINDS and not self.ties.has_models:
+        # Installing the platform cannot harm models that do not exist yet.
+        if change.before is None and kind in _INSTALLER_KINDS and not self.related.has_models:
             return []
         if change.ref.group_kind == DESTINATION_RULE and self._concerns_only_picker(change):
             rules = field_rules.PICKER_RULE
         found = _list_unchecked(change, rules or FieldRules())
         if rules is None:
-            is_listed = change.before is None or change.after is None
+            is_added_or_deleted = change.before is None or change.after is None
             old, new = map(leaves.get_content, (change.before, change.after))
             is_edited = old != new and not change.has_server_fields
-            return [kind] if found or is_listed or is_edited else []
+            return [kind] if found or is_added_or_deleted or is_edited else []
         if change.before is None and is_model(change.ref):
             found = [leaf for leaf in found if not self._is_usual_annotation(leaf, change.ref)]
         newer = newer_fields.list_changed(change.before, change.after)
@@ -222,11 +230,18 @@ class Accounting:
 
     def _is_usual_annotation(self, leaf: Leaf, model: Ref) -> bool:
         """Return whether an existing model has the annotation, so that a new one is alike."""
-        others = self.before.list(model.group_kind) if "annotations" in leaf.path else ()
-        return any(leaf[:2] == item[:2] for obj in others for item in leaves.list_leaves(obj))
+        if "annotations" not in leaf.path:
+            return False
+        others = self.before.list(model.group_kind)
+        return any(
+            leaf.setting == item.setting for obj in others for item in leaves.list_leaves(obj)
+        )
 
     def _concerns_only_picker(self, change: ObjectChange) -> bool:
-        """An edit of the host also takes the settings away from another Service."""
+        """Return whether a DestinationRule applies only to an endpoint picker.
+
+        If its host is edited, both versions must, because the old host loses the settings.
+        """
         old, new = change.before, change.after
         if old and new and get_text(old, "spec", "host") != get_text(new, "spec", "host"):
             return self.is_picker_rule(old, self.before) and self.is_picker_rule(new, self.after)
@@ -240,14 +255,15 @@ class Accounting:
         old, new = map(field_rules.read_mesh_settings, versions)
         if old == new:
             return []
-        namespaces = (change.ref.namespace or change.ref.name, ROOT_NAMESPACE)
-        return [
-            str(ref)
-            for kind in (AUTHORIZATION_POLICY, REQUEST_AUTHENTICATION)
-            for obj in self.after.list(kind)
-            if (ref := ref_of(obj)).namespace == namespaces[0]
-            or (ref.namespace in namespaces and not _has_selector(obj))
-        ]
+        namespace = change.ref.namespace or change.ref.name  # the object may be a Namespace
+        names = []
+        for kind in (AUTHORIZATION_POLICY, REQUEST_AUTHENTICATION):
+            for policy in self.after.list(kind):
+                ref = ref_of(policy)
+                is_mesh_wide = ref.namespace == ROOT_NAMESPACE and not _has_selector(policy)
+                if ref.namespace == namespace or is_mesh_wide:
+                    names.append(str(ref))
+        return names
 
     def _list_unknown_targets(self, change: ObjectChange) -> list[str]:
         """Name what an edit newly refers to. An absent object is otherwise assumed to exist."""
@@ -255,6 +271,7 @@ class Accounting:
         has_targets = rules and (rules.is_route or rules.names_targets)
         if self.is_complete or not (change.before and change.after and has_targets):
             return []
+        # Only a reference that replaces another of its kind can break what worked.
         old, new = map(references.list_references, (change.before, change.after))
         replaced = {item.kind for item in old if item not in new}
         names = [
@@ -265,12 +282,15 @@ class Accounting:
             and not self._is_defined(item)
         ]
         selector = references.get_selector(change.after)
-        if selector != references.get_selector(change.before):
-            names += [] if selector and self._has_pods(selector) else ["the pods that it selects"]
+        if selector == references.get_selector(change.before):
+            return names
+        if not (selector and self._has_pods(selector)):
+            names.append("the pods that it selects")
         return names
 
     def _is_defined(self, reference: Reference) -> bool:
-        if reference.kind == "Service" and self.ties.is_generated(reference):
+        """Return whether the input has, or will generate, the object that a reference names."""
+        if reference.kind == "Service" and self.related.is_generated(reference):
             return True
         return any(
             reference.matches(ref_of(obj))
@@ -287,13 +307,11 @@ class Accounting:
         if change.after is not None or change.ref in self.lost:
             return []
         return [
-            str(ref)
-            for ref, item in self._references
-            if item.role != "backend"
-            and item.matches(change.ref)
-            and (ref.kind, item.role) != ("SecurityPolicy", "target")
-            and (item.role == "target" or change.ref.kind not in ("Gateway", "Secret"))
-            and self.ties.has(ref)
+            str(referrer)
+            for referrer, reference in self._references
+            if reference.matches(change.ref)
+            and not _is_reported_elsewhere(referrer, reference, change.ref)
+            and self.related.has(referrer)
         ]
 
     def _list_unpredicted(self, change: ObjectChange) -> list[str]:
@@ -301,26 +319,17 @@ class Accounting:
 
         Their own warning exists before and after the change, so it does not fail a gate.
         """
-        ref, versions = change.ref, (change.before or {}, change.after or {})
-        if ref.group_kind in (LLM_CONFIG, LLM_INFERENCE_SERVICE):
-            rules = field_rules.RULES[ref.group_kind]
-            old, new = (
-                [leaf for leaf in found if field_rules.classify(leaf, rules) == "evaluated"]
-                for found in map(leaves.list_leaves, (change.before, change.after))
-            )
-            is_changed = set(old) != set(new)
-        else:
-            content = [
-                (obj.get("spec"), get_mapping(obj, "data").get("ingress")) for obj in versions
-            ]
-            is_read = ref.kind in ("Gateway", "HTTPRoute") or ref.name == configmaps.NAME
-            is_changed = is_read and content[0] != content[1]
-        if not (is_changed and change.before):
+        if not (change.before and _changes_llm_input(change)):
             return []
-        found = (self.before if change.after is None else self.after).list(LLM_INFERENCE_SERVICE)
-        return [str(ref_of(obj)) for obj in found if _may_use(obj, ref) and self.is_unknown(obj)]
+        snapshot = self.before if change.after is None else self.after
+        return [
+            str(ref_of(service))
+            for service in snapshot.list(LLM_INFERENCE_SERVICE)
+            if _may_use(service, change.ref) and self.is_unknown(service)
+        ]
 
     def _list_namespace_members(self, change: ObjectChange) -> list[str]:
+        """Name the objects that remain in the files of a deleted Namespace."""
         if change.ref.kind != "Namespace" or change.after is not None:
             return []
         members = (ref_of(obj) for obj in self.after if not controller_of(obj))
@@ -351,19 +360,61 @@ def _list_unchecked(change: ObjectChange, rules: FieldRules) -> list[Leaf]:
     added, removed = leaves.subtract(new, old), leaves.subtract(old, new)
     if before and change.has_server_fields:
         removed = _drop_server_fields(removed, before, new)
-    found = [leaf for leaf in added if field_rules.classify(leaf, rules) == "unchecked"]
-    reported = ("unchecked", "additive") if after else ("unchecked",)
-    found += (leaf for leaf in removed if field_rules.classify(leaf, rules) in reported)
-    unchecked = [leaf for leaf in new if field_rules.classify(leaf, rules) == "unchecked"]
-    # A match that moves to another rule or position gets other unchecked settings.
-    moved = {leaf[:2] for leaf in added} & {leaf[:2] for leaf in removed}
+
+    # 1. The unchecked fields that change, and the additive ones that a remaining object loses.
+    found = _select_treated(added, rules, "unchecked")
+    if after:
+        found += _select_treated(removed, rules, "unchecked", "additive")
+    else:
+        found += _select_treated(removed, rules, "unchecked")
+
+    # 2. All unchecked fields, if they now apply to other requests. That happens when a match moves
+    # to another rule or position, or when the object attaches to something else.
+    unchecked = _select_treated(new, rules, "unchecked")
+    removed_settings = {leaf.setting for leaf in removed}
+    moved = [leaf for leaf in added if leaf.setting in removed_settings]
     reordered = leaves.list_reordered(old, new)
-    displaced = (*reordered, *(leaf for leaf in added if leaf[:2] in moved))
-    is_rematched = any(map(field_rules.is_match, displaced))
+    is_rematched = any(map(field_rules.is_match, (*reordered, *moved)))
     if is_rematched or any(field_rules.is_attachment(leaf, rules) for leaf in (*added, *removed)):
         found += unchecked
+
+    # 3. The unchecked fields whose values only change their order.
     paths = {leaf.path for leaf in unchecked}
     return found + [leaf for leaf in reordered if leaf.path in paths]
+
+
+def _can_select(policy: Ref, target: Ref) -> bool:
+    """Return whether a policy's namespace lets it select an object. Any may select a Namespace."""
+    return not target.namespace or policy.namespace in ("", ROOT_NAMESPACE, target.namespace)
+
+
+def _is_reported_elsewhere(referrer: Ref, reference: Reference, deleted: Ref) -> bool:
+    """Return whether another check reports a reference to a deleted object."""
+    if reference.role == "backend":
+        return True
+    if reference.role == "target":
+        return referrer.kind == "SecurityPolicy"
+    return deleted.kind in ("Gateway", "Secret")
+
+
+def _changes_llm_input(change: ObjectChange) -> bool:
+    """Return whether a change affects something from which KServe builds an LLM's routes."""
+    ref, before, after = change.ref, change.before or {}, change.after or {}
+    if ref.group_kind in (LLM_CONFIG, LLM_INFERENCE_SERVICE):
+        rules = field_rules.RULES[ref.group_kind]
+        old = _select_treated(leaves.list_leaves(change.before), rules, "evaluated")
+        new = _select_treated(leaves.list_leaves(change.after), rules, "evaluated")
+        return set(old) != set(new)
+    if ref.kind not in ("Gateway", "HTTPRoute") and ref.name != configmaps.NAME:
+        return False
+    if before.get("spec") != after.get("spec"):
+        return True
+    return get_mapping(before, "data").get("ingress") != get_mapping(after, "data").get("ingress")
+
+
+def _select_treated(found: Sequence[Leaf], rules: FieldRules, *treatments: Treatment) -> list[Leaf]:
+    """Return the leaves that have one of the treatments."""
+    return [leaf for leaf in found if field_rules.classify(leaf, rules) in treatments]
 
 
 def _has_unchecked_spec(obj: Raw, rules: FieldRules) -> bool:
@@ -399,25 +450,34 @@ def _drop_server_fields(removed: list[Leaf], live: Raw, written: list[Leaf]) -> 
         return [leaf for leaf in removed if leaf.path in paths]
     # Without a record of the last apply, a scalar beside the written fields may be a default.
     parents = {leaf.path[:depth] for leaf in written for depth in range(len(leaf.path) + 1)}
-    return [
-        leaf
-        for leaf in removed
-        if (bool(applied) if leaf.path[0] == "metadata" else leaf.path[:-1] not in parents)
-    ]
+    kept = []
+    for leaf in removed:
+        if leaf.path[0] == "metadata":
+            if applied:  # otherwise, any controller may have added the label or annotation
+                kept.append(leaf)
+        elif leaf.path[:-1] not in parents:
+            kept.append(leaf)
+    return kept
 
 
 def _may_use(service: Raw, ref: Ref) -> bool:
-    """A service's unknown configs may name any Gateway or route, unless it names its own."""
+    """Return whether an LLMInferenceService with unknown configs may use an object.
+
+    Those configs may name any Gateway, unless the service names its own.
+    """
     if ref.group_kind == LLM_INFERENCE_SERVICE:
         return ref == ref_of(service)
     if ref.kind not in ("Gateway", "HTTPRoute"):
         return True
     named = [item for item in references.list_references(service) if item.role == "dependency"]
+    if any(item.matches(ref) for item in named):
+        return True
     has_gateway = bool(get_mapping(service, "spec", "router", "gateway").get("refs"))
-    return any(item.matches(ref) for item in named) or (ref.kind == "Gateway" and not has_gateway)
+    return ref.kind == "Gateway" and not has_gateway
 
 
 def _is_issued(secret: str, obj: Raw) -> bool:
+    """Return whether an object is the cert-manager Certificate that creates a Secret."""
     return obj["kind"] == "Certificate" and get_text(obj, "spec", "secretName") == secret
 
 
@@ -425,4 +485,6 @@ def _format_field(leaf: Leaf) -> str:
     """Name a field without its value, which may be a secret."""
     if key := field_rules.get_metadata_key(leaf):
         return f"the {leaf.path[-2].removesuffix('s')} {key}"
-    return ".".join(leaf.path[: _DISPLAYED_DEPTH if leaf.path[0] == "spec" else 1])
+    if leaf.path[0] == "spec":
+        return ".".join(leaf.path[:_DISPLAYED_DEPTH])
+    return leaf.path[0]

@@ -16,7 +16,9 @@ _PROXY = re.compile(
     r"|^ *(?:upstream|backend) +\S+ *\{?$|^ *(?:- +)?(?:hostname|loadBalancer):",
     re.MULTILINE,
 )
+"""Signs of a proxy's configuration, such as nginx's ``proxy_pass`` or a tunnel's ``hostname:``."""
 _HOST = re.compile(r"(?<![\w.-])([a-z0-9-]+)(?:\.([a-z0-9-]+))?(?=[.:/;\"'\s]|$)")
+"""Captures the first two labels of a host, as in ``iris-predictor.lab.svc:80``."""
 
 
 def list_entries(config_map: Raw | None) -> list[str]:

@@ -13,6 +13,7 @@ from ingressctl.api.refs import INGRESS_CLASS_ANNOTATION, Raw, Ref, annotations_
 Role = Literal["backend", "target", "dependency"]
 """A backend gets the object's requests, a target its settings, and it relies on a dependency."""
 
+# Fields that hold a reference with each role, such as backendRefs, targetRef and parentRefs.
 _BACKEND = re.compile(r"backend|^services?$|^to$|^delegate$|^includes$|upstream", re.IGNORECASE)
 _TARGET = re.compile(r"^targetRefs?$|^targets?$")
 _DEPENDENCY = re.compile(r"refs?$|^middlewares$|^parameters$|^options$", re.IGNORECASE)
@@ -42,6 +43,7 @@ _DEFAULT_KINDS = {
 }
 _SELECTOR_FIELDS = ("selector", "podSelector", "workloadSelector", "endpointSelector")
 _HOST = re.compile(r"(?:[a-z0-9]+://)?([a-z0-9-]+)(?:\.([a-z0-9-]+))?(?:[.:/].*)?")
+"""Captures a Service's name and namespace in a host or URL, as in ``http://iris.lab.svc:80/v1``."""
 
 
 class Reference(NamedTuple):
@@ -54,11 +56,15 @@ class Reference(NamedTuple):
 
     def matches(self, ref: Ref) -> bool:
         """Return whether the reference may mean this object."""
-        is_near = not (self.namespace and ref.namespace) or self.namespace == ref.namespace
-        return self.name == ref.name and self.kind in ("", ref.kind) and is_near
+        if self.name != ref.name or self.kind not in ("", ref.kind):
+            return False
+        if self.namespace and ref.namespace:
+            return self.namespace == ref.namespace
+        return True
 
     def __str__(self) -> str:
-        return f"{self.kind} {self.namespace}{'/' if self.namespace else ''}{self.name}".strip()
+        name = f"{self.namespace}/{self.name}" if self.namespace else self.name
+        return f"{self.kind} {name}".strip()
 
 
 def list_references(obj: Raw) -> list[Reference]:
@@ -93,6 +99,7 @@ def get_selector(obj: Raw) -> Mapping[str, str] | None:
 
 
 def _iter_references(value: Any, field: str, namespace: str) -> Iterator[Reference]:
+    """Yield the references in a value, which `field` holds in an object of `namespace`."""
     if isinstance(value, list):
         for item in value:
             yield from _iter_references(item, field, namespace)
@@ -103,6 +110,7 @@ def _iter_references(value: Any, field: str, namespace: str) -> Iterator[Referen
             own = get_text(value, "namespace") or namespace
             yield Reference(role, kind, "" if is_class else own, name)
         for key, item in value.items():
+            # An LLMInferenceService lists its parents in gateway.refs.
             inner = "parentRefs" if (field, key) == ("gateway", "refs") else str(key)
             yield from _iter_references(item, inner, namespace)
     elif isinstance(value, str):
@@ -118,6 +126,7 @@ def _get_role(field: str) -> Role | None:
 
 
 def _parse_text(text: str, field: str, namespace: str) -> Iterator[Reference]:
+    """Yield the reference in a string field, such as ``secretName: tls`` or ``host: iris.lab``."""
     if (kind := _NAMED_KINDS.get(field)) and text != "mesh":
         scope, _, name = text.rpartition("/")
         if kind == "Gateway" and not scope and "." in name:  # Istio's older NAME.NAMESPACE

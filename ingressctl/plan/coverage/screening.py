@@ -1,6 +1,7 @@
-"""Rule out changes cheaply, before the simulation that `ties` needs.
+"""Rule out changes cheaply, before the simulation that `relations` needs.
 
-Every test here is wider than the one that it stands in for, so it can only cost a simulation.
+Each test here accepts more than the exact test that it precedes. A false positive therefore costs
+only a simulation.
 """
 
 from __future__ import annotations
@@ -12,7 +13,7 @@ from functools import lru_cache
 
 from ingressctl.api.formats.mappings import get_mapping, get_text
 from ingressctl.api.refs import Raw, ref_of
-from ingressctl.plan.coverage import field_rules, leaves, ties
+from ingressctl.plan.coverage import field_rules, leaves, relations
 from ingressctl.plan.installation import controllers
 from ingressctl.plan.manifests import folder_filter
 from ingressctl.plan.repository.unrendered import Unrendered
@@ -25,25 +26,30 @@ _ROUTING_TEXT = re.compile(
     r"|kind\W+Gateway",
     re.IGNORECASE,
 )
-_PRODUCT = re.compile(f"{ties.ANY_PRODUCT}|gateway|ingress")
+"""Text that may refer to a model or its gateway, such as ``iris-predictor`` or ``targetRef``."""
+_PRODUCT = re.compile(f"{relations.ANY_PRODUCT}|gateway|ingress")
+_NOTHING = "(?!)"
+"""A regular expression that never matches."""
+_GATEWAY_HINT = re.compile("gateway|ingress|istio|activator")
 _POLICY_FILE = re.compile(rb"targetRef|targetSelectors|parametersRef")
 
 
 def is_inert(before: Raw | None, after: Raw | None) -> bool:
-    """Return whether a change cannot affect a request, whatever the object is tied to."""
+    """Return whether a change cannot affect a request, whatever the object is related to."""
     ref = ref_of(after or before or {})
     if ref.kind in _INSTALLER_KINDS:
-        # The deployers are followed, so only the namespace that they make unknown counts.
+        # What an Application deploys is compared separately, so only its namespace matters here.
         is_deployer = ref.kind.startswith("Application")
         return is_deployer and _get_target(before) == _get_target(after)
-    if not ties.can_route(ref):
+    if not relations.can_route(ref):
         return not kinds.is_known(ref.group_kind)
     if not (before and after and ref.group == "apps"):
         return False
+    # An edit of a workload is inert if all of its changed fields are.
     rules = field_rules.RULES.get(ref.group_kind)
-    changed = leaves.list_changed(before, after)
     if rules is None or controllers.list_routing_changes(before, after):
         return False
+    changed = leaves.list_changed(before, after)
     return all(field_rules.classify(leaf, rules) == "inert" for leaf in changed)
 
 
@@ -66,24 +72,25 @@ def may_route(data: bytes) -> bool:
 
 
 class Screen:
-    """Tests whether something may be tied to a model."""
+    """Tests whether something may be related to a model."""
 
     def __init__(
         self, model_objects: Iterable[Raw], routing_text: str, default_namespace: str
     ) -> None:
         """`routing_text` has every file for which `may_route` is true."""
         found = [obj for obj in model_objects if _has_valid_metadata(obj)]
-        refs = list(filter(ties.Ties(found).has, map(ref_of, found)))
-        names = {ref.name for ref in refs if ties.is_model(ref) or ref.kind == "Service"}
-        self._names = re.compile("|".join(map(_match_word, sorted(names))) or "(?!)")
+        refs = list(filter(relations.RelatedObjects(found).has, map(ref_of, found)))
+        names = {ref.name for ref in refs if relations.is_model(ref) or ref.kind == "Service"}
+        self._names = re.compile("|".join(map(_match_word, sorted(names))) or _NOTHING)
         self._namespaces = {ref.namespace or default_namespace for ref in refs}
         self._routing_text = routing_text
 
-    def may_tie(self, obj: Raw) -> bool:
-        """Return whether an object that the checks do not read may be tied."""
+    def may_relate(self, obj: Raw) -> bool:
+        """Return whether an object that the checks do not read may be related."""
         ref = ref_of(obj)
         if self._mentions_model(json.dumps(obj, default=str).replace("\\n", " ")):
             return True
+        # An installer matters only if its source names a serving or gateway product.
         if ref.kind in _INSTALLER_KINDS or ref.kind.endswith(("Repository", "Subscription")):
             spec = get_mapping(obj, "spec")
             source = [
@@ -92,19 +99,17 @@ class Screen:
             return bool(_PRODUCT.search(f"{ref.name} {source}".lower()))
         if _PRODUCT.search(ref.name) or self._is_named(ref.name):
             return True
-        if ties.is_platform(ref):
+        if relations.is_platform(ref):
             return True
         if ref.kind in ("ConfigMap", "Secret"):
             return False
         # A policy can apply to its namespace, or to the pods of a gateway, without naming them.
         if not ref.namespace or ref.namespace in self._namespaces or self._is_named(ref.namespace):
             return True
-        return bool(
-            re.search("gateway|ingress|istio|activator", f"{ref.namespace} {_get_selector(obj)}")
-        )
+        return bool(_GATEWAY_HINT.search(f"{ref.namespace} {_get_selector(obj)}"))
 
-    def may_tie_unrendered(self, item: Unrendered) -> bool:
-        """Return whether a release, a template or a remote path may be tied."""
+    def may_relate_unrendered(self, item: Unrendered) -> bool:
+        """Return whether a release, a template or a remote path may be related."""
         if item.has_models or _PRODUCT.search(item.source.lower()):
             return True
         texts = (part.data.decode(errors="replace") for part in item.parts.values())
@@ -118,13 +123,18 @@ class Screen:
 
 
 def _has_valid_metadata(obj: Raw) -> bool:
-    """An object that is read from a file, and not from a build, may be a patch or broken."""
+    """Return whether the name, namespace, labels and annotations consist of strings.
+
+    An object that is read from a file, and not from a build, may be a patch or broken.
+    """
     metadata = obj["metadata"]
-    texts = (metadata.get("name"), metadata.get("namespace") or "")
-    maps = (get_mapping(metadata, key) for key in ("labels", "annotations"))
-    has_maps = all(isinstance(metadata.get(key) or {}, dict) for key in ("labels", "annotations"))
-    values = (value for item in maps for value in item.values())
-    return has_maps and all(isinstance(text, str) for text in (*texts, *values))
+    texts = [metadata.get("name"), metadata.get("namespace") or ""]
+    for key in ("labels", "annotations"):
+        entries = metadata.get(key) or {}
+        if not isinstance(entries, dict):
+            return False
+        texts += entries.values()
+    return all(isinstance(text, str) for text in texts)
 
 
 def _match_word(name: str) -> str:
@@ -136,6 +146,7 @@ def _get_selector(obj: Raw) -> object:
 
 
 def _get_target(application: Raw | None) -> tuple[str, str]:
+    """Return the destination namespace of an Application, and that of an ApplicationSet."""
     spec = get_mapping(application, "spec")
     own = get_text(spec, "destination", "namespace")
     return own, get_text(spec, "template", "spec", "destination", "namespace")

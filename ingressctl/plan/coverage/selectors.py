@@ -11,6 +11,8 @@ from ingressctl.api.refs import Raw, labels_of
 Labels = Mapping[str, Any]
 
 _SELECTOR_PARTS = ("matchLabels", "matchExpressions", "labels")
+_OBJECT = "metadata"
+"""The location of the object's own labels."""
 
 
 class Requirement(NamedTuple):
@@ -29,11 +31,23 @@ class Requirement(NamedTuple):
         return is_listed == (self.operator == "In")
 
 
-def list_label_edits(before: Raw, after: Raw) -> list[tuple[Labels, Labels]]:
-    """Return the old and new labels of an object, and of each sort of its pods, that differ."""
+class LabelEdit(NamedTuple):
+    """The labels of an object, or of one group of its pods, before and after a change."""
+
+    old: Labels
+    new: Labels
+
+
+def list_label_edits(before: Raw, after: Raw) -> list[LabelEdit]:
+    """Return the label sets of an object and of its pods that differ between two versions."""
     old, new = dict(_iter_label_sets(before)), dict(_iter_label_sets(after))
-    pairs = ((old.get(name, old[""]), new.get(name, new[""])) for name in sorted({*old, *new}))
-    return [pair for pair in pairs if pair[0] != pair[1]]
+    edits = []
+    for location in sorted({*old, *new}):
+        # Pods without labels of their own have those of the object.
+        edit = LabelEdit(old.get(location, old[_OBJECT]), new.get(location, new[_OBJECT]))
+        if edit.old != edit.new:
+            edits.append(edit)
+    return edits
 
 
 def is_selection_changed(policy: Raw, old: Labels, new: Labels) -> bool:
@@ -48,9 +62,12 @@ def is_selection_changed(policy: Raw, old: Labels, new: Labels) -> bool:
 
 
 def _iter_label_sets(obj: Raw) -> Iterator[tuple[str, Labels]]:
-    """KServe and Knative copy the labels of a service to the pods of its components."""
+    """Yield each location in an object that has labels, with the labels that apply there.
+
+    KServe and Knative copy the labels of a service to the pods of its components.
+    """
     own, spec = labels_of(obj), get_mapping(obj, "spec")
-    yield "", own
+    yield _OBJECT, own
     yield "spec", {**own, **get_mapping(spec, "labels")}
     is_workload = obj["apiVersion"].startswith("apps/")
     for name, part in spec.items():
@@ -60,6 +77,7 @@ def _iter_label_sets(obj: Raw) -> Iterator[tuple[str, Labels]]:
 
 
 def _iter_selectors(value: Any, field: str) -> Iterator[list[Requirement]]:
+    """Yield the requirements of every label selector in a value, which `field` holds."""
     if isinstance(value, list):
         for item in value:
             yield from _iter_selectors(item, field)
@@ -72,6 +90,7 @@ def _iter_selectors(value: Any, field: str) -> Iterator[list[Requirement]]:
 
 
 def _parse(selector: Raw) -> Iterator[Requirement]:
+    """Yield the requirements of a selector, which may also be a plain mapping of labels."""
     is_plain = selector.keys().isdisjoint(_SELECTOR_PARTS)
     labels = {**get_mapping(selector, "matchLabels"), **get_mapping(selector, "labels")}
     pairs = selector if is_plain else labels
@@ -83,5 +102,9 @@ def _parse(selector: Raw) -> Iterator[Requirement]:
 
 
 def _strip_source(key: str) -> str:
-    """Cilium writes ``k8s:app``, and gives pods the labels of their namespace under a prefix."""
+    """Return a label key without Cilium's prefixes.
+
+    Cilium writes ``k8s:app`` for ``app``, and gives pods the labels of their namespace under a
+    prefix.
+    """
     return key.rpartition(":")[2].removeprefix("io.cilium.k8s.namespace.labels.")

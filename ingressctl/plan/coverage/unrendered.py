@@ -3,16 +3,17 @@
 from __future__ import annotations
 
 import re
+from collections import defaultdict
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from itertools import zip_longest
-from typing import Any
+from typing import Any, NamedTuple
 
 from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.refs import Ref
 from ingressctl.core.results.outcome import Origin
 from ingressctl.plan.coverage.gaps import Cause, Gap
 from ingressctl.plan.coverage.references import Reference
-from ingressctl.plan.coverage.ties import Ties, list_words
+from ingressctl.plan.coverage.relations import RelatedObjects, list_words
 from ingressctl.plan.manifests import values
 from ingressctl.plan.repository.unrendered import Form, Unrendered
 
@@ -50,6 +51,7 @@ NOT_COMPARED = Cause(
     is_minor=True,
 )
 
+# These texts are not valid YAML, so patterns find fields such as ``kind: HTTPRoute`` in them.
 _DEFINES_MODEL = re.compile(
     r"serving\.(?:kserve\.io|knative\.dev)/v1|inference\.networking\.(?:x-)?k8s\.io/v1"
     r"|name[\"']?: *[\"']?(?:inferenceservice-config|config-(?:domain|network|istio|gateway))\b"
@@ -61,8 +63,17 @@ _DEFINES_ROUTE = re.compile(
 _DEFINES_POLICY = re.compile(r"targetRefs?[\"']? *[:=]")
 _DEFINES_GATEWAY = re.compile(r"(?m)^kind: *[\"']?Gateway(?:Class)?\b")
 _VALUE = re.compile(r"""[:=,\[] *["']?([a-z0-9][a-z0-9-]*+)(?!["']?:\s|\w)""")
+"""Captures a name at the start of a value, such as ``iris`` in ``host: iris.lab``, but no key."""
+_TEMPLATE_ACTION = re.compile(r"\{\{.*?\}\}")
 _MODEL_VALUE = re.compile(r"inference-?(?:service|graph|pool)|kserve|knative", re.IGNORECASE)
 _ROUTE_VALUE = re.compile(r"ingress|route|virtual-?service|extra(?:Obj|Man|Dep)", re.IGNORECASE)
+
+
+class _Unmatched(NamedTuple):
+    """The items of one form and name that have no equal in the other version."""
+
+    old: list[Unrendered]
+    new: list[Unrendered]
 
 
 def find_changes(
@@ -76,31 +87,40 @@ def find_changes(
 
     Items are matched by name, because a baseline directory may have them at another depth.
     """
-    sides: dict[tuple[str, str], tuple[list[Unrendered], list[Unrendered]]] = {}
 
     def is_touched(item: Unrendered) -> bool:
         return any(is_changed(part.origin.file) for part in item.parts.values())
 
-    # Of several equal items, those in untouched files are the ones that stay.
-    before, after = sorted(before, key=is_touched), sorted(after, key=is_touched)
-    for item in before:
-        sides.setdefault((item.form, item.name), ([], []))[1].append(item)
-    for item in after:
-        new, old = sides.setdefault((item.form, item.name), ([], []))
-        if same := next((one for one in old if one.get_contents() == item.get_contents()), None):
-            old.remove(same)
+    # Group the items by form and name, and cancel out those with equal content. Of several equal
+    # items, those in untouched files are the ones that stay.
+    groups: dict[Ref, _Unmatched] = defaultdict(lambda: _Unmatched(old=[], new=[]))
+    for item in sorted(before, key=is_touched):
+        groups[get_ref(item)].old.append(item)
+    for item in sorted(after, key=is_touched):
+        group, contents = groups[get_ref(item)], item.get_contents()
+        if same := next((old for old in group.old if old.get_contents() == contents), None):
+            group.old.remove(same)
         else:
-            new.append(item)
-    pairs = (pair for new, old in sides.values() for pair in zip_longest(new, old))
-    versions = (tuple(filter(None, pair)) for pair in pairs if pair[0] or prunes)
-    return [found for found in versions if found[1:] or not found[0].is_edit_only]
+            group.new.append(item)
+
+    # Pair the rest as edits. An item without a partner is added or deleted.
+    changes: list[tuple[Unrendered, ...]] = []
+    for group in groups.values():
+        for new, old in zip_longest(group.new, group.old):
+            if new and old:
+                changes.append((new, old))
+            elif new and not new.is_edit_only:
+                changes.append((new,))
+            elif old and prunes and not old.is_edit_only:
+                changes.append((old,))
+    return changes
 
 
-def iter_gaps(changes: Sequence[tuple[Unrendered, ...]], ties: Ties) -> Iterator[Gap]:
+def iter_gaps(changes: Sequence[tuple[Unrendered, ...]], related: RelatedObjects) -> Iterator[Gap]:
     """Yield the changes that may affect a model."""
     for versions in changes:
         item = versions[0]
-        if any(is_tied(version, ties) for version in versions):
+        if any(is_related(version, related) for version in versions):
             reason = next((version.reason for version in versions if version.reason), "")
             detail = f"{item.name}: {reason}" if reason else item.name
             yield Gap(get_ref(item), CAUSES[item.form], _list_changed(versions), (detail,))
@@ -111,23 +131,24 @@ def get_ref(item: Unrendered) -> Ref:
     return Ref("", item.form, "", item.name)
 
 
-def is_tied(item: Unrendered, ties: Ties) -> bool:
+def is_related(item: Unrendered, related: RelatedObjects) -> bool:
     """Return whether the item may define a model, a route to one, or its gateway."""
-    if item.has_models or ties.names_product(item.source):
+    if item.has_models or related.names_product(item.source):
         return True
     for name, part in item.parts.items():
         text = part.data.decode(errors="replace")
-        if _DEFINES_MODEL.search(text) or (
-            _DEFINES_ROUTE.search(text) and _names_model(text, ties)
-        ):
+        if _DEFINES_MODEL.search(text):
             return True
-        if _DEFINES_POLICY.search(text) and _names_any(text, ties, "Gateway", "HTTPRoute"):
+        if _DEFINES_ROUTE.search(text) and _names_model(text, related):
+            return True
+        if _DEFINES_POLICY.search(text) and _names_any(text, related, "Gateway", "HTTPRoute"):
             return True
         if _DEFINES_GATEWAY.search(text):
-            whole = b"\n".join(one.data for one in item.parts.values()).decode(errors="replace")
-            if _names_any(whole, ties, "Gateway", "GatewayClass"):
+            # The Gateway's name may be in another file, such as the chart's values.
+            whole = b"\n".join(other.data for other in item.parts.values()).decode(errors="replace")
+            if _names_any(whole, related, "Gateway", "GatewayClass"):
                 return True
-        if "values" in name and _has_model_values(values.parse_mapping(part.data), ties):
+        if "values" in name and _has_model_values(values.parse_mapping(part.data), related):
             return True
     return False
 
@@ -138,34 +159,38 @@ def may_define_model(item: Unrendered) -> bool:
     return item.has_models or any(re.search("inference-?service", text, re.I) for text in texts)
 
 
-def _names_model(text: str, ties: Ties) -> bool:
+def _names_model(text: str, related: RelatedObjects) -> bool:
     """Return whether a value in the text is a model's Service, or a host that starts with one."""
-    words = set(_VALUE.findall(re.sub(r"\{\{.*?\}\}", "x", f": {text}")))
-    services = ties.list_names("Service")
+    words = set(_VALUE.findall(_TEMPLATE_ACTION.sub("x", f": {text}")))
+    services = related.list_names("Service")
     return any(
-        word in services or ties.is_generated(Reference("backend", "", "", word)) for word in words
+        word in services or related.is_generated(Reference("backend", "", "", word))
+        for word in words
     )
 
 
-def _names_any(text: str, ties: Ties, *kinds: str) -> bool:
-    return not list_words(text).isdisjoint(ties.list_names(*kinds))
+def _names_any(text: str, related: RelatedObjects, *kinds: str) -> bool:
+    return not list_words(text).isdisjoint(related.list_names(*kinds))
 
 
-def _has_model_values(value: Any, ties: Ties) -> bool:
-    """Look for a model's settings, or for a route to one. A client's URL for it is neither."""
-    return any(
-        any(_MODEL_VALUE.fullmatch(name.removesuffix("s")) for name in str(key).split("."))
-        or (_ROUTE_VALUE.search(str(key)) and _names_model(str(item), ties))
-        or _has_model_values(item, ties)
-        for key, item in get_mapping(value).items()
-    )
+def _has_model_values(value: Any, related: RelatedObjects) -> bool:
+    """Return whether Helm values have a model's settings, or a route to a model.
+
+    A client's URL for a model is neither.
+    """
+    for key, item in get_mapping(value).items():
+        if any(_MODEL_VALUE.fullmatch(name.removesuffix("s")) for name in str(key).split(".")):
+            return True
+        if _ROUTE_VALUE.search(str(key)) and _names_model(str(item), related):
+            return True
+        if _has_model_values(item, related):
+            return True
+    return False
 
 
 def _list_changed(versions: tuple[Unrendered, ...]) -> tuple[Origin, ...]:
+    """Return the locations of the parts that differ, in the newer version if it has the part."""
     parts = {name: part for item in reversed(versions) for name, part in item.parts.items()}
-    contents = [item.get_contents() for item in versions] + [{}]
-    return tuple(
-        part.origin
-        for name, part in parts.items()
-        if contents[0].get(name) != contents[1].get(name)
-    )
+    newer = versions[0].get_contents()
+    older = versions[1].get_contents() if len(versions) > 1 else {}
+    return tuple(part.origin for name, part in parts.items() if newer.get(name) != older.get(name))

@@ -43,7 +43,7 @@ def add(version, kind, namespace="lab", **spec):
     ),
     ids=lambda item: item["kind"],
 )
-def test_an_unread_object_that_is_tied_to_a_model_is_not_checked(added):
+def test_an_unread_object_that_is_related_to_a_model_is_not_checked(added):
     repository.start()
     write({"new.yaml": added})
     (message,) = list_unchecked()
@@ -56,7 +56,7 @@ def test_an_unread_object_that_is_tied_to_a_model_is_not_checked(added):
 
 
 @pytest.mark.parametrize(
-    ("namespace", "host", "is_tied"),
+    ("namespace", "host", "is_related"),
     [
         ("istio-system", "*.local", True),
         ("lab", "*", True),
@@ -67,11 +67,11 @@ def test_an_unread_object_that_is_tied_to_a_model_is_not_checked(added):
         ("billing", "*.local", False),
     ],
 )
-def test_a_wildcard_host_is_tied_if_it_includes_a_model(namespace, host, is_tied):
+def test_a_wildcard_host_is_related_if_it_includes_a_model(namespace, host, is_related):
     repository.start()
     policy = {"connectionPool": {"http": {"http2MaxRequests": 1}}}
     write({"new.yaml": add(ISTIO, "DestinationRule", namespace, host=host, trafficPolicy=policy)})
-    assert ["connectionPool" in text for text in list_unchecked()] == [True] * is_tied
+    assert ["connectionPool" in text for text in list_unchecked()] == [True] * is_related
 
 
 def test_other_applications_stay_silent():

@@ -63,7 +63,7 @@ def may_affect_routing(old: Repository, new: Repository) -> bool:
         new.settings.namespace or "default",
     )
     objects = (obj for pair in pairs for obj in pair if obj)
-    return any(map(screen.may_tie, objects)) or any(map(screen.may_tie_unrendered, items))
+    return any(map(screen.may_relate, objects)) or any(map(screen.may_relate_unrendered, items))
 
 
 def _group_digests(version: Repository) -> dict[UnitKey, list[bytes]]:

@@ -1,4 +1,4 @@
-"""Find the objects that are tied to a model's pods, Services, routes or gateways.
+"""Find the objects that are related to a model's pods, Services, routes or gateways.
 
 The search starts at the models and follows references by name, so it also works for kinds that
 ingressctl does not know. It goes from a backend to the routes that name it, from those to their
@@ -52,12 +52,16 @@ _GENERATED_NAME = re.compile(
     r".+-(?:predictor|transformer|explainer|kserve-[a-z-]+|inference-pool|epp-service)"
     r"(?:-default|-\d{5})?(?:-private)?|(?:knative|cluster)-local-gateway|kourier-internal"
 )
+"""A Service of KServe or Knative, such as ``iris-predictor-00002-private``."""
 _REVISION_SUFFIX = re.compile(r"(?:-\d{5})?(?:-private)?$")
+"""What Knative appends to a revision's Service, as in ``iris-00002-private``."""
 _COMPONENT_SUFFIX = re.compile(r"-(?:predictor|transformer|explainer|kserve-workload-svc)$")
 _SERVICE_WILDCARD = re.compile(
     r"\*(?:(?:\.cluster)?\.local|(?:[^.]*\.(?P<namespace>[^.]+))?\.svc\..+)?"
 )
+"""A wildcard over Services, such as ``*``, ``*.local`` or ``*.lab.svc.cluster.local``."""
 _MODEL_LABEL = re.compile(r"kserve|knative|llminferenceservice|^component$|^isvc\.")
+"""A key or value on a model's pods, such as ``serving.knative.dev/service`` or ``isvc.iris``."""
 _GATEWAY_NAME_LABEL = re.compile(r"gateway-name$")
 _INGRESS_PODS = re.compile(r"ingress-?gateway|istio-ingress|ingress-nginx|kourier|^activator$")
 _PRODUCTS = {
@@ -79,21 +83,28 @@ _SERVING_PRODUCT = (
     r"kserve|knative|ingressctl|llm-?d\b|inference-?pool|rhods|rhoai|openshift-ai|opendatahub"
 )
 ANY_PRODUCT = "|".join((_SERVING_PRODUCT, *_PRODUCTS.values()))
+_GATEWAY_CONFIG_NAME = re.compile(r"(?:[a-z]+-)*(?:controller|config)|[a-z]+")
+"""The form of a gateway's own ConfigMap, such as ``ingress-nginx-controller`` or ``istio``."""
+_NAMESPACED_NAME = re.compile(r"(?<![\w./-])([a-z][a-z0-9-]*)/([a-z][a-z0-9-]*)")
+"""Captures the parts of ``kserve/kserve-ingress-gateway``, but not those of a URL's path."""
 _MESH_NAMESPACE = "istio-system"
 
 
-class Ties:
-    """The objects of several versions of a cluster that are tied to any of its models."""
+class RelatedObjects:
+    """The objects of several versions of a cluster that are related to any of its models."""
 
     def __init__(self, objects: Iterable[Raw]) -> None:
         self._objects = [obj for obj in objects if can_route(ref_of(obj))]
-        self._tied: dict[str, set[Ref]] = defaultdict(set)
+        self._related: dict[str, set[Ref]] = defaultdict(set)
+        """The related objects by name."""
         self._dependencies: dict[str, set[Reference]] = defaultdict(set)
+        """What those objects rely on, by name. It need not exist."""
         self._namespaces: set[str] = set()
         self._pod_labels: set[tuple[str, str]] = set()
         self._pod_selectors: list[Mapping[str, str]] = []
         self._products: set[str] = set()
         self._models: dict[str, set[str]] = defaultdict(set)
+        """The namespaces of the models by name."""
         self._search()
 
     @property
@@ -102,8 +113,8 @@ class Ties:
         return bool(self._models)
 
     def has(self, ref: Ref) -> bool:
-        """Return whether an object is tied to a model."""
-        return ref in self._tied.get(ref.name, ())
+        """Return whether an object is related to a model."""
+        return ref in self._related.get(ref.name, ())
 
     def is_backend(self, reference: Reference) -> bool:
         """Return whether a reference may mean a model, or a Service or route that leads to one."""
@@ -111,28 +122,30 @@ class Ties:
             return True
         return any(
             reference.matches(ref) and ref.kind not in (*_WORKLOAD_KINDS, "Gateway", "Namespace")
-            for ref in self._tied.get(reference.name, ())
+            for ref in self._related.get(reference.name, ())
         )
 
     def is_generated(self, reference: Reference) -> bool:
         """Return whether a name has the form of a Service that KServe or Knative creates."""
-        name = _REVISION_SUFFIX.sub("", reference.name)
-        namespaces = self._models.get(name, ())
-        return bool(_GENERATED_NAME.fullmatch(reference.name)) or any(
-            reference.namespace in ("", item) or not item for item in namespaces
+        if _GENERATED_NAME.fullmatch(reference.name):
+            return True
+        # A model and its revisions also have a Service of their own name.
+        namespaces = self._models.get(_REVISION_SUFFIX.sub("", reference.name), ())
+        return any(
+            not namespace or reference.namespace in ("", namespace) for namespace in namespaces
         )
 
     def find_model(self, name: str, namespace: str) -> Ref | None:
         """Return the model that has a Service of this name in a namespace."""
         stem = _COMPONENT_SUFFIX.sub("", _REVISION_SUFFIX.sub("", name))
-        found = (ref for key in (name, stem) for ref in sorted(self._tied.get(key, ())))
+        found = (ref for key in (name, stem) for ref in sorted(self._related.get(key, ())))
         return next((ref for ref in found if is_model(ref) and ref.namespace == namespace), None)
 
     def list_names(self, *kinds: str) -> set[str]:
-        """Return the names of the tied objects of these kinds, including absent ones."""
+        """Return the names of the related objects of these kinds, including absent ones."""
         named = (item for found in self._dependencies.values() for item in found)
-        tied = (ref for found in self._tied.values() for ref in found)
-        items: Iterable[Ref | Reference] = chain(named, tied)
+        related = (ref for found in self._related.values() for ref in found)
+        items: Iterable[Ref | Reference] = chain(named, related)
         return {item.name for item in items if item.kind in kinds}
 
     def names_product(self, text: str) -> bool:
@@ -141,11 +154,12 @@ class Ties:
         return bool(re.search("|".join(patterns), text.lower()))
 
     def _search(self) -> None:
+        """Add objects until a pass over the remaining ones finds no more."""
         pending = [(obj, references.list_references(obj)) for obj in self._objects]
         while True:
             rest = []
             for obj, found in pending:
-                if self._is_tied(obj, found):
+                if self._is_related(obj, found):
                     self._add(obj, found)
                 else:
                     rest.append((obj, found))
@@ -153,29 +167,40 @@ class Ties:
                 return
             pending = rest
 
-    def _is_tied(self, obj: Raw, found: list[Reference]) -> bool:
+    def _is_related(self, obj: Raw, found: list[Reference]) -> bool:
+        """Return whether an object with these references is related to those found so far."""
         ref = ref_of(obj)
         if _SERVING_GROUP.fullmatch(ref.group) or self.has(ref):
             return True
+        # A related object relies on it, as a route does on its Gateway.
         if any(item.matches(ref) for item in self._dependencies.get(ref.name, ())):
             return True
+        # It runs the pods that a related Gateway or InferencePool selects.
         if ref.kind in _WORKLOAD_KINDS:
-            labels = get_mapping(obj, "spec", "template", "metadata", "labels").items()
-            return any(all(pair in labels for pair in one.items()) for one in self._pod_selectors)
+            labels = get_mapping(obj, "spec", "template", "metadata", "labels")
+            return any(selector.items() <= labels.items() for selector in self._pod_selectors)
+        # Apart from Services, core kinds have no references to follow.
         if not ref.group and ref.kind != "Service":
-            return self._is_tied_by_name(ref)
+            return self._is_related_by_name(ref)
         if is_platform(ref):
-            text = f"{ref.kind} {ref.name} {get_text(obj, 'spec', 'url')}"
-            # The models of a platform are often kept in other repositories.
-            if ref.kind == "Subscription" and re.search(_SERVING_PRODUCT, text.lower()):
-                return True
-            is_used = _PLATFORM_KIND.fullmatch(ref.kind) or self.names_product(text)
-            return bool(self._models and is_used)
+            return self._is_platform_in_use(obj)
+        # It sends requests to a related object, or applies to one.
         return (
             any(map(self._leads_to_model, found))
             or self._selects_pods(obj, found)
             or self._covers_services(obj)
         )
+
+    def _is_platform_in_use(self, obj: Raw) -> bool:
+        """Return whether an installer or platform setting concerns a product that models use."""
+        ref = ref_of(obj)
+        text = f"{ref.kind} {ref.name} {get_text(obj, 'spec', 'url')}"
+        # The models of a platform are often kept in other repositories.
+        if ref.kind == "Subscription" and re.search(_SERVING_PRODUCT, text.lower()):
+            return True
+        if not self._models:
+            return False
+        return bool(_PLATFORM_KIND.fullmatch(ref.kind)) or self.names_product(text)
 
     def _covers_services(self, obj: Raw) -> bool:
         """Return whether a wildcard host, as in a DestinationRule, includes a model's Services."""
@@ -185,24 +210,33 @@ class Ties:
         is_near = ref_of(obj).namespace in ("", _MESH_NAMESPACE, *self._namespaces)
         return is_near and host["namespace"] in (None, *self._namespaces)
 
-    def _is_tied_by_name(self, ref: Ref) -> bool:
+    def _is_related_by_name(self, ref: Ref) -> bool:
+        """Return whether a Namespace, ConfigMap or Endpoints object is related."""
         if ref.kind == "Namespace":
             return ref.name in self._namespaces
         if ref.kind == "ConfigMap":
-            is_gateway_config = re.fullmatch(r"(?:[a-z]+-)*(?:controller|config)|[a-z]+", ref.name)
-            return folder_filter.is_routing_config(ref.name) or bool(
-                is_gateway_config and any(re.search(_PRODUCTS[p], ref.name) for p in self._products)
-            )
-        return ref.kind == "Endpoints" and self.is_backend(Reference("backend", *ref[1:]))
+            return folder_filter.is_routing_config(ref.name) or self._is_gateway_config(ref.name)
+        if ref.kind == "Endpoints":
+            return self.is_backend(Reference("backend", ref.kind, ref.namespace, ref.name))
+        return False
+
+    def _is_gateway_config(self, name: str) -> bool:
+        """Return whether a ConfigMap is named like that of a gateway that the models use."""
+        if not _GATEWAY_CONFIG_NAME.fullmatch(name):
+            return False
+        return any(re.search(_PRODUCTS[product], name) for product in self._products)
 
     def _leads_to_model(self, reference: Reference) -> bool:
+        """Return whether a backend or a policy's target is related."""
         if reference.role == "backend":
             return self.is_backend(reference)
         if reference.role == "dependency":
             return False
-        named = (Ref("", *item[1:]) for item in self._dependencies.get(reference.name, ()))
-        tied = (*self._tied.get(reference.name, ()), *named)
-        return self.is_generated(reference) or any(map(reference.matches, tied))
+        # A policy's target may also be a dependency that is absent from the input.
+        dependencies = self._dependencies.get(reference.name, ())
+        named = (Ref("", item.kind, item.namespace, item.name) for item in dependencies)
+        related = (*self._related.get(reference.name, ()), *named)
+        return self.is_generated(reference) or any(map(reference.matches, related))
 
     def _selects_pods(self, obj: Raw, found: list[Reference]) -> bool:
         """Return whether an object may select the pods or routes of a model, or its gateway."""
@@ -213,15 +247,17 @@ class Ties:
         if get_mapping(obj, "spec").get("targetSelectors"):
             return is_near
         is_mesh_wide = ref.namespace == _MESH_NAMESPACE and "istio" in self._products
+        # A gateway's pods may be in any namespace, unlike those of the models.
+        if selector and all(map(self._is_gateway_label, selector.items())):
+            return True
+        if not (is_near or is_mesh_wide):
+            return False
         if selector:
-            return all(map(self._is_gateway_label, selector.items())) or (
-                (is_near or is_mesh_wide) and all(map(self._is_model_label, selector.items()))
-            )
-        return bool(self._models and _NETWORK_GROUP.fullmatch(ref.group)) and (
-            is_near or is_mesh_wide
-        )
+            return all(map(self._is_model_label, selector.items()))
+        return bool(self._models and _NETWORK_GROUP.fullmatch(ref.group))
 
     def _is_model_label(self, label: tuple[str, str]) -> bool:
+        """Return whether a model's pods may have a label. An empty value stands for any."""
         key, value = label
         if key == "component":
             return value in ("", "predictor", "transformer", "explainer")
@@ -233,15 +269,18 @@ class Ties:
         )
 
     def _is_gateway_label(self, label: tuple[str, str]) -> bool:
+        """Return whether the pods of a related gateway may have a label."""
         key, value = label
         if _GATEWAY_NAME_LABEL.search(key):
             return value in self.list_names("Gateway")
-        is_selected = any(label in one.items() for one in self._pod_selectors)
+        is_selected = any(label in selector.items() for selector in self._pod_selectors)
         return is_selected or bool(self._models and _INGRESS_PODS.search(value))
 
     def _add(self, obj: Raw, found: list[Reference]) -> None:
+        """Record a related object, and whatever relates further objects to it."""
         ref = ref_of(obj)
-        self._tied[ref.name].add(ref)
+        self._related[ref.name].add(ref)
+        # Record the namespaces and pods that policies may select.
         if is_model(ref):
             self._models[ref.name].add(ref.namespace)
             self._pod_labels.update(_iter_pod_labels(obj))
@@ -251,6 +290,7 @@ class Ties:
             self._pod_selectors.append(selector)
         if ref.kind in _WORKLOAD_KINDS:
             return
+        # Record what the object relies on.
         if ref.kind == "ConfigMap":
             found = list(_iter_configured_gateways(obj))
         # The Secrets and ConfigMaps of a model's containers do not route.
@@ -261,7 +301,9 @@ class Ties:
         ]
         for item in needed:
             self._dependencies[item.name].add(item)
-            self._namespaces.update([item.namespace] if item.kind == "Gateway" else ())
+            if item.kind == "Gateway":
+                self._namespaces.add(item.namespace)
+        # Record the gateway products that its group, controller or classes name.
         classes = (item.name for item in needed if item.kind.endswith("Class"))
         spec = get_mapping(obj, "spec")
         text = f"{ref.group} {spec.get('controllerName')} {spec.get('controller')} {[*classes]}"
@@ -295,11 +337,13 @@ def list_words(text: str) -> set[str]:
 
 
 def _is_container_input(reference: Reference, model: Raw) -> bool:
+    """Return whether a model's dependency is only an input of its containers."""
     is_annotated = reference.name in get_mapping(model, "metadata", "annotations").values()
     return not is_annotated and ref_of(model).kind not in ("InferencePool", "LLMInferenceService")
 
 
 def _iter_pod_labels(model: Raw) -> Iterator[tuple[str, str]]:
+    """Yield the labels of a model and of its components, which its pods inherit."""
     spec = get_mapping(model, "spec")
     holders = (spec, *spec.values(), get_mapping(spec, "template", "metadata"))
     for labels in (labels_of(model), *(get_mapping(item, "labels") for item in holders)):
@@ -310,5 +354,5 @@ def _iter_configured_gateways(config_map: Raw) -> Iterator[Reference]:
     """Yield what looks like ``NAMESPACE/NAME`` in KServe's and Knative's ConfigMaps."""
     data = get_mapping(config_map, "data")
     text = " ".join(f"{key} {value}" for key, value in data.items() if key != "_example")
-    for namespace, name in re.findall(r"(?<![\w./-])([a-z][a-z0-9-]*)/([a-z][a-z0-9-]*)", text):
+    for namespace, name in _NAMESPACED_NAME.findall(text):
         yield Reference("dependency", "Gateway", namespace, name)

@@ -34,12 +34,16 @@ _MAX_MAGLEV_SIZE = 5_000_010
 
 
 def _check_tls(tls: Raw) -> Iterator[Problem]:
+    """Check that the TLS settings agree on how to verify the server and identify the client."""
     mode = tls.get("mode")
     if mode not in ("SIMPLE", "MUTUAL"):
         return
-    verifiers = ("caCertificates", "subjectAltNames", *(["credentialName"] * (mode == "SIMPLE")))
-    for field in filter(tls.get, verifiers if tls.get("insecureSkipVerify") else ()):
-        yield Problem(f"has both insecureSkipVerify and {field}", "remove insecureSkipVerify")
+    if tls.get("insecureSkipVerify"):
+        verifiers = ["caCertificates", "subjectAltNames"]
+        if mode == "SIMPLE":  # without a client certificate, the Secret can only hold a CA
+            verifiers.append("credentialName")
+        for field in filter(tls.get, verifiers):
+            yield Problem(f"has both insecureSkipVerify and {field}", "remove insecureSkipVerify")
     if tls.get("credentialName"):
         for field in filter(tls.get, _FILES):
             yield Problem(f"has both credentialName and {field}", "remove one of them")
@@ -49,13 +53,31 @@ def _check_tls(tls: Raw) -> Iterator[Problem]:
 
 
 def _is_composite(size: int) -> bool:
+    """Return whether a Maglev table size has a divisor. The size must be prime."""
     limit = math.isqrt(min(max(size, 0), _MAX_MAGLEV_SIZE))
     return any(size % factor == 0 for factor in range(2, limit + 1))
 
 
-_COUNT, _SIZE, _PERCENT = integer(0), integer(0, 2**63 - 1), integer(0, 100)
+def _is_idle_timeout(value: str) -> bool:
+    """Return whether a duration is in whole milliseconds, or is below one, as ``0s`` is."""
+    if istio_values.is_whole(value):
+        return True
+    nanoseconds = istio_values.parse_duration(value)
+    return nanoseconds is not None and 0 <= nanoseconds < istio_values.MILLISECOND
+
+
+def _has_unsplit_local_failures(detection: Raw) -> bool:
+    counts_local = bool(detection.get("consecutiveLocalOriginFailures"))
+    return counts_local and not detection.get("splitExternalLocalOriginErrors")
+
+
+_COUNT = integer(0)
+_SIZE = integer(0, 2**63 - 1)
+_PERCENT = integer(0, 100)
 _ANY_DURATION = text_that(
-    lambda one: istio_values.parse_duration(one) is not None, "duration", "add a unit, as in 30s"
+    lambda value: istio_values.parse_duration(value) is not None,
+    "duration",
+    "add a unit, as in 30s",
 )
 _HTTP_POOL = struct(
     h2UpgradePolicy=choice("DEFAULT DO_NOT_UPGRADE UPGRADE"),
@@ -69,7 +91,7 @@ _HTTP_POOL = struct(
     useClientProtocol=BOOLEAN,
 ).where(
     reject_if(
-        lambda one: one.get("useClientProtocol") and one.get("h2UpgradePolicy") == "UPGRADE",
+        lambda pool: pool.get("useClientProtocol") and pool.get("h2UpgradePolicy") == "UPGRADE",
         "has both useClientProtocol and the policy UPGRADE",
         "remove one of them",
     )
@@ -77,10 +99,7 @@ _HTTP_POOL = struct(
 _TCP_POOL = struct(
     connectTimeout=DURATION,
     idleTimeout=text_that(
-        lambda one: (
-            istio_values.is_whole(one)
-            or istio_values.parse_duration(one) in range(istio_values.MILLISECOND)
-        ),
+        _is_idle_timeout,
         "duration",
         "use whole milliseconds with a unit, or 0s for no timeout",
     ),
@@ -117,7 +136,7 @@ _LOAD_BALANCER = struct(
     warmup=struct(
         "duration",
         aggression=number(0, math.inf).where(
-            reject_if(lambda one: not one, "is 0", "use a positive number")
+            reject_if(lambda value: value == 0, "is 0", "use a positive number")
         ),
         duration=DURATION,
         minimumPercent=number(0, 100),
@@ -138,10 +157,7 @@ _OUTLIER_DETECTION = struct(
     splitExternalLocalOriginErrors=BOOLEAN,
 ).where(
     reject_if(
-        lambda one: (
-            one.get("consecutiveLocalOriginFailures")
-            and not one.get("splitExternalLocalOriginErrors")
-        ),
+        _has_unsplit_local_failures,
         "counts local failures without distinguishing them",
         "set splitExternalLocalOriginErrors",
     )

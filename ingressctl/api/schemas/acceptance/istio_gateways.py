@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ingressctl.api.formats import spelling
 from ingressctl.api.refs import Raw
 from ingressctl.api.schemas.acceptance import kubernetes
 from ingressctl.api.schemas.acceptance.istio_values import STRINGS, is_host, is_label
@@ -33,6 +32,7 @@ _SOCKET = "unix://"
 
 
 def _is_server_host(value: str) -> bool:
+    """Return whether a server's host is valid, such as ``*``, ``a.example.com`` or ``./*.org``."""
     namespace, has_namespace, host = value.rpartition("/")
     if has_namespace and namespace not in ("*", ".") and not is_label(namespace):
         return False
@@ -40,40 +40,58 @@ def _is_server_host(value: str) -> bool:
     return host == "*" or (is_qualified and (is_host(host) or is_address(host)))
 
 
+def _has_key_pair(files: Raw) -> bool:
+    return bool(files.get("serverCertificate") and files.get("privateKey"))
+
+
 def _check_certificates(tls: Raw) -> Iterator[Problem]:
-    mode, has_secret = tls["mode"], any(map(tls.get, _SECRETS))
-    has_files = tls.get("serverCertificate") and tls.get("privateKey")
-    sources = [has_files, *map(tls.get, (*_SECRETS, "tlsCertificates"))]
+    """Check that a server has the certificates that its TLS mode needs, from one source."""
+    mode = tls["mode"]
+    secrets = [field for field in _SECRETS if tls.get(field)]
+    source_count = len(secrets) + _has_key_pair(tls) + bool(tls.get("tlsCertificates"))
     if mode == "ISTIO_MUTUAL":
-        if any(sources) or any(map(tls.get, _FILES)):
+        if source_count or any(map(tls.get, _FILES)):
             yield Problem("has mode ISTIO_MUTUAL and a certificate", "use mode MUTUAL")
-    elif sum(map(bool, sources)) > 1:
+    elif source_count > 1:
         yield Problem("has certificates from several sources", "keep only credentialName")
-    elif "PASSTHROUGH" not in mode and not has_secret:
-        pairs = tls.get("tlsCertificates") or [tls]
-        if not all(one.get("serverCertificate") and one.get("privateKey") for one in pairs):
-            yield Problem(f"has mode {mode} but no certificate", "set credentialName")
-        elif mode != "SIMPLE" and not tls.get("caCertificates"):
-            yield Problem(f"has mode {mode} but no CA", "set caCertificates")
-        elif mode == "SIMPLE" and tls.get("caCrl"):
-            yield Problem("has a caCrl with mode SIMPLE", "use mode MUTUAL, or remove caCrl")
+    elif "PASSTHROUGH" not in mode and not secrets:
+        yield from _check_certificate_files(tls)
+
+
+def _check_certificate_files(tls: Raw) -> Iterator[Problem]:
+    """Check a server that terminates TLS without a Secret, and so needs files."""
+    mode = tls["mode"]
+    if not all(map(_has_key_pair, tls.get("tlsCertificates") or [tls])):
+        yield Problem(f"has mode {mode} but no certificate", "set credentialName")
+    elif mode != "SIMPLE" and not tls.get("caCertificates"):
+        yield Problem(f"has mode {mode} but no CA", "set caCertificates")
+    elif mode == "SIMPLE" and tls.get("caCrl"):
+        yield Problem("has a caCrl with mode SIMPLE", "use mode MUTUAL, or remove caCrl")
 
 
 def _check_server(server: Raw) -> Iterator[Problem]:
+    """Check that a server's port number and TLS settings fit its address and protocol."""
     port, tls = server["port"], server.get("tls")
     protocol = port["protocol"].upper()
-    if server.get("bind", "").startswith(_SOCKET) == bool(port["number"]):
+    is_socket = server.get("bind", "").startswith(_SOCKET)
+    if is_socket != (port["number"] == 0):
         yield Problem(f"has the number {port['number']}", "use 0 only for a Unix socket", "port")
     if tls is None:
         if protocol in _WITH_TLS:
             yield Problem(f"has protocol {protocol} but no tls", "set tls.mode and credentialName")
-    elif protocol in _PROTOCOLS - _WITH_TLS and not (
-        protocol in _PLAIN_HTTP and "PASSTHROUGH" in tls["mode"] and not any(map(tls.get, _FILES))
-    ):
+        return
+    # A block with only httpsRedirect has the default mode, PASSTHROUGH, and no files.
+    is_redirect_only = "PASSTHROUGH" in tls["mode"] and not any(map(tls.get, _FILES))
+    if protocol in _PLAIN_HTTP and is_redirect_only:
+        return
+    if protocol in _PROTOCOLS - _WITH_TLS:
         remedy = "use protocol HTTPS, or keep only tls.httpsRedirect on an HTTP port"
-        yield Problem(
-            f"has TLS mode {tls['mode']} on {spelling.add_article(protocol)} port", remedy
-        )
+        yield Problem(f"has TLS mode {tls['mode']} on a {protocol} port", remedy)
+
+
+def _is_bind_address(value: str) -> bool:
+    """Return whether a value is empty, an IP address, ``unix:///PATH`` or ``unix://@NAME``."""
+    return not value or is_address(value) or value.startswith((f"{_SOCKET}/", f"{_SOCKET}@"))
 
 
 _TLS_VERSION = choice("TLS_AUTO TLSV1_0 TLSV1_1 TLSV1_2 TLSV1_3")
@@ -108,7 +126,7 @@ _PORT = struct(
 _SERVER = struct(
     "hosts port",
     bind=text_that(
-        lambda one: not one or is_address(one) or one.startswith((f"{_SOCKET}/", f"{_SOCKET}@")),
+        _is_bind_address,
         "address",
         "use an IP address or unix:///PATH",
     ),
@@ -132,7 +150,7 @@ GATEWAY = kubernetes.build_object(
         "servers",
         selector=map_of(TEXT),
         servers=list_of(_SERVER, least=1).where(
-            unique("port name", lambda one: one["port"]["name"])
+            unique("port name", lambda server: server["port"]["name"])
         ),
     ),
     struct(**{**METADATA.fields, "name": _NAME}),

@@ -41,6 +41,7 @@ _HOST_HEADERS = ("host", ":authority")
 _CLAIM_HEADER = "@request.auth.claims"
 _HEADER_NAME = r"[-!#$%&'*+,.^_`|~A-Za-z0-9]+"
 _MAX_REGEX_LENGTH = 1024
+_SECOND = 1000 * istio_values.MILLISECOND
 _RETRY_CONDITIONS = choice(
     "5xx gateway-error reset reset-before-request connect-failure retriable-4xx refused-stream "
     "retriable-status-codes retriable-headers envoy-ratelimited http3-post-connect-failure "
@@ -64,27 +65,30 @@ _EXCLUSIVE_FIELDS = (
 
 
 def _check_regex(pattern: str) -> Iterator[Problem]:
-    if error := len(pattern) <= _MAX_REGEX_LENGTH and re2.find_error(pattern):
+    if len(pattern) > _MAX_REGEX_LENGTH:
+        return  # the rule for the length reports it
+    if error := re2.find_error(pattern):
         yield Problem(f"is not RE2 syntax: {error}", "correct the regular expression")
 
 
 def _check_retry_conditions(value: str) -> Iterator[Problem]:
+    """Check a list of conditions and statuses, such as ``connect-failure,503``."""
     statuses = {str(status.value) for status in HTTPStatus}
     for name in value.split(",") if value else ():
         if name != name.strip():
             yield Problem(f"has a space in {value!r}", "separate the conditions with commas alone")
         if name.strip() not in statuses:
-            yield from (one for rule in _RETRY_CONDITIONS.rules for one in rule(name.strip()))
+            for rule in _RETRY_CONDITIONS.rules:
+                yield from rule(name.strip())
 
 
 def _check_gateway_names(names: list[str]) -> Iterator[Problem]:
     for name in names:
         is_qualified = "/" in name
-        is_valid = (
-            all(map(is_label, name.split("/", 1)))
-            if is_qualified
-            else is_host(name) and "*" not in name and not name.isdecimal()
-        )
+        if is_qualified:
+            is_valid = all(map(is_label, name.split("/", 1)))
+        else:
+            is_valid = is_host(name) and "*" not in name and not name.isdecimal()
         if not is_valid:
             yield Problem(f"has the invalid name {name!r}", "use NAMESPACE/NAME")
         if not is_qualified:
@@ -92,6 +96,7 @@ def _check_gateway_names(names: list[str]) -> Iterator[Problem]:
 
 
 def _check_actions(rule: Raw) -> Iterator[Problem]:
+    """Check that an HTTP rule has an action, and no fields that exclude each other."""
     present = {name for name, value in rule.items() if value != []}
     is_root = "delegate" in present
     if not is_root and not present & {"route", "redirect", "directResponse"}:
@@ -103,26 +108,32 @@ def _check_actions(rule: Raw) -> Iterator[Problem]:
 
 
 def _check_rewrites(rule: Raw) -> Iterator[Problem]:
+    """Check that an HTTP rule's changes to the host and path are unambiguous."""
     changes = rule.get("headers", {}).get("request", {})
     headers = (item for key in ("set", "add") for item in changes.get(key, {}).items())
     hosts = [value for name, value in headers if name.lower() in _HOST_HEADERS]
-    if any((rule.get("rewrite", {}).get("authority"), *hosts)[:-1]):
+    # A Host header must not follow a value from the rewrite or from another header.
+    values = [rule.get("rewrite", {}).get("authority"), *hosts]
+    if any(values[:-1]):
         remedy = "use either rewrite.authority or one Host header"
         yield Problem("sets the Host header more than once", remedy)
     uris = (match["uri"] for match in rule.get("match", ()) if "uri" in match)
-    if rule.get("redirect", {}).get("prefixRewrite") and any("prefix" not in one for one in uris):
+    if rule.get("redirect", {}).get("prefixRewrite") and any("prefix" not in uri for uri in uris):
         yield Problem("has a prefixRewrite without a prefix match", "match the URI by prefix")
 
 
 def _check_hosts(spec: Raw) -> Iterator[Problem]:
-    hosts, is_mesh = spec.get("hosts", []), "mesh" in (spec.get("gateways") or ["mesh"])
-    if "*" in hosts and is_mesh:
+    """Check that the hosts do not overlap, and that they include every matched SNI host."""
+    hosts = spec.get("hosts", [])
+    if "*" in hosts and _is_for_mesh(spec):
         yield Problem("has * for the mesh gateway", "bind * only to other gateways", "hosts")
-    wildcards, seen = [host for host in hosts if host.startswith("*")], set()
+    wildcards = [host for host in hosts if host.startswith("*")]
+    seen = set()
     for host in hosts:
+        others = (wildcard for wildcard in wildcards if wildcard != host)
         if host in seen:
             yield Problem(f"lists {host} twice", "remove one of the entries", "hosts")
-        elif wider := next((one for one in wildcards if one != host and covers(one, host)), ""):
+        elif wider := next((wildcard for wildcard in others if covers(wildcard, host)), ""):
             yield Problem(f"lists both {host} and {wider}", f"remove {host}", "hosts")
         seen.add(host)
     for index, rule in enumerate(spec.get("tls", ())):
@@ -145,20 +156,48 @@ def _check_binding(spec: Raw) -> Iterator[Problem]:
     matches = (match for rule in rules for match in rule.get("match", ()))
     names = (
         name
-        for one in matches
+        for match in matches
         for key in ("headers", "withoutHeaders")
-        for name in one.get(key, ())
+        for name in match.get(key, ())
     )
-    if "mesh" in (spec.get("gateways") or ["mesh"]) and any(map(_is_claim, names)):
+    if _is_for_mesh(spec) and any(map(_is_claim, names)):
         yield Problem("matches JWT claims in the mesh", "bind the object only to gateways")
 
 
+def _is_for_mesh(spec: Raw) -> bool:
+    """Return whether sidecars apply the routes, which is the default without any gateway."""
+    return "mesh" in (spec.get("gateways") or ["mesh"])
+
+
+def _has_zero_total_weight(backends: list[Raw]) -> bool:
+    """Return whether no backend gets traffic. A single backend needs no weight."""
+    return len(backends) > 1 and not any(backend.get("weight") for backend in backends)
+
+
+def _has_policy_without_attempts(retries: Raw) -> bool:
+    if retries.get("attempts"):
+        return False
+    return bool(
+        retries.get("retryOn") or retries.keys() & {"perTryTimeout", "retryRemoteLocalities"}
+    )
+
+
+def _check_absence_regex(pattern: str) -> Iterator[Problem]:
+    """Check a regular expression in withoutHeaders, where Istio also accepts a lone ``*``."""
+    if pattern != "*":
+        yield from _check_regex(pattern)
+
+
 def _is_claim(header: str) -> bool:
+    """Return whether a header name stands for a JWT claim, as ``@request.auth.claims.sub`` does."""
     return re.fullmatch(rf"(?i){re.escape(_CLAIM_HEADER)}(\..+|\[.+\])", header) is not None
 
 
 def _is_header_value(value: str) -> bool:
-    """Envoy reads %NAME% as a variable, so a literal percent sign must be doubled."""
+    """Return whether Envoy accepts a header value, such as ``%REQ(x-id)%`` or ``100%%``.
+
+    Envoy reads %NAME% as a variable, so a literal percent sign must be doubled.
+    """
     literal = re.sub(r"%%|%[^%(]+(\([^)]*\)\s*)?%", "", value)
     return not re.search(r"[%\x00-\x08\x0a-\x1f\x7f]", literal)
 
@@ -179,7 +218,7 @@ def _build_backends(**fields: Schema) -> Schema:
     backend = struct("destination", destination=_DESTINATION, weight=integer(0), **fields)
     return list_of(backend).where(
         reject_if(
-            lambda items: items[1:] and not any(one.get("weight") for one in items),
+            _has_zero_total_weight,
             "has destinations with a total weight of 0",
             "give each destination a weight",
         )
@@ -192,7 +231,7 @@ def _build_stream_rule(required: str, matches: Schema) -> Schema:
     )
 
 
-_OPTIONAL_LABEL = text_that(lambda one: not one or is_label(one), "name", "use a DNS label")
+_OPTIONAL_LABEL = text_that(lambda name: not name or is_label(name), "name", "use a DNS label")
 _OPTIONAL_PORT = integer(0, 65535)
 _HOST = text_that(
     lambda host: is_host(host) or is_address(host) or host.startswith("outbound_"),
@@ -204,9 +243,7 @@ _PREFIX = TEXT.where(
     reject_if(lambda prefix: not prefix, "is empty", "use {} to test that a value is present")
 )
 _VALUE_MATCH = _build_string_match(_PREFIX)
-_ABSENCE_MATCH = _build_string_match(
-    _PREFIX, regex=text().where(lambda one: () if one == "*" else _check_regex(one))
-)
+_ABSENCE_MATCH = _build_string_match(_PREFIX, regex=text().where(_check_absence_regex))
 _MATCHED_HEADER = text_that(
     lambda name: (
         _is_claim(name)
@@ -268,7 +305,7 @@ _CORS = struct(
     allowOrigins=list_of(_build_string_match(TEXT).where(at_least_one("exact prefix regex"))),
     exposeHeaders=_CORS_HEADERS,
     maxAge=text_that(
-        lambda one: istio_values.is_whole(one, 10**9), "duration", "use whole seconds"
+        lambda age: istio_values.is_whole(age, _SECOND), "duration", "use whole seconds"
     ),
     unmatchedPreflights=choice("UNSPECIFIED FORWARD IGNORE"),
 )
@@ -304,7 +341,7 @@ _REDIRECT = struct(
     at_most_one("port derivePort"),
     at_least_one("uri prefixRewrite authority scheme port derivePort"),
     reject_if(
-        lambda one: one.get("uri") and one.get("prefixRewrite"),
+        lambda redirect: redirect.get("uri") and redirect.get("prefixRewrite"),
         "has both uri and prefixRewrite",
         "remove one of them",
     ),
@@ -318,10 +355,7 @@ _RETRIES = struct(
     retryRemoteLocalities=BOOLEAN,
 ).where(
     reject_if(
-        lambda one: (
-            not one.get("attempts")
-            and (one.get("retryOn") or one.keys() & {"perTryTimeout", "retryRemoteLocalities"})
-        ),
+        _has_policy_without_attempts,
         "has a retry policy but no attempts",
         "set only attempts: 0, or raise it",
     )
@@ -330,10 +364,12 @@ _REWRITE = struct(
     authority=TEXT, uri=TEXT, uriRegexRewrite=struct("match rewrite", match=_REGEX, rewrite=text())
 ).where(
     reject_if(
-        lambda one: not any(one.values()), "rewrites nothing", "use uri: / to strip a prefix"
+        lambda rewrite: not any(rewrite.values()),
+        "rewrites nothing",
+        "use uri: / to strip a prefix",
     ),
     reject_if(
-        lambda one: one.get("uri") and "uriRegexRewrite" in one,
+        lambda rewrite: rewrite.get("uri") and "uriRegexRewrite" in rewrite,
         "has both uri and uriRegexRewrite",
         "remove one of them",
     ),

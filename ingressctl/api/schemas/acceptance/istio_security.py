@@ -33,6 +33,7 @@ _TARGETS = {
     "ServiceEntry": ("networking.istio.io",),
 }
 _INDEXED_KEY = r"(request\.headers|request\.auth\.claims|experimental\.envoy\.filters\.).*\[.+\]"
+"""A condition key with an index, such as ``request.headers[x-team]``."""
 _PATH_SEGMENT = r"[-a-zA-Z0-9._~%!$&'()+,;:@=]+"
 _PORTS = range(65536)
 
@@ -42,11 +43,14 @@ def _is_port(value: str) -> bool:
 
 
 def _is_path(path: str) -> bool:
-    """A template has {*} or {**} as whole segments, and no operator after {**}."""
+    """Return whether a path or path template is valid, such as ``/v1/{*}/files/{**}``.
+
+    A template has {*} or {**} as whole segments, and no operator after {**}.
+    """
     if "{" not in path and "}" not in path:
         return bool(path)
     segments = path.strip("/").split("/")
-    operators = [one for one in segments if not re.fullmatch(_PATH_SEGMENT, one)]
+    operators = [segment for segment in segments if not re.fullmatch(_PATH_SEGMENT, segment)]
     return set(operators[:-1]) <= {"{*}"} and operators[-1] in ("{*}", "{**}")
 
 
@@ -76,36 +80,45 @@ def _check_condition(condition: Raw) -> Iterator[Problem]:
         remedy = f"use request.headers[NAME], request.auth.claims[NAME] or {', '.join(_CONDITIONS)}"
         yield Problem(f"has the unknown key {key!r}", remedy)
         return
-    yield from (one for value in values for rule in _CONDITIONS[key].rules for one in rule(value))
+    for value in values:
+        for rule in _CONDITIONS[key].rules:
+            yield from rule(value)
 
 
 def _check_action(spec: Raw) -> Iterator[Problem]:
+    """Check that an AuthorizationPolicy has the rules and the provider that its action needs."""
     action = spec.get("action", "ALLOW")
     if action in ("DENY", "CUSTOM") and not spec.get("rules"):
         yield Problem(f"has action {action} but no rules", "add {} to match every request")
-    is_custom = action == "CUSTOM"
-    if not spec.get("provider", {}).get("name") if is_custom else "provider" in spec:
-        problem = f"has action {action} {'but no' if is_custom else 'and a'} provider"
-        yield Problem(problem, "set provider.name together with action CUSTOM")
-    for index, rule in enumerate(spec.get("rules", ()) if is_custom else ()):
+    provider_remedy = "set provider.name together with action CUSTOM"
+    if action != "CUSTOM":
+        if "provider" in spec:
+            yield Problem(f"has action {action} and a provider", provider_remedy)
+        return
+    if not spec.get("provider", {}).get("name"):
+        yield Problem("has action CUSTOM but no provider", provider_remedy)
+    for index, rule in enumerate(spec.get("rules", ())):
         for name in _list_identity_conditions(rule):
             remedy = "match the request's host, path or address instead"
             yield Problem(f"matches {name} with action CUSTOM", remedy, f"rules[{index}]")
 
 
 def _list_identity_conditions(rule: Raw) -> Iterator[str]:
+    """Yield the fields and condition keys by which a rule matches the caller's identity."""
     for item in rule.get("from", ()):
-        yield from (key for key, one in item["source"].items() if one and "Blocks" not in key)
+        for field, values in item["source"].items():
+            if values and "Blocks" not in field:  # ipBlocks and its variants match addresses
+                yield field
     for key in (item["key"] for item in rule.get("when", ())):
         if key.startswith(("source.", "request.auth.")) and key != "source.ip":
             yield key
 
 
 def _build_clause(part: str, **values: Schema) -> Schema:
-    """Return the schema of a `from` or `to` entry, in which each field has a negated twin."""
-    negated = {f"not{name[0].upper()}{name[1:]}": one for name, one in values.items()}
+    """Return the schema of a `from` or `to` entry, with notPorts beside ports and so on."""
+    negated = {f"not{name[0].upper()}{name[1:]}": schema for name, schema in values.items()}
     is_empty = reject_if(
-        lambda one: not any(one.values()), "is empty", "remove the entry to match any request"
+        lambda clause: not any(clause.values()), "is empty", "remove the entry to match any request"
     )
     return struct(part, **{part: struct(**values, **negated).where(is_empty)})
 
@@ -113,6 +126,10 @@ def _build_clause(part: str, **values: Schema) -> Schema:
 def _has_two_identities(item: Raw) -> bool:
     names = {key.lower().removeprefix("not") for key in item["source"]}
     return "serviceaccounts" in names and bool(names & {"namespaces", "principals"})
+
+
+def _has_ports_without_selector(spec: Raw) -> bool:
+    return "portLevelMtls" in spec and not spec.get("selector", {}).get("matchLabels")
 
 
 _VALUES = list_of(text())
@@ -168,7 +185,9 @@ _JWT_RULE = struct(
     issuer=text(),
     jwks=TEXT.where(  # not quoted, because it may be a private key
         reject_if(
-            lambda one: not _is_key_set(one), "is not a JSON Web Key Set", "use jwksUri for a URL"
+            lambda value: not _is_key_set(value),
+            "is not a JSON Web Key Set",
+            "use jwksUri for a URL",
         )
     ),
     jwks_uri=_JWKS_URI,
@@ -186,7 +205,7 @@ _JWT_RULE = struct(
 ).where(
     at_most_one("jwks jwksUri jwks_uri"),
     reject_if(
-        lambda one: not one.keys() & {"issuer", "jwksUri", "jwks_uri"},
+        lambda rule: not rule.keys() & {"issuer", "jwksUri", "jwks_uri"},
         "has no issuer",
         "set issuer",
     ),
@@ -206,14 +225,14 @@ PEER_AUTHENTICATION = kubernetes.build_object(
         portLevelMtls=map_of(
             _MTLS,
             keys=text_that(
-                lambda one: _is_port(one) and int(one), "port", "use the pod's port number"
+                lambda port: _is_port(port) and int(port) > 0, "port", "use the pod's port number"
             ),
             least=1,
         ),
         selector=SELECTOR,
     ).where(
         reject_if(
-            lambda one: "portLevelMtls" in one and not one.get("selector", {}).get("matchLabels"),
+            _has_ports_without_selector,
             "has portLevelMtls without a selector",
             "add spec.selector",
         )

@@ -37,6 +37,7 @@ def is_label(value: str) -> bool:
 def is_host(value: str) -> bool:
     """Return whether a string is a DNS name, whose first label may start with a wildcard."""
     first, *rest = value.removesuffix(".").split(".")
+    # The wildcard is a whole label, as in *.example.com, or starts one, as in *-api.example.com.
     labels = rest if first == "*" else [re.sub(r"^\*-?", "", first), *rest]
     is_numeric = "." in value and value.rpartition(".")[2].isdecimal()
     return len(value) <= _MAX_HOST_LENGTH and not is_numeric and all(map(is_label, labels))
@@ -53,7 +54,7 @@ def is_subnet(value: str) -> bool:
         ipaddress.ip_network(value, strict=False)
     except ValueError:
         return False
-    return "." not in value.partition("/")[2]
+    return "." not in value.partition("/")[2]  # Python also accepts a mask, as in /255.0.0.0
 
 
 def parse_duration(value: str) -> int | None:
@@ -72,11 +73,12 @@ def is_whole(value: str, unit: int = MILLISECOND) -> bool:
 
 def check_exports(obj: Raw) -> Iterator[Problem]:
     """Check an object's exportTo, in which a dot stands for its own namespace."""
-    own, spec = obj.get("metadata", {}).get("namespace") or ".", obj["spec"]
+    spec = obj["spec"]
+    own = obj.get("metadata", {}).get("namespace") or "."
     names = [own if name == "." else name for name in spec.get("exportTo", ())]
     if len(set(names)) < len(names):
         yield Problem("lists a namespace twice", "remove one of the entries", "spec.exportTo")
-    elif "*" in names and names[1:]:
+    elif "*" in names and len(names) > 1:
         yield Problem("lists * beside other entries", "keep only *, or remove it", "spec.exportTo")
     elif "workloadSelector" in spec and own != "." and set(names) - {own}:
         remedy = "a rule with a workloadSelector applies only there; use ."
@@ -91,6 +93,7 @@ SUBNET = text_that(is_subnet, "address", "use an IP address or a CIDR block")
 EXPORTS = list_of(
     text_that(lambda name: name in (".", "*") or is_label(name), "namespace", "use a name, . or *")
 )
+# The keys are those of Kubernetes labels, such as version or app.kubernetes.io/name.
 LABELS = map_of(
     LABEL_VALUE,
     keys=matching(

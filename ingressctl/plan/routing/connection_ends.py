@@ -3,12 +3,13 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
+from typing import NamedTuple
 
 from ingressctl.api.formats.mappings import get_list, get_mapping
 from ingressctl.api.knative import ports
 from ingressctl.api.kserve import route_labels
 from ingressctl.api.records import Record
-from ingressctl.api.refs import Ref, controller_of, labels_of, ref_of
+from ingressctl.api.refs import Raw, Ref, controller_of, labels_of, ref_of
 from ingressctl.core.installed import find_traits
 from ingressctl.core.kinds import GATEWAY, SERVICE
 from ingressctl.core.second_hop.envoy_hop import ENVOY
@@ -42,6 +43,16 @@ class Client(Record):
     is_istio_gateway: bool = False
 
 
+class _GatewayPods(Record):
+    """What a gateway's configuration reveals about its pods."""
+
+    labels: Mapping[str, str]
+    namespace: str = ""
+    """Their namespace, if it is certain."""
+    usual_namespace: str = ""
+    """Their namespace in a default installation."""
+
+
 ANY_CLIENT = Client("clients in the cluster", Pods())
 
 
@@ -49,47 +60,68 @@ def find_gateway(provider: str, entry: str, topology: GatewayTopology) -> Client
     """Describe the pods of a gateway, from the input or else from its usual installation."""
     if entry == MESH:
         return ANY_CLIENT
-    reader, name = topology.reader, f"gateway {entry}" if entry else f"the {provider} gateway"
-    selector, namespace, usual = _locate(provider, entry, reader)
-    templates = pod_templates.find(selector, reader, namespace or None) if selector else []
+    name = f"gateway {entry}" if entry else f"the {provider} gateway"
+    expected = _locate(provider, entry, topology.reader)
+
+    # If exactly one workload in the input has the expected labels, its pods are the gateway.
+    templates = []
+    if expected.labels:
+        templates = pod_templates.find(expected.labels, topology.reader, expected.namespace or None)
     if len(templates) == 1:
         return Client(name, Pods(templates[0].ref.namespace, templates[0].labels, True))
     if provider == "openshift":
         return Client(name, _OPENSHIFT_ROUTER)
-    known = {item.ref.namespace for item in templates} or set(
-        _list_service_namespaces(entry, selector, topology)
-    )
-    namespace = namespace or (known.pop() if len(known) == 1 else "")
-    return Client(name, Pods(namespace or usual, selector), is_assumed=not namespace)
+
+    # Otherwise, the matching workloads or the gateway's Services may agree on a namespace.
+    candidates = {template.ref.namespace for template in templates}
+    if not candidates:
+        candidates = set(_list_service_namespaces(entry, expected.labels, topology))
+    namespace = expected.namespace
+    if not namespace and len(candidates) == 1:
+        namespace = candidates.pop()
+    if namespace:
+        return Client(name, Pods(namespace, expected.labels))
+    return Client(name, Pods(expected.usual_namespace, expected.labels), is_assumed=True)
 
 
-def _locate(provider: str, entry: str, reader: Reader) -> tuple[Mapping[str, str], str, str]:
-    """Return the labels of a gateway's pods, their namespace if certain, and the usual one."""
-    namespace, _, name = entry.partition("/")
+def _locate(provider: str, entry: str, reader: Reader) -> _GatewayPods:
+    """Return the labels and namespace that a gateway's implementation gives to its pods."""
     route_api = find_traits(provider, reader).route_api
     if provider == ENVOY:
-        return controllers.build_labels("gateway"), "", ""
+        return _GatewayPods(controllers.build_labels("gateway"))
     if route_api == "VirtualService":
-        gateway = gateways.find(entry, reader)
-        return pod_templates.get_selector(gateway or {}), "", "istio-system"
-    if route_api == "HTTPRoute" and behavior.is_serving(entry, reader):
-        owner = "gateway.envoyproxy.io/owning-gateway"
-        labels = {f"{owner}-name": name, f"{owner}-namespace": namespace}
-        return {**labels, "app.kubernetes.io/name": "envoy"}, "", "envoy-gateway-system"
+        selector = pod_templates.get_selector(gateways.find(entry, reader) or {})
+        return _GatewayPods(selector, usual_namespace="istio-system")
     if route_api == "HTTPRoute":
-        spec = get_mapping(reader.get(Ref(*GATEWAY, namespace, name)), "spec")
-        # With `addresses`, Istio may configure existing pods instead of deploying its own.
-        is_beside = implementations.is_istio(entry, reader) and not spec.get("addresses")
-        return {f"{GATEWAY[0]}/gateway-name": name}, namespace if is_beside else "", namespace
+        return _locate_gateway_api(entry, reader)
     if route_api == "Ingress" and "nginx" in entry:
-        return {"app.kubernetes.io/name": "ingress-nginx"}, "", "ingress-nginx"
-    return {}, "", _USUAL_NAMESPACES.get(provider, "")
+        labels = {"app.kubernetes.io/name": "ingress-nginx"}
+        return _GatewayPods(labels, usual_namespace="ingress-nginx")
+    return _GatewayPods({}, usual_namespace=_USUAL_NAMESPACES.get(provider, ""))
+
+
+def _locate_gateway_api(entry: str, reader: Reader) -> _GatewayPods:
+    """Like `_locate`, for the Gateway ``NAMESPACE/NAME``."""
+    namespace, _, name = entry.partition("/")
+    if behavior.is_serving(entry, reader):
+        labels = {
+            "gateway.envoyproxy.io/owning-gateway-name": name,
+            "gateway.envoyproxy.io/owning-gateway-namespace": namespace,
+            "app.kubernetes.io/name": "envoy",
+        }
+        return _GatewayPods(labels, usual_namespace="envoy-gateway-system")
+    labels = {f"{GATEWAY[0]}/gateway-name": name}
+    spec = get_mapping(reader.get(Ref(*GATEWAY, namespace, name)), "spec")
+    # Istio deploys pods beside the Gateway. With `addresses`, it may configure existing ones.
+    if implementations.is_istio(entry, reader) and not spec.get("addresses"):
+        return _GatewayPods(labels, namespace)
+    return _GatewayPods(labels, usual_namespace=namespace)
 
 
 def _list_service_namespaces(
     entry: str, selector: Mapping[str, str], topology: GatewayTopology
 ) -> Iterator[str]:
-    """A Service selects only pods of its own namespace."""
+    """Yield the namespaces of a gateway's Services, which must be those of its pods."""
     reader = topology.reader
     for service in reader.list(SERVICE) if selector else ():
         if selector.items() <= pod_templates.get_selector(service).items():
@@ -104,34 +136,49 @@ def find_activator(reader: Reader) -> Client:
     """Describe the activator: the chart's, or else Knative's."""
     namespace, labels = reader.settings.knative_namespace, {"app": "activator"}
     found = pod_templates.find(controllers.build_labels("activator"), reader, None)
-    found = found or pod_templates.find(labels, reader, namespace)
-    pods = Pods(found[0].ref.namespace, found[0].labels, True) if found else Pods(namespace, labels)
-    return Client("the activator", pods)
+    if not found:
+        found = pod_templates.find(labels, reader, namespace)
+    if not found:
+        return Client("the activator", Pods(namespace, labels))
+    return Client("the activator", Pods(found[0].ref.namespace, found[0].labels, True))
 
 
-def list_servers(service: Ref, port: int, reader: Reader) -> list[tuple[Pods, Port]]:
+class Server(NamedTuple):
+    """The pods of one workload behind a Service, and the port on which they receive requests."""
+
+    pods: Pods
+    port: Port
+
+
+def list_servers(service: Ref, port: int, reader: Reader) -> list[Server]:
     """Describe each workload behind a Service, with the container port behind `port`."""
-    namespace, name = service.namespace, service.name
-    if owner := knative_services.find_revision_owner(namespace, name, reader.snapshot):
-        labels = {
-            "app": name,
-            **labels_of(get_mapping(owner, "spec", "template")),
-            **{
-                f"serving.knative.dev/{key}": ref_of(owner).name
-                for key in ("service", "configuration")
-            },
-            "serving.knative.dev/revision": name,
-        }
-        number = ports.H2C if port == _H2C_SERVICE_PORT else ports.HTTP
-        return [(Pods(namespace, labels, True), Port(number, "queue-port"))]
+    namespace = service.namespace
+    if owner := knative_services.find_revision_owner(namespace, service.name, reader.snapshot):
+        return [_describe_revision(service, port, owner)]
     stored = reader.get(service) or {}
     selector, target = pod_templates.get_selector(stored), find_target_port(stored, port)
-    unnamed = Port(target) if isinstance(target, int) else Port(0, target)
+    # Without a container that declares the port, only its number or only its name is known.
+    undeclared = Port(target) if isinstance(target, int) else Port(0, target)
     templates = find_templates(selector, namespace, reader)
+    if not templates:
+        return [Server(Pods(namespace, selector), undeclared)]
     return [
-        (Pods(namespace, item.labels, True), _find_port(item, target) or unnamed)
-        for item in templates
-    ] or [(Pods(namespace, selector), unnamed)]
+        Server(Pods(namespace, template.labels, True), _find_port(template, target) or undeclared)
+        for template in templates
+    ]
+
+
+def _describe_revision(service: Ref, port: int, owner: Raw) -> Server:
+    """Describe a revision's pods, in which the queue-proxy receives the requests."""
+    labels = {
+        "app": service.name,
+        **labels_of(get_mapping(owner, "spec", "template")),
+        "serving.knative.dev/service": ref_of(owner).name,
+        "serving.knative.dev/configuration": ref_of(owner).name,
+        "serving.knative.dev/revision": service.name,
+    }
+    number = ports.H2C if port == _H2C_SERVICE_PORT else ports.HTTP
+    return Server(Pods(service.namespace, labels, True), Port(number, "queue-port"))
 
 
 def find_templates(
@@ -145,19 +192,20 @@ def find_templates(
         return []
 
     def list_implied(inner: Reader) -> list[pod_templates.PodTemplate]:
-        return [
-            pod_templates.PodTemplate(ref_of(obj), {**labels_of(obj), **own}, (), is_gateway=False)
-            for obj in inner.list(SERVICE, namespace)
-            if route_labels.find_owner(obj)
-            and controller_of(obj)
-            and (own := pod_templates.get_selector(obj))
-        ]
+        templates = []
+        for obj in inner.list(SERVICE, namespace):
+            is_generated = route_labels.find_owner(obj) and controller_of(obj)
+            if is_generated and (selected := pod_templates.get_selector(obj)):
+                labels = {**labels_of(obj), **selected}
+                templates.append(
+                    pod_templates.PodTemplate(ref_of(obj), labels, (), is_gateway=False)
+                )
+        return templates
 
-    return pod_templates.find(selector, reader, namespace) or [
-        item
-        for item in reader.derived(("implied pod templates", namespace), list_implied)
-        if selector.items() <= item.labels.items()
-    ]
+    if workloads := pod_templates.find(selector, reader, namespace):
+        return workloads
+    implied = reader.derived(("implied pod templates", namespace), list_implied)
+    return [template for template in implied if selector.items() <= template.labels.items()]
 
 
 def find_target_port(service: Mapping[str, object], port: int) -> int | str:
@@ -176,6 +224,7 @@ def is_headless(service: Mapping[str, object]) -> bool:
 
 
 def _find_port(template: pod_templates.PodTemplate, target: int | str) -> Port | None:
+    """Return the container port with this number or name, if the template declares it."""
     for item in template.ports:
         number = item.get("containerPort")
         if target in (number, item.get("name")) and isinstance(number, int):

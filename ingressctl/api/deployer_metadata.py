@@ -47,7 +47,7 @@ def keep_template_metadata(workload: Raw, stored: Raw | None, owner: Raw) -> Raw
     if not changed:
         return workload
     metadata = {
-        key: one for key, one in {**desired, **changed}.items() if one or key not in changed
+        key: text for key, text in {**desired, **changed}.items() if text or key not in changed
     }
     template = {**workload["spec"]["template"], "metadata": metadata}
     return {**workload, "spec": {**workload["spec"], "template": template}}

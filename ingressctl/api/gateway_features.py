@@ -144,4 +144,6 @@ KNOWN = (
     ),
 )
 
-BY_NAME: Mapping[str, Implementation] = {one.name: one for one in (GENERIC, *KNOWN)}
+BY_NAME: Mapping[str, Implementation] = {
+    implementation.name: implementation for implementation in (GENERIC, *KNOWN)
+}

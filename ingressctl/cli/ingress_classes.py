@@ -40,7 +40,9 @@ def resolve(
         raise CommandError.of(f"{FLAG} conflicts with --no-knative", "remove one of the flags")
     if names and "routes" not in settings.write:
         raise CommandError.of(f"{FLAG} needs to write routes", "add routes to --write")
-    known = {one.ingress_class: name for name, one in extensions.list_adapters(installed).items()}
+    known = {
+        adapter.ingress_class: name for name, adapter in extensions.list_adapters(installed).items()
+    }
     for name in names:
         if ingresses.expand_class(name) not in known:
             choices = [item.removesuffix(ingresses.CLASS_SUFFIX) for item in known]

@@ -98,7 +98,7 @@ def find_object(text: str, context: CommandContext, snapshot: Snapshot, *, names
     if not found:
         error = _build_not_found_error(kinds, name, lookup_namespace, context, snapshot)
         raise NotFoundError(
-            error, has_candidates=any(snapshot.has_any(one.identity) for one in kinds)
+            error, has_candidates=any(snapshot.has_any(kind.identity) for kind in kinds)
         )
     return found[0]
 

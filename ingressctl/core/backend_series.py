@@ -33,7 +33,9 @@ def locate_revision(owner: Raw, service: Raw, name: str, reader: Reader) -> Meas
         return Measurement(problem=str(error), remedy="fix config-network")
     is_offline = reader.settings.ingress_classes is None
     adapters = extensions.list_adapters(reader.providers).items()
-    provider = next((key for key, one in adapters if one.ingress_class == ingress_class), "")
+    provider = next(
+        (key for key, adapter in adapters if adapter.ingress_class == ingress_class), ""
+    )
     if is_offline and not reader.exists(Ref(*ingresses.KIND, ref.namespace, ref.name)):
         provider = reader.settings.provider or provider
     if provider not in reader.providers:

@@ -55,7 +55,9 @@ def check_class(access: Access, owner: Ref, ingress_class: str, reader: Reader) 
     if provider := extensions.find_class_provider(ingress_class, reader):
         return check_provider(access, owner, provider, reader)
     installed = extensions.list_adapters(reader.providers).items()
-    similar = next((name for name, one in installed if one.ingress_class == ingress_class), "")
+    similar = next(
+        (name for name, candidate in installed if candidate.ingress_class == ingress_class), ""
+    )
     resources = get_traits(reader.providers.get(similar)).access_resources
     return _report(access, owner, f"the controller of ingress class {ingress_class}", resources)
 

@@ -30,8 +30,12 @@ def match_labels(
         *({"key": key, "operator": "In", "values": [value]} for key, value in required),
         *(selector.get("matchExpressions") or ()),
     )
-    known = [one for one in expressions if is_complete or one.get("key") in labels]
-    if not all(_is_satisfied(one, labels.get(str(one.get("key")))) for one in known):
+    known = [
+        expression for expression in expressions if is_complete or expression.get("key") in labels
+    ]
+    if not all(
+        _is_satisfied(expression, labels.get(str(expression.get("key")))) for expression in known
+    ):
         return False
     return True if len(known) == len(expressions) else None
 

@@ -44,12 +44,12 @@ def format_annotations() -> str:
     """Return the table of annotations, for a page in docs/reference."""
     rows = [
         (
-            f"`{one.key}`",
-            _format_kinds(one),
-            f"`{one.example}`",
-            f"[{one.description}](../{one.page})",
+            f"`{annotation.key}`",
+            _format_kinds(annotation),
+            f"`{annotation.example}`",
+            f"[{annotation.description}](../{annotation.page})",
         )
-        for one in registry.ANNOTATIONS
+        for annotation in registry.ANNOTATIONS
     ]
     return format_table(("Annotation", "Kinds", "Example", "Effect"), rows)
 
@@ -83,7 +83,7 @@ def format_providers(providers: Mapping[str, Provider]) -> str:
         for key, text in CAPABILITIES.items()
     ]
     features = [_describe_features(providers[name]) for name in names]
-    rows += [(text, *(one[text] for one in features)) for text in features[0]]
+    rows += [(text, *(feature[text] for feature in features)) for text in features[0]]
     return format_table(("", *(f"`{name}`" for name in names)), rows)
 
 

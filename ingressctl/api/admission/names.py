@@ -45,9 +45,16 @@ def list_derived_names(service: InferenceService, mode: str) -> Iterator[Derived
     """Yield the length-limited names that the service's components and canaries need."""
     spec, meta = service.spec, service.metadata
     predictors = (spec.predictor, *(canary.predictor for canary in spec.canary or ()))
-    valid = (one for one in predictors if not (one.name and dns.label_fault(one.name)))
+    valid = (
+        predictor
+        for predictor in predictors
+        if not (predictor.name and dns.label_fault(predictor.name))
+    )
     components = (
-        *((f"{one.name}-predictor" if one.name else "predictor", one) for one in valid),
+        *(
+            (f"{predictor.name}-predictor" if predictor.name else "predictor", predictor)
+            for predictor in valid
+        ),
         ("transformer", spec.transformer),
         ("explainer", spec.explainer),
     )

@@ -78,7 +78,8 @@ def _is_invalid(obj: Raw, mistake: Mistake) -> bool:
 def _has_credentials(obj: Raw) -> bool:
     found = map(registry.BY_KEY.get, _get_annotations(obj))
     return any(
-        one and one.access == "credentials" and one.applies_to(kind_of(obj)) for one in found
+        definition and definition.access == "credentials" and definition.applies_to(kind_of(obj))
+        for definition in found
     )
 
 
@@ -149,6 +150,6 @@ def _format_target(annotation: Annotation) -> str:
 
 
 def _list_choices(kind: Kind) -> str:
-    known = (one.key for one in registry.ANNOTATIONS if one.applies_to(kind))
+    known = (annotation.key for annotation in registry.ANNOTATIONS if annotation.applies_to(kind))
     names = sorted(key.removeprefix(keys.PREFIX) for key in known)
     return f"remove it, or use one of: {', '.join(names)}"

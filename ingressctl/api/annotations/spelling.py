@@ -102,4 +102,8 @@ def _get_name(annotation: Annotation) -> str:
 
 
 _NAMES = {_get_name(annotation): annotation for annotation in registry.ANNOTATIONS}
-_ALIASES = {_normalize(alias): one for one in registry.ANNOTATIONS for alias in one.aliases}
+_ALIASES = {
+    _normalize(alias): annotation
+    for annotation in registry.ANNOTATIONS
+    for alias in annotation.aliases
+}

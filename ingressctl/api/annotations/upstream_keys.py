@@ -72,7 +72,7 @@ def find_meant(key: str) -> str:
     if key in KEYS or len(key) > _MAX_LENGTH or "." not in domain:
         return ""
     name = _normalize(name)
-    domains = [one for one in _NAMES_BY_DOMAIN if _is_within(domain, one, 2)]
+    domains = [known for known in _NAMES_BY_DOMAIN if _is_within(domain, known, 2)]
     for edits in (0, 1) if len(name) < _SHORT_NAME else (0, 1, 2):
         for known in domains:
             for candidate in _NAMES_BY_DOMAIN[known].split():
@@ -80,7 +80,7 @@ def find_meant(key: str) -> str:
                     return f"{known}/{candidate}"
     if len(name) < _DISTINCT_NAME or not _PROJECT_DOMAIN.fullmatch(domain) or "internal" in domain:
         return ""
-    return next((one for one in KEYS if _normalize(one.partition("/")[2]) == name), "")
+    return next((known for known in KEYS if _normalize(known.partition("/")[2]) == name), "")
 
 
 def _normalize(name: str) -> str:
@@ -96,4 +96,4 @@ def _is_within(text: str, known: str, edits: int) -> bool:
     remainders = [(text[1:], known), (text, known[1:]), (text[1:], known[1:])]
     if text[:2] == known[1::-1]:
         remainders.append((text[2:], known[2:]))
-    return any(_is_within(one, other, edits - 1) for one, other in remainders)
+    return any(_is_within(remainder, other, edits - 1) for remainder, other in remainders)

@@ -100,11 +100,11 @@ def build_latency(series: Sequence[Series], seconds: float, percentile: float) -
 def _build_terms(series: Sequence[Series], part: _Part, seconds: float) -> str:
     """Return the increase of each series, and the abandoned requests that they leave out."""
     window = max(1, math.floor(seconds))
-    terms = [f"increase({getattr(one, part)}[{window}s])" for one in series]
-    for one in series:
-        if one.attempts is None:
+    terms = [f"increase({getattr(selector, part)}[{window}s])" for selector in series]
+    for selector in series:
+        if selector.attempts is None:
             continue
-        abandoned = _build_abandoned(one.attempts, one.requests, window)
+        abandoned = _build_abandoned(selector.attempts, selector.requests, window)
         if part == "durations":  # a response that never came is slower than any other
             abandoned = f'label_replace({abandoned}, "le", "+Inf", "", "")'
         terms.append(abandoned)

@@ -42,7 +42,7 @@ def list_warnings(before: Raw, after: Raw) -> Iterator[str]:
             f"-f FILE), and until then run{deployer.caveat}: {deployer.suspend}"
         )
     entries = managed_fields.list_entries(before)
-    written = next((one for one in entries if one.get("manager") == FIELD_MANAGER), {})
+    written = next((entry for entry in entries if entry.get("manager") == FIELD_MANAGER), {})
     owned = get_mapping(get_mapping(written, "fieldsV1"), "f:spec")
     for path in _list_added_fields(before.get("spec"), after.get("spec"), owned, "spec"):
         yield (

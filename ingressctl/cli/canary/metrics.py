@@ -99,14 +99,14 @@ def _query_prometheus(flags: MetricsFlags, target: Target, description: Descript
     from ingressctl.cluster.client import request_counts
 
     found = backend_series.locate(description, target.context.settings, target.context.providers)
-    series = {name: one.series for name, one in found.items()}
+    series = {name: measurement.series for name, measurement in found.items()}
     seconds = flags.seconds
     if target.context.on_cluster and (start := backend_series.find_start(description)):
         elapsed = (datetime.now(UTC) - start).total_seconds()
         seconds = min(seconds, max(1, math.floor(elapsed)))
     usage = asyncio.run(request_counts.query_usage(flags.prometheus, series, seconds))
-    problem = next((one for one in found.values() if one.problem), None)
-    if problem is None or any(one.requests for one in usage.values()):
+    problem = next((measurement for measurement in found.values() if measurement.problem), None)
+    if problem is None or any(counts.requests for counts in usage.values()):
         return Observation(seconds, usage)
     remedy = f"; {problem.remedy}" if problem == backend_metrics.SHARED else ""
     return Observation(seconds, usage, note=problem.problem + remedy)

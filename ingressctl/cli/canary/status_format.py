@@ -29,7 +29,9 @@ def format_status(description: Description, observation: Observation | None) -> 
         for share in split.shares
     )
     table = TextTable(_TITLES, rows)
-    health = [_get_health(one, observation) for split in description.splits for one in split.shares]
+    health = [
+        _get_health(share, observation) for split in description.splits for share in split.shares
+    ]
     if any(errors is not None for errors, _ in health):
         rows = tuple(
             (*row[:-1], *_format_health(*values), row[-1])

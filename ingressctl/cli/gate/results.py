@@ -97,7 +97,7 @@ def print_verdict(
     """Print how to accept the change, and then the verdict as the last line."""
     threshold = flags.exit.fail_on
     if token and any(
-        finding_report.has_level(one.comparison.introduced, threshold) for one in reports
+        finding_report.has_level(report.comparison.introduced, threshold) for report in reports
     ):
         if flags.base.against.startswith(git_base.PREFIX):
             place = "a commit message" + (" or the pull request" if is_on_github else "")

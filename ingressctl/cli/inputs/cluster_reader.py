@@ -148,7 +148,9 @@ def extend(baseline: BaseSnapshot, result: ListResult, printer: Printer) -> Base
 
 
 def _list_forbidden(result: ListResult) -> frozenset[Kind]:
-    return frozenset(one.resource.identity for one in result.refused if not one.fallback_namespace)
+    return frozenset(
+        refusal.resource.identity for refusal in result.refused if not refusal.fallback_namespace
+    )
 
 
 def list_objects(
@@ -226,7 +228,9 @@ def build_queries(settings: Settings) -> Iterator[ListRequest]:
     skipped = SKIPPED_KINDS - WORKLOAD_KINDS if manages_workloads else SKIPPED_KINDS
     known = (*kinds.BY_IDENTITY.values(), *(registry.UNSUPPORTED if manages_workloads else ()))
     routing = (
-        one for one in known if one.kind not in skipped and one.identity not in kinds.SERVING_ONLY
+        resource
+        for resource in known
+        if resource.kind not in skipped and resource.identity not in kinds.SERVING_ONLY
     )
     simulated = kind_names.SERVING_RESOURCES if settings.replaces_serving else ()
     for resource in dict.fromkeys((*routing, *simulated)):
@@ -234,8 +238,10 @@ def build_queries(settings: Settings) -> Iterator[ListRequest]:
             namespaces = dict.fromkeys((settings.config_namespace, settings.knative_namespace))
             yield ListRequest(resource, tuple(namespaces))
             if manages_workloads:  # those that ingressctl generates, in any namespace
-                labels = (one.watch_labels.get(CONFIG_MAP) for one in registry.SOURCES)
-                yield from (ListRequest(resource, label_selector=one) for one in labels if one)
+                labels = (source.watch_labels.get(CONFIG_MAP) for source in registry.SOURCES)
+                yield from (
+                    ListRequest(resource, label_selector=label) for label in labels if label
+                )
         elif resource == serving.POD:
             yield ListRequest(resource, label_selector=keys.REVISION)
         else:

@@ -167,7 +167,9 @@ def detect_in_cluster(
 ) -> tuple[BaseSnapshot, Settings]:
     """Simulate Serving if an installed controller runs it. Raises CommandError."""
     found = [
-        one for one in controllers.find(baseline.snapshot) if permissions.SERVING in one.features
+        controller
+        for controller in controllers.find(baseline.snapshot)
+        if permissions.SERVING in controller.features
     ]
     if not found:
         return baseline, settings

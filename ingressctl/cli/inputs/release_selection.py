@@ -35,7 +35,7 @@ def assign_inputs(
     selected = releases.select(found, namespaces, config_flag)
     if selected[1:] and not use_all:
         printer.warn(
-            f"warning: the releases in {', '.join(one.name for one in selected)} have separate "
+            f"warning: the releases in {', '.join(release.name for release in selected)} have separate "
             "configurations; select one with -n or --config-namespace"
         )
         return {}
@@ -46,6 +46,6 @@ def assign_inputs(
         rest = f"; ignoring input objects of other releases: {skipped}" if skipped else ""
         printer.info(f"notice: covering the release in namespace {selected[0].name}{rest}")
     return {
-        one: [item for item, ref in zip(documents, refs, strict=True) if one.includes(ref)]
-        for one in selected
+        release: [item for item, ref in zip(documents, refs, strict=True) if release.includes(ref)]
+        for release in selected
     }

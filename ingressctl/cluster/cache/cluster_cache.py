@@ -125,7 +125,9 @@ class ClusterCache:
     def is_server_healthy(self) -> bool:
         """Return whether the API server answers the watches outside the tenants' namespaces."""
         informers = (informer for group in self._informers.values() for informer in group)
-        return not any(one.state in _UNSYNCED_STATES for one in informers if not one.is_tenant)
+        return not any(
+            informer.state in _UNSYNCED_STATES for informer in informers if not informer.is_tenant
+        )
 
     def list_gaps(self, namespace: str) -> frozenset[KindScope]:
         """Return the incomplete lists that matter to the objects of a namespace."""

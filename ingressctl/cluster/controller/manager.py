@@ -300,7 +300,7 @@ class _Manager:
 
     def _create_secret_watches(self) -> SecretWatches | None:
         name, secrets = self._config.secret_namespaces_config_map, kinds.BY_IDENTITY[SECRET]
-        watched = {one.namespace for one in self._informers if one.resource.identity == SECRET}
+        watched = {other.namespace for other in self._informers if other.resource.identity == SECRET}
         if not name or "" in watched:
             return None
         return SecretWatches(
@@ -338,7 +338,9 @@ class _Manager:
             informers = (*self._informers, *added)
             lists = [group.create_task(informer.catch_up()) for informer in informers]
             while (await asyncio.wait(lists, timeout=self._config.timing.catch_up_timeout))[1]:
-                stale = {one.resource.plural for one in informers if not one.is_fresh}
+                stale = {
+                    informer.resource.plural for informer in informers if not informer.is_fresh
+                }
                 LOG.warning(
                     "the new leader does not write until these resources have been listed",
                     extra={"keys": {"resources": sorted(stale)}},

@@ -48,7 +48,9 @@ class _Probing:
     wake: asyncio.Event = field(default_factory=asyncio.Event)
 
     def list_pending(self) -> list[ProbeRequest]:
-        return [request for request, one in self.results.items() if not (one and one.passed)]
+        return [
+            request for request, result in self.results.items() if not (result and result.passed)
+        ]
 
 
 class PodProber(PerOwnerTask[_Probing]):
@@ -102,9 +104,11 @@ class PodProber(PerOwnerTask[_Probing]):
 
 def _record(probing: _Probing, answers: dict[ProbeRequest, ProbeResult]) -> bool:
     """Store the answers, and return whether a key has passed or a new failure is due."""
-    probing.results.update((request, one) for request, one in answers.items() if one.passed)
-    failures = {request: one for request, one in answers.items() if not one.passed}
-    is_new = any(probing.results[request] != one for request, one in failures.items())
+    probing.results.update(
+        (request, answer) for request, answer in answers.items() if answer.passed
+    )
+    failures = {request: answer for request, answer in answers.items() if not answer.passed}
+    is_new = any(probing.results[request] != failure for request, failure in failures.items())
     if is_new and time.monotonic() - probing.reported_at >= QUIET_SECONDS:
         probing.results.update(failures)
         probing.reported_at = time.monotonic()

@@ -81,7 +81,9 @@ class RestoreGate(BackgroundTask):
         """Return whether the result creates a Knative Service whose Configuration is restored."""
         created = map(ref_of, result.changes.created)
         names = (ref[2:] for ref in created if ref.group_kind == resources.KSERVICE.identity)
-        found = (self._snapshot.get(Ref(*resources.CONFIGURATION.identity, *one)) for one in names)
+        found = (
+            self._snapshot.get(Ref(*resources.CONFIGURATION.identity, *name)) for name in names
+        )
         return any(obj and not obj["metadata"].get("ownerReferences") for obj in found)
 
 

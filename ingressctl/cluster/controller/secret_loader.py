@@ -47,8 +47,8 @@ class SecretLoader(BackgroundTask):
 
     def record(self, result: ReconcileResult) -> bool:
         """Record the Secrets that a reconcile used, and return whether it lacked one's data."""
-        read = [one.key for one in result.lookups if one.what == "get"]
-        copies = (ref_of(one.body) for one in result.outcome.shared.objects)
+        read = [lookup.key for lookup in result.lookups if lookup.what == "get"]
+        copies = (ref_of(shared.body) for shared in result.outcome.shared.objects)
         self._set_used(result.ref, (Ref(*key) for key in (*read, *copies) if key[:2] == SECRET))
         return bool(self._list_withheld(result.ref))
 

@@ -47,21 +47,21 @@ def take_over(stored: Raw, desired: Raw, manager: str) -> list[Raw] | None:
     entries = managed_fields.list_entries(stored)
     found = _find(entries, stored, desired)
     own = next(
-        (one for one in entries if one.get("manager") == manager and is_apply(one)),
+        (entry for entry in entries if entry.get("manager") == manager and is_apply(entry)),
         {"manager": manager, "operation": "Apply", "apiVersion": stored.get("apiVersion")},
     )
-    others = [(one, tree) for one, tree in zip(entries, found, strict=True) if one is not own]
+    others = [(entry, tree) for entry, tree in zip(entries, found, strict=True) if entry is not own]
     owned = _merge((_get_tree(own), *found))
     if owned == _get_tree(own) and not any(tree for _, tree in others):
         return None
-    rest = ({**one, "fieldsV1": _subtract(_get_tree(one), tree)} for one, tree in others)
+    rest = ({**other, "fieldsV1": _subtract(_get_tree(other), tree)} for other, tree in others)
     return [*rest, {**own, "fieldsType": "FieldsV1", "fieldsV1": owned}]
 
 
 def get_foreign_fields(stored: Raw) -> Tree:
     """Return the fields of every manager other than the object's current or former controller."""
     entries = managed_fields.list_entries(stored)
-    return _merge(_get_tree(one) for one in entries if not is_controller(one, stored))
+    return _merge(_get_tree(entry) for entry in entries if not is_controller(entry, stored))
 
 
 def _get_tree(entry: Raw) -> Tree:
@@ -70,14 +70,14 @@ def _get_tree(entry: Raw) -> Tree:
 
 def _find(entries: Sequence[Raw], stored: Raw, desired: Raw) -> list[Tree]:
     """Return the leftovers of each entry in the spec, the labels and the annotations."""
-    foreign = _merge(_get_tree(one) for one in entries if not is_controller(one, stored))
+    foreign = _merge(_get_tree(entry) for entry in entries if not is_controller(entry, stored))
     defaults = server_defaults.get_defaults(stored) or {}
     values = _select_content(stored), _select_content(desired)
     return [
-        _select("", _get_tree(one), foreign, *values, defaults=defaults)
-        if is_controller(one, stored)
+        _select("", _get_tree(entry), foreign, *values, defaults=defaults)
+        if is_controller(entry, stored)
         else {}
-        for one in entries
+        for entry in entries
     ]
 
 

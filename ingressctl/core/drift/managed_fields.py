@@ -102,7 +102,7 @@ def _owns_reference(entry: Raw, reference: Raw) -> bool:
 
 def has_manager(obj: Raw, manager: str) -> bool:
     """Return whether a field manager has written the object, apart from its status."""
-    return any(one.manager == manager and not one.subresource for one in _read_entries(obj))
+    return any(entry.manager == manager and not entry.subresource for entry in _read_entries(obj))
 
 
 def is_written_by_others(obj: Raw) -> bool:
@@ -135,7 +135,7 @@ def list_entries(obj: Raw) -> list[Raw]:
     """Return the managedFields entries, or none if they are malformed."""
     text = _get_json(obj)
     entries: list[Raw] = msgspec.json.decode(text) if text and _parse_entries(text) else []
-    return entries if all(_is_field_set(one.get("fieldsV1", {})) for one in entries) else []
+    return entries if all(_is_field_set(entry.get("fieldsV1", {})) for entry in entries) else []
 
 
 def _is_field_set(value: object) -> bool:

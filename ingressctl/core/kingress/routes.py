@@ -37,7 +37,7 @@ def build_route(
         labels=tuple(ingress.labels.items()),
         annotations=tuple(ingress.annotations.items()),
         tls=tuple(
-            model.Tls(one.hosts, one.secret_name, one.secret_namespace) for one in ingress.tls
+            model.Tls(tls.hosts, tls.secret_name, tls.secret_namespace) for tls in ingress.tls
         ),
         https_redirect=ingress.is_redirected,
     )

@@ -55,7 +55,9 @@ def join(
         return Joined(routes, findings=found)
     route, group, host = target
     member = _add_dispatch(route, group, replace(dispatch, host=host.name.lower()))
-    return Joined(tuple(member if one is route else one for one in routes), dispatch.names, found)
+    return Joined(
+        tuple(member if other is route else other for other in routes), dispatch.names, found
+    )
 
 
 def report_unpublished(obj: Raw, text: str, remedy: str, path: str = "") -> Finding:
@@ -187,7 +189,12 @@ def _unmark_rules(group: HostGroup) -> HostGroup:
     if not _is_marked(group):
         return group
     rules = (
-        replace(rule, filters=tuple(one for one in rule.filters if type(one) is not ServeModels))
+        replace(
+            rule,
+            filters=tuple(
+                rule_filter for rule_filter in rule.filters if type(rule_filter) is not ServeModels
+            ),
+        )
         for rule in group.rules
     )
     return replace(group, rules=tuple(rules))

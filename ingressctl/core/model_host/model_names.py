@@ -103,7 +103,9 @@ def _check_policy(name: str, owner: Ref, reader: Reader) -> Finding | None:
 
 
 def _check_claims(name: str, owner: Ref, reader: Reader) -> Finding | None:
-    claims = (one for one in reader.claims(_PREFIX + name) if ownership.is_eligible(one, reader))
+    claims = (
+        claim for claim in reader.claims(_PREFIX + name) if ownership.is_eligible(claim, reader)
+    )
     holder = next((claim.holder for claim in claims), owner)
     if holder == owner or _is_same_knative_service(holder, owner):
         return None

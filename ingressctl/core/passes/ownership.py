@@ -95,7 +95,9 @@ def rank_across_kinds(claim: Claim) -> tuple[bool, bool, str]:
 def find_service_claim(host: str, reader: Reader) -> Claim | None:
     """Return the strongest claim of an InferenceService or graph on a lowercase host."""
     kept = (
-        one for one in reader.claims(SERVED + host) if one.holder.group_kind not in _KNATIVE_KINDS
+        claim
+        for claim in reader.claims(SERVED + host)
+        if claim.holder.group_kind not in _KNATIVE_KINDS
     )
     return min((*_rank_own_claims(host, reader)[:1], *kept), key=rank_across_kinds, default=None)
 

@@ -147,7 +147,9 @@ class PrunePolicy(Value, frozen=True, rename={"remove_public": "hidden"}):
         """Return the desired xDS routes that apply, and the served ones that stay."""
         new = () if self.frozen and served else desired
         taken = {route.ref for route in new if route.groups}  # an alias replaces nothing
-        kept = tuple(one for one in served if one.ref not in taken and self.retains(one.ref))
+        kept = tuple(
+            route for route in served if route.ref not in taken and self.retains(route.ref)
+        )
         held = {route.ref for route in kept}
         return tuple(route for route in new if route.ref not in held), kept
 
@@ -155,7 +157,7 @@ class PrunePolicy(Value, frozen=True, rename={"remove_public": "hidden"}):
         """Deprecated: combine desired and retained routes, and restrict the retained ones."""
         new, kept = self.select(served, wanted)
         if self.remove_public:
-            kept = tuple(one for one in map(Route.drop_public_groups, kept) if one.groups)
+            kept = tuple(route for route in map(Route.drop_public_groups, kept) if route.groups)
         if self.additional_hosts is not None:
             kept = tuple(_limit_additional_hosts(route, self.additional_hosts) for route in kept)
         return (*new, *(route.with_access(self.access or route.access) for route in kept))

@@ -138,7 +138,8 @@ def _accept_version(rule: model.Rule, version: str) -> model.Rule:
     """Make a probe rule also match the version that the outer gateway has put in the header."""
     (match,) = rule.matches
     headers = tuple(
-        replace(one, value=version) if one.name == HASH_HEADER else one for one in match.headers
+        replace(header, value=version) if header.name == HASH_HEADER else header
+        for header in match.headers
     )
     if headers == match.headers:
         return rule

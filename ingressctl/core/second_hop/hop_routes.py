@@ -51,7 +51,9 @@ def build_outer(route: Route, hop: EnvoyHop, traits: Traits) -> Route:
 
 def _build_forwarding_rules(group: HostGroup, hop: EnvoyHop, traits: Traits) -> tuple[Rule, ...]:
     """Match the group's paths and nothing else, so that no canary changes the outer route."""
-    paths = tuple(dict.fromkeys(Match(one.path) for rule in group.rules for one in rule.matches))
+    paths = tuple(
+        dict.fromkeys(Match(match.path) for rule in group.rules for match in rule.matches)
+    )
     # An HTTPRoute must lift its gateway's default, unless its source was told to set no timeout.
     has_timeout = any(rule.timeout or rule.start_timeout for rule in group.rules)
     target = Service(hop.public.namespace, hop.public.name)
@@ -129,7 +131,9 @@ def _iter_connected_rules(group: HostGroup, hop: EnvoyHop, reader: Reader) -> It
             yield _set_entry(rule, hop.local_entry.name)
         else:
             outside = _set_entry(rule, "")
-            matches = tuple(replace(one, headers=(*one.headers, _IS_GRPC)) for one in rule.matches)
+            matches = tuple(
+                replace(match, headers=(*match.headers, _IS_GRPC)) for match in rule.matches
+            )
             grpc = replace(outside, name=rule.name + _H2_SUFFIX, matches=matches)
             yield from (_set_protocol(grpc, "h2c"), outside)
 

@@ -62,17 +62,18 @@ def list_forwarded(obj: Raw, reader: Reader) -> set[Ref]:
     """Return the hop's Services to which the object's stored route objects lead."""
     objects = stored_routes.list_objects(owner_of(obj), reader)
     backends = stored_routes.iter_object_backends(objects, reader.providers)
-    return {one.service for one in backends if envoy_hop.is_hop(one.service, reader)}
+    return {backend.service for backend in backends if envoy_hop.is_hop(backend.service, reader)}
 
 
 def is_bypassed(owner: Owner, hop: EnvoyHop, reader: Reader) -> bool:
     """Return whether one of the owner's stored routes serves a public host without the hop."""
     domain = reader.settings.cluster_domain
     stored = stored_routes.list_objects(owner, reader)
-    formats = ((one, get_format(one, reader.providers)) for one in stored)
+    formats = ((route, get_format(route, reader.providers)) for route in stored)
     return any(
-        route_format.is_exposed(one, domain) and not route_format.forwards_only_to(one, hop.public)
-        for one, route_format in formats
+        route_format.is_exposed(route, domain)
+        and not route_format.forwards_only_to(route, hop.public)
+        for route, route_format in formats
     )
 
 

@@ -85,7 +85,7 @@ def _selects_domain(subject: LabeledObject, key: str, value: str, reader: Reader
     if reader is None or subject.right != KNATIVE_VISIBILITY:
         return False
     try:
-        return any((key, value) in one.selector for one in knative_hosts.list_domains(reader))
+        return any((key, value) in domain.selector for domain in knative_hosts.list_domains(reader))
     except ConfigError:
         return False
 

@@ -81,7 +81,7 @@ def iter_object_backends(
     objects: Iterable[Raw], providers: Mapping[str, object]
 ) -> Iterator[Backend]:
     """Yield the backends of route objects."""
-    return (one for obj in objects for one in get_format(obj, providers).list_backends(obj))
+    return (backend for obj in objects for backend in get_format(obj, providers).list_backends(obj))
 
 
 def iter_route_backends(routes: Iterable[Route]) -> Iterator[Backend]:

@@ -45,7 +45,7 @@ class LoadBalancer:
         if self._turn >= len(endpoints) or self._policy is Policy.FIRST_AVAILABLE:
             self._turn = 0
         rotated = (*endpoints[self._turn :], *endpoints[: self._turn])
-        free = [one for one in rotated if not 0 < limit <= running[one]]
+        free = [endpoint for endpoint in rotated if not 0 < limit <= running[endpoint]]
         if not free:
             return None
         if self._policy is Policy.TWO_CHOICES:
@@ -62,9 +62,9 @@ class LoadBalancer:
         """Return the first of the key's endpoints that has a free slot and is not overloaded."""
         if not endpoints:
             return None
-        mean = (sum(running[one] for one in endpoints) + 1) / len(endpoints)
+        mean = (sum(running[endpoint] for endpoint in endpoints) + 1) / len(endpoints)
         bound = min(math.ceil(mean * affinity.BALANCE_PERCENT / 100), limit or math.inf)
-        free = {one for one in endpoints if running[one] < bound}
+        free = {endpoint for endpoint in endpoints if running[endpoint] < bound}
         if len(free) > 1:
             for endpoint in self._get_table(endpoints).list_choices(key):
                 if endpoint in free:

@@ -48,7 +48,7 @@ class Throttler:
     @property
     def has_free_slot(self) -> bool:
         """Whether a new request would be forwarded at once."""
-        return any(not 0 < self.limit <= self._running[one] for one in self.endpoints)
+        return any(not 0 < self.limit <= self._running[endpoint] for endpoint in self.endpoints)
 
     def configure(self, endpoints: Sequence[str], limit: int) -> None:
         """Set the endpoints and the limit of each, or 0 for none. Running requests continue."""

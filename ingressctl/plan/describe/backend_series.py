@@ -54,7 +54,9 @@ def find_start(description: Description) -> datetime | None:
     times = [description.rollout.serving_since] if description.rollout else []
     for split in description.splits:
         namespace = split.owner.namespace
-        times += (_find_model_start(namespace, one.backend, description) for one in split.shares)
+        times += (
+            _find_model_start(namespace, share.backend, description) for share in split.shares
+        )
     return max(filter(None, times), default=None)
 
 

@@ -80,7 +80,7 @@ def _list_revision_weights(
             continue
         targets = list_items(component, "traffic")
         served = sum(
-            one.get("percent") or 0 for one in targets if one.get("revisionName") == newest
+            target.get("percent") or 0 for target in targets if target.get("revisionName") == newest
         )
         prefix = "" if name == "predictor" else f"{name}/"
         latest = Weight(f"{prefix}latest", desired, served)

@@ -39,7 +39,9 @@ def list_outdated(
     settings = replace(settings, write=settings.write | {"workloads"}, beside_kserve=False)
     only = frozenset({node.ref})
     simulation = engine.run(snapshot, settings, now=now, providers=providers, only=only, passes=1)
-    desired = {one.ref: one.body for step in simulation.steps for one in step.outcome.children}
+    desired = {
+        child.ref: child.body for step in simulation.steps for child in step.outcome.children
+    }
     written = set(_iter_texts(get_spec(node.obj or {})))
     for child in node.children:
         if (

@@ -77,7 +77,7 @@ def _is_routed(shares: Sequence[Share], result: ReconcileResult | None) -> bool:
         *stored_routes.iter_object_backends(result.output.objects, result.providers),
         *stored_routes.iter_route_backends(result.output.routes),
     )
-    return any(one.service.name == share.backend for one in backends for share in shares)
+    return any(backend.service.name == share.backend for backend in backends for share in shares)
 
 
 def _compare_shares(shares: Sequence[Share]) -> Iterator[str]:

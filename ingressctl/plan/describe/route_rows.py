@@ -195,7 +195,7 @@ def _expand_rule(
 
 def _list_entries(virtual_host: VirtualHost, rule: TableRule) -> tuple[str, ...]:
     """Return the host's gateways, or none if the rule cannot match there."""
-    is_unused = rule.matches and all(one.never and not one.undecided for one in rule.matches)
+    is_unused = rule.matches and all(match.never and not match.undecided for match in rule.matches)
     return () if is_unused else virtual_host.entries
 
 

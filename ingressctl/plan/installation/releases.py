@@ -46,14 +46,21 @@ class Release(Record):
 
 def divide(found: Sequence[InstalledController]) -> tuple[Release, ...]:
     """Return the releases, or () unless there are several and each has a list of namespaces."""
-    used = {one.ref.namespace: frozenset((one.ref.namespace, *one.namespaces)) for one in found}
-    if len(found) < 2 or len(used) < len(found) or not all(one.namespaces for one in found):
+    used = {
+        controller.ref.namespace: frozenset((controller.ref.namespace, *controller.namespaces))
+        for controller in found
+    }
+    if (
+        len(found) < 2
+        or len(used) < len(found)
+        or not all(controller.namespaces for controller in found)
+    ):
         return ()
     installed = frozenset(used)
     every = frozenset().union(*used.values()) - {Settings().knative_namespace}
     return tuple(
-        Release(one, own, every - own - {one.config_namespace}, installed - own)
-        for one, own in zip(found, used.values(), strict=True)
+        Release(controller, own, every - own - {controller.config_namespace}, installed - own)
+        for controller, own in zip(found, used.values(), strict=True)
     )
 
 
@@ -61,6 +68,11 @@ def select(
     releases: Sequence[Release], namespaces: Collection[str], config_namespace: str
 ) -> tuple[Release, ...]:
     """Return the releases with this configuration, or else for these namespaces, or else all."""
-    named = [one for one in releases if one.controller.config_namespace == config_namespace]
+    named = [
+        release for release in releases if release.controller.config_namespace == config_namespace
+    ]
     candidates = named or releases
-    return tuple([one for one in candidates if one.namespaces & {*namespaces}] or candidates)
+    return tuple(
+        [candidate for candidate in candidates if candidate.namespaces & {*namespaces}]
+        or candidates
+    )

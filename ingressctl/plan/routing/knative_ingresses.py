@@ -80,7 +80,9 @@ def is_unrelated(ref: Ref, hosts: Collection[str], reader: Reader) -> bool:
 
 def move_to_provider(snapshot: Snapshot, name: str, providers: Mapping[str, Provider]) -> Snapshot:
     """Give one provider the KIngresses of all the others, for commands that choose the gateway."""
-    classes = {key: one.ingress_class for key, one in extensions.list_adapters(providers).items()}
+    classes = {
+        key: adapter.ingress_class for key, adapter in extensions.list_adapters(providers).items()
+    }
     moved = [
         _with_class(obj, classes[name])
         for obj in snapshot.list(KNATIVE_INGRESS)

@@ -89,8 +89,8 @@ def _match_rule(
     ports = get_list(rule, "ports")
     return _all(
         (
-            not peers or _any(_match_peer(get_mapping(one), home, pods, reader) for one in peers),
-            not ports or _any(_match_port(get_mapping(one), port) for one in ports),
+            not peers or _any(_match_peer(get_mapping(peer), home, pods, reader) for peer in peers),
+            not ports or _any(_match_port(get_mapping(item), port) for item in ports),
         )
     )
 

@@ -54,7 +54,11 @@ def _iter_workloads(reader: Reader, namespace: str | None) -> Iterator[Raw]:
         yield from reader.list(kind, namespace)
     for kind, source in registry.BY_KIND.items():
         if predict := source.list_foreign_workloads:
-            yield from (one for obj in reader.list(kind, namespace) for one in predict(obj, reader))
+            yield from (
+                predicted
+                for obj in reader.list(kind, namespace)
+                for predicted in predict(obj, reader)
+            )
 
 
 def _list_pod_specs(obj: Raw) -> list[Raw]:
@@ -106,7 +110,11 @@ def get_flag(template: PodTemplate, name: str) -> str | None:
 def _parse(obj: Raw, template: Raw) -> PodTemplate:
     ref, spec = ref_of(obj), get_mapping(template, "spec")
     containers = list(_iter_mappings(spec.get("containers")))
-    sidecars = [one for one in _iter_mappings(spec.get("initContainers")) if "restartPolicy" in one]
+    sidecars = [
+        mapping
+        for mapping in _iter_mappings(spec.get("initContainers"))
+        if "restartPolicy" in mapping
+    ]
     lines = (item.get(key) for item in containers for key in ("command", "args"))
     return PodTemplate(
         ref,

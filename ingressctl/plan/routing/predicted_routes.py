@@ -35,7 +35,11 @@ class Completion(Record):
 
     def map_sources(self) -> dict[Ref, Ref]:
         """Map each predicted route object to its Knative Service or DomainMapping."""
-        return {ref_of(obj): ref for ref, one in self.predictions.items() for obj in one.routing}
+        return {
+            ref_of(obj): ref
+            for ref, prediction in self.predictions.items()
+            for obj in prediction.routing
+        }
 
     def iter_findings(self) -> Iterator[Finding]:
         """Report the predictions that failed, on the object that the user wrote."""
@@ -47,7 +51,9 @@ class Completion(Record):
                 )
             elif item.unknown:
                 yield Finding.of(codes.ROUTES_UNKNOWN, subject, text=item.unknown).lower_if(True)
-            yield from (one for one in item.findings if one.code == codes.LOCAL_TAG_EXPOSED)
+            yield from (
+                finding for finding in item.findings if finding.code == codes.LOCAL_TAG_EXPOSED
+            )
 
 
 def list_sources(reader: Reader) -> list[Raw]:

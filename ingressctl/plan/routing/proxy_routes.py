@@ -160,9 +160,9 @@ def build_tables(
     # An outcome that only keeps its recorded routes may name no provider, or another one.
     xds = [name for name, provider in providers.items() if not provider.kinds]
     reconciled = (
-        (one.outcome.provider if one.outcome.provider in xds else xds[0], ref, one.output)
-        for ref, one in steps.items()
-        if one.output.routes
+        (step.outcome.provider if step.outcome.provider in xds else xds[0], ref, step.output)
+        for ref, step in steps.items()
+        if step.output.routes
     )
     stored = (
         (xds[0], ref, ProviderOutput(routes[0].owner, (), routes=routes))

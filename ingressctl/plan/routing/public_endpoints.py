@@ -44,7 +44,7 @@ def list_endpoints(context: CheckContext) -> Iterator[Endpoint]:
             table = route_tables.read(name, reader)
         for host in table.hosts:
             endpoints = _read_host(host, reader, context)
-            yield from (one for one in endpoints if one.entry not in private)
+            yield from (endpoint for endpoint in endpoints if endpoint.entry not in private)
 
 
 def _read_host(host: VirtualHost, reader: Reader, context: CheckContext) -> Iterator[Endpoint]:
@@ -53,7 +53,9 @@ def _read_host(host: VirtualHost, reader: Reader, context: CheckContext) -> Iter
         path = found.value if found and found.kind != "regex" else ""
         service = _find_service(rule, route, reader, context)
         if service and not rule.status and not path.startswith(ACME_PATH):
-            entries = (one for one in host.entries if not match.entries or one in match.entries)
+            entries = (
+                entry for entry in host.entries if not match.entries or entry in match.entries
+            )
             for entry in entries:
                 for name in host.hosts:
                     yield Endpoint(service, entry, name, path, route, rule.name, host.ports)

@@ -158,6 +158,6 @@ def _sort_steps(
     return tuple(
         sorted(
             steps,
-            key=lambda one: (not start.get(one.ref), kinds.index(one.ref.group_kind), one.ref),
+            key=lambda step: (not start.get(step.ref), kinds.index(step.ref.group_kind), step.ref),
         )
     )

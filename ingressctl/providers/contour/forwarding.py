@@ -37,7 +37,7 @@ def delegate(proxies: Iterable[Raw], reader: Reader) -> tuple[tuple[Raw, ...], S
     for proxy in proxies:
         spec = dict(proxy["spec"])
         last = spec["routes"][-1] if spec["routes"] else {}
-        backends = (one["name"] for one in last.get("services") or ())
+        backends = (service["name"] for service in last.get("services") or ())
         if service := next(filter(None, map(by_placeholder.get, backends)), None):
             is_redirected = "tls" in spec["virtualhost"] and not last.get("permitInsecure")
             child = _build_child(service, http_proxy.get_class(proxy), is_redirected=is_redirected)

@@ -101,7 +101,9 @@ def build_table(objects: Iterable[Raw], *, reader: Reader) -> Table:
                 roots.setdefault((entry, host), []).append(ref)
     readers = {key: _HostReader(*key, by_class[key[0]], reader) for key in roots}
     hosts = tuple(host for key, refs in roots.items() for host in _read_host(readers[key], refs))
-    refusals = tuple(refusal for one in readers.values() for refusal in one.refusals)
+    refusals = tuple(
+        refusal for proxy_reader in readers.values() for refusal in proxy_reader.refusals
+    )
     findings = (item for key, refs in roots.items() for item in _report(readers[key], refs[0]))
     return Table("contour", hosts, refusals, tuple(findings), tuple(by_class))
 

@@ -30,7 +30,8 @@ class HttpProxyFormat(RouteFormat):
         """Each short form of an in-cluster name has an object of its own."""
         namespace, hosts = ref_of(obj).namespace, self.list_hosts(obj)
         full = (
-            naming.internal_host(one.partition(".")[0], namespace, cluster_domain) for one in hosts
+            naming.internal_host(host.partition(".")[0], namespace, cluster_domain)
+            for host in hosts
         )
         return naming.select_public((*hosts, *full), cluster_domain)
 

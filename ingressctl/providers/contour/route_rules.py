@@ -134,7 +134,9 @@ def _read_timeout(route: Raw) -> str:
 def _read_retries(route: Raw) -> int:
     """Count only the retries of requests that a backend may have processed."""
     policy = route.get("retryPolicy")
-    if policy is None or all(one in SAFE_RETRIES for one in policy.get("retryOn") or ("5xx",)):
+    if policy is None or all(
+        condition in SAFE_RETRIES for condition in policy.get("retryOn") or ("5xx",)
+    ):
         return 0
     return max(policy.get("count") or 1, 0)
 

@@ -29,8 +29,8 @@ Entry = tuple[str, Raw]
 
 def is_inactive(item: Raw) -> bool:
     """Return whether a route or include only keeps its backends loaded."""
-    headers = (get_mapping(one, "header") for one in list_items(item, "conditions"))
-    return any(one.get("name") == stages.INACTIVE_HEADER for one in headers)
+    headers = (get_mapping(condition, "header") for condition in list_items(item, "conditions"))
+    return any(header.get("name") == stages.INACTIVE_HEADER for header in headers)
 
 
 def stage(desired: Raw, stored: Raw, *, is_loaded: bool) -> Stage:
@@ -77,8 +77,8 @@ def _list_clusters(entry: Entry) -> set[Hashable]:
         return {f"{item.get('namespace')}/{item.get('name')}"}
     host = dict(http_proxy.read_headers(item)).get("Host")
     return {
-        (str(one.get("name")), str(one.get("port")), str(one.get("protocol")), host)
-        for one in list_items(item, "services")
+        (str(service.get("name")), str(service.get("port")), str(service.get("protocol")), host)
+        for service in list_items(item, "services")
     }
 
 

@@ -25,7 +25,7 @@ def add_pinned_rules(group: HostGroup) -> HostGroup:
     rules: list[Rule] = []
     for rule in group.rules:
         if _has_affinity(rule):
-            matches = (replace(one, headers=(_PINNED, *one.headers)) for one in rule.matches)
+            matches = (replace(match, headers=(_PINNED, *match.headers)) for match in rule.matches)
             rules.append(replace(rule, matches=tuple(matches)))
         rules.append(rule)
     return replace(group, rules=tuple(rules))

@@ -132,7 +132,9 @@ class SnapshotBuilder:
                 self._update_ref_counts(host_key, tuple(_iter_upstreams(hosts, self.facts)))
             )
             changes.update(self._build_host_resources(host_key, hosts))
-            self.keyring.track(host_key, (one.route.access for _, found in hosts for one in found))
+            self.keyring.track(
+                host_key, (served.route.access for _, found in hosts for served in found)
+            )
             called = routes.list_verifiers(host_key.listener, hosts, self.keyring)
             self._verifiers.set_called(host_key, called)
             self.certificates.set_route_secret(host_key, self._find_route_secret(host_key, hosts))
@@ -432,5 +434,7 @@ def _iter_upstreams(hosts: Hosts, facts: BackendResolver) -> Iterator[names.Upst
         for rule in binding.group.rules
         for split in (*rule.splits, *rule.mirrors)
     )
-    for_access = (one for _, bindings in hosts for one in enforcement.list_upstreams(bindings))
+    for_access = (
+        upstream for _, bindings in hosts for upstream in enforcement.list_upstreams(bindings)
+    )
     yield from dict.fromkeys((*found, *for_access))

@@ -88,7 +88,7 @@ def find_pool(target: Target, reader: Reader) -> Raw | None:
     """Return the InferencePool that a target from `read` names, preferring the newer API."""
     kind, _, name = target.host.partition(" ") if isinstance(target, External) else ("", "", "")
     namespace, _, name = name.partition("/")
-    refs = (Ref(*one, namespace, name) for one in POOLS if one[1] == kind)
+    refs = (Ref(*pool, namespace, name) for pool in POOLS if pool[1] == kind)
     return next(filter(None, map(reader.get, refs)), None)
 
 

@@ -103,7 +103,9 @@ def _select_shared_headers(each: Sequence[Mapping[str, str]], losses: Losses) ->
     it to whichever revision the client names.
     """
     shared = {}
-    for name, value in {key: text for one in reversed(each) for key, text in one.items()}.items():
+    for name, value in {
+        key: text for headers in reversed(each) for key, text in headers.items()
+    }.items():
         if all(headers.get(name) == value for headers in each):
             shared[name] = value
         elif name == _REVISION_HEADER:
@@ -120,7 +122,9 @@ def _select_shared_headers(each: Sequence[Mapping[str, str]], losses: Losses) ->
 
 def _read_headers(filters: Iterable[Raw], kind: str) -> dict[str, str]:
     modifiers = (item.get(_HEADER_FIELDS[kind]) or {} for item in filters)
-    return {one["name"]: one["value"] for item in modifiers for one in item.get("set") or ()}
+    return {
+        header["name"]: header["value"] for item in modifiers for header in item.get("set") or ()
+    }
 
 
 def _set_headers(filters: Sequence[Raw], kind: str, headers: Mapping[str, str]) -> list[Raw]:

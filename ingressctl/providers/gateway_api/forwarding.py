@@ -23,6 +23,10 @@ def build_grants(
     hop = envoy_hop.load(reader)
     if hop is None or namespace == hop.public.namespace:
         return SharedChanges()
-    used = (one for one in (hop.services if allows_local else (hop.public,)) if one in targets)
+    used = (
+        service
+        for service in (hop.services if allows_local else (hop.public,))
+        if service in targets
+    )
     grants = (backends.build_grant(namespace, service) for service in used)
     return SharedChanges(share_all(grants, "grant", hop, reader))

@@ -103,7 +103,7 @@ def _split_by_scheme(
         suffix = f"{group.suffix}-{SUFFIX}".removeprefix("-")
         yield HostGroup(group.hosts, tuple(plain), rules, suffix)
     yield replace(
-        group, entries=(*secure, *(one for one in group.entries if one not in redirected))
+        group, entries=(*secure, *(entry for entry in group.entries if entry not in redirected))
     )
 
 

@@ -12,19 +12,19 @@ _NEVER = {"type": "RegularExpression", "name": stages.INACTIVE_HEADER, "value": 
 def is_inactive(rule: Raw) -> bool:
     """Return whether `deactivate` has made the rule unreachable."""
     matches = list_items(rule, "matches")
-    return bool(matches) and all(_NEVER in list_items(one, "headers") for one in matches)
+    return bool(matches) and all(_NEVER in list_items(match, "headers") for match in matches)
 
 
 def deactivate(rule: Raw) -> Raw:
     """Return the rule with a further condition that no request satisfies."""
     matches = list_items(rule, "matches") or [{"path": {"type": "PathPrefix", "value": "/"}}]
-    marked = [{**one, "headers": [*list_headers(one), _NEVER]} for one in matches]
+    marked = [{**match, "headers": [*list_headers(match), _NEVER]} for match in matches]
     return {**rule, "matches": marked}
 
 
 def list_headers(match: Raw) -> list[Raw]:
     """Return the header conditions that a match has while its rule is active."""
-    return [one for one in list_items(match, "headers") if one != _NEVER]
+    return [header for header in list_items(match, "headers") if header != _NEVER]
 
 
 PLACEHOLDER = deactivate({})

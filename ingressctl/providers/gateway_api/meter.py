@@ -25,11 +25,17 @@ class GatewayMeter:
 
     def locate(self, backend: Service, routes: Sequence[Raw], reader: Reader) -> Measurement:
         """Return the series of all Gateways that have known metrics, or else the first problem."""
-        found = [one for route in routes for one in _measure_route(backend, route, reader)]
-        series = tuple(dict.fromkeys(series for one in found for series in one.series))
+        found = [
+            measurement
+            for route in routes
+            for measurement in _measure_route(backend, route, reader)
+        ]
+        series = tuple(
+            dict.fromkeys(series for measurement in found for series in measurement.series)
+        )
         if SHARED in found:  # the remaining series would count only tagged requests
             return SHARED
-        if series or not all(one.problem for one in found):
+        if series or not all(measurement.problem for measurement in found):
             return Measurement(series)
         return next(iter(found), Measurement())
 
@@ -38,7 +44,7 @@ def _measure_route(backend: Service, route: Raw, reader: Reader) -> Iterator[Mea
     ref = ref_of(route)
     reported = list_items(route.get("status"), "parents")
     is_istio = any(
-        str(one.get("controllerName")).startswith(_ISTIO_CONTROLLERS) for one in reported
+        str(parent.get("controllerName")).startswith(_ISTIO_CONTROLLERS) for parent in reported
     )
     for parent in list_items(route.get("spec"), "parentRefs"):
         entry = f"{parent.get('namespace') or ref.namespace}/{parent.get('name')}"
@@ -73,7 +79,7 @@ def _is_identified(entry: str, reported: Sequence[Raw], reader: Reader) -> bool:
     return bool(
         _get_configured(entry, reader)
         or implementations.load_class(entry, reader).implementation.name
-        or any(one.get("controllerName") for one in reported)
+        or any(parent.get("controllerName") for parent in reported)
     )
 
 

@@ -90,7 +90,7 @@ class GatewayAPI(Extensions):
         lowered, losses = lowering.lower(routes, self._limits)
         foreign = _list_foreign_backends(lowered)
         grants = forwarding.build_grants(
-            routes[0].ref.namespace, [one for _, one in foreign], reads
+            routes[0].ref.namespace, [backend for _, backend in foreign], reads
         )
         findings = [*losses, *_check_reference_grants(foreign, reads)]
         lowered = tuple(_adapt_to_gateways(route, reads, findings) for route in lowered)
@@ -144,7 +144,7 @@ def _adapt_to_gateways(route: Route, reader: Reader, findings: list[Finding]) ->
 def _load_implementation(group: HostGroup, reader: Reader) -> Implementation:
     """Return the implementation that is configured for the group's Gateway. A mesh has none."""
     named = (implementations.load_configured(entry.name, reader) for entry in group.entries)
-    return next((one for one in named if one.name), GENERIC)
+    return next((gateway for gateway in named if gateway.name), GENERIC)
 
 
 def _drop_sticky_rules(route: Route, reader: Reader) -> tuple[Route, tuple[Finding, ...]]:
@@ -211,7 +211,7 @@ def _list_foreign_backends(routes: tuple[Route, ...]) -> list[tuple[Route, Ref]]
     found: list[tuple[Route, Ref]] = []
     for route in routes:
         splits = (split for group in route.groups for rule in group.rules for split in rule.splits)
-        names = dict.fromkeys(emit.get_backend_name(one, route.ref.namespace) for one in splits)
+        names = dict.fromkeys(emit.get_backend_name(split, route.ref.namespace) for split in splits)
         found += (
             (route, Ref(*SERVICE, namespace, name))
             for name, namespace in names

@@ -46,13 +46,15 @@ _GROUP = re.compile(r"\\.|\[(?:\\.|[^\]])*\]|(\((?!\?(?!P?<\w)))")
 
 def build_host_rules(host_paths: Sequence[IngressPath], canaries: Canaries) -> Iterator[TableRule]:
     """Yield the rules of a host's main Ingresses, in the order in which they are tried."""
-    for path in {one.source: one for one in host_paths}.values():
+    for path in {path.source: path for path in host_paths}.values():
         if path.nginx and (names := sorted(_HOST_WIDE.intersection(path.nginx.unread))):
             yield paths.build_undecided_rule(path, TableMatch(Match()), describe_unread(names))
     has_regex = any(map(_needs_regex, host_paths))
     ordered = paths.sort_paths(host_paths)
     if has_regex:
-        ordered.sort(key=lambda one: (not one.is_default, len(one.path), one.path), reverse=True)
+        ordered.sort(
+            key=lambda entry: (not entry.is_default, len(entry.path), entry.path), reverse=True
+        )
     for path in ordered:
         canary = canaries.get(path.splits)
         if path.nginx is None and canary is None and not has_regex:
@@ -70,7 +72,9 @@ def redirect_to_https(
     rules: Sequence[TableRule], host_paths: Sequence[IngressPath]
 ) -> tuple[TableRule, ...]:
     """Return the rules for plain HTTP to a TLS host, for which ssl-redirect is on by default."""
-    exempt = {one.source for one in host_paths if not one.nginx or one.nginx.is_off("ssl-redirect")}
+    exempt = {
+        path.source for path in host_paths if not path.nginx or path.nginx.is_off("ssl-redirect")
+    }
     return tuple(
         rule
         if rule.source in exempt or rule.matches[0].undecided or _is_acme_solver(rule)
@@ -86,10 +90,10 @@ def _is_acme_solver(rule: TableRule) -> bool:
 
 def check_paths(ingress_paths: Iterable[IngressPath]) -> Iterator[Finding]:
     """Report the paths that the webhook refuses, unless strict-validate-path-type is off."""
-    for one in ingress_paths:
-        if one.path_type in ("Exact", "Prefix") and not _STRICT_PATH.fullmatch(one.path):
+    for path in ingress_paths:
+        if path.path_type in ("Exact", "Prefix") and not _STRICT_PATH.fullmatch(path.path):
             yield Finding.of(
-                codes.NGINX_REFUSES_PATH, one.source, value=one.path, type=one.path_type
+                codes.NGINX_REFUSES_PATH, path.source, value=path.path, type=path.path_type
             )
 
 

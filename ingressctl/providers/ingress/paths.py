@@ -43,7 +43,9 @@ class IngressPath(Record):
 
 def sort_paths(paths: Iterable[IngressPath]) -> list[IngressPath]:
     """Return exact paths first, then the longest prefix, and default backends last."""
-    return sorted(paths, key=lambda one: (one.is_default, one.path_type != "Exact", -len(one.path)))
+    return sorted(
+        paths, key=lambda entry: (entry.is_default, entry.path_type != "Exact", -len(entry.path))
+    )
 
 
 def build_rules(path: IngressPath) -> Iterator[TableRule]:

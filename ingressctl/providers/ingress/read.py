@@ -55,8 +55,10 @@ def build_table(objects: Iterable[Raw], *, reader: Reader) -> Table:
     ingresses = [obj for obj in objects if kind_of(obj) == INGRESS]
     for obj in sorted(ingresses, key=get_age_key):
         _add_ingress(obj, classes[resolve_class(obj, reader)], reader)
-    hosts = tuple(host for name, one in classes.items() for host in _build_hosts(name, one))
-    findings = dict.fromkeys(finding for one in classes.values() for finding in one.findings)
+    hosts = tuple(host for name, builder in classes.items() for host in _build_hosts(name, builder))
+    findings = dict.fromkeys(
+        finding for builder in classes.values() for finding in builder.findings
+    )
     known = tuple(ref_of(obj).name for obj in reader.list(INGRESS_CLASS))
     return Table("ingress", hosts, findings=tuple(findings), known=known)
 
@@ -86,11 +88,11 @@ def _add_ingress(obj: Raw, builder: _ClassBuilder, reader: Reader) -> None:
         builder.findings += nginx_annotations.check(nginx)
         entries = list_items(get_spec(obj), "tls")
         builder.tls_hosts.update(
-            str(host).lower() for one in entries for host in one.get("hosts") or ()
+            str(host).lower() for entry in entries for host in entry.get("hosts") or ()
         )
     if nginx and not uid_of(obj):  # a stored Ingress has passed the webhook
         builder.findings += nginx_rules.check_paths(
-            one for found in by_host.values() for one in found
+            entry for found in by_host.values() for entry in found
         )
     for host, found in by_host.items():
         if nginx and nginx.is_on("canary"):
@@ -150,7 +152,9 @@ def _attach_canaries(builder: _ClassBuilder) -> nginx_rules.Canaries:
     attached: dict[tuple[WeightedBackend, ...], IngressPath] = {}
     for host, canary in builder.canaries:
         key = (canary.path, canary.path_type)
-        mains = (one for one in builder.by_host.get(host, ()) if (one.path, one.path_type) == key)
+        mains = (
+            other for other in builder.by_host.get(host, ()) if (other.path, other.path_type) == key
+        )
         main = next(mains, None)
         if main is None or not main.splits:
             problem = f"no main Ingress in the input has host {host} and path {canary.path or '/'}"

@@ -34,7 +34,7 @@ class IngressFormat(RouteFormat):
         """Remove the hosts' rules, and the hosts from the TLS entries."""
         edited = {key: value for key, value in spec.items() if key != "tls"}
         edited["rules"] = [
-            one for one in list_items(spec, "rules") if one.get("host") not in removed
+            rule for rule in list_items(spec, "rules") if rule.get("host") not in removed
         ]
         entries = (omit_hosts(entry, "hosts", removed) for entry in list_items(spec, "tls"))
         tls = [entry for entry in entries if entry["hosts"]]

@@ -72,10 +72,12 @@ def find_strict_policy(pods: Pods, reader: Reader, port: int = 0) -> Ref | None:
         return None
     for policy, applies in _list_peer_authentications(pods, reader):
         spec = get_spec(policy)
-        by_port = {str(key): one for key, one in (spec.get("portLevelMtls") or {}).items()}
+        by_port = {str(key): mtls for key, mtls in (spec.get("portLevelMtls") or {}).items()}
         settings = [by_port.get(str(port))] if port else list(by_port.values())
-        modes = [(one or {}).get("mode") or "UNSET" for one in (*settings, spec.get("mtls"))]
-        decided = [one for one in modes if one != "UNSET"]
+        modes = [
+            (setting or {}).get("mode") or "UNSET" for setting in (*settings, spec.get("mtls"))
+        ]
+        decided = [mode for mode in modes if mode != "UNSET"]
         if set(decided[:1] if port else decided) - {"STRICT"}:
             return None
         if decided and applies:
@@ -105,7 +107,7 @@ def _list_peer_authentications(pods: Pods, reader: Reader) -> Iterator[tuple[Raw
         if selector and (applies := pods.workload.match_labels(selector)) is not False:
             yield policy, applies
     for policies in (own, root):
-        if oldest := next((one for one in policies if not _get_selector(one)), None):
+        if oldest := next((policy for policy in policies if not _get_selector(policy)), None):
             yield oldest, True
 
 
@@ -124,7 +126,9 @@ def find_destination_rule(
             if not spec.get("workloadSelector") and gateways.list_exports(rule) & {"*", caller}:
                 name = gateways.qualify_host(str(spec.get("host")), candidate, reader)
                 by_host.setdefault(name, []).append(rule)
-        if found := next((by_host[one] for one in patterns(host) if one in by_host), None):
+        if found := next(
+            (by_host[pattern] for pattern in patterns(host) if pattern in by_host), None
+        ):
             return _merge_rules(found, subset)
     return None
 
@@ -134,7 +138,7 @@ def _merge_rules(rules: list[Raw], subset: str) -> Raw:
 
     The result is named after the rule that a user must edit to change the TLS mode.
     """
-    main = next((one for one in rules if get_spec(one).get("trafficPolicy")), rules[0])
+    main = next((rule for rule in rules if get_spec(rule).get("trafficPolicy")), rules[0])
     spec = {**get_spec(main), "subsets": []}
     for rule in rules:
         for item in get_spec(rule).get("subsets") or ():
@@ -147,10 +151,12 @@ def _merge_rules(rules: list[Raw], subset: str) -> Raw:
 def get_tls_mode(rule: Raw, port: int, subset: str) -> str:
     """Return the TLS mode that a DestinationRule sets, or "" if Istio chooses it."""
     spec = get_spec(rule)
-    scopes = (*(one for one in spec.get("subsets") or () if one.get("name") == subset), spec)
+    scopes = (*(item for item in spec.get("subsets") or () if item.get("name") == subset), spec)
     for policy in (scope.get("trafficPolicy") or {} for scope in scopes):
         ports = policy.get("portLevelSettings") or ()
-        matching = (one for one in ports if (one.get("port") or {}).get("number") == port)
+        matching = (
+            setting for setting in ports if (setting.get("port") or {}).get("number") == port
+        )
         if (tls := next(matching, policy).get("tls")) is not None:
             return str(tls.get("mode") or "DISABLE")
     return ""

@@ -30,7 +30,7 @@ class VirtualServiceFormat(RouteFormat):
         direct: set[str] = set()
         for rule in list_items(obj.get("spec"), "http"):
             matches: list[Raw] = list_items(rule, "match") or [{}]
-            gateways = [str(name) for one in matches for name in one.get("gateways") or every]
+            gateways = [str(name) for match in matches for name in match.get("gateways") or every]
             for backend in self._iter_rule_backends(rule, namespace, ()):
                 (forwarding if backend.service == service else direct).update(gateways)
         return bool(forwarding) and forwarding.isdisjoint(direct)
@@ -44,7 +44,7 @@ class VirtualServiceFormat(RouteFormat):
         rules: list[Raw] = []
         for rule in list_items(spec, "http"):
             matches = list_items(rule, "match")
-            if kept := [one for one in matches if removed.isdisjoint(_list_authorities(one))]:
+            if kept := [match for match in matches if removed.isdisjoint(_list_authorities(match))]:
                 rules.append({**rule, "match": kept})
             elif not matches:
                 rules.append(rule)

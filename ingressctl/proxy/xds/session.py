@@ -349,7 +349,7 @@ class DeltaSession:
             self._store.resources.get((response.kind, name), b"") for name in response.updated
         )
         return response.kind == names.ROUTES and any(
-            names.AUTHN_FILTER.encode() in one for one in bodies
+            names.AUTHN_FILTER.encode() in body for body in bodies
         )
 
     def _get_warming(self, kind: str) -> dict[str, int]:

@@ -38,7 +38,7 @@ def find_mistakes(obj: Raw) -> tuple[Finding, ...]:
     if is_generated(obj):
         return ()
     ordered = sorted(mistakes.find(obj), key=lambda mistake: mistake.unenforced is None)
-    return tuple(_to_finding(ref_of(obj), one) for one in islice(ordered, limits.MAX_FINDINGS))
+    return tuple(_to_finding(ref_of(obj), item) for item in islice(ordered, limits.MAX_FINDINGS))
 
 
 def is_generated(obj: Raw) -> bool:

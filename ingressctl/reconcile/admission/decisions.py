@@ -97,7 +97,9 @@ def list_references(obj: Raw, reader: Reader) -> list[Ref]:
     if source is None or not source.refers_to_sources or admission_review.check_limits(obj):
         return []
     _check_references(obj, reader)
-    return [Ref(*one.key) for one in reader.lookups if one.what == "get" and not one.found]
+    return [
+        Ref(*lookup.key) for lookup in reader.lookups if lookup.what == "get" and not lookup.found
+    ]
 
 
 def _check_references(obj: Raw, reader: Reader) -> tuple[Finding, ...]:

@@ -66,7 +66,9 @@ def filter_object(obj: Raw, last_valid: Raw | None, settings: Settings) -> Filte
 def _transform(obj: Raw, kind: Kind, settings: Settings) -> Raw | None:
     """Return the union of what the sources keep of an object."""
     sources = (
-        one for one in registry.SOURCES if one.feature != SERVING or SERVING in settings.write
+        source
+        for source in registry.SOURCES
+        if source.feature != SERVING or SERVING in settings.write
     )
     transforms = filter(None, (source.cache_transforms.get(kind) for source in sources))
     parts = [part for transform in transforms if (part := transform(obj))]

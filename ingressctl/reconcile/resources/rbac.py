@@ -298,7 +298,9 @@ def list_roles(providers: Iterable[ProviderInfo]) -> tuple[Role, ...]:
     adapter_roles = map(_build_adapter_role, filter(None, map(extensions.get_adapter, ordered)))
     provider_roles = (*map(build_provider_role, ordered), *(r for r in adapter_roles if r.rules))
     namespaced = (*CONFIGURATION, *COORDINATION, *SERVING_CERTIFICATES, *KNATIVE_SERVING)
-    hop_roles = (_build_hop_role(one) for one in ordered if get_traits(one).forwards_to_hop)
+    hop_roles = (
+        _build_hop_role(provider) for provider in ordered if get_traits(provider).forwards_to_hop
+    )
     return (BASE, COMPONENTS, *provider_roles, *namespaced, GATEWAY_ENDPOINTS, *hop_roles)
 
 
@@ -354,8 +356,12 @@ def list_watch_selectors(kind: Kind, features: Collection[Feature]) -> tuple[str
 
     A selector cannot express "or", so several labels take several watches, which do not overlap.
     """
-    enabled = (one for one in registry.SOURCES if not one.feature or one.feature in features)
-    labels = list(dict.fromkeys(filter(None, (one.watch_labels.get(kind) for one in enabled))))
+    enabled = (
+        source for source in registry.SOURCES if not source.feature or source.feature in features
+    )
+    labels = list(
+        dict.fromkeys(filter(None, (source.watch_labels.get(kind) for source in enabled)))
+    )
     selectors = (
         ",".join((label, *(f"!{earlier}" for earlier in labels[:index])))
         for index, label in enumerate(labels)

@@ -63,7 +63,9 @@ def _list_retained_backends(served: Served, reader: Reader) -> Iterator[Backend]
     yield from stored_routes.iter_route_backends(retained)
     for obj in served.list_retained_objects(reader):
         backends = get_format(obj, reader.providers).list_backends(obj)
-        yield from (one for one in backends if not envoy_hop.is_hop(one.service, reader))
+        yield from (
+            backend for backend in backends if not envoy_hop.is_hop(backend.service, reader)
+        )
 
 
 def _report_unenforced_limit(served: Served, access: Access, reader: Reader) -> Served:

@@ -33,7 +33,7 @@ def restrict(served: Served, reader: Reader) -> Served:
         served = served.with_outcome(shared=served.outcome.shared.merge(shared))
     if not served.is_forwarded:
         return served
-    routes = tuple(hop_routes.build_outer(one, hop, traits) for one in served.outcome.routes)
+    routes = tuple(hop_routes.build_outer(route, hop, traits) for route in served.outcome.routes)
     found = (*served.findings, *_check_weights(served))
     return replace(served.with_outcome(routes=routes), findings=found)
 

@@ -70,7 +70,9 @@ def _restrict_knative(served: Served, choice: GatewayChoice, reader: Reader) -> 
     obj, outcome = served.obj, served.outcome
     if "workloads" not in reader.settings.write:
         services = access.list_public_knative_services(obj, outcome, reader)
-        found = (item for one in services for item in _check(one, ref_of(obj), choice, reader))
+        found = (
+            item for service in services for item in _check(service, ref_of(obj), choice, reader)
+        )
         return served.with_outcome(findings=(*outcome.findings, *found))
     outcome = visibility.make_private(obj, outcome, reader)
     public = frozenset(
@@ -84,7 +86,11 @@ def _restrict_knative(served: Served, choice: GatewayChoice, reader: Reader) -> 
 
 def _check(service: Raw, owner: Ref, choice: GatewayChoice, reader: Reader) -> Iterator[Finding]:
     try:
-        others = [one for one in _list_knative_gateways(service, reader) if one not in choice.names]
+        others = [
+            gateway
+            for gateway in _list_knative_gateways(service, reader)
+            if gateway not in choice.names
+        ]
     except ConfigError:  # Knative writes no route then, and another finding says so
         return
     if others:
@@ -100,7 +106,10 @@ def _list_knative_gateways(service: Raw, reader: Reader) -> list[str]:
     """Return the public gateways that Knative's adapter uses. Raises ConfigError."""
     name = classes.find_configured(service, reader) or classes.select_default("", None)
     if name == ingresses.expand_class("istio"):
-        return [one.name for one in istio_config.load(reader).select(labels_of(service)).external]
+        return [
+            gateway.name
+            for gateway in istio_config.load(reader).select(labels_of(service)).external
+        ]
     if name == ingresses.expand_class("gateway-api"):
         return [gateway_api_config.load(reader).public.entry.name]
     return [f"the gateway of ingress class {name}"]

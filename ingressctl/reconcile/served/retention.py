@@ -49,7 +49,7 @@ def merge(
     if not (keep.retains_any and _has_xds_provider(policy, reader)):
         return served
     new, kept = keep.select(_read_served(obj, source, reader), served.proxied)
-    return replace(served, proxied=(*new, *kept), retained=frozenset(one.ref for one in kept))
+    return replace(served, proxied=(*new, *kept), retained=frozenset(route.ref for route in kept))
 
 
 def _add_former_hosts(served: Served, reader: Reader, now: datetime | None) -> Served:
@@ -81,7 +81,7 @@ def should_record(served: Served, reader: Reader, policy: WritePolicy) -> bool:
 
     Another installation may manage the same object's workloads, or its ingress class.
     """
-    is_primary = any(served.source is one for one in registry.PRIMARY)
+    is_primary = any(served.source is source for source in registry.PRIMARY)
     if not is_primary or policy.is_foreign or "routes" not in reader.settings.write:
         return False
     return bool(served.outcome.provider) or _has_xds_provider(policy, reader)

@@ -95,7 +95,9 @@ class Served(Value, frozen=True):
         """Like `map_routes`, for the retained xDS routes only."""
         if not self.retained:
             return self
-        proxied = _map(self.proxied, lambda one: change(one) if one.ref in self.retained else one)
+        proxied = _map(
+            self.proxied, lambda route: change(route) if route.ref in self.retained else route
+        )
         return replace(self, proxied=proxied)
 
     def list_objects(self, reader: Reader) -> list[Raw]:

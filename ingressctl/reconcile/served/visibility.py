@@ -43,7 +43,9 @@ def _add_withdrawals(served: Served, patches: tuple[Patch, ...], reader: Reader)
     outcome = served.outcome
     written = {*outcome.deletes, *(child.ref for child in outcome.children)}
     written.update(patch.ref for patch in outcome.patches)
-    needed = (one for one in patches if one.ref not in written or is_paused(reader.get(one.ref)))
+    needed = (
+        patch for patch in patches if patch.ref not in written or is_paused(reader.get(patch.ref))
+    )
     return served.with_outcome(withdrawals=patches, patches=(*outcome.patches, *needed))
 
 

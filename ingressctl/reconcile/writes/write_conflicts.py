@@ -224,8 +224,8 @@ def digest(value: Mapping[str, Any]) -> bytes:
 def get_retry_delay(findings: Iterable[Finding]) -> float | None:
     """Return the seconds until the first backoff that the findings report ends, or None."""
     delays = (
-        float(dict(one.args)["seconds"])
-        for one in findings
-        if one.code == codes.FIELD_MANAGER_CONFLICT
+        float(dict(finding.args)["seconds"])
+        for finding in findings
+        if finding.code == codes.FIELD_MANAGER_CONFLICT
     )
     return min(delays, default=None)

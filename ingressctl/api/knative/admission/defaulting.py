@@ -149,7 +149,7 @@ def _canonicalize_resources(container: Node) -> None:
     """The CRD accepts only integers and strings, so `cpu: 0.5` must become 500m."""
     for side in ("limits", "requests"):
         amounts = container.get_child("resources").get_child(side).data
-        amounts.update({name: quantities.canonicalize(one) for name, one in amounts.items()})
+        amounts.update({name: quantities.canonicalize(amount) for name, amount in amounts.items()})
 
 
 def _default_security_context(container: Node, pod_context: Node, features: Features) -> None:

@@ -48,7 +48,9 @@ def validate(pod: Node, features: Features) -> Iterator[FieldError]:
     """Validate the volumes, and the mounts of all containers."""
     containers = (*pod.list_children("containers"), *pod.list_children("initContainers"))
     mounted = {
-        mount.get_text("name") for one in containers for mount in one.list_children("volumeMounts")
+        mount.get_text("name")
+        for container in containers
+        for mount in container.list_children("volumeMounts")
     }
     seen: set[str] = set()
     for volume in pod.list_children("volumes"):

@@ -78,12 +78,12 @@ def find_unmet_requests(obj: Raw, config: AutoscalerConfig) -> Iterator[FieldErr
         remedy = "use 1, or change that key of config-autoscaler"
         yield annotations.refuse(written.get_key("min-scale"), message, remedy)
     elif config.pod_autoscaler_class == HPA and written.get("class") is None:
-        yield from (annotations.refuse(*one) for one in autoscaling_hints.find_kpa_only(written))
+        yield from (annotations.refuse(*hint) for hint in autoscaling_hints.find_kpa_only(written))
 
 
 def _check_autoscaling(annotations: Node) -> Iterator[FieldError]:
     texts = {str(key): str(value) for key, value in annotations.data.items()}
-    yield from (annotations.refuse(*one) for one in autoscaling_hints.find_ignored(texts))
+    yield from (annotations.refuse(*hint) for hint in autoscaling_hints.find_ignored(texts))
     key = f"{autoscaling.PREFIX}class"
     name = annotations.get_text(key)
     if annotations.has(key) and (problem := describe_unknown_class(name)):

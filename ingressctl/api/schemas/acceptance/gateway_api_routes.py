@@ -67,7 +67,9 @@ def _require_variant(fields: Mapping[str, str], discriminator: str = "type") -> 
 
 def _build_union(**variants: Schema) -> Schema:
     """Return the schema of a `type` and the field of that name, which starts in lower case."""
-    fields = {name: re.sub("^(URL|CORS|.)", lambda one: one[0].lower(), name) for name in variants}
+    fields = {
+        name: re.sub("^(URL|CORS|.)", lambda pair: pair[0].lower(), name) for name in variants
+    }
     schemas = {fields[name]: schema for name, schema in variants.items()}
     union = struct("type", type=choice(" ".join(variants)), **schemas)
     return union.where(_require_variant(fields))
@@ -82,8 +84,10 @@ def _check_service_port(backend: Raw) -> Iterator[Problem]:
 def _check_parents(parents: list[Raw]) -> Iterator[Problem]:
     """Only the experimental channel lets the port distinguish two references to a parent."""
     by_parent = defaultdict(list)
-    for one in parents:
-        by_parent[one["group"], one["kind"], one.get("namespace"), one["name"]].append(one)
+    for parent in parents:
+        by_parent[parent["group"], parent["kind"], parent.get("namespace"), parent["name"]].append(
+            parent
+        )
     for fields in (("sectionName",), ("sectionName", "port")):
         ambiguous = [key[-1] for key, same in by_parent.items() if _is_ambiguous(same, fields)]
         if not ambiguous:
@@ -93,7 +97,7 @@ def _check_parents(parents: list[Raw]) -> Iterator[Problem]:
 
 
 def _is_ambiguous(references: list[Raw], fields: tuple[str, ...]) -> bool:
-    keys = [tuple(one.get(field) for field in fields) for one in references]
+    keys = [tuple(reference.get(field) for field in fields) for reference in references]
     return len(set(keys)) < len(keys) or len({tuple(map(bool, key)) for key in keys}) > 1
 
 
@@ -121,25 +125,27 @@ def _check_method_match(match: Raw) -> Iterator[Problem]:
 
 def _check_timeouts(timeouts: Raw) -> Iterator[Problem]:
     texts = [timeouts.get(name, "") for name in ("request", "backendRequest")]
-    if all(re.fullmatch(_DURATION_PATTERN, one) for one in texts):
+    if all(re.fullmatch(_DURATION_PATTERN, text) for text in texts):
         request, backend = map(durations.parse_nanoseconds, texts)
         if 0 < request < backend:
             yield Problem("has a backendRequest longer than its request", "raise request")
 
 
 def _check_filter_types(filters: list[Raw]) -> Iterator[Problem]:
-    if {"RequestRedirect", "URLRewrite"} <= {one["type"] for one in filters}:
+    if {"RequestRedirect", "URLRewrite"} <= {rule_filter["type"] for rule_filter in filters}:
         problem = "has both a RequestRedirect filter and a URLRewrite filter"
         yield Problem(problem, "remove one of them, or split the rule")
 
 
 def _check_http_rule(rule: Raw) -> Iterator[Problem]:
     backends = rule.get("backendRefs", ())
-    if backends and any("requestRedirect" in one for one in rule.get("filters", ())):
+    if backends and any(
+        "requestRedirect" in rule_filter for rule_filter in rule.get("filters", ())
+    ):
         problem = "has both a RequestRedirect filter and backendRefs"
         yield Problem(problem, "remove one of them, or split the rule")
     # The CRD overlooks a replacement that several backends have.
-    if [one["path"]["type"] for one in rule["matches"]] != ["PathPrefix"] and any(
+    if [match["path"]["type"] for match in rule["matches"]] != ["PathPrefix"] and any(
         _count_prefix_replacements(holders, field) == 1
         for holders in ((rule,), backends)
         for field in ("requestRedirect", "urlRewrite")
@@ -152,9 +158,9 @@ def _check_http_rule(rule: Raw) -> Iterator[Problem]:
 
 def _count_prefix_replacements(holders: tuple[Raw, ...], field: str) -> int:
     return sum(
-        "replacePrefixMatch" in one.get(field, {}).get("path", {})
+        "replacePrefixMatch" in rule_filter.get(field, {}).get("path", {})
         for holder in holders
-        for one in holder.get("filters", ())
+        for rule_filter in holder.get("filters", ())
     )
 
 
@@ -172,7 +178,12 @@ def _build_value_matches(most: int) -> Schema:
 
 def _build_filters(**variants: Schema) -> Schema:
     return list_of(_build_union(**variants), 16).where(
-        unique("type", lambda one: None if one["type"] in _REPEATABLE_FILTERS else one["type"]),
+        unique(
+            "type",
+            lambda rule_filter: (
+                None if rule_filter["type"] in _REPEATABLE_FILTERS else rule_filter["type"]
+            ),
+        ),
         _check_filter_types,
     )
 
@@ -190,7 +201,7 @@ def _build_rule(filters: Schema, **fields: Schema) -> Schema:
 
 def _build_route(rules: Schema) -> Schema:
     has_too_many_matches = reject_if(
-        lambda items: sum(len(one.get("matches", ())) for one in items) > _MAX_MATCHES,
+        lambda items: sum(len(rule.get("matches", ())) for rule in items) > _MAX_MATCHES,
         f"has more than {_MAX_MATCHES} matches in total",
         "split the route",
     )
@@ -241,7 +252,9 @@ _MIRROR = struct(
     percent=integer(0, 100),
     fraction=_FRACTION.where(
         reject_if(
-            lambda one: one["numerator"] > one["denominator"], "exceeds 1", "lower the numerator"
+            lambda fraction: fraction["numerator"] > fraction["denominator"],
+            "exceeds 1",
+            "lower the numerator",
         )
     ),
 ).where(at_most_one("percent fraction"))
@@ -286,14 +299,14 @@ _SESSION_PERSISTENCE = struct(
     type=choice("Cookie Header").defaulting_to("Cookie"),
 ).where(
     reject_if(
-        lambda one: "cookieConfig" in one and one["type"] != "Cookie",
+        lambda session: "cookieConfig" in session and session["type"] != "Cookie",
         "has a cookieConfig for another type",
         "use type Cookie",
     ),
     reject_if(
-        lambda one: (
-            one.get("cookieConfig", {}).get("lifetimeType") == "Permanent"
-            and "absoluteTimeout" not in one
+        lambda session: (
+            session.get("cookieConfig", {}).get("lifetimeType") == "Permanent"
+            and "absoluteTimeout" not in session
         ),
         "has a permanent cookie without a lifetime",
         "set absoluteTimeout",

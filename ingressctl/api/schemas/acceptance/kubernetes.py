@@ -71,7 +71,9 @@ def _check_ingress_path(path: Raw) -> Iterator[Problem]:
 
 def _allow_empty(schema: Schema) -> Schema:
     """A built-in kind cannot distinguish an empty string from an absent one."""
-    return TEXT.where(lambda value: [one for rule in schema.rules if value for one in rule(value)])
+    return TEXT.where(
+        lambda value: [problem for rule in schema.rules if value for problem in rule(value)]
+    )
 
 
 _PORT_NAME = text_that(

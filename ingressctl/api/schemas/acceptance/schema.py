@@ -75,7 +75,7 @@ def map_of(each: Schema, most: int = INT32_MAX, *, keys: Schema = TEXT, least: i
 
     def check_keys(value: Raw) -> Iterator[Problem]:
         for key in value:
-            for problem in (one for rule in keys.rules for one in rule(str(key))):
+            for problem in (key_problem for rule in keys.rules for key_problem in rule(str(key))):
                 yield Problem(f"has a key that {problem.text}", problem.remedy)
 
     return Schema("a mapping", (_limit_size(least, most, "entries"), check_keys), each=each)
@@ -98,9 +98,9 @@ def text_that(is_valid: Callable[[str], object], what: str, remedy: str) -> Sche
 
 def matching(pattern: str, what: str, remedy: str, most: int = INT32_MAX) -> Schema:
     """Return the schema of a string that matches a regular expression in full."""
-    return text_that(lambda one: len(one) > most or re.fullmatch(pattern, one), what, remedy).where(
-        _limit_size(0, most, "characters")
-    )
+    return text_that(
+        lambda value: len(value) > most or re.fullmatch(pattern, value), what, remedy
+    ).where(_limit_size(0, most, "characters"))
 
 
 def choice(names: str) -> Schema:
@@ -206,8 +206,8 @@ def _visit(value: Any, schema: Schema, path: str, errors: list[FieldError]) -> A
         return _MALFORMED
     if schema.type_name == "a list":
         assert schema.each is not None
-        items = enumerate(schema.each.default if one is None else one for one in value)
-        value = [_visit(one, schema.each, f"{path}[{index}]", errors) for index, one in items]
+        items = enumerate(schema.each.default if item is None else item for item in value)
+        value = [_visit(item, schema.each, f"{path}[{index}]", errors) for index, item in items]
         if _MALFORMED in value:
             return _MALFORMED
     elif schema.type_name == "a mapping":
@@ -220,8 +220,8 @@ def _visit(value: Any, schema: Schema, path: str, errors: list[FieldError]) -> A
 
 def _visit_mapping(value: Raw, schema: Schema, path: str, errors: list[FieldError]) -> Raw:
     if each := schema.each:
-        present = ((str(key), one) for key, one in value.items() if one is not None)
-        return {key: _visit(one, each, f'{path}["{key}"]', errors) for key, one in present}
+        present = ((str(key), item) for key, item in value.items() if item is not None)
+        return {key: _visit(item, each, f'{path}["{key}"]', errors) for key, item in present}
     visited = {}
     for name, field in schema.fields.items():
         inner = field.default if value.get(name) is None else value[name]
@@ -245,6 +245,6 @@ def build_field_tree(schema: Schema) -> FieldTree:
         return each if schema.type_name == "a list" else FieldTree(frozenset(), {}, each)
     if schema.type_name != "a mapping":
         return UNCHECKED
-    children = {name: build_field_tree(one) for name, one in schema.fields.items()}
+    children = {name: build_field_tree(field) for name, field in schema.fields.items()}
     nested = {name: tree for name, tree in children.items() if tree is not UNCHECKED}
     return FieldTree(frozenset(children), nested)

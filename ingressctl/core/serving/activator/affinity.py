@@ -33,7 +33,7 @@ class MaglevTable:
     """A consistent hash that depends only on the set of ``IP:PORT`` endpoints."""
 
     def __init__(self, endpoints: Iterable[str]) -> None:
-        preferences = {one: _list_slots(one.encode()) for one in sorted(endpoints)}
+        preferences = {endpoint: _list_slots(endpoint.encode()) for endpoint in sorted(endpoints)}
         owners: dict[int, str] = {}
         while preferences and len(owners) < TABLE_SIZE:
             for endpoint, slots in preferences.items():

@@ -35,11 +35,13 @@ def parse_revision(revision: Raw) -> RevisionSpec:
         Timeouts(min(total, *limits), total + _QUEUE_PROXY_GRACE_SECONDS),
         container_concurrency=spec.get("containerConcurrency") or 0,
         is_h2c=any(
-            port.get("name") == "h2c" for one in containers for port in one.get("ports") or ()
+            port.get("name") == "h2c"
+            for container in containers
+            for port in container.get("ports") or ()
         ),
         needs_kubelet=any(
-            one.get("startupProbe") or (one.get("readinessProbe") or {}).get("exec")
-            for one in containers
+            container.get("startupProbe") or (container.get("readinessProbe") or {}).get("exec")
+            for container in containers
         ),
     )
 
@@ -77,7 +79,9 @@ def parse_private_service(service: Raw) -> PrivateService:
 def find_position(endpoints: Raw, own_ip: str) -> Position | None:
     """Return this activator's place in a revision's public Endpoints, if it is listed."""
     subsets = endpoints.get("subsets") or ()
-    ips = sorted({one.get("ip", "") for subset in subsets for one in subset.get("addresses") or ()})
+    ips = sorted(
+        {address.get("ip", "") for subset in subsets for address in subset.get("addresses") or ()}
+    )
     return Position(ips.index(own_ip), len(ips)) if own_ip in ips else None
 
 
@@ -88,7 +92,9 @@ def parse_mesh_config(config_map: Raw) -> MeshConfig:
 
 
 def _find_serving_port(ports: Iterable[Raw]) -> int:
-    return next((one.get("port", 0) for one in ports if one.get("name") in _SERVING_PORT_NAMES), 0)
+    return next(
+        (port.get("port", 0) for port in ports if port.get("name") in _SERVING_PORT_NAMES), 0
+    )
 
 
 def _join_address(ip: str, port: int) -> str:

@@ -109,7 +109,10 @@ def _count_open(totals: dict[_Route, list[tuple[str, int]]], now: int) -> dict[_
     for route, counters in totals.items():
         balances[route] = sum(-total if outcome else total for outcome, total in counters)
     half = _MODULUS // 2
-    return {route: -(-((one + half) % _MODULUS - half) // now) for route, one in balances.items()}
+    return {
+        route: -(-((balance + half) % _MODULUS - half) // now)
+        for route, balance in balances.items()
+    }
 
 
 def _find_result(outcome: str) -> str:

@@ -57,9 +57,9 @@ class ContourAdapter:
         settings = config.load(reader)
         stored = children.list_stored(ingress, HTTP_PROXY, reader)
         current = [
-            one
-            for one in stored
-            if labels_of(one).get(labels.GENERATION) == str(ingress.generation)
+            proxy
+            for proxy in stored
+            if labels_of(proxy).get(labels.GENERATION) == str(ingress.generation)
         ]
         is_warm = (
             current
@@ -78,7 +78,7 @@ class ContourAdapter:
         built = proxies.build_all(ingress, hosts, stored, reader)
         roots, shared = forwarding.delegate(built, reader)
         return Translation(
-            objects=(*roots, *(children.retain(ingress, one) for one in kept)),
+            objects=(*roots, *(children.retain(ingress, proxy) for proxy in kept)),
             shared=shared,
             public=_find_load_balancer(settings.public, reader),
             private=_find_load_balancer(settings.local, reader),

@@ -44,7 +44,11 @@ def is_challenge(path: Path) -> bool:
 
 def iter_own_splits(path: Path, reader: Reader) -> Iterator[Split]:
     """Yield the backends of a path, except the second hop."""
-    return (one for one in path.splits if not envoy_hop.is_hop(routes.get_service_ref(one), reader))
+    return (
+        split
+        for split in path.splits
+        if not envoy_hop.is_hop(routes.get_service_ref(split), reader)
+    )
 
 
 def list_missing(names: Iterable[str], namespace: str, reader: Reader) -> list[str]:

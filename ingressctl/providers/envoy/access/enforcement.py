@@ -89,7 +89,10 @@ def protect(
     settings = None
     if access.requires_credentials:
         settings = authentication.build_settings(access, keyring)
-        if all(one.route.access == access and one.host.origin != "shared" for one in bindings):
+        if all(
+            binding.route.access == access and binding.host.origin != "shared"
+            for binding in bindings
+        ):
             host.typed_per_filter_config[names.AUTHN_FILTER].CopyFrom(settings)
             settings = None
     description = _share_description(host, msgspec.json.encode(access).decode())

@@ -77,7 +77,9 @@ def build_bootstrap(options: BootstrapOptions) -> Json:
     upstreams = [processor, xds, *_build_pod_clusters(), *map(_build_hop_cluster, hops)]
     inbound = [_build_port_listener(options.address, port) for port in options.listen_ports]
     internal = {"@type": f"{_TYPES}bootstrap.internal_listener.v3.InternalListener"}
-    kept = [{"prefix": one} for one in _KEPT_STATS] + [{"suffix": one} for one in _KEPT_GAUGES]
+    kept = [{"prefix": stat} for stat in _KEPT_STATS] + [
+        {"suffix": gauge} for gauge in _KEPT_GAUGES
+    ]
     return {
         "node": {"id": "activator", "cluster": "activator"},
         "dynamic_resources": _build_dynamic_resources(),
@@ -95,7 +97,9 @@ def build_bootstrap(options: BootstrapOptions) -> Json:
             {"name": "envoy.bootstrap.internal_listener", "typed_config": internal}
         ],
         "static_resources": {
-            "listeners": [MessageToDict(one) for one in (*inbound, *map(_build_hop, hops))],
+            "listeners": [
+                MessageToDict(listener) for listener in (*inbound, *map(_build_hop, hops))
+            ],
             "clusters": [*map(MessageToDict, upstreams), *map(_build_attempts, (HTTP1, H2C))],
         },
     }

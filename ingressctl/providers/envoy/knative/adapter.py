@@ -113,7 +113,7 @@ def _build_probes(ingress: KIngress, reader: Reader) -> Iterator[Probe]:
     ):
         hosts = ingress.list_hosts(visibility)
         secure = tuple(
-            one for one in hosts if "*" not in one and certificates.is_covered(one, names)
+            host for host in hosts if "*" not in host and certificates.is_covered(host, names)
         )
         plain = tuple(host for host in hosts if host not in secure)
         yield Probe(secure, gateway.service, 443, "https")

@@ -61,7 +61,9 @@ def _redirect_all(group: HostGroup) -> HostGroup:
     """Put a redirect in front of every rule, so that it applies on both ports."""
     rules: list[Rule] = []
     for rule in group.rules:
-        matches = tuple(replace(one, headers=(*one.headers, PLAIN_HTTP)) for one in rule.matches)
+        matches = tuple(
+            replace(match, headers=(*match.headers, PLAIN_HTTP)) for match in rule.matches
+        )
         rules += (Rule(f"{rule.name}-redirect", (), matches, (Redirect("https"),)), rule)
     return replace(group, rules=tuple(rules))
 
@@ -74,7 +76,7 @@ def _merge_by_host(groups: Sequence[HostGroup], entry: GatewayRef) -> Iterator[H
             by_host.setdefault(host.name.lower(), {})[index] = host
     by_indexes: dict[tuple[int, ...], list[Host]] = {}
     for found in by_host.values():
-        host = min(found.values(), key=lambda one: one.reach != "local")
+        host = min(found.values(), key=lambda host: host.reach != "local")
         by_indexes.setdefault(tuple(found), []).append(host)
     for indexes, hosts in by_indexes.items():
         rules = _merge_rules([groups[index] for index in indexes])

@@ -71,7 +71,9 @@ class ListenerSet:
         if was_stale:
             self._is_stale, self._server_names = False, {}
             self._plain = dict(self._build_plain_listeners())
-            yield from (((names.LISTENER, one.name), one) for one in self._plain.values())
+            yield from (
+                ((names.LISTENER, listener.name), listener) for listener in self._plain.values()
+            )
             yield (
                 (names.FILTER, names.AUTHZ_FILTER),
                 authorization.build_discovered_filter(self._options.authorization),

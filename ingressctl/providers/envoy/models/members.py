@@ -56,5 +56,8 @@ def _map_names(mark: ServeModels, target: Target) -> dict[str, str]:
     """Return the name that a backend expects for each rewritten model."""
     backends = ("", target.name) if isinstance(target, Service) else ("",)
     return {
-        one.model: one.served for name in backends for one in mark.rewrites if one.backend == name
+        rewrite.model: rewrite.served
+        for name in backends
+        for rewrite in mark.rewrites
+        if rewrite.backend == name
     }

@@ -130,7 +130,9 @@ def add_probe_responses(routes: Iterable[components.Route]) -> Iterator[componen
 
 def is_probe_response(route: components.Route) -> bool:
     """Return whether `add_probe_responses` added the route."""
-    return any(one.header.key == ingresses.HASH_HEADER for one in route.response_headers_to_add)
+    return any(
+        option.header.key == ingresses.HASH_HEADER for option in route.response_headers_to_add
+    )
 
 
 def _build_probe_response(route: components.Route) -> components.Route | None:

@@ -114,7 +114,7 @@ class CertificateSelector:
         """Yield the certificates to store: the gateway's, those of invalid Secrets, then others."""
         gateway = self._list_gateway_secrets()
         ranked = sorted(
-            (ref not in gateway, not one.error, ref) for ref, one in self._secrets.items()
+            (ref not in gateway, not secret.error, ref) for ref, secret in self._secrets.items()
         )
         current = [(ref, found) for *_, ref in ranked if (found := self._get(ref))]
         yield from (item for item in current if item[0] in gateway)

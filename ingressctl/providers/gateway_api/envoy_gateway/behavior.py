@@ -78,5 +78,7 @@ def _find_timeout(targets: Sequence[Target], reader: Reader) -> tuple[str, str]:
 def _describe_policies(targets: Sequence[Target], reader: Reader) -> Iterator[str]:
     for kind in policies.KINDS:
         for policy in policies.find(kind, targets, reader):
-            if features := [one for one in policies.list_features(policy) if one not in _EVALUATED]:
+            if features := [
+                feature for feature in policies.list_features(policy) if feature not in _EVALUATED
+            ]:
                 yield f"{ref_of(policy)} ({', '.join(features)})"

@@ -29,7 +29,7 @@ def separate(rules: Sequence[Rule], built: Sequence[Raw]) -> list[Raw]:
 
 
 def _mark_backends(rule: Raw) -> Raw:
-    backends = [{**one, "filters": one.get("filters") or [_MARKER]} for one in rule["backendRefs"]]
+    backends = [{**ref, "filters": ref.get("filters") or [_MARKER]} for ref in rule["backendRefs"]]
     return {**rule, "backendRefs": backends}
 
 
@@ -40,19 +40,20 @@ def list_clusters(
     ref, clusters = ref_of(route), []
     for position, rule in enumerate(list_items(route.get("spec"), "rules")):
         active = {
-            index: one
-            for index, one in enumerate(list_items(rule, "backendRefs"))
-            if one.get("weight") != 0
+            index: ref
+            for index, ref in enumerate(list_items(rule, "backendRefs"))
+            if ref.get("weight") != 0
         }
         own = [
             index
-            for index, one in active.items()
-            if Service(one.get("namespace") or ref.namespace, one.get("name") or "") == backend
+            for index, backend_ref in active.items()
+            if Service(backend_ref.get("namespace") or ref.namespace, backend_ref.get("name") or "")
+            == backend
         ]
         if not own or is_probe(rule) or is_inactive(rule):
             continue
         name = f"httproute/{ref.namespace}/{ref.name}/rule/{position}"
-        if any(one.get("filters") for one in active.values()):
+        if any(backend_ref.get("filters") for backend_ref in active.values()):
             clusters += [f"{name}/backend/{index}" for index in own]
         elif len(own) == len(active):
             clusters.append(name)

@@ -57,7 +57,11 @@ def find(kind: Kind, targets: Sequence[Target], reader: Reader) -> list[Raw]:
     """Return the policies of a kind that apply, most specific first."""
     found: list[Raw] = []
     for target in targets if reader.has_any(kind) else ():
-        attached = (one for one in _list_candidates(kind, target, reader) if one not in found)
+        attached = (
+            candidate
+            for candidate in _list_candidates(kind, target, reader)
+            if candidate not in found
+        )
         policy = min(attached, key=get_age_key, default=None)
         if policy is not None:
             found.append(policy)
@@ -81,7 +85,7 @@ def _list_candidates(kind: Kind, target: Target, reader: Reader) -> Iterator[Raw
     for policy in reader.list(kind, ref.namespace):
         if _is_named(policy, ref, target.section) or is_selected(policy, target, reader):
             yield policy
-    for policy in reader.derived((kind, "cross-namespace"), lambda one: _list_wide(kind, one)):
+    for policy in reader.derived((kind, "cross-namespace"), lambda inner: _list_wide(kind, inner)):
         if ref_of(policy).namespace != ref.namespace and is_selected(policy, target, reader):
             yield policy
 
@@ -91,16 +95,18 @@ def _list_wide(kind: Kind, reader: Reader) -> tuple[Raw, ...]:
     return tuple(
         policy
         for policy in reader.list(kind)
-        if any(one.get("namespaces") for one in get_spec(policy).get("targetSelectors") or ())
+        if any(
+            selector.get("namespaces") for selector in get_spec(policy).get("targetSelectors") or ()
+        )
     )
 
 
 def _is_named(policy: Raw, ref: Ref, section: str) -> bool:
     spec = get_spec(policy)
     return any(
-        (one.get("kind"), one.get("name"), one.get("sectionName") or "")
+        (target.get("kind"), target.get("name"), target.get("sectionName") or "")
         == (ref.kind, ref.name, section)
-        for one in (spec.get("targetRef") or {}, *(spec.get("targetRefs") or ()))
+        for target in (spec.get("targetRef") or {}, *(spec.get("targetRefs") or ()))
     )
 
 

@@ -107,7 +107,7 @@ def _assign_positions(old: Sequence[Raw], new: Sequence[Raw]) -> Layout:
     stored = [None if _is_placeholder(rule) else _identify(rule) for rule in old]
     layout: Layout = {}
     for rule in sorted(new, key=_is_probe):
-        start = max((at + 1 for at, one in layout.items() if _may_tie(one, rule)), default=0)
+        start = max((at + 1 for at, other in layout.items() if _may_tie(other, rule)), default=0)
         key = _identify(rule)
         same = (at for at in range(start, len(old)) if stored[at] == key)
         free = (at for at in itertools.count(start) if at >= len(old) or stored[at] is None)
@@ -122,10 +122,16 @@ def _identify(rule: Raw) -> Hashable:
     namespace and port stand for the protocol.
     """
     backends = list_items(rule, "backendRefs")
-    used = [(index, one) for index, one in enumerate(backends) if one.get("weight") != 0]
-    addresses = frozenset(f"{one.get('namespace')}:{one.get('port')}" for _, one in used)
-    has_own_clusters = any(one.get("filters") for _, one in used) and not _is_probe(rule)
-    clusters = tuple((index, str(one.get("name"))) for index, one in used if has_own_clusters)
+    used = [
+        (index, backend) for index, backend in enumerate(backends) if backend.get("weight") != 0
+    ]
+    addresses = frozenset(
+        f"{backend.get('namespace')}:{backend.get('port')}" for _, backend in used
+    )
+    has_own_clusters = any(backend.get("filters") for _, backend in used) and not _is_probe(rule)
+    clusters = tuple(
+        (index, str(backend.get("name"))) for index, backend in used if has_own_clusters
+    )
     rewrites = tuple(
         (str(one.get("hostname")), str(sorted(get_mapping(one, "path").items())))
         for item in list_items(rule, "filters")
@@ -138,7 +144,7 @@ def _identify_match(match: Raw) -> tuple[str, frozenset[tuple[str, str]]]:
     path, headers = get_mapping(match, "path"), inactive_rules.list_headers(match)
     return (
         f"{match.get('method')} {path.get('type')} {path.get('value')}",
-        frozenset((str(one.get("name")), str(one.get("value"))) for one in headers),
+        frozenset((str(header.get("name")), str(header.get("value"))) for header in headers),
     )
 
 
@@ -156,8 +162,10 @@ def _may_tie(first: Raw, second: Raw) -> bool:
 
 
 def _is_probe(rule: Raw) -> bool:
-    headers = (one for match in list_items(rule, "matches") for one in list_items(match, "headers"))
-    return any(one.get("name") == HASH_HEADER for one in headers)
+    headers = (
+        header for match in list_items(rule, "matches") for header in list_items(match, "headers")
+    )
+    return any(header.get("name") == HASH_HEADER for header in headers)
 
 
 def _is_placeholder(rule: Raw) -> bool:
@@ -173,10 +181,12 @@ def _with_rules(route: Raw, layout: Layout) -> Raw:
 def _get_attachment(route: Raw) -> Hashable:
     """The old rules must not be served at a new host or Gateway."""
     spec = get_mapping(route, "spec")
-    parents = [(one.get("namespace"), one.get("name")) for one in list_items(spec, "parentRefs")]
+    parents = [(ref.get("namespace"), ref.get("name")) for ref in list_items(spec, "parentRefs")]
     return str(parents), str(spec.get("hostnames"))
 
 
 def _list_parents(stored: Raw) -> list[Raw]:
     parents = list_items(stored.get("status"), "parents")
-    return [one for one in parents if one.get("controllerName") == ENVOY_GATEWAY.controller]
+    return [
+        parent for parent in parents if parent.get("controllerName") == ENVOY_GATEWAY.controller
+    ]

@@ -47,4 +47,4 @@ def _omit_variant_headers(rule: Rule) -> Rule:
     """A split that sets cookies needs filters on its backends in any case."""
     if any(split.cookie for split in rule.splits):
         return rule
-    return replace(rule, splits=tuple(replace(one, response_headers=()) for one in rule.splits))
+    return replace(rule, splits=tuple(replace(split, response_headers=()) for split in rule.splits))

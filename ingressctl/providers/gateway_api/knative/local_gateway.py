@@ -110,10 +110,11 @@ def _bypass_in_rule(rule: Raw, namespace: str, service: Ref, reader: Reader) -> 
 
 def _iter_grpc_rules(direct: Sequence[Raw], service: Ref, port: int) -> Iterator[Raw]:
     for rule in direct:
-        targets = {(one.get("namespace"), one["name"]) for one in rule.get("backendRefs") or ()}
+        targets = {(ref.get("namespace"), ref["name"]) for ref in rule.get("backendRefs") or ()}
         if targets == {(service.namespace, service.name)} and not rules.is_probe(rule):
             matches = [
-                {**one, "headers": [*one.get("headers", ()), _GRPC]} for one in rule["matches"]
+                {**match, "headers": [*match.get("headers", ()), _GRPC]}
+                for match in rule["matches"]
             ]
-            moved = [{**one, "port": port} for one in rule["backendRefs"]]
+            moved = [{**ref, "port": port} for ref in rule["backendRefs"]]
             yield {**rule, "matches": matches, "backendRefs": moved}

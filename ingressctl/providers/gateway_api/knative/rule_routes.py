@@ -91,7 +91,9 @@ class RuleTranslator(Record):
         was_local = bool(labels_of(stored).get(http_routes.VISIBILITY_LABEL))
         if not self.ingress.owner.controls(stored) or was_local != self.rule.is_local:
             return []
-        return [one for one in (stored.get("spec") or {}).get("rules") or () if one.get("matches")]
+        return [
+            rule for rule in (stored.get("spec") or {}).get("rules") or () if rule.get("matches")
+        ]
 
     def _find_redirect_ports(self) -> tuple[Ports, tuple[Finding, ...]]:
         """Return the Gateway's ports for the rule's hosts, or none if they are not redirected."""
@@ -109,7 +111,7 @@ class RuleTranslator(Record):
         entry, served_by = self.gateway.entry, self.gateway.implementation
 
         def build(name: str, parents: Iterable[GatewayRef], desired: Iterable[Raw]) -> Raw:
-            accepted = [downgrade.downgrade_rule(one, served_by, losses) for one in desired]
+            accepted = [downgrade.downgrade_rule(rule, served_by, losses) for rule in desired]
             return http_routes.build(self.ingress, self.rule, name, parents, accepted)
 
         if not (ports.http and ports.https):

@@ -61,7 +61,7 @@ def select_step(
     if is_staged and has_passed(warming):
         return final
     needed, old = _list_probed_backends(rule, reader), _list_stored_backends(stored)
-    stored = [one for one in stored if not inactive_rules.is_inactive(one)]
+    stored = [rule for rule in stored if not inactive_rules.is_inactive(rule)]
     if current == shifting:
         paths = _list_probe_paths(stored, needed)
         return Step(stored, shifting, paths) if paths else final
@@ -70,14 +70,15 @@ def select_step(
     kept = (
         desired
         if version == shifting
-        else [one for one in stored if not rules.get_endpoint_path(one)]
+        else [rule for rule in stored if not rules.get_endpoint_path(rule)]
     )
     if not new or len(kept) + len(new) > MAX_RULES:
         return final
     probes = [
-        rules.build_endpoint_probe(one, ingress.namespace, version) for one in (new | old).values()
+        rules.build_endpoint_probe(backend, ingress.namespace, version)
+        for backend in (new | old).values()
     ]
-    combined = [*(rules.set_version(one, version) for one in kept), *probes][:MAX_RULES]
+    combined = [*(rules.set_version(rule, version) for rule in kept), *probes][:MAX_RULES]
     return Step(combined, version, _list_probe_paths(combined, needed))
 
 

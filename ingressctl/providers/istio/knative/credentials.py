@@ -52,7 +52,9 @@ def load_public(ingress: KIngress, ref: Ref, namespaces: list[str], reader: Read
             return exclusive  # refusing it protects nothing, and a dump may have been redacted
         raise _invalid(ref, error) from None
     # A shared Gateway serves all names in the certificate, including those of other tenants.
-    if not hosts[0].startswith("*.") or any(tenancy.check_host(one, ref, reader) for one in hosts):
+    if not hosts[0].startswith("*.") or any(
+        tenancy.check_host(host, ref, reader) for host in hosts
+    ):
         return exclusive
     return Credential(secret, f"{ref.namespace}--{ref.name}-wildcard", hosts)
 

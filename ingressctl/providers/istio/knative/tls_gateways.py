@@ -66,7 +66,9 @@ def build_public(ingress: KIngress, config: IstioConfig, reader: Reader) -> TlsG
         for entry in entries
     }
     exclusive = [
-        (one, loaded[one.secret]) for one in entries if not loaded[one.secret].wildcard_hosts
+        (entry, loaded[entry.secret])
+        for entry in entries
+        if not loaded[entry.secret].wildcard_hosts
     ]
     result = TlsGateways()
     for service in _get_services(config.external, ingress, reader):

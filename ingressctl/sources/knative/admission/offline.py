@@ -63,7 +63,9 @@ def _admit(obj: Raw, old: Raw | None, config: validation.Config) -> Admitted:
     refusals = validation.validate(stored, old=old, config=config)
     if obj["kind"] == "Service" and "template" not in get_spec(obj):
         # Such a manifest describes only the routing of a Service that is defined elsewhere.
-        return Admitted(obj, tuple(one for one in refusals if "spec.template" not in one.path))
+        return Admitted(
+            obj, tuple(refusal for refusal in refusals if "spec.template" not in refusal.path)
+        )
     mistakes = [
         *warnings.find_mistakes(stored),
         *warnings.find_unmet_requests(stored, config.autoscaler),

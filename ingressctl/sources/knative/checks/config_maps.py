@@ -58,8 +58,10 @@ def read_data(name: str, snapshot: Snapshot, settings: Settings) -> Mapping[str,
 def check(obj: Raw) -> Iterator[Finding]:
     """Report the ineffective keys and the first invalid one, if ingressctl reads the ConfigMap."""
     ref, data = ref_of(obj), obj.get("data") or {}
-    for one in config_mistakes.find(ref.name, data):
-        yield Finding.of(warnings.CODE, ref, path=one.path, text=one.message, remedy=one.remedy)
+    for mistake in config_mistakes.find(ref.name, data):
+        yield Finding.of(
+            warnings.CODE, ref, path=mistake.path, text=mistake.message, remedy=mistake.remedy
+        )
     try:
         if validate := VALIDATORS.get(ref.name):
             validate(data)

@@ -74,8 +74,8 @@ def _combine(found: list[Access]) -> Access | None:
         if other.requires_credentials and _get_credentials(other) != _get_credentials(first):
             error = f"{first.holder} and {other.holder} share a host but accept different clients"
             return replace(first, error=error)
-    limited = (one for one in found if one.limit or one.client_limit)
-    limits = min(limited, key=lambda one: _rank(one)[1:], default=first)
+    limited = (candidate for candidate in found if candidate.limit or candidate.client_limit)
+    limits = min(limited, key=lambda candidate: _rank(candidate)[1:], default=first)
     # The holder names both the limits' buckets and the namespace of the Secrets.
     holder = limits.holder if limits.holder.namespace == first.holder.namespace else first.holder
     return replace(
@@ -90,7 +90,10 @@ def _combine(found: list[Access]) -> Access | None:
 def _read_orphaned(obj: Raw, search: BackendSearch) -> Access | None:
     """A deleted InferenceService is still served until its children are garbage collected."""
     recorded = (route.access for route in route_record.read(obj) or ()) if search.missing else ()
-    return next((one for one in recorded if one and one.holder in search.missing), None)
+    return next(
+        (candidate for candidate in recorded if candidate and candidate.holder in search.missing),
+        None,
+    )
 
 
 def _find_exposure(ref: Ref, search: BackendSearch, reader: Reader) -> Finding | None:

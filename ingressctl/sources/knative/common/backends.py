@@ -60,7 +60,7 @@ class BackendSearch:
         """Follow the spec, and the backends of routes that predate it."""
         rules = self._list_rules()
         is_private = bool(rules) and all(rule.is_local for rule in rules)
-        public = (*_iter_backends(one for one in rules if not one.is_local), *retained)
+        public = (*_iter_backends(rule for rule in rules if not rule.is_local), *retained)
         self._is_public = not is_private
         self._follow((*public, *_iter_revisions(self._origin)))
         self._is_public = False
@@ -156,7 +156,8 @@ class BackendSearch:
         labels = host.split(".")
         patterns = (host, *(".".join(("*", *labels[start + 1 :])) for start in range(len(labels))))
         served = (
-            one.ingress_class for one in extensions.list_enabled_adapters(self._reader).values()
+            adapter.ingress_class
+            for adapter in extensions.list_enabled_adapters(self._reader).values()
         )
         for ingress_class in dict.fromkeys((ingresses.get_class(self._origin), *served)):
             for pattern in patterns:
@@ -167,7 +168,9 @@ class BackendSearch:
         rules = ingresses.parse_rules(ingress)
         matching = [rule for rule in rules if host in map(str.lower, rule.hosts)] or rules
         backends = list(_iter_backends(matching))
-        published = {one.service for one in _iter_backends(r for r in rules if not r.is_local)}
+        published = {
+            backend.service for backend in _iter_backends(r for r in rules if not r.is_local)
+        }
         if any(backend.service not in published for backend in backends):
             self._report_private(ref_of(ingress))
         self._pending += backends

@@ -110,8 +110,12 @@ def inspect(
 def build_tls(certificates: Sequence[Certificate], namespace: str) -> Tls:
     """Return what the Certificates contribute to the KIngress."""
     return Tls(
-        [build_tls_entry(one.hosts, namespace, one.secret) for one in certificates if one.is_ready],
-        [challenge for one in certificates for challenge in one.challenges],
+        [
+            build_tls_entry(certificate.hosts, namespace, certificate.secret)
+            for certificate in certificates
+            if certificate.is_ready
+        ],
+        [challenge for certificate in certificates for challenge in certificate.challenges],
     )
 
 

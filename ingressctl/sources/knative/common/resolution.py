@@ -58,7 +58,9 @@ def resolve(traffic: Iterable[Raw], find: Find, *, service: str | None = None) -
         except TargetError as error:
             if reported is None or error.is_failure:
                 reported = error
-    return Resolution(merge(targets, lambda one: (one.tag, one.revision, one.is_latest)), reported)
+    return Resolution(
+        merge(targets, lambda target: (target.tag, target.revision, target.is_latest)), reported
+    )
 
 
 def merge(

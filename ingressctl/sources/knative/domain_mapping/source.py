@@ -20,8 +20,8 @@ DOMAIN_MAPPING = Source(
     permissions=(
         *permissions.allow_reconcile(resources.DOMAIN_MAPPING, SERVING),
         replace(permissions.allow_write(resources.DOMAIN_MAPPING, SERVING), verbs=("patch",)),
-        *(permissions.allow_read(one, SERVING) for one in (*_CHILDREN, *_TARGETS)),
-        *(permissions.allow_write(one, SERVING) for one in _CHILDREN),
+        *(permissions.allow_read(resource, SERVING) for resource in (*_CHILDREN, *_TARGETS)),
+        *(permissions.allow_write(resource, SERVING) for resource in _CHILDREN),
     ),
     withdraw=exposure.withdraw,
     feature=SERVING,

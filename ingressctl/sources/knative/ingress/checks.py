@@ -37,7 +37,8 @@ def check_fields(obj: Raw) -> Iterator[Finding]:
 def check_classes(context: CheckContext) -> Iterator[Finding]:
     """Report the KIngresses that no provider serves and no other adapter has reported on."""
     known = [
-        one.ingress_class for one in extensions.list_adapters(context.reader.providers).values()
+        adapter.ingress_class
+        for adapter in extensions.list_adapters(context.reader.providers).values()
     ]
     for ref, obj in context.list_objects(ingresses.KIND):
         name = ingresses.get_class(obj)

@@ -17,19 +17,21 @@ def retire_previous_routes(obj: Raw, outcome: Outcome, reader: Reader, now: date
     """Return an outcome that also prunes what the other enabled classes serve for the KIngress."""
     owner = owner_of(obj)
     others = [
-        one
-        for name, one in extensions.list_enabled_adapters(reader).items()
+        adapter
+        for name, adapter in extensions.list_enabled_adapters(reader).items()
         if name != outcome.provider
     ]
     if not others:
         return outcome
-    kinds = sorted({kind for one in others for kind in one.access.owned} - {*outcome.route_kinds})
+    kinds = sorted(
+        {kind for other in others for kind in other.access.owned} - {*outcome.route_kinds}
+    )
     outcome = replace(outcome, route_kinds=(*outcome.route_kinds, *kinds))
     remaining = _compute_grace(obj, outcome, now)
     if not remaining or reader.assumes_ready(owner.ref):
         return outcome
     names = {ref.name for ref in map(ref_of, reader.owned(owner)) if ref.group_kind in kinds}
-    if reader.snapshot.is_live and any(not one.access.owned for one in others):
+    if reader.snapshot.is_live and any(not other.access.owned for other in others):
         names.add(owner.ref.name)  # no object shows whether proxies have a route of this name
     if not names:
         return outcome

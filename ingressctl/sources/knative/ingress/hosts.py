@@ -122,7 +122,7 @@ def remove_hosts(ingress: KIngress, is_removed: Callable[[str, Rule], bool]) -> 
     rules = tuple(
         replace(rule, hosts=hosts if rule.hosts else ())
         for rule in ingress.rules
-        if (hosts := tuple(one for one in rule.hosts or _ANY_HOST if not is_removed(one, rule)))
+        if (hosts := tuple(host for host in rule.hosts or _ANY_HOST if not is_removed(host, rule)))
     )
     return replace(ingress, rules=rules)
 

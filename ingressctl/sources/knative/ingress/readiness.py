@@ -137,7 +137,9 @@ def _build_requests(
 ) -> Iterator[ProbeRequest]:
     for host in probe.hosts:
         route = _select_path(ingress, host)
-        headers = {} if probe.paths else {name: one.exact for name, one in route.headers.items()}
+        headers = (
+            {} if probe.paths else {name: header.exact for name, header in route.headers.items()}
+        )
         for pod in pods:
             for path in probe.paths or (route.path,):
                 yield ProbeRequest(
@@ -179,7 +181,9 @@ def _describe_failures(results: ProbeResults) -> Iterator[str]:
             failures.setdefault((request.pod, request.address), text)
     if failures:
         pods = {(request.pod, request.address) for request in results}
-        waiting = {(one.pod, one.address) for one in results if not _is_passed(results[one])}
+        waiting = {
+            (result.pod, result.address) for result in results if not _is_passed(results[result])
+        }
         yield f"{len(pods - waiting)}/{len(pods)} gateway pods are ready"
         yield from islice(failures.values(), MAX_REPORTED_PODS)
 

@@ -109,7 +109,9 @@ class _RuleConverter:
     ) -> None:
         self._reason = f"traffic of {service}"
         # The envoy provider speaks plain HTTP to revisions, even with system-internal-tls.
-        self._ports = {one.revision: H2C_PORT if one.is_h2c else HTTP1_PORT for one in targets}
+        self._ports = {
+            target.revision: H2C_PORT if target.is_h2c else HTTP1_PORT for target in targets
+        }
         self._public = tuple(model.GatewayRef("gateway", name) for name, _ in known.public)
         local = (model.GatewayRef("gateway", name, reach="local") for name, _ in known.local)
         self._local = (*local, model.MESH)

@@ -45,7 +45,7 @@ def _build_patches(route: Raw, reader: Reader, *, is_route_private: bool) -> Ite
         return
     tags = {_get_tag(path) for rule in withdrawn for path in _list_paths(rule)}
     names = {host for rule in withdrawn for host in rule.get("hosts") or ()}
-    tls = [one for one in spec.get("tls") or () if not names.issuperset(one.get("hosts") or ())]
+    tls = [tls for tls in spec.get("tls") or () if not names.issuperset(tls.get("hosts") or ())]
     changes = {"rules": [_drop_header_paths(rule, tags) for rule in kept], "tls": tls or None}
     yield Patch(ref_of(stored), {"spec": changes}, version=version_of(stored))
 

@@ -19,11 +19,11 @@ ROUTE = Source(
     write_policy=write_policy.MANAGED,
     permissions=(
         *permissions.allow_reconcile(resources.ROUTE, SERVING),
-        *(permissions.allow_read(one, SERVING) for one in (*_CHILDREN, *_TARGETS)),
-        *(permissions.allow_write(one, SERVING) for one in _CHILDREN),
+        *(permissions.allow_read(resource, SERVING) for resource in (*_CHILDREN, *_TARGETS)),
+        *(permissions.allow_write(resource, SERVING) for resource in _CHILDREN),
         *(
-            replace(permissions.allow_write(one, SERVING), verbs=("patch",))
-            for one in (resources.ROUTE, *_TARGETS)  # Knative's finalizer, and routing labels
+            replace(permissions.allow_write(resource, SERVING), verbs=("patch",))
+            for resource in (resources.ROUTE, *_TARGETS)  # Knative's finalizer, and routing labels
         ),
     ),
     withdraw=exposure.withdraw,

@@ -15,7 +15,9 @@ def build_url(hosts: Hosts, public_scheme: str, certificates: Sequence[Certifica
     """Return the URL of a Route or tag."""
     if not hosts.public:
         return build_address(hosts, certificates)
-    schemes = (one.scheme for one in certificates if hosts.public in one.hosts)
+    schemes = (
+        certificate.scheme for certificate in certificates if hosts.public in certificate.hosts
+    )
     return f"{next(schemes, public_scheme)}://{hosts.public}"
 
 
@@ -27,7 +29,9 @@ def keep_url(stored: str | None, hosts: Hosts, public_scheme: str) -> str:
 
 def build_address(hosts: Hosts, certificates: Sequence[Certificate] = ()) -> str:
     """Return the cluster-local URL of a Route or tag."""
-    has_tls = any(one.is_ready and hosts.local[0] in one.hosts for one in certificates)
+    has_tls = any(
+        certificate.is_ready and hosts.local[0] in certificate.hosts for certificate in certificates
+    )
     return f"{'https' if has_tls else 'http'}://{hosts.local[0]}"
 
 

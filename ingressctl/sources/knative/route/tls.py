@@ -47,7 +47,9 @@ def _declare_public(state: Reconciliation, tag_hosts: Mapping[str, Hosts]) -> li
         if not _needs_certificate(state, host):
             continue
         pattern = f"*.{host.partition('.')[2]}"
-        if wildcard := next((one for one in wildcards if pattern in _list_names(one)), None):
+        if wildcard := next(
+            (wildcard for wildcard in wildcards if pattern in _list_names(wildcard)), None
+        ):
             found.append(certificates.inspect(state, wildcard, [host]))
         else:
             found.append(certificates.declare(state, _get_name(state, tag), [host], domain, labels))
@@ -81,7 +83,10 @@ def _get_name(state: Reconciliation, tag: str) -> str:
 
 
 def _delete_unused(state: Reconciliation, kind: str, used: Sequence[Certificate]) -> None:
-    names, hosts = {one.name for one in used}, {host for one in used for host in one.hosts}
+    names, hosts = (
+        {certificate.name for certificate in used},
+        {host for certificate in used for host in certificate.hosts},
+    )
     state.obsolete += (
         ref
         for obj in state.reader.owned(state.owner)

@@ -47,7 +47,7 @@ def _has_sidecars(revision: Ref, name: str, reader: Reader) -> bool:
         return all(labels_of(pod).get(_TLS_MODE_LABEL) == "istio" for pod in pods)
     stored = reader.get(Ref(*DESTINATION_RULE, revision.namespace, name)) or {}
     subsets = list_items(stored.get("spec"), "subsets")
-    return any("portLevelSettings" in get_mapping(one, "trafficPolicy") for one in subsets)
+    return any("portLevelSettings" in get_mapping(subset, "trafficPolicy") for subset in subsets)
 
 
 def _build_subsets(host: str, *, has_sidecars: bool) -> Raw:
@@ -58,7 +58,9 @@ def _build_subsets(host: str, *, has_sidecars: bool) -> Raw:
     """
     direct: Raw = {"loadBalancer": {"simple": "PASSTHROUGH"}}
     if has_sidecars:
-        direct = {"portLevelSettings": [{"port": {"number": one}, **direct} for one in _POD_PORTS]}
+        direct = {
+            "portLevelSettings": [{"port": {"number": port}, **direct} for port in _POD_PORTS]
+        }
     subsets = [
         {"name": "normal", "trafficPolicy": {"loadBalancer": {"simple": "LEAST_REQUEST"}}},
         {"name": "direct", "trafficPolicy": direct},

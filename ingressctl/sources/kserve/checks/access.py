@@ -52,8 +52,8 @@ def check_references(obj: Raw, reader: Reader) -> Iterator[Finding]:
     updated = reader.over([obj])
     for graph in reader.list(inferencegraphs.KIND, ref.namespace)[:_MAX_CALLERS]:
         if ref_of(graph) != ref and not limits.find_violation(graph):
-            calls = (one for one in _check_graph(graph, updated) if ref in one.refs)
-            yield from (replace(one, path="") for one in islice(calls, 1))
+            calls = (finding for finding in _check_graph(graph, updated) if ref in finding.refs)
+            yield from (replace(finding, path="") for finding in islice(calls, 1))
 
 
 def _requires_credentials(obj: Raw | None) -> bool:
@@ -78,7 +78,8 @@ def _check_graph(graph: Raw, reader: Reader) -> Iterator[Finding]:
             Ref(*KNATIVE_SERVICE, namespace, name),
         )
         if found := next(
-            (one for one in candidates if _requires_credentials(reader.get(one))), None
+            (candidate for candidate in candidates if _requires_credentials(reader.get(candidate))),
+            None,
         ):
             yield Finding.of(
                 codes.GRAPH_CALLS_PROTECTED_SERVICE,
@@ -96,7 +97,9 @@ def _check_in_cluster(obj: Raw, context: KServeContext) -> Iterator[Finding]:
     if not (access and access.in_cluster and result and result.outcome.routes):
         return
     path = format_annotation_path(settings.IN_CLUSTER)
-    groups = (one for route in result.outcome.routes for one in route.groups if not one.mesh_port)
+    groups = (
+        group for route in result.outcome.routes for group in route.groups if not group.mesh_port
+    )
     if not any(host.reach == "local" for group in groups for host in group.hosts):
         text = "in-cluster calls go straight to the Service, so the gateway cannot check them"
         yield Finding.of(codes.IN_CLUSTER_PROTECTION_IS_INCOMPLETE, ref, path=path, text=text)

@@ -62,7 +62,9 @@ def check(context: KServeContext) -> Iterator[Finding]:
         called = sorted(moved.intersection(_list_called_services(ref, graph)))
         if called and uid_of(graph):
             yield Finding.of(
-                codes.HANDOVER_RESTARTS_ROUTER, ref, services=", ".join(one.name for one in called)
+                codes.HANDOVER_RESTARTS_ROUTER,
+                ref,
+                services=", ".join(service.name for service in called),
             )
 
 

@@ -19,7 +19,7 @@ from ingressctl.sources.kserve.checks.context import KServeContext
 
 def check(context: KServeContext) -> Iterator[Finding]:
     """Check each InferenceService and Knative Service that lists models."""
-    for service in (one for one in context.services if api.lists_models(one.raw)):
+    for service in (service for service in context.services if api.lists_models(service.raw)):
         names = [service.object_name(component) for component, _ in service.components]
         if context.get_mode(service) == "Knative":
             refs = (Ref(*KNATIVE_SERVICE, service.namespace, name) for name in names)
@@ -53,7 +53,8 @@ def _check_limit(context: KServeContext, owner: Ref, obj: Raw, remedy: str) -> I
         if revision and target.get("percent"):
             templates[f"revision {name}"] = revision
     limits = {
-        name: get_spec(one).get("timeoutSeconds") or default for name, one in templates.items()
+        name: get_spec(template).get("timeoutSeconds") or default
+        for name, template in templates.items()
     }
     name, limit = min(limits.items(), key=lambda item: item[1])
     if limit < maximum:
@@ -72,7 +73,9 @@ def _check_revisions(obj: Raw, knative_service: str) -> Iterator[Finding]:
 def _list_backends(obj: Raw) -> tuple[str, ...]:
     with suppress(api.MembershipError):
         if membership := api.parse(api.get_annotations(obj)):
-            return tuple(dict.fromkeys(one.backend for one in membership.rewrites if one.backend))
+            return tuple(
+                dict.fromkeys(rewrite.backend for rewrite in membership.rewrites if rewrite.backend)
+            )
     return ()
 
 

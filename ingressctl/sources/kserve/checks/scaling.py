@@ -177,7 +177,9 @@ def _check_knative(
 
 def _check_replaced_annotations(scaled: _Scaled, dropped: frozenset[str]) -> Iterator[FieldError]:
     """Report the annotations that KServe removes, or overwrites with another value."""
-    values = {"minReplicas": 1} | {key: one for key, one in scaled.spec.items() if one is not None}
+    values = {"minReplicas": 1} | {
+        key: value for key, value in scaled.spec.items() if value is not None
+    }
     for key, text in scaled.annotations.items():
         if not (field := _FIELDS.get(autoscaling_hints.find_name(key))):
             continue

@@ -32,7 +32,9 @@ def choose(obj: Raw, mode: str, reader: Reader) -> GatewayChoice | None:
     provider = deployment_modes.select_provider(mode, ingress, reader)
     if obstacle := _check_provider(ref, provider, mode, ingress, reader):
         return GatewayChoice(obstacle=obstacle)
-    default = [one.name for one in gateways.select_gateways(ingress, find_traits(provider, reader))]
+    default = [
+        gateway.name for gateway in gateways.select_gateways(ingress, find_traits(provider, reader))
+    ]
     if mode == "Knative" and not any(default):
         default = list(ingress.gateways)
     offered = list(dict.fromkeys(filter(None, (*default, *ingress.ingressGateways))))

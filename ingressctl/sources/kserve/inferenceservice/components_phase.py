@@ -119,7 +119,7 @@ def _reconcile_predictor(scope: ServiceScope, result: ComponentsResult, now: dat
     if scope.is_standard:
         built = _reconcile_canaries(scope, result, selected)
         ready = _list_ready_canaries(scope, unbuilt=result.kept)
-        ready = tuple(one for one in ready if not _is_warming(scope, one, now))
+        ready = tuple(canary for canary in ready if not _is_warming(scope, canary, now))
         workload_status.update_canary_statuses(scope, ready)
         if ready and scope.reader.snapshot.is_live and handover.is_graceful(scope):
             canary_updates.order(scope, result, now)

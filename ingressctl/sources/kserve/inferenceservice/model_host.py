@@ -51,7 +51,7 @@ def _iter_prefix_variables(obj: Raw, reader: Reader) -> Iterator[Raw]:
     """Yield the definitions of the variable, with the one that takes effect first."""
     for container in _iter_containers(obj, reader):
         variables = reversed(_list_mappings(container, "env"))
-        yield from (one for one in variables if one.get("name") == _PREFIX_VARIABLE)
+        yield from (variable for variable in variables if variable.get("name") == _PREFIX_VARIABLE)
 
 
 def _iter_containers(obj: Raw, reader: Reader) -> Iterator[Raw]:
@@ -73,14 +73,14 @@ def _iter_containers(obj: Raw, reader: Reader) -> Iterator[Raw]:
         or reader.get(Ref(*runtime_selection.CLUSTER, "", str(name)))
     )
     containers = _list_mappings(get_mapping(runtime, "spec"), "containers")
-    yield from (one for one in containers if one.get("name") == KSERVE_CONTAINER)
+    yield from (container for container in containers if container.get("name") == KSERVE_CONTAINER)
 
 
 def _list_mappings(parent: Raw, key: str) -> list[Raw]:
     """An object with an invalid spec keeps its routes, and so gets here."""
     items = parent.get(key)
     return (
-        [one for one in items if isinstance(one, MAPPINGS)]
+        [item for item in items if isinstance(item, MAPPINGS)]
         if isinstance(items, list | tuple)
         else []
     )

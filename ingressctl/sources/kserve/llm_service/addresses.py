@@ -38,7 +38,9 @@ def build_status(service: MergedService, routes: Iterable[Raw], reader: Reader) 
         scheme = "https" if service.ingress.enableLLMInferenceServiceTLS else "http"
         host = _get_host(names.get_workload_service(service.ref), reader)
         return {"addresses": [{"url": f"{scheme}://{host}"}]}
-    found = sorted({one for route in routes for one in _iter_addresses(service, route, reader)})
+    found = sorted(
+        {address for route in routes for address in _iter_addresses(service, route, reader)}
+    )
     own_path, preferred = names.get_own_path(service.ref), f"{service.ingress.urlScheme}:"
 
     def rank(one: _Address) -> tuple[bool, ...]:
@@ -47,7 +49,7 @@ def build_status(service: MergedService, routes: Iterable[Raw], reader: Reader) 
 
     return omit_empty(
         url=min(found, key=rank).url if found else "",
-        addresses=[_describe(one, service) for one in found],
+        addresses=[_describe(address, service) for address in found],
     )
 
 
@@ -67,7 +69,11 @@ def _iter_addresses(service: MergedService, route: Raw, reader: Reader) -> Itera
     for ref, parent in gateway_services.list_parents(route):
         gateway = reader.get(ref) or {}
         listeners = _select_listeners(gateway, parent, service.ingress.urlScheme)
-        hosts = [(one, host) for one in listeners for host in _list_hosts(route, gateway, one)]
+        hosts = [
+            (listener, host)
+            for listener in listeners
+            for host in _list_hosts(route, gateway, listener)
+        ]
         if listeners and (own := references.find_gateway_service(ref, reader)):
             hosts.append((listeners[0], _get_host(ref_of(own), reader)))
         for listener, host in hosts:
@@ -77,20 +83,21 @@ def _iter_addresses(service: MergedService, route: Raw, reader: Reader) -> Itera
 
 def _select_listeners(gateway: Raw, parent: Raw, preferred: str) -> list[Raw]:
     listeners = (
-        one
-        for one in get_field(gateway, "spec").get("listeners") or ()
-        if one.get("protocol") in _SCHEMES and parent.get("sectionName") in (None, one.get("name"))
+        listener
+        for listener in get_field(gateway, "spec").get("listeners") or ()
+        if listener.get("protocol") in _SCHEMES
+        and parent.get("sectionName") in (None, listener.get("name"))
     )
-    return sorted(listeners, key=lambda one: _SCHEMES[one["protocol"]] != preferred)
+    return sorted(listeners, key=lambda listener: _SCHEMES[listener["protocol"]] != preferred)
 
 
 def _list_hosts(route: Raw, gateway: Raw, listener: Raw) -> list[str]:
     """KServe waits for the Gateway's address. One in a file is assumed to get it."""
     addresses = get_field(gateway, "status").get("addresses")
     values = [
-        str(one["value"])
-        for one in (addresses if isinstance(addresses, list) else ())
-        if isinstance(one, dict) and one.get("value")
+        str(address["value"])
+        for address in (addresses if isinstance(addresses, list) else ())
+        if isinstance(address, dict) and address.get("value")
     ]
     if gateway.get("status") and not values:
         return []
@@ -102,7 +109,7 @@ def _list_paths(route: Raw, header: str) -> list[str]:
     """Return the shallowest plain, publisher and header path, preferring rules for a Service."""
     ranked: dict[str, list[tuple[bool, int, int, str]]] = {}
     for rule in get_field(route, "spec").get("rules") or ():
-        kinds = {one.get("kind") or "Service" for one in rule.get("backendRefs") or ()}
+        kinds = {ref.get("kind") or "Service" for ref in rule.get("backendRefs") or ()}
         matches: list[Raw] = rule.get("matches") or [{}]
         for match in matches:
             path = get_field(match, "path").get("value") or "/"

@@ -60,7 +60,7 @@ def _convert_to_legacy(spec: Raw) -> Raw:
     number = picker.pop("port", {}).get("number")
     return omit_empty(
         selector=spec["selector"]["matchLabels"],
-        targetPortNumber=next((one["number"] for one in spec.get("targetPorts", ())), 0),
+        targetPortNumber=next((port["number"] for port in spec.get("targetPorts", ())), 0),
         extensionRef=picker | omit_empty(portNumber=number),
     )
 

@@ -57,7 +57,9 @@ def check_input(
             yield _report(ref, f"{way}, and {problem}", _MOVE_ROUTE)
         else:
             parents = (gateway for gateway, _ in gateway_services.list_parents(route))
-            unknown.update(one for one in parents if not gateway_services.find(one, reader))
+            unknown.update(
+                parent for parent in parents if not gateway_services.find(parent, reader)
+            )
     for gateway in sorted(unknown):
         yield Finding.of(codes.LLM_KEYS_NOT_CHECKED, ref, service=str(ref), gateway=str(gateway))
 
@@ -114,10 +116,10 @@ def find_protected_peer(
     """Report a service with other credentials that the requests to a path prefix can reach."""
     ref, accepted = ref_of(obj), (None, _get_credentials(obj))
     services = reader.list(LLM_INFERENCE_SERVICE, ref.namespace)
-    peers = [one for one in services if _get_credentials(one) not in accepted]
+    peers = [service for service in services if _get_credentials(service) not in accepted]
     for route in routes if peers else ():
-        if any(f"{one}/".startswith(f"{prefix}/") for one in entrance.iter_prefixes(route)):
-            for peer in (one for one in peers if _leads_to(route, one)):
+        if any(f"{matched}/".startswith(f"{prefix}/") for matched in entrance.iter_prefixes(route)):
+            for peer in (peer for peer in peers if _leads_to(route, peer)):
                 text = f"{ref} leads to its pods with another policy; {_REFUSED}"
                 remedy = "give both services the same keys and JWT settings"
                 return _report(ref_of(peer), text, remedy, ref)
@@ -128,7 +130,7 @@ def _leads_to(route: Raw, service: Raw) -> bool:
     ref = ref_of(service)
     pool = get_field(service, "spec", "router", "scheduler", "pool", "ref").get("name")
     targets = (names.get_pool(ref).name, names.get_workload_service(ref).name, pool)
-    return any(one.name in targets for one in references.iter_backends(route))
+    return any(backend.name in targets for backend in references.iter_backends(route))
 
 
 def _get_credentials(obj: Raw) -> tuple[object, ...] | None:

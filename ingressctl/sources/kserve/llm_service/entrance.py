@@ -70,10 +70,10 @@ def iter_prefixes(route: Raw) -> Iterator[str]:
 
 def _find_prefix(service: Ref, route: Raw) -> str:
     """A traffic group splits the requests to the model's path, but not those to a member's."""
-    roots = {one.removesuffix(_CHAT) for one in iter_prefixes(route)}
+    roots = {prefix.removesuffix(_CHAT) for prefix in iter_prefixes(route)}
     if llm_services.GROUP_LABEL in labels_of(route):
         start = f"/{names.qualify_model(service.namespace, '')}"
-        shared = [one for one in roots if one.startswith(start) and is_path_prefix(one)]
+        shared = [root for root in roots if root.startswith(start) and is_path_prefix(root)]
         if shared:
             return min(shared, key=len)
     own = names.get_own_path(service)
@@ -104,7 +104,7 @@ def _find_listener(route: Raw, gateway: Ref, parent: Raw, reader: Reader) -> tup
 def _select_host(route: Raw, listener: str, default: str) -> str:
     """Return a host that both the route and its listener accept, or ""."""
     for hostname in get_field(route, "spec").get("hostnames") or ("*",):
-        for one, other in ((hostname, listener), (listener, hostname)):
-            if one == other or (other.startswith("*") and one.endswith(other[1:])):
-                return default if one == "*" else str(one).replace("*", "inference")
+        for first, other in ((hostname, listener), (listener, hostname)):
+            if first == other or (other.startswith("*") and first.endswith(other[1:])):
+                return default if first == "*" else str(first).replace("*", "inference")
     return ""

@@ -33,7 +33,7 @@ def share_rules(route: Raw, service: MergedService, group: str, reader: Reader) 
     """Return the route with the members as the backends of all rules but the service's own."""
     namespace = service.ref.namespace
     peers = reader.derived(("llm group", namespace, group), partial(_list_ready, namespace, group))
-    members = {one.ref: one for one in peers if set(one.models) == set(service.models)}
+    members = {peer.ref: peer for peer in peers if set(peer.models) == set(service.models)}
     members[service.ref] = service  # even if it is not ready
     shared = [_build_backend(members[ref]) for ref in sorted(members)]
     rules = [
@@ -66,7 +66,7 @@ def _iter_if_ready(obj: Raw, reader: Reader) -> Iterator[MergedService]:
     """A member that has yet to start is assumed to become ready, unless its route cannot."""
     status = obj.get("status") or {}
     required = ("RouterReady", "WorkloadsReady") if uid_of(obj) else ("RouterReady",)
-    is_failing = any(conditions.get_status(status, one) == "False" for one in required)
+    is_failing = any(conditions.get_status(status, kind) == "False" for kind in required)
     if is_failing or is_stopped(obj) or is_terminating(obj):
         return
     try:
@@ -86,9 +86,9 @@ def _build_backend(service: MergedService) -> Raw:
 
 def _is_shared(rule: Raw, service: MergedService) -> bool:
     own_path = names.get_own_path(service.ref)
-    if any(f"{one['path']['value']}/".startswith(f"{own_path}/") for one in rule["matches"]):
+    if any(f"{match['path']['value']}/".startswith(f"{own_path}/") for match in rule["matches"]):
         return False
     pool = names.get_pool(service.ref)
     managed = (pool, pool._replace(name=service.pool_ref), names.get_workload_service(service.ref))
-    found = (references.get_backend(one, pool.namespace) for one in rule.get("backendRefs", ()))
-    return any(ref[1:] == one[1:] for ref in found for one in managed)
+    found = (references.get_backend(ref, pool.namespace) for ref in rule.get("backendRefs", ()))
+    return any(ref[1:] == managed_ref[1:] for ref in found for managed_ref in managed)

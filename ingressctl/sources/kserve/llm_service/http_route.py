@@ -88,7 +88,7 @@ def _select_pool(service: MergedService, reader: Reader) -> Raw:
         }
     name = service.pool_ref or names.get_pool(service.ref).name
     stored = reader.get(names.get_route(service.ref)) or {}
-    groups = {one.group for one in references.iter_backends(stored) if one.name == name}
+    groups = {backend.group for backend in references.iter_backends(stored) if backend.name == name}
     is_legacy = groups == {LEGACY_INFERENCE_POOL[0]}
     return {"group": (LEGACY_INFERENCE_POOL if is_legacy else INFERENCE_POOL)[0], "name": name}
 
@@ -96,8 +96,8 @@ def _select_pool(service: MergedService, reader: Reader) -> Raw:
 def _resolve_backends(rule: Raw, service: MergedService, pool: Raw) -> Raw:
     default = (INFERENCE_POOL[1], names.get_pool(service.ref).name)
     resolved = [
-        {**_BACKEND_DEFAULTS, **one, **(pool if (one.get("kind"), one["name"]) == default else {})}
-        for one in rule.get("backendRefs", ())
+        {**_BACKEND_DEFAULTS, **ref, **(pool if (ref.get("kind"), ref["name"]) == default else {})}
+        for ref in rule.get("backendRefs", ())
     ]
     return {**rule, "backendRefs": resolved} if resolved else rule
 
@@ -111,7 +111,7 @@ def _routes_by_model(service: MergedService, reader: Reader) -> bool:
         return False
     gateways = (reader.get(ref) or {} for ref in references.list_gateway_refs(service))
     return mode == "forced" or all(
-        annotations_of(one).get(names.MODEL_ROUTING) != "false" for one in gateways
+        annotations_of(gateway).get(names.MODEL_ROUTING) != "false" for gateway in gateways
     )
 
 
@@ -122,12 +122,12 @@ def has_header(match: Raw, name: str) -> bool:
 
 def _list_headers(match: Raw, name: str) -> list[Raw]:
     headers = match.get("headers") or ()
-    return [one for one in headers if str(one.get("name")).lower() == name.lower()]
+    return [header for header in headers if str(header.get("name")).lower() == name.lower()]
 
 
 def _drop_model_matches(rules: list[Raw], header: str) -> Iterator[Raw]:
     for rule in rules:
-        if kept := [one for one in rule["matches"] if not has_header(one, header)]:
+        if kept := [match for match in rule["matches"] if not has_header(match, header)]:
             yield {**rule, "matches": kept}
 
 
@@ -136,7 +136,7 @@ def _add_adapters(rule: Raw, service: MergedService) -> Raw:
     if not any(has_header(match, header) for match in matches):
         return rule
     if _get_lora_strategy(service) == "regex":
-        return {**rule, "matches": [_match_all_models(one, service) for one in matches]}
+        return {**rule, "matches": [_match_all_models(match, service) for match in matches]}
     # One more than the limit is enough for the route to be rejected.
     adapters = sorted(service.models[1:])[: _MAX_MATCHES + 1]
     copies = (
@@ -161,7 +161,7 @@ def _get_lora_strategy(service: MergedService) -> str:
 def _match_all_models(match: Raw, service: MergedService) -> Raw:
     """Turn the match of the model's name into a pattern that also matches its adapters."""
     header, namespace, (model, *adapters) = service.model_header, service.ref[2], service.models
-    found = [(one["type"], one["value"]) for one in _list_headers(match, header)]
+    found = [(item["type"], item["value"]) for item in _list_headers(match, header)]
     if found not in ([], [("Exact", names.qualify_model(namespace, model))]):
         raise _reject_strategy(
             f"a rule matches {header} on something other than the model's name, so the regex "
@@ -169,8 +169,8 @@ def _match_all_models(match: Raw, service: MergedService) -> Raw:
             f"set {names.LORA_STRATEGY} to exact in spec.annotations",
         )
     prefix, *choices = (
-        _REGEX_SYNTAX.sub(r"\\\g<0>", one)
-        for one in (names.qualify_model(namespace, ""), model, *sorted({*adapters} - {model}))
+        _REGEX_SYNTAX.sub(r"\\\g<0>", name)
+        for name in (names.qualify_model(namespace, ""), model, *sorted({*adapters} - {model}))
     )
     fields = {"type": "RegularExpression", "value": f"^{prefix}({'|'.join(choices)})$"}
     return _with_header(match, header, fields)
@@ -188,5 +188,7 @@ def _reject_strategy(text: str, remedy: str) -> PredictionError:
 
 def _with_header(match: Raw, name: str, fields: Raw) -> Raw:
     found = _list_headers(match, name)
-    headers = [{**one, **fields} if one in found else one for one in match.get("headers", ())]
+    headers = [
+        {**header, **fields} if header in found else header for header in match.get("headers", ())
+    ]
     return {**match, "headers": headers} if found else match

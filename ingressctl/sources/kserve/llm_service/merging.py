@@ -63,16 +63,18 @@ class MergedService(Value, frozen=True):
 def merge(obj: Raw, reader: Reader) -> MergedService:
     """Return the service as KServe sees it. Raises PredictionError."""
     ref, own = ref_of(obj), _read(obj)
-    bases = [_load_base(one["name"], ref, reader) for one in own.get("baseRefs", ())]
+    bases = [_load_base(base["name"], ref, reader) for base in own.get("baseRefs", ())]
     # This first merge only selects the presets and the model's name, and the baseRefs win it.
     requested = reduce(_merge_values, bases, own)
     model = get_field(requested, "model").get("name") or ref.name
     found = {name: _find_preset(name, obj, reader) for name in presets.select(requested)}
-    layers = (_read(one) if one else presets.get_default(name) for name, one in found.items())
+    layers = (
+        _read(config) if config else presets.get_default(name) for name, config in found.items()
+    )
     merged = reduce(_merge_values, (*layers, *bases, own, {"model": {"name": model}}))
     ingress = _load_ingress(reader)
     expander = Expander(dict(_iter_template_fields(obj, model, ingress, reader)))
-    assumed = tuple(name for name, one in found.items() if one is None)
+    assumed = tuple(name for name, config in found.items() if config is None)
     return MergedService(ref, _expand(merged, expander), ingress, assumed)
 
 
@@ -90,7 +92,10 @@ def _reject(error: FieldError, ref: Ref) -> PredictionError:
 
 def _find_config(name: str, service: Ref, reader: Reader) -> Raw | None:
     namespaces = (service.namespace, reader.settings.config_namespace)
-    return next(filter(None, (reader.get(Ref(*LLM_CONFIG, one, name)) for one in namespaces)), None)
+    return next(
+        filter(None, (reader.get(Ref(*LLM_CONFIG, namespace, name)) for namespace in namespaces)),
+        None,
+    )
 
 
 def _load_base(name: str, service: Ref, reader: Reader) -> Raw:
@@ -114,28 +119,32 @@ def _find_preset(preset: str, obj: Raw, reader: Reader) -> Raw | None:
     """KServe pins the names of presets in the status, and a distribution may prefix them."""
     status = get_mapping(obj, "status")
     pinned = get_mapping(status, "annotations").get(f"serving.kserve.io/{preset}")
-    used = (one.get("name") for one in list_items(status, "appliedConfigs"))
+    used = (config.get("name") for config in list_items(status, "appliedConfigs"))
     candidates = (
         *(() if preset == presets.ROUTE else (pinned,)),
         presets.PREFIX + preset,
         *used,
     )
-    matching = (one for one in candidates if isinstance(one, str) and one.endswith(preset))
-    return next(filter(None, (_find_config(one, ref_of(obj), reader) for one in matching)), None)
+    matching = (
+        candidate
+        for candidate in candidates
+        if isinstance(candidate, str) and candidate.endswith(preset)
+    )
+    return next(filter(None, (_find_config(name, ref_of(obj), reader) for name in matching)), None)
 
 
 def _merge_values(base: Any, patch: Any, field: str = "") -> Any:
     if isinstance(base, dict) and isinstance(patch, dict):
-        return base | {key: _merge_values(base.get(key), one, key) for key, one in patch.items()}
+        return base | {key: _merge_values(base.get(key), item, key) for key, item in patch.items()}
     if field in _MERGE_KEYS and _is_mapping_list(base) and _is_mapping_list(patch):
         key = _MERGE_KEYS[field]
-        old, new = ({str(one.get(key)): one for one in items} for items in (base, patch))
+        old, new = ({str(item.get(key)): item for item in items} for items in (base, patch))
         return list(_merge_values(old, new).values())
     return base if base is not None and patch in ("", []) else patch  # Go omits empty values
 
 
 def _is_mapping_list(value: object) -> bool:
-    return isinstance(value, list) and all(isinstance(one, dict) for one in value)
+    return isinstance(value, list) and all(isinstance(item, dict) for item in value)
 
 
 def _load_ingress(reader: Reader) -> configmaps.IngressConfig:

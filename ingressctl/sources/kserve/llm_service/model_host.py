@@ -83,12 +83,14 @@ def _list_routes(obj: Raw, managed: Raw | None, reader: Reader) -> tuple[list[Ra
     named = [Ref(*HTTP_ROUTE, ref.namespace, name) for name in _list_names(http.get("refs"))]
     stored = {ref_of(route): route for route in reader.list(HTTP_ROUTE, ref.namespace)}
     stored.pop(names.get_route(ref), None)
-    own = [route for route in (managed, *(stored.pop(one, None) for one in named)) if route]
+    own = [route for route in (managed, *(stored.pop(name, None) for name in named)) if route]
     return own, list(stored.values())
 
 
 def _list_names(items: object) -> list[str]:
-    found = (one.get("name") for one in items if isinstance(one, dict)) if _is_list(items) else ()
+    found = (
+        (item.get("name") for item in items if isinstance(item, dict)) if _is_list(items) else ()
+    )
     return [name for name in found if isinstance(name, str)]
 
 
@@ -103,9 +105,11 @@ def _select_provider(reader: Reader) -> str:
     except configmaps.ConfigError:
         return ""
     found = [
-        deployment_modes.select_provider(one, ingress, reader) for one in ("Standard", "Knative")
+        deployment_modes.select_provider(mode, ingress, reader) for mode in ("Standard", "Knative")
     ]
-    return next((one for one in found if envoy_hop.reaches_model_host(one, reader)), found[0])
+    return next(
+        (provider for provider in found if envoy_hop.reaches_model_host(provider, reader)), found[0]
+    )
 
 
 def _iter_routes(obj: Raw, found: Entrance, provider: str, reader: Reader) -> Iterator[Route]:
@@ -143,7 +147,9 @@ def _iter_routes(obj: Raw, found: Entrance, provider: str, reader: Reader) -> It
 def _add_adapters(obj: Raw) -> Raw:
     """Return the service with its adapters among the models, and only the settings that apply."""
     ignored = (api.AFFINITY, api.PATH_PREFIX)
-    annotations = {key: one for key, one in api.get_annotations(obj).items() if key not in ignored}
+    annotations = {
+        key: text for key, text in api.get_annotations(obj).items() if key not in ignored
+    }
     if api.lists_models(obj):
         listed = [str(annotations[api.MODELS])]
         for adapter in _list_adapters(obj):
@@ -161,6 +167,8 @@ def _list_adapters(obj: Raw) -> list[str]:
     prefix = names.qualify_model(ref_of(obj).namespace, "")
     for address in addresses if _is_list(addresses) else ():
         models = _list_names(address.get("models") if isinstance(address, dict) else None)
-        if qualified := [one.removeprefix(prefix) for one in models if one.startswith(prefix)]:
+        if qualified := [
+            model.removeprefix(prefix) for model in models if model.startswith(prefix)
+        ]:
             return qualified[1:]
     return []

@@ -121,7 +121,7 @@ def _require_parents(service: MergedService, own: list[Raw], reader: Reader) -> 
         references.require(parents, reader, condition=_ROUTES_READY, path=str(ref_of(route)))
     written = spec.get_field(service.router, "route", "http", "spec").get("parentRefs")
     if isinstance(written, list) and not (own or references.list_gateway_refs(service)):
-        items = [one for one in written if isinstance(one, dict) and _has_text_fields(one)]
+        items = [item for item in written if isinstance(item, dict) and _has_text_fields(item)]
         route = backends.build_object(service.ref, "v1", {}, {"parentRefs": items})
         parents = (ref for ref, _ in gateway_services.list_parents(route))
         path = "ingress.kserveIngressGateway or the route's parentRefs"
@@ -137,7 +137,7 @@ def _check_readiness(
 ) -> None:
     """Report the settings with which KServe writes its objects, but they cannot work."""
     ref, pool = service.ref, names.get_pool(service.ref)
-    used = {one[1:] for route in routes for one in references.iter_backends(route)}
+    used = {backend[1:] for route in routes for backend in references.iter_backends(route)}
     is_dropped = names.get_route(ref) in result.objects and not used
     if is_dropped:
         result.findings.append(

@@ -46,16 +46,19 @@ def _build_prefix_rule(name: str, backend: Raw, prefix: str, path: str = "") -> 
 
 def _build_rules() -> list[Raw]:
     exact: list[Raw] = [
-        {"path": {"type": "Exact", "value": f"/v1/{one}{end}"}, "headers": _HEADERS}
-        for one in _ENDPOINTS
+        {"path": {"type": "Exact", "value": f"/v1/{endpoint}{end}"}, "headers": _HEADERS}
+        for endpoint in _ENDPOINTS
         for end in ("", "/")
     ]
     return [
-        *(_build_prefix_rule(f"{one}-path", _POOL, _OWN_PATH, f"/v1/{one}") for one in _ENDPOINTS),
+        *(
+            _build_prefix_rule(f"{endpoint}-path", _POOL, _OWN_PATH, f"/v1/{endpoint}")
+            for endpoint in _ENDPOINTS
+        ),
         _build_rule("model-routing", _POOL, exact),
         *(
-            _build_prefix_rule(f"{one}-publisher-path", _POOL, f"/{_MODEL}", f"/v1/{one}")
-            for one in _ENDPOINTS
+            _build_prefix_rule(f"{endpoint}-publisher-path", _POOL, f"/{_MODEL}", f"/v1/{endpoint}")
+            for endpoint in _ENDPOINTS
         ),
         _build_prefix_rule("publisher-path-catch-all", _SERVICE, f"/{_MODEL}"),
         _build_prefix_rule("catch-all-path", _SERVICE, _OWN_PATH),

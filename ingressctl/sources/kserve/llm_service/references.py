@@ -18,20 +18,20 @@ _GATEWAY_LABEL = "gateway.networking.k8s.io/gateway-name"
 def list_gateway_refs(service: MergedService) -> list[Ref]:
     """Return the Gateways in ``spec.router.gateway.refs``."""
     refs = get_field(service.router, "gateway").get("refs", ())
-    return [_get_gateway(one, service.ref.namespace) for one in refs]
+    return [_get_gateway(ref, service.ref.namespace) for ref in refs]
 
 
 def list_route_refs(service: MergedService) -> list[Ref]:
     """Return the user's own HTTPRoutes, which replace the managed one."""
     refs = get_field(service.router, "route", "http").get("refs", ())
-    return [Ref(*HTTP_ROUTE, service.ref.namespace, one["name"]) for one in refs]
+    return [Ref(*HTTP_ROUTE, service.ref.namespace, ref["name"]) for ref in refs]
 
 
 def iter_backends(route: Raw) -> Iterator[Ref]:
     """Yield the backends of an HTTPRoute's rules."""
     for rule in get_field(route, "spec").get("rules") or ():
         yield from (
-            get_backend(one, ref_of(route).namespace) for one in rule.get("backendRefs") or ()
+            get_backend(ref, ref_of(route).namespace) for ref in rule.get("backendRefs") or ()
         )
 
 
@@ -67,5 +67,5 @@ def require(refs: Iterable[Ref], reader: Reader, *, condition: str, path: str) -
 
 def _is_missing(ref: Ref, reader: Reader) -> bool:
     """An input with a Gateway that was exported from a cluster is taken to have all of them."""
-    exported = (one for one in reader.snapshot.list(GATEWAY) if uid_of(one) or one.get("status"))
+    exported = (obj for obj in reader.snapshot.list(GATEWAY) if uid_of(obj) or obj.get("status"))
     return presence.is_missing(ref, reader) or (ref.group_kind == GATEWAY and any(exported))

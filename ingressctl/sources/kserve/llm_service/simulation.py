@@ -63,12 +63,14 @@ def _publish(obj: Raw, route: Raw | None, predicted: Prediction, reader: Reader)
 def _check_names(obj: Raw, models: tuple[str, ...]) -> Iterator[Finding]:
     """The model server answers to the names in the spec, unless its arguments set others."""
     ref, known = ref_of(obj), ", ".join(models)
-    accepted = {*models, *(names.qualify_model(ref.namespace, one) for one in models)}
+    accepted = {*models, *(names.qualify_model(ref.namespace, model) for model in models)}
     with suppress(api.MembershipError):
         listed = api.parse(api.get_annotations(obj))
         if listed and models and "served-model-name" not in str(obj.get("spec")):
-            sent = {one.model: one.served for one in listed.rewrites if not one.backend}
-            for name in (one for one in listed.names if sent.get(one, one) not in accepted):
+            sent = {
+                rewrite.model: rewrite.served for rewrite in listed.rewrites if not rewrite.backend
+            }
+            for name in (name for name in listed.names if sent.get(name, name) not in accepted):
                 path = format_annotation_path(api.MODELS)
                 yield Finding.of(codes.LLM_MODEL_UNKNOWN, ref, path=path, model=name, known=known)
 
@@ -87,9 +89,11 @@ def _predict_previous(obj: Raw, reader: Reader) -> Prediction | None:
 def _list_stored(obj: Raw, reader: Reader) -> dict[Ref, Raw]:
     """A baseline of files drops the generated Services of an input, expecting new ones."""
     owner, previous = owner_of(obj), reader.snapshot.previous
-    dropped = (one for one in (previous.owned(owner) if previous else ()) if not uid_of(one))
-    owned = {ref_of(one): one for one in (*dropped, *reader.owned(owner))}
-    return {ref: one for ref, one in owned.items() if ref.group_kind in (*_ROUTE_KINDS, SERVICE)}
+    dropped = (child for child in (previous.owned(owner) if previous else ()) if not uid_of(child))
+    owned = {ref_of(child): child for child in (*dropped, *reader.owned(owner))}
+    return {
+        ref: child for ref, child in owned.items() if ref.group_kind in (*_ROUTE_KINDS, SERVICE)
+    }
 
 
 def _iter_objects(
@@ -127,10 +131,10 @@ def _build_status(obj: Raw, result: Prediction) -> Raw | None:
         kind, reason, message = result.failing
         kinds = (kind, "Ready", *(("RouterReady",) if kind in _ROUTER_CONDITIONS else ()))
         state = {"status": "False", "reason": reason, "message": message}
-        own = [{"type": one, **state} for one in kinds]
+        own = [{"type": kind, **state} for kind in kinds]
     else:
-        own = [{"type": one, "status": "True"} for one in ("RouterReady", "Ready")]
+        own = [{"type": kind, "status": "True"} for kind in ("RouterReady", "Ready")]
         if conditions.get_status(status, "WorkloadsReady") == "False":
             own[1:] = filter(None, [dict(conditions.get_condition(status, "Ready"))])
-    merged = sorted((*kept, *own), key=lambda one: str(one.get("type")))
+    merged = sorted((*kept, *own), key=lambda condition: str(condition.get("type")))
     return {**status, **result.status, "conditions": merged}

@@ -95,7 +95,7 @@ def get_field(spec: Raw, *path: str) -> Raw:
 def list_adapters(spec: Raw) -> list[str]:
     """Return the names of the LoRA adapters, in their order."""
     adapters = get_field(spec, "model", "lora").get("adapters", ())
-    return [one["name"] for one in adapters if one.get("name")]
+    return [adapter["name"] for adapter in adapters if adapter.get("name")]
 
 
 def _convert_pool(pool: Raw) -> Raw:
@@ -103,7 +103,7 @@ def _convert_pool(pool: Raw) -> Raw:
     if "selector" in pool:
         selector = pool["selector"]
         labels = get_mapping(selector, "matchLabels") if "matchLabels" in selector else selector
-        converted["selector"] = {"matchLabels": {key: str(one) for key, one in labels.items()}}
+        converted["selector"] = {"matchLabels": {key: str(label) for key, label in labels.items()}}
     if "targetPortNumber" in pool:
         converted["targetPorts"] = [{"number": pool["targetPortNumber"]}]
     if picker := dict(pool.get("extensionRef", {})):
@@ -146,7 +146,7 @@ def find_conflicts(spec: Raw, namespace: str) -> Iterator[FieldError]:
 def _identify(references: object, namespace: str) -> set[tuple[str, str]]:
     items = references if isinstance(references, list) else ()
     return {
-        (str(one.get("namespace") or namespace), str(one.get("name")))
-        for one in items
-        if isinstance(one, dict)
+        (str(item.get("namespace") or namespace), str(item.get("name")))
+        for item in items
+        if isinstance(item, dict)
     }

@@ -53,7 +53,9 @@ class _Session:
             keys = {"type": kind, "error": request.error_detail.message}
             _log.error("Envoy rejected an update of the warm routes", extra={"keys": keys})
         else:
-            self._accepted.update(one for one in sent if one in self._resources)
+            self._accepted.update(
+                resource_id for resource_id in sent if resource_id in self._resources
+            )
         if kind not in _WILDCARD_TYPES:
             removed = {ResourceId(kind, name) for name in request.resource_names_unsubscribe}
             added = {ResourceId(kind, name) for name in request.resource_names_subscribe}
@@ -85,7 +87,7 @@ class _Session:
     def _send(self, kind: str, *, even_if_empty: bool = False) -> None:
         nonce, sent = next(self._nonces), []
         response = DeltaDiscoveryResponse(type_url=kind, nonce=nonce)
-        for one in [one for one in self._outdated if one.type_url == kind]:
+        for one in [resource_id for resource_id in self._outdated if resource_id.type_url == kind]:
             resource = self._resources.get(one)
             if resource is None:
                 if kind in _WILDCARD_TYPES:
@@ -118,16 +120,16 @@ class XdsServer:
 
     def publish(self, owner: Hashable, resources: Resources) -> None:
         """Replace the resources of an owner."""
-        for one in self._owned.pop(owner, frozenset()) - resources.keys():
-            self._retire(one)
+        for resource_id in self._owned.pop(owner, frozenset()) - resources.keys():
+            self._retire(resource_id)
         if resources:
             self._owned[owner] = frozenset(resources)
-        for one, resource in resources.items():
-            if timer := self._lingering.pop(one, None):
+        for resource_id, resource in resources.items():
+            if timer := self._lingering.pop(resource_id, None):
                 timer.cancel()
-            if self._resources.get(one) != resource:
-                self._resources[one] = resource
-                self._invalidate(one)
+            if self._resources.get(resource_id) != resource:
+                self._resources[resource_id] = resource
+                self._invalidate(resource_id)
 
     async def handle(self, call: Call) -> None:
         """Serve a stream until it ends."""
@@ -143,9 +145,9 @@ class XdsServer:
                     has_seen_scopes = True
                     if not inherited:
                         self._on_new_envoy()
-                for one in (ResourceId(kind, name) for name in inherited):
-                    if one not in self._resources:
-                        self._retire(one)
+                for resource_id in (ResourceId(kind, name) for name in inherited):
+                    if resource_id not in self._resources:
+                        self._retire(resource_id)
                 session.handle_request(request)
         finally:
             self._sessions.remove(session)

@@ -29,7 +29,7 @@ def mark_routes(outcome: Outcome, plan: Plan) -> Outcome:
     if not plan.has_built_in_gates:
         return outcome
     mark = (backend_metrics.COUNT_BACKENDS, "true")
-    routes = (replace(one, annotations=(*one.annotations, mark)) for one in outcome.routes)
+    routes = (replace(route, annotations=(*route.annotations, mark)) for route in outcome.routes)
     return replace(outcome, routes=tuple(routes))
 
 

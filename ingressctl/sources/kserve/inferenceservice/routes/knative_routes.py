@@ -138,7 +138,7 @@ def _build_component_groups(
             )
             if tag:  # a header must not select another revision than the host does
                 rules = tuple(
-                    knative_tags.rewrite_host(one, target) for one in rules if not one.tag
+                    knative_tags.rewrite_host(rule, target) for rule in rules if not rule.tag
                 )
             name = Host(host, origin="tag" if tag else "template")
             suffix = f"{component}-{tag}" if tag else component
@@ -211,7 +211,7 @@ def _list_inherited_hosts(context: RoutingContext, host: str) -> tuple[Host, ...
     kserve = component_hosts.derive_kserve_host(context.service, context.draft.get_component_url)
     if kserve in ("", host):
         return ()
-    names = (kserve, *(one.name for one in _list_additional_hosts(context, kserve)))
+    names = (kserve, *(additional.name for additional in _list_additional_hosts(context, kserve)))
     return domain_templates.list_inherited_hosts(names, context.service.raw, context.reader)
 
 

@@ -61,7 +61,7 @@ def build_component_route(context: RoutingContext, component: str) -> Route:
         rules = canary_weights.apply_weights(rules, context)
     stored = (context.service.status.get("components") or {}).get(component) or {}
     names = (Host(host), *_list_inherited_hosts(context, component, name))
-    names = (*names, *_list_former_hosts(context, stored.get("url"), [one.name for one in names]))
+    names = (*names, *_list_former_hosts(context, stored.get("url"), [name.name for name in names]))
     group = HostGroup(names, context.select_standard_gateways(), rules)
     return build_route(context, f"{context.service.name}-{component}", (group, *tagged))
 

@@ -34,7 +34,7 @@ ALIASES: Mapping[str, str] = {
     "httpproxy": "contour",
     "xds": "envoy",
 }
-"""Names that users try in place of ours."""
+"""Names that users try in place of ingressctl's."""
 
 
 def find_similar(word: str, names: Iterable[str]) -> tuple[str, ...]:

@@ -60,7 +60,10 @@ def find(
 
 
 def _name_changed_files(gap: Gap, context: CommandContext) -> Gap:
-    """An object can change through a patch, a values file or its deployer, and not its own file."""
+    """Return the gap with the changed files as its origins.
+
+    An object can change through a patch, a values file or its deployer, while its own file stays.
+    """
     files = context.changed_files
     origins = files.trace_all(gap.origins) or (files.list_read() if gap.origins else ())
     return replace(gap, origins=tuple(origins or gap.origins))

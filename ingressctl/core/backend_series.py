@@ -62,7 +62,10 @@ def _find_class(service: Raw, reader: Reader) -> str:
 def _locate(
     owner: Raw, name: str, provider: str, routes: Sequence[Raw], reader: Reader
 ) -> Measurement:
-    """The second hop splits public traffic, and the gateway may still split in-cluster calls."""
+    """Return the series of a backend at the provider's gateway, and at the second hop if used.
+
+    The hop splits public traffic, while the gateway may still split in-cluster calls.
+    """
     backend = Service(ref_of(owner).namespace, name)
     direct = _ask_meter(backend, provider, routes, reader)
     if hop_usage.select_declared(owner, provider, reader) is None:

@@ -23,7 +23,7 @@ class Extensions:
     traits: Traits = Traits()
     """Facts about the gateway. Read them with `provider.get_traits`."""
     route_formats: Mapping[Kind, RouteFormat] = MappingProxyType({})
-    """How to read and edit the stored objects of each kind."""
+    """The format in which the stored objects of each kind are read and edited."""
     knative: Adapter | None = None
     """The adapter that serves KIngresses on this gateway."""
     meter: Meter | None = None

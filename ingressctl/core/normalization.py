@@ -1,4 +1,4 @@
-"""What an Envoy listener does to a request before it selects a route."""
+"""The changes that an Envoy listener makes to a request before it selects a route."""
 
 from __future__ import annotations
 

@@ -53,7 +53,7 @@ def is_complete(kind: Kind, namespace: str, reader: Reader) -> bool:
 
 
 def is_missing(ref: Ref, reader: Reader, *, port: int = 0) -> bool:
-    """Return whether an object is known not to exist. `port` is the one wanted from a Service."""
+    """Return whether an object is known not to exist. `port` is the one required of a Service."""
     if reader.exists(ref):
         return False
     kind, has_peers = ref.group_kind, reader.has_any(ref.group_kind, ref.namespace)
@@ -87,19 +87,19 @@ def _get_target_namespace(obj: Raw, path: tuple[str, ...]) -> str:
     return own if not value or "{{" in str(value) else str(value)
 
 
-def _may_be_meant(obj: Raw, wanted: Ref, port: int) -> bool:
-    """Return whether a reference to `wanted` may be a mistake for this object."""
+def _may_be_meant(obj: Raw, missing: Ref, port: int) -> bool:
+    """Return whether a reference to `missing` may be a mistake for this object."""
     name = ref_of(obj).name
-    extends = name.startswith(f"{wanted.name}-") or wanted.name.startswith(f"{name}-")
+    extends = name.startswith(f"{missing.name}-") or missing.name.startswith(f"{name}-")
     if controller_of(obj):  # it is generated, so only its name counts
         is_alike = extends
-    elif wanted.group_kind == KNATIVE_SERVICE or wanted.name in _INSTALLED_SERVICES:
+    elif missing.group_kind == KNATIVE_SERVICE or missing.name in _INSTALLED_SERVICES:
         is_alike = False
-    elif wanted.group_kind == SECRET:
+    elif missing.group_kind == SECRET:
         is_alike = obj.get("type") == "kubernetes.io/tls"
     else:
         spec = obj.get("spec") or {}
         ports = [item.get("port") for item in spec.get("ports") or ()]
         is_alike = (port or _HTTP_PORT) in ports if ports else not spec.get("externalName")
     # "wiki-db" is no misspelling of "wiki".
-    return is_alike or (not extends and bool(spelling.suggest(wanted.name, (name,))))
+    return is_alike or (not extends and bool(spelling.suggest(missing.name, (name,))))

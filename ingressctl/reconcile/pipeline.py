@@ -84,7 +84,7 @@ class ReconcileResult(Value, frozen=True):
     """Whether the output's xDS routes belong in the owner's `route_record`."""
     policy: WritePolicy = ROUTED
     served: Served = NOTHING
-    """What the pipeline decided to serve. The mass-change guard does not update it."""
+    """The routes after all restrictions. The mass-change guard does not update them."""
     exposing: frozenset[Ref] = frozenset()
     """The stored objects that must stop serving public hosts before anything else is written."""
     providers: Mapping[str, Provider] = {}

@@ -21,6 +21,7 @@ from ingressctl.cli.inputs.git_repository import Commit
 from ingressctl.cli.inputs.loaded_manifests import LoadedManifests
 from ingressctl.core.results.outcome import Finding
 from ingressctl.plan.coverage import field_rules, leaves, screening, unrendered
+from ingressctl.plan.repository.unrendered import Unrendered
 
 TRAILER = "Ingressctl-Accept"
 LENGTH = 12
@@ -34,6 +35,7 @@ def describe_change(context: CommandContext, findings: Sequence[Finding]) -> Ite
     if context.base_files is None:
         return
     yield from (repr((context.environment, item.code, item.refs, item.path)) for item in findings)
+    # The objects that differ, if a finding names them or the checks read them.
     named = {ref for finding in findings for ref in finding.refs}
     before, after = (
         _describe_objects(files, context.namespace, named)
@@ -42,17 +44,18 @@ def describe_change(context: CommandContext, findings: Sequence[Finding]) -> Ite
     for ref in before.keys() | after.keys():
         if before.get(ref) != after.get(ref):
             yield repr((context.environment, ref, before.get(ref), after.get(ref)))
+    # The charts and templates that a finding names.
     changes = unrendered.find_changes(
         context.base_files.unrendered, context.files.unrendered, prunes=True
     )
     for versions in changes:
         if unrendered.get_ref(versions[0]) in named:
-            yield repr(
-                [
-                    sorted((name, part.data) for name, part in item.parts.items())
-                    for item in versions
-                ]
-            )
+            yield repr([sorted(_iter_contents(item)) for item in versions])
+
+
+def _iter_contents(item: Unrendered) -> Iterator[tuple[str, bytes]]:
+    for name, part in item.parts.items():
+        yield name, part.data
 
 
 def compute_token(facts: Iterable[str]) -> str:
@@ -108,4 +111,4 @@ def _list_facts(obj: Raw) -> list[tuple[object, ...]]:
         for leaf in leaves.list_leaves(obj)
         if "labels" in leaf.path or field_rules.classify(leaf, rules) != "inert"
     )
-    return sorted(leaf[:3] for leaf in found)
+    return sorted((leaf.path, leaf.value, leaf.indexes) for leaf in found)

@@ -1,4 +1,4 @@
-"""Leave an author only the findings that the change caused, at the files that it touches."""
+"""Keep only the findings that a change caused, and attach them to the files that it touches."""
 
 from __future__ import annotations
 

@@ -45,10 +45,12 @@ def apply(flags: Flags, invocation: typer.Context, printer: Printer) -> Flags:
     directory = _find_directory(flags)
     current = _read_file(os.path.join(directory, NAME), flags)
     has_input = bool(flags.input.filename or flags.input.kustomize)
+    # Without -f or -k, a project's check covers its whole repository.
     if not has_input:
         if _asks_for_cluster(flags) or not (current or _was_project(directory)):
             return flags
         flags = _select_repository(flags, directory, invocation, printer)
+    # With a baseline of files, its version of the project file applies.
     against = flags.base.against
     project = current
     if against not in ("", "none", "cluster"):
@@ -124,7 +126,10 @@ def _read_file(path: str, flags: Flags) -> Project | None:
 
 
 def _parse(data: bytes, name: str, flags: Flags) -> Project:
-    """Also check the controller's flags, which would otherwise fail only after the merge."""
+    """Parse a project file, and validate the controller's flags in it. Raises CommandError.
+
+    Invalid flags would otherwise fail only after the merge.
+    """
     project = project_file.parse(data, name)
     settings = _to_flag_fields(project)
     if settings.pop("templates", "") or flags.provider.templates:

@@ -69,11 +69,9 @@ def print_reports(
     if output_format == "json":
         printer.print_json(check_format.to_json(reports, token))
         return
-    lines = (
-        []
-        if reports
-        else ["0 introduced; the change cannot affect routing, so it was not simulated"]
-    )
+    lines = []
+    if not reports:
+        lines.append("0 introduced; the change cannot affect routing, so it was not simulated")
     for item in reports:
         # The old problems of a cluster are current ones, so they stay visible.
         is_severe = finding_report.has_level(item.comparison.unchanged, "warning")
@@ -81,11 +79,9 @@ def print_reports(
         lines += check_format.format_report(item, printer.paint, lists_old=lists_old)
     if output_format == "github":
         against = flags.base.against
-        prefix = (
-            f"{against.removeprefix(git_base.PREFIX)}:"
-            if against.startswith(git_base.PREFIX)
-            else ""
-        )
+        prefix = ""  # of the file names in a Git baseline
+        if against.startswith(git_base.PREFIX):
+            prefix = f"{against.removeprefix(git_base.PREFIX)}:"
         annotations = check_format.format_annotations(reports, flags.exit.fail_on, prefix)
         printer.print_raw("".join(f"{line}\n" for line in annotations))
     printer.print_lines(lines)

@@ -56,7 +56,7 @@ class InputFiles(Record):
         """Return the manifests of one environment."""
 
         def is_member(item: Unrendered) -> bool:
-            """What belongs to all environments, or to none, is reported with the first."""
+            """Files of all environments, or of none, are reported with the first."""
             names = self.environments.names
             members = [other for other in names if self.environments.has(other, item)]
             return name in members if 0 < len(members) < len(names) else with_notices

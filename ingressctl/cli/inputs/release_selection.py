@@ -34,8 +34,9 @@ def assign_inputs(
     namespaces = {ref.namespace for ref in refs} or {namespace_flag}
     selected = releases.select(found, namespaces, config_flag)
     if selected[1:] and not use_all:
+        names = ", ".join(release.name for release in selected)
         printer.warn(
-            f"warning: the releases in {', '.join(release.name for release in selected)} have separate "
+            f"warning: the releases in {names} have separate "
             "configurations; select one with -n or --config-namespace"
         )
         return {}

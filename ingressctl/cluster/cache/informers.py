@@ -76,7 +76,7 @@ class InformerTiming(Record):
     max_retry: float = 30.0
     catch_up_timeout: float = 10.0
     isolation_delay: float = 45.0
-    """How long the errors in a tenant's namespace may be transient."""
+    """The time for which errors in a tenant's namespace count as transient."""
 
 
 class Informer:

@@ -66,7 +66,7 @@ SHUTDOWN_GRACE_SECONDS = 0.5
 """Time that in-flight writes get to finish before the Lease is released."""
 
 XDS_READINESS_SECONDS = 5.0
-"""How long the start of the xDS server may delay the readiness of a replica that serves webhooks.
+"""The longest time that a replica with webhooks stays unready while its xDS server starts.
 
 The API server calls only ready pods. The short wait keeps an ordinary rolling update from removing
 the last replica that serves the proxies.
@@ -300,7 +300,9 @@ class _Manager:
 
     def _create_secret_watches(self) -> SecretWatches | None:
         name, secrets = self._config.secret_namespaces_config_map, kinds.BY_IDENTITY[SECRET]
-        watched = {other.namespace for other in self._informers if other.resource.identity == SECRET}
+        watched = {
+            other.namespace for other in self._informers if other.resource.identity == SECRET
+        }
         if not name or "" in watched:
             return None
         return SecretWatches(

@@ -8,6 +8,7 @@ from __future__ import annotations
 import asyncio
 import logging
 from collections.abc import Callable, Container
+from typing import NamedTuple
 
 from ingressctl.api import dns
 from ingressctl.api.formats.mappings import get_mapping
@@ -21,6 +22,13 @@ KEY = "namespaces"
 POLL_SECONDS = 0.2
 ROLE_DELAY_SECONDS = 5.0
 """The wait before an added namespace is listed. Helm writes the ConfigMap before the Role."""
+
+
+class _Watch(NamedTuple):
+    """The informer of one namespace, and the task that runs it."""
+
+    informer: Informer
+    task: asyncio.Task[None]
 
 
 class SecretWatches:
@@ -40,14 +48,14 @@ class SecretWatches:
         self._watched = watched
         self._create_informer = create_informer
         self._on_stop = on_stop
-        self._running: dict[str, tuple[Informer, asyncio.Task[None]]] = {}
+        self._running: dict[str, _Watch] = {}
         self.started = asyncio.Event()
         """Set once the informers of the first list are registered with the cache."""
 
     @property
     def informers(self) -> list[Informer]:
         """The informers that are running."""
-        return [informer for informer, _ in self._running.values()]
+        return [watch.informer for watch in self._running.values()]
 
     async def run(self, stop: asyncio.Event) -> None:
         """Start and stop informers as the list changes, until cancelled."""
@@ -71,6 +79,7 @@ class SecretWatches:
             )
             return
         listed = set(filter(self._needs_watch, str(get_mapping(obj, "data").get(KEY, "")).split()))
+        # Stop the watches of removed namespaces, then start those of added ones.
         for namespace in self._running.keys() - listed:
             informer, task = self._running.pop(namespace)
             task.cancel()
@@ -80,10 +89,8 @@ class SecretWatches:
         delay = ROLE_DELAY_SECONDS if self.started.is_set() else 0.0
         for namespace in sorted(listed - self._running.keys()):
             informer = self._create_informer(namespace)
-            self._running[namespace] = (
-                informer,
-                group.create_task(_run_later(informer, delay, stop)),
-            )
+            task = group.create_task(_run_later(informer, delay, stop))
+            self._running[namespace] = _Watch(informer, task)
 
     def _needs_watch(self, namespace: str) -> bool:
         if dns.label_fault(namespace):

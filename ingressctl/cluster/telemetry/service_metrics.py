@@ -45,7 +45,7 @@ class ServiceCollector(Collector):
 
 
 def _sum_by_variant(weights: Iterable[Weight]) -> dict[str, Weight]:
-    """A revision may be listed twice, but Prometheus rejects a repeated series."""
+    """Add up the weights of each variant, because Prometheus rejects a repeated series."""
     sums: dict[str, Weight] = {}
     for variant, desired, served in weights:
         before = sums.get(variant, Weight(variant, 0, 0))

@@ -1,4 +1,4 @@
-"""What the backends of an object require of the routes that lead to them."""
+"""The protection that an object's backends require of the routes that lead to them."""
 
 from __future__ import annotations
 

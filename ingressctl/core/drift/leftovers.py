@@ -92,19 +92,21 @@ def _select(
     """Return the part of `owned` that is stored, but neither desired, foreign nor a default."""
     found: dict[str, Any] = {}
     for key, inner in owned.items():
-        value, wanted = _look_up(key, stored), _look_up(key, desired)
+        value, desired_value = _look_up(key, stored), _look_up(key, desired)
         name = key[2:] if key.startswith("f:") else parent
-        if value is None or value == wanted or (not inner and name in _EMPTY_STRUCTS):
+        if value is None or value == desired_value or (not inner and name in _EMPTY_STRUCTS):
             continue
-        if wanted is None and server_defaults.is_default(parent, name, value, defaults):
+        if desired_value is None and server_defaults.is_default(parent, name, value, defaults):
             continue
-        if wanted is None and key not in foreign:
+        if desired_value is None and key not in foreign:
             found[key] = inner
         elif inner:
             shared = foreign.get(key) or {}
-            if below := _select(name, inner, shared, value, wanted, defaults=defaults):
+            if below := _select(name, inner, shared, value, desired_value, defaults=defaults):
                 found[key] = below
-        elif key not in foreign and server_defaults.has_extra_values(name, value, wanted, defaults):
+        elif key not in foreign and server_defaults.has_extra_values(
+            name, value, desired_value, defaults
+        ):
             found[key] = inner  # an atomic list or map
     if "f:serviceAccountName" in found and "serviceAccount" in stored:
         found["f:serviceAccount"] = {}  # the API server would restore the name from this alias

@@ -153,11 +153,11 @@ def has_extra_values(name: str, stored: Any, desired: Any, defaults: Defaults) -
     if isinstance(stored, MAPPINGS):
         fields = desired if isinstance(desired, MAPPINGS) else {}
         for key, value in stored.items():
-            wanted = fields.get(key)
-            if wanted is None:
+            desired_value = fields.get(key)
+            if desired_value is None:
                 if not is_default(name, key, value, defaults):
                     return True
-            elif wanted != value and has_extra_values(key, value, wanted, defaults):
+            elif desired_value != value and has_extra_values(key, value, desired_value, defaults):
                 return True
     elif isinstance(stored, (list, tuple)) and isinstance(desired, (list, tuple)):
         return len(stored) > len(desired) or any(

@@ -54,7 +54,7 @@ def _build_forwarding_rules(group: HostGroup, hop: EnvoyHop, traits: Traits) -> 
     paths = tuple(
         dict.fromkeys(Match(match.path) for rule in group.rules for match in rule.matches)
     )
-    # An HTTPRoute must lift its gateway's default, unless its source was told to set no timeout.
+    # An HTTPRoute must lift its gateway's default, unless its source is configured to set none.
     has_timeout = any(rule.timeout or rule.start_timeout for rule in group.rules)
     target = Service(hop.public.namespace, hop.public.name)
     rule = Rule(

@@ -29,7 +29,7 @@ from ingressctl.core.source.write_policy import ROUTED, WritePolicy
 
 
 class Gateways(NamedTuple):
-    """What publishes an object's hosts: its own routes' provider, and Knative's ingress class."""
+    """The provider of an object's own routes, and the ingress class of its Knative routes."""
 
     provider: str = ""
     has_ingress_class: bool = True

@@ -54,7 +54,7 @@ _GENERATED_NAME = re.compile(
 )
 """A Service of KServe or Knative, such as ``iris-predictor-00002-private``."""
 _REVISION_SUFFIX = re.compile(r"(?:-\d{5})?(?:-private)?$")
-"""What Knative appends to a revision's Service, as in ``iris-00002-private``."""
+"""The suffix of a revision's Service, as in ``iris-00002-private``."""
 _COMPONENT_SUFFIX = re.compile(r"-(?:predictor|transformer|explainer|kserve-workload-svc)$")
 _SERVICE_WILDCARD = re.compile(
     r"\*(?:(?:\.cluster)?\.local|(?:[^.]*\.(?P<namespace>[^.]+))?\.svc\..+)?"
@@ -98,7 +98,7 @@ class RelatedObjects:
         self._related: dict[str, set[Ref]] = defaultdict(set)
         """The related objects by name."""
         self._dependencies: dict[str, set[Reference]] = defaultdict(set)
-        """What those objects rely on, by name. It need not exist."""
+        """The dependencies of those objects by name, whether or not they exist."""
         self._namespaces: set[str] = set()
         self._pod_labels: set[tuple[str, str]] = set()
         self._pod_selectors: list[Mapping[str, str]] = []

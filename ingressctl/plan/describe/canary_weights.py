@@ -55,7 +55,7 @@ def _list_standard_weights(
     served = {
         split.target.name: split.weight or 0
         for rule in rules
-        if not rule.pinned and rule.splits[1:]
+        if not rule.pinned and len(rule.splits) > 1
         for split in rule.splits
         if isinstance(split.target, Service)
     }
@@ -71,7 +71,7 @@ def _list_standard_weights(
 def _list_revision_weights(
     service: InferenceService, planned: Mapping[str, int], status: Mapping[str, Any]
 ) -> Iterator[Weight]:
-    """In Knative mode, a component's canary is its newest revision, even before that is ready."""
+    """Yield the weights in Knative mode, where the canary is the newest revision, ready or not."""
     for name, spec in service.components:
         component = get_mapping(get_mapping(status, "components"), name)
         newest = component.get("latestCreatedRevision")

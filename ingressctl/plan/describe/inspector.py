@@ -403,7 +403,10 @@ def _list_urls(obj: Raw, rows: Iterable[RouteRow]) -> Iterator[ObjectUrl]:
 
 
 def _has_no_dns_name(url: str) -> bool:
-    """With a private ingressDomain, KServe reports hosts such as NAME-NAMESPACE.svc.DOMAIN."""
+    """Return whether a cluster-local URL has a host that the cluster's DNS cannot resolve.
+
+    With a private ingressDomain, KServe reports hosts such as NAME-NAMESPACE.svc.DOMAIN.
+    """
     name, is_local, _ = url.partition("://")[2].partition(".svc.")
     return bool(is_local) and "." not in name
 

@@ -37,7 +37,7 @@ def _list_outages(namespace: str, snapshot: Snapshot, *, uses_gateway: bool) -> 
 
 
 def _is_down(deployment: Raw) -> bool:
-    """A Deployment from a file has no UID, and no status to judge it by."""
+    """Return whether a stored Deployment is down. One from a file has no UID and no status."""
     return bool(uid_of(deployment)) and not get_mapping(deployment, "status").get(
         "availableReplicas"
     )

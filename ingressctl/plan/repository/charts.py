@@ -11,7 +11,7 @@ import os.path
 import re
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, field
-from typing import Any
+from typing import Any, NamedTuple
 
 from ingressctl.api.formats.mappings import get_list, get_mapping, get_text
 from ingressctl.api.refs import Raw
@@ -26,7 +26,16 @@ MAX_DEPTH = 8
 
 _DEPENDENCY_LISTS = (MANIFEST, "requirements.yaml")
 _STANDARD_FILE = re.compile(r"(?:templates|charts|crds|ci)/|Chart\.yaml$|values\.yaml$")
+_MAX_RELEASE_LENGTH = 53
 _LOCAL_SCHEME = "file://"
+
+
+class RemoteDependency(NamedTuple):
+    """A dependency of a chart that is not in the repository."""
+
+    listed_in: str
+    """The name in the copy of the Chart.yaml or requirements.yaml that lists it."""
+    entry: Raw
 
 
 @dataclass(slots=True)
@@ -44,8 +53,7 @@ class Chart:
     value_files: list[str] = field(default_factory=list)
     options: list[str] = field(default_factory=list)
     """Further flags for Helm, each in the form ``--name=value``."""
-    remote: list[tuple[str, Raw]] = field(default_factory=list)
-    """The dependencies that are not in the repository, each after the file that lists it."""
+    remote: list[RemoteDependency] = field(default_factory=list)
     error: str = ""
     """Why the chart cannot be rendered."""
     uses_defaults: bool = False
@@ -103,23 +111,25 @@ class Chart:
             self.options.append(f"--kube-version={version}")
         self.options += (f"--api-versions={name}" for name in get_list(settings, "apiVersions"))
 
-    def list_missing(self, *, may_download: bool) -> list[tuple[str, Raw]]:
+    def list_missing(self, *, may_download: bool) -> list[RemoteDependency]:
         """Return the remote dependencies that are left out. Helm downloads none for a subchart."""
-        return [item for item in self.remote if not (may_download and item[0] in _DEPENDENCY_LISTS)]
+        if not may_download:
+            return list(self.remote)
+        return [item for item in self.remote if item.listed_in not in _DEPENDENCY_LISTS]
 
     def stage(self, *, may_download: bool) -> dict[str, bytes]:
         """Return the files for Helm, in which no dependency is missing or outside the copy."""
         files, missing = dict(self.files), self.list_missing(may_download=may_download)
-        for name in {name for name, _ in self.remote}:
+        for name in {dependency.listed_in for dependency in self.remote}:
             content = values.parse_mapping(files[name])
-            listed = (
-                item for item in get_list(content, "dependencies") if (name, item) not in missing
-            )
-            # Without a repository, Helm takes a dependency from the charts/ folder.
-            kept = [
-                item if (name, item) in self.remote else {**get_mapping(item), "repository": ""}
-                for item in listed
-            ]
+            kept = []
+            for entry in get_list(content, "dependencies"):
+                dependency = RemoteDependency(name, entry)
+                if dependency not in self.remote:
+                    # Without a repository, Helm takes a dependency from the charts/ folder.
+                    kept.append({**get_mapping(entry), "repository": ""})
+                elif dependency not in missing:
+                    kept.append(entry)
             files[name] = json.dumps({**content, "dependencies": kept}).encode()
         return files
 
@@ -147,7 +157,7 @@ def collect(directory: str, tree: Tree, *, release: str, namespace: str) -> Char
     """Read a chart and its local dependencies. The release is named after it by default."""
     chart = Chart(directory, namespace=namespace)
     _add_directory(chart, directory, "", tree, depth=0)
-    default_name = re.sub(r"[^a-z0-9]+", "-", chart.name.lower())[:53].strip("-")
+    default_name = re.sub(r"[^a-z0-9]+", "-", chart.name.lower())[:_MAX_RELEASE_LENGTH].strip("-")
     chart.release = release or default_name or "release"
     return chart
 
@@ -212,13 +222,14 @@ def collect_for_kustomize(entry: Raw, home: str, directory: str, tree: Tree) -> 
 
 
 def _locate_for_argo(name: str, directory: str, root: str) -> str:
+    """Return the path of a values file, written as ``$source/a``, ``/a`` or ``a``."""
     if name.startswith("$"):  # a file of another source
         return f"{root}/{name.partition('/')[2]}"
     return root + name if name.startswith("/") else f"{directory}/{name}"
 
 
 def _format_parameter(parameter: Any) -> str:
-    """Argo CD escapes the commas of a value, unless it is a list."""
+    """Return Helm's flag for a parameter. Argo CD escapes commas, unless the value is a list."""
     flag = "--set-string" if get_mapping(parameter).get("forceString") is True else "--set"
     text = get_text(parameter, "value")
     if not (text.startswith("{") and text.endswith("}")):
@@ -236,6 +247,7 @@ def _add_directory(chart: Chart, directory: str, prefix: str, tree: Tree, *, dep
         if size > MAX_BYTES:
             chart.error = f"it is larger than {MAX_BYTES >> 20} MiB"
             return
+    # Record the remote dependencies, and copy the local ones.
     for listing in (prefix + name for name in _DEPENDENCY_LISTS):
         for item in get_list(values.parse_mapping(chart.files.get(listing)), "dependencies"):
             name, url = get_text(item, "name"), get_text(item, "repository")
@@ -244,7 +256,7 @@ def _add_directory(chart: Chart, directory: str, prefix: str, tree: Tree, *, dep
             if chart.error or _is_vendored(target, chart.files):
                 continue
             if not url.startswith(_LOCAL_SCHEME):
-                chart.remote.append((listing, get_mapping(item)))
+                chart.remote.append(RemoteDependency(listing, get_mapping(item)))
             elif depth < MAX_DEPTH and re.fullmatch(r"\w[\w.-]*", name) and is_chart(source, tree):
                 _add_directory(chart, source, f"{target}/", tree, depth=depth + 1)
             else:
@@ -260,5 +272,6 @@ def _list_files(directory: str, tree: Tree) -> Iterator[tuple[str, str]]:
 
 
 def _is_vendored(target: str, names: Iterable[str]) -> bool:
+    """Return whether a dependency is present, as in ``charts/a/`` or ``charts/a-1.2.0.tgz``."""
     pattern = re.compile(rf"{re.escape(target)}(?:-v?\d[^/]*)?(?:\.tgz|/Chart\.yaml)")
     return any(map(pattern.fullmatch, names))

@@ -67,7 +67,7 @@ def has_models(build: Build) -> bool:
 def list_model_files(build: Build) -> list[bytes]:
     """Return the files of a build that may define a model, or a Service that selects its pods."""
     contents = dict.fromkeys((*build.list_contents(), *(item.data for item in build.resources)))
-    archives = (data for data in contents if data.startswith(b"\x1f\x8b"))  # packed charts
+    archives = (data for data in contents if data.startswith(b"\x1f\x8b"))  # chart archives
     return [*filter(_MODEL.search, contents), *archives]
 
 
@@ -94,7 +94,10 @@ def may_rename_models(build: Build) -> bool:
 
 
 def _hides_new_name(patch: patches.Patch) -> bool:
-    """A patch in a file that looks like a model is read like one, with its name."""
+    """Return whether a patch may rename a model to a name that the files do not show.
+
+    A patch in a file that looks like a model is read like one, so its name is known.
+    """
     is_read = "path" in patch.entry and _MODEL.search(repr(patch.bodies).encode())
     return get_text(patch.entry, "options", "allowNameChange") == "true" and not is_read
 

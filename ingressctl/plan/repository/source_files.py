@@ -6,10 +6,18 @@ import os.path
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass
 from functools import cached_property
+from typing import NamedTuple
 
 from ingressctl.core.results.outcome import Origin
 from ingressctl.plan.repository.layout import Unit
 from ingressctl.plan.repository.tree import Tree
+
+
+class File(NamedTuple):
+    """A file's name relative to its input folder, and its content if it exists."""
+
+    name: str
+    data: bytes | None
 
 
 @dataclass(frozen=True)
@@ -22,19 +30,16 @@ class SourceFiles:
     units: Sequence[Unit]
 
     @cached_property
-    def contents(self) -> dict[str, tuple[str, bytes | None]]:
-        """The relative name and the content of each file, by its name in messages."""
+    def contents(self) -> dict[str, File]:
+        """The files by their names in messages."""
         paths = {*self.paths, *(path for unit in self.units for path in _list_inputs(unit))}
         prefix = os.path.join(self.folder, "")
-        return {
-            self.tree.format_path(path): (
-                path.removeprefix(prefix)
-                if path.startswith(prefix)
-                else os.path.relpath(path, prefix),
-                self.tree.read(path),
-            )
-            for path in sorted(paths)
-        }
+        files = {}
+        for path in sorted(paths):
+            is_inside = path.startswith(prefix)
+            name = path.removeprefix(prefix) if is_inside else os.path.relpath(path, prefix)
+            files[self.tree.format_path(path)] = File(name, self.tree.read(path))
+        return files
 
     @cached_property
     def groups(self) -> list[list[str]]:
@@ -59,12 +64,8 @@ class ChangedFiles:
             return [origin]
         # The origin can be in the baseline, and the edit that removed its object in the input.
         name = self._names[origin.file]
-        groups = (group for side in (*self.after, *self.before) for group in side.groups)
-        related = (group for group in groups if name in map(self._names.get, group))
-        changed: dict[str, str] = {}
-        for file in (file for group in related for file in group if self.has(file)):
-            changed.setdefault(self._names[file], file)
-        return [Origin(file) for file in changed.values()]
+        related = (group for group in self._iter_groups() if name in map(self._names.get, group))
+        return self._select_changed(related)
 
     def trace_all(self, origins: Iterable[Origin]) -> list[Origin]:
         """Return the changed files behind several origins, each once."""
@@ -72,7 +73,15 @@ class ChangedFiles:
 
     def list_read(self) -> list[Origin]:
         """Return the changed files that some unit reads, in the input if they still exist."""
-        groups = (group for side in (*self.after, *self.before) for group in side.groups)
+        return self._select_changed(self._iter_groups())
+
+    def _iter_groups(self) -> Iterator[list[str]]:
+        """Yield the files of each unit, those of the input first."""
+        for side in (*self.after, *self.before):
+            yield from side.groups
+
+    def _select_changed(self, groups: Iterable[list[str]]) -> list[Origin]:
+        """Return the changed files in the groups, each in the first version that has it."""
         changed: dict[str, str] = {}
         for file in (file for group in groups for file in group if self.has(file)):
             changed.setdefault(self._names[file], file)

@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 import os.path
 import re
-from collections.abc import Callable, Collection, Iterator, Mapping
+from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from typing import Any, Literal, NamedTuple
 
 from ingressctl.api.formats.mappings import get_mapping, get_text
@@ -15,7 +15,7 @@ from ingressctl.core.results.outcome import Origin
 from ingressctl.plan.manifests import folder_filter, kserve_chart, values
 from ingressctl.plan.manifests.loader import Document
 from ingressctl.plan.repository import charts, patches, relevance
-from ingressctl.plan.repository.charts import Chart
+from ingressctl.plan.repository.charts import Chart, RemoteDependency
 from ingressctl.plan.repository.deployers import Deployer
 from ingressctl.plan.repository.layout import Unit
 
@@ -60,7 +60,7 @@ class Unrendered(Record):
     """Whether adding or removing it is evaluated, and only an edit is not."""
     location: tuple[str, ...] = ()
     cluster: str = ""
-    """Where it is deployed, as for a `Document`."""
+    """The location that deploys it, as for a `Document`."""
 
     def get_contents(self) -> Mapping[str, Any]:
         """Return the parts for comparison. Values are parsed, so that comments do not count."""
@@ -114,7 +114,7 @@ def from_chart(chart: Chart, reason: str, locate: Locator, installer: Origin) ->
 
 
 def from_dependencies(
-    chart: Chart, missing: list[tuple[str, Raw]], locate: Locator
+    chart: Chart, missing: Sequence[RemoteDependency], locate: Locator
 ) -> Iterator[Unrendered]:
     """Describe the dependencies that a chart was rendered without, each with its values."""
     merged = chart.merge_values()

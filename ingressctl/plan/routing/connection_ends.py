@@ -44,7 +44,7 @@ class Client(Record):
 
 
 class _GatewayPods(Record):
-    """What a gateway's configuration reveals about its pods."""
+    """The labels and namespace of a gateway's pods, according to its configuration."""
 
     labels: Mapping[str, str]
     namespace: str = ""

@@ -1,4 +1,4 @@
-"""Discover which gateways are private and which Service fronts each gateway.
+"""Discover which gateways are private and which Service leads to each gateway.
 
 A request routed to a gateway's Service continues at that gateway. The mapping comes from the KServe
 and Knative configuration, and from Services that share an Istio Gateway's selector.

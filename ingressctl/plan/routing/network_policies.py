@@ -126,16 +126,16 @@ def _match(selector: Any, labels: Mapping[str, str], *, is_complete: bool) -> bo
 
 
 def _match_port(item: Raw, port: Port) -> bool | None:
-    wanted, last = item.get("port"), item.get("endPort")
+    allowed, last = item.get("port"), item.get("endPort")
     if (item.get("protocol") or "TCP") != "TCP":
         return False
-    if wanted is None:
+    if allowed is None:
         return True
-    if isinstance(wanted, str):
-        return None if port.name is None else wanted == port.name
-    if not (port.number and isinstance(wanted, int)):
+    if isinstance(allowed, str):
+        return None if port.name is None else allowed == port.name
+    if not (port.number and isinstance(allowed, int)):
         return None
-    return wanted <= port.number <= (last if isinstance(last, int) else wanted)
+    return allowed <= port.number <= (last if isinstance(last, int) else allowed)
 
 
 def _any(results: Iterable[bool | None]) -> bool | None:

@@ -9,13 +9,12 @@ from __future__ import annotations
 
 from collections.abc import Container, Iterable, Iterator, Mapping
 
-from ingressctl.api.knative import ingresses
 from ingressctl.api.kserve import configmaps
 from ingressctl.api.records import Record
 from ingressctl.api.refs import Raw, Ref, controller_ref, kind_of, owner_of, ref_of
 from ingressctl.core.access import policy
 from ingressctl.core.finding_codes import codes
-from ingressctl.core.kinds import CONFIG_MAP, KNATIVE_INGRESS, KNATIVE_SERVICE
+from ingressctl.core.kinds import CONFIG_MAP, KNATIVE_SERVICE, VIRTUAL_SERVICE
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.second_hop import envoy_hop
 from ingressctl.core.snapshot import Reader
@@ -110,6 +109,7 @@ def is_routed_by_proxy(source: Raw, reader: Reader) -> bool:
 
 
 def _needs_prediction(source: Raw, reader: Reader, followed: Container[Ref] | None) -> bool:
+    """Return whether a source's routes are missing from the snapshot, or outdated in it."""
     if traffic.is_known_to_be_unserved(source, reader) or is_routed_by_proxy(source, reader):
         return False
     ref = network_objects.get_ingress_ref(source)
@@ -121,13 +121,18 @@ def _needs_prediction(source: Raw, reader: Reader, followed: Container[Ref] | No
 
 
 def _has_stored_routes(ingress: Ref, reader: Reader) -> bool:
-    """A user who may not list KIngresses can still read their route objects."""
-    gateway_routes = Ref("networking.istio.io", "VirtualService", *ingress[2:])
-    metadata = {"name": ingress.name, "namespace": ingress.namespace}
-    stub = {"apiVersion": f"{ingresses.KIND[0]}/v1alpha1", "kind": KNATIVE_INGRESS[1]}
-    return reader.exists(gateway_routes._replace(name=f"{ingress.name}-ingress")) or bool(
-        reader.owned(owner_of({**stub, "metadata": metadata}))
-    )
+    """Return whether the snapshot has route objects of a KIngress that it lacks.
+
+    A user who may not list KIngresses can still read their route objects.
+    """
+    if reader.exists(Ref(*VIRTUAL_SERVICE, ingress.namespace, f"{ingress.name}-ingress")):
+        return True
+    stub = {
+        "apiVersion": f"{ingress.group}/v1alpha1",
+        "kind": ingress.kind,
+        "metadata": {"name": ingress.name, "namespace": ingress.namespace},
+    }
+    return bool(reader.owned(owner_of(stub)))
 
 
 def _is_outdated(source: Raw, ingress: Ref, reader: Reader) -> bool:

@@ -71,8 +71,8 @@ def _continue(overlaid: Overlay, previous: Snapshot, current: Snapshot) -> Overl
     }
     if not roots:
         return overlaid
-    family = (*roots, *serving_storage.list_descendants(roots, previous))
-    history = frozenset(ref for ref in family if ref.group_kind in _HISTORY_KINDS)
+    refs = (*roots, *serving_storage.list_descendants(roots, previous))
+    history = frozenset(ref for ref in refs if ref.group_kind in _HISTORY_KINDS)
     base = overlaid.base.overlay(filter(None, map(previous.get, sorted(history))))
     owners = frozenset(roots.values())
 

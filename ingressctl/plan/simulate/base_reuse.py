@@ -25,7 +25,7 @@ from ingressctl.reconcile.pipeline import ReconcileResult
 MAX_ROUNDS = 6
 """If the effects of a change spread for longer, everything is simulated."""
 
-Families = Mapping[Ref, list[ReconcileResult]]
+StepsByRoot = Mapping[Ref, list[ReconcileResult]]
 """The steps of each object that a user wrote, with those of its descendants."""
 
 
@@ -43,39 +43,41 @@ def run(
     for _ in range(MAX_ROUNDS):
         if not (base and kept):
             break
+        # Start from the kept results, unless the change itself has outdated some.
         seeded = snapshot.overlay(_iter_results(kept, snapshot, base.end))
         if not (stale := _find_stale(kept, base, seeded)):
-            steps = {step.ref: step for family in kept.values() for step in family}
+            steps = {step.ref: step for steps_of_root in kept.values() for step in steps_of_root}
             result = engine.run(
                 seeded, settings, now=now, providers=providers, only=only, skip=steps
             )
             if result.start is not seeded or _has_name_conflict(result.steps):
                 break  # the outcome of an adoption or a conflict depends on the order
+            # The other owners may have written something that a kept one has read.
             if not (stale := _find_stale(kept, base, result.snapshot)):
                 merged = _sort_steps((*result.steps, *steps.values()), snapshot, settings)
                 return replace(result, steps=merged, start=snapshot)
-        kept = {root: family for root, family in kept.items() if root not in stale}
+        kept = {root: steps_of_root for root, steps_of_root in kept.items() if root not in stale}
     return engine.run(snapshot, settings, now=now, providers=providers, only=only)
 
 
 def _select_unchanged(
     snapshot: Snapshot, settings: Settings, base: BaseSimulation, only: frozenset[Ref] | None
-) -> Families:
-    """Return the families whose root is due to be reconciled just as it was in the base."""
+) -> StepsByRoot:
+    """Return the steps of each root that is due to be reconciled just as it was in the base."""
     if not base.has_settings(settings) or _has_name_conflict(base.steps):
         return {}
     reconciled = {step.ref for step in base.steps}
-    families: dict[Ref, list[ReconcileResult]] = {}
+    by_root: dict[Ref, list[ReconcileResult]] = {}
     for step in base.steps:
         chain = [step.ref]
         while (owner := controller_ref(base.end.get(chain[-1]) or {})) in reconciled:
             if owner is None or owner in chain:
                 break
             chain.append(owner)
-        families.setdefault(chain[-1], []).append(step)
+        by_root.setdefault(chain[-1], []).append(step)
     return {
-        root: family
-        for root, family in families.items()
+        root: steps_of_root
+        for root, steps_of_root in by_root.items()
         if (only is None or root in only)
         and root in settings.fresh
         and root in base.settings.fresh
@@ -94,7 +96,7 @@ def _is_same_manifest(new: Raw | None, old: Raw | None) -> bool:
     return new == old or new == {**old, "metadata": {"generation": 1, **old["metadata"]}}
 
 
-def _iter_results(kept: Families, snapshot: Snapshot, end: Snapshot) -> Iterator[Raw]:
+def _iter_results(kept: StepsByRoot, snapshot: Snapshot, end: Snapshot) -> Iterator[Raw]:
     """Yield each root with its status, and its descendants that the snapshot lacks."""
     for root in kept:
         if obj := end.get(root):
@@ -107,8 +109,8 @@ def _iter_results(kept: Families, snapshot: Snapshot, end: Snapshot) -> Iterator
             yield obj
 
 
-def _find_stale(kept: Families, base: BaseSimulation, current: Snapshot) -> set[Ref]:
-    """Return the roots of the families that `current` would show something new."""
+def _find_stale(kept: StepsByRoot, base: BaseSimulation, current: Snapshot) -> set[Ref]:
+    """Return the kept roots for which a lookup has another result in `current`."""
     old = base.end
     changed = {ref for obj in old if current.get(ref := ref_of(obj)) is None}
     changed.update(
@@ -124,11 +126,11 @@ def _find_stale(kept: Families, base: BaseSimulation, current: Snapshot) -> set[
 
     return {
         root
-        for root, family in kept.items()
-        if any(step.ref in changed or step.ref in changes.owners for step in family)
+        for root, steps_of_root in kept.items()
+        if any(step.ref in changed or step.ref in changes.owners for step in steps_of_root)
         or any(
             changes.can_affect(lookup) and has_other_answer(lookup)
-            for step in family
+            for step in steps_of_root
             for lookup in step.lookups
         )
     }

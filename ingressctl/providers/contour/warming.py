@@ -51,7 +51,7 @@ def stage(desired: Raw, stored: Raw, *, is_loaded: bool) -> Stage:
 
 
 def _get_attachment(proxy: Raw) -> tuple[str, Raw]:
-    """The old routes must not be served at a new host, or with other TLS settings."""
+    """Return the class and virtual host. Old routes must not be served once these change."""
     return http_proxy.get_class(proxy), get_mapping(proxy.get("spec"), "virtualhost")
 
 
@@ -71,7 +71,10 @@ def _select_uncovered(entries: Iterable[Entry], others: Iterable[Entry]) -> list
 
 
 def _list_clusters(entry: Entry) -> set[Hashable]:
-    """A rewritten Host is a cluster's server name, and so a part of its identity."""
+    """Return the identities of the Envoy clusters that a route or an include needs.
+
+    A rewritten Host is a cluster's server name, and so a part of its identity.
+    """
     field, item = entry
     if field == "includes":
         return {f"{item.get('namespace')}/{item.get('name')}"}
@@ -83,7 +86,10 @@ def _list_clusters(entry: Entry) -> set[Hashable]:
 
 
 def _build(desired: Raw, serving: list[Entry], loaded: list[Entry]) -> Raw:
-    """Contour keeps only one of several routes with the same conditions, so each gets a number."""
+    """Return the HTTPProxy with the `serving` entries active and the `loaded` ones inactive.
+
+    Contour keeps only one of several routes with the same conditions, so each gets a number.
+    """
     entries = list(serving)
     for number, (field, item) in enumerate(loaded):
         header = {"name": stages.INACTIVE_HEADER, "regex": f"{stages.NO_VALUE}{number}"}

@@ -223,7 +223,7 @@ def _list_foreign_backends(routes: tuple[Route, ...]) -> list[tuple[Route, Ref]]
 def _check_reference_grants(
     foreign: Iterable[tuple[Route, Ref]], reader: Reader
 ) -> Iterator[Finding]:
-    """Yield a finding for each backend whose ReferenceGrant is missing and is not ours to write."""
+    """Report each backend that lacks a ReferenceGrant which ingressctl may not write."""
     for route, target in foreign:
         source = Ref(*HTTP_ROUTE, route.ref.namespace, route.ref.name)
         is_ours = envoy_hop.is_hop(target, reader)

@@ -2,7 +2,7 @@
 
 This follows Gateway API's rules for parentRefs (sectionName, port), protocol, allowedRoutes and
 hostname intersection. A Gateway missing from the snapshot is assumed to accept everything, and a
-missing Namespace to have the labels that a listener selects. A finding says so.
+missing Namespace to have the labels that a listener selects. A finding reports that.
 """
 
 from __future__ import annotations

@@ -27,7 +27,7 @@ class HttpRouteFormat(RouteFormat):
         return tuple(map(str, get_mapping(obj, "spec").get("hostnames") or ()))
 
     def is_exposed(self, obj: Raw, cluster_domain: str) -> bool:
-        """A route whose parents are all Services applies only inside a mesh."""
+        """Return whether the route is public. With only Services as parents, it stays in a mesh."""
         parents = list_items(obj.get("spec"), "parentRefs")
         if parents and all(parent.get("kind") == "Service" for parent in parents):
             return False
@@ -44,7 +44,7 @@ class HttpRouteFormat(RouteFormat):
                 yield Backend(service, weight, (*_iter_headers(rule), *_iter_headers(item)), hosts)
 
     def is_pinned(self, rule: Raw) -> bool:
-        """A pinned rule sets the variant header itself, whereas a split sets it per backend."""
+        """Return whether the rule sets the variant header itself. A split sets it per backend."""
         return any(name == VARIANT_HEADER for name, _ in _iter_set(rule, "responseHeaderModifier"))
 
     def is_status_current(self, obj: Raw) -> bool | None:
@@ -62,7 +62,7 @@ class HttpRouteFormat(RouteFormat):
         return all(verdicts) if verdicts else None
 
     def stage(self, desired: Raw, stored: Raw, reader: Reader, now: datetime | None) -> Stage:
-        """Envoy Gateway fails requests if the rules change places."""
+        """Return the next version to write. Envoy Gateway fails requests if rules change places."""
         if not rule_positions.is_staged(stored, reader):
             return Stage(desired)
         if now is None:

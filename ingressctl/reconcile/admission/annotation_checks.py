@@ -62,7 +62,7 @@ def is_generated(obj: Raw) -> bool:
 
 
 def build_events(obj: Raw) -> tuple[Event, ...]:
-    """Return a Warning for the first access annotation that a stored object sets in vain."""
+    """Return a Warning for the first access annotation of a stored object that has no effect."""
     for finding in find_mistakes(obj)[:1]:
         if finding.code == codes.ACCESS_ANNOTATION_MISPLACED:
             message = f"{findings.format_message(finding)}; {findings.format_help(finding)}"

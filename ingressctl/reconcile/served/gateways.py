@@ -91,7 +91,7 @@ def _check(service: Raw, owner: Ref, choice: GatewayChoice, reader: Reader) -> I
             for gateway in _list_knative_gateways(service, reader)
             if gateway not in choice.names
         ]
-    except ConfigError:  # Knative writes no route then, and another finding says so
+    except ConfigError:  # Knative writes no route then, and another finding reports it
         return
     if others:
         yield Finding.of(

@@ -38,7 +38,7 @@ def restrict(served: Served, reader: Reader) -> Served:
         text = "the model host is served at a gateway that the service has not selected"
         finding = membership.report_unpublished(obj, text, "select all default gateways")
         joined = Joined(tuple(map(membership.remove_models, served.proxied)), findings=(finding,))
-    if served.source and served.source.write_policy.is_foreign:  # it has no status of ours
+    if served.source and served.source.write_policy.is_foreign:  # KServe writes its status
         outcome = replace(outcome, status=None)
     if api.lists_models(obj):
         joined = replace(joined, findings=_find_obstacles(obj, outcome, joined, reader))

@@ -59,11 +59,8 @@ def _list_group_probes(
             continue
         address = probes[entry.name] or _find_address(entry.name, snapshot)
         for host in group.hosts:
-            is_exclusive = (host.kind, host.reach) == (
-                "exact",
-                "public",
-            ) and host.origin != "shared"
-            if is_exclusive and address:
+            is_exclusive = host.kind == "exact" and host.origin != "shared"
+            if is_exclusive and host.reach == "public" and address:
                 yield GatewayProbe(entry.name, address, host.name)
 
 

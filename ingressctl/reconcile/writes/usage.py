@@ -29,7 +29,7 @@ from ingressctl.reconcile.writes.propagation import ApplyContext
 
 
 class Usage:
-    """What refers to an owner's backends. `is_propagating` means that its routes are changing."""
+    """The references to an owner's backends. `is_propagating` means that its routes change."""
 
     def __init__(
         self,

@@ -91,7 +91,7 @@ def _select_gateways(obj: Raw, reader: Reader) -> Gateways:
 
 
 def _choose_gateways(obj: Raw, reader: Reader) -> GatewayChoice | None:
-    """While the configuration or the object is invalid, the routes stay as they are."""
+    """Return the object's choice of gateways, or None while it or the configuration is invalid."""
     with suppress(ConfigError, inferenceservices.FieldTypeError):
         if gateway_choice.is_limited(obj, reader):
             is_graph = kind_of(obj) == inferencegraphs.KIND

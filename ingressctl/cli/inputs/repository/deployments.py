@@ -8,6 +8,7 @@ from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass, field
 from functools import cached_property
 from pathlib import Path
+from typing import NamedTuple
 
 from ingressctl.api.formats.mappings import get_list, get_mapping, get_text
 from ingressctl.api.records import replace
@@ -49,6 +50,20 @@ _APPLICATION_CHART = "argocd-apps"
 _PATH_DEPLOYERS = (FLUX_KUSTOMIZATION, ARGO_APPLICATION, ARGO_APPLICATION_SET)
 
 
+class OwnPath(NamedTuple):
+    """A deployer that deploys the directory in which it is defined."""
+
+    deployer: str
+    directory: str
+
+
+class _ConfigMapFile(NamedTuple):
+    """The data of a ConfigMap, and the components of the path that defines it."""
+
+    location: list[str]
+    data: Mapping[str, str]
+
+
 @dataclass
 class Deployments:
     """Renders the units of one tree, and finds the units that they deploy."""
@@ -67,9 +82,9 @@ class Deployments:
     """The directories that an ApplicationSet excludes."""
     _rendered: dict[Unit, LoadedManifests] = field(default_factory=dict)
     _children: dict[Unit, list[Unit]] = field(default_factory=dict)
-    _own_paths: dict[Unit, list[tuple[str, str]]] = field(default_factory=dict)
+    _own_paths: dict[Unit, list[OwnPath]] = field(default_factory=dict)
     _unfollowed: set[Unit] = field(default_factory=set)
-    _config_maps: dict[str, list[tuple[list[str], Mapping[str, str]]]] = field(default_factory=dict)
+    _config_maps: dict[str, list[_ConfigMapFile]] = field(default_factory=dict)
     _followed: int = 0
 
     def render(self, unit: Unit) -> LoadedManifests:
@@ -87,6 +102,7 @@ class Deployments:
     def resolve(self, units: Sequence[Unit]) -> dict[Unit, Unit]:
         """Replace the units that a deployer covers. Map each result to the unit it stems from."""
         self.build_all(filter(self.has_deployers, units))
+        # Find the units below each one, and the paths that those read.
         below = {top: list(self._walk(top, ())) for top in units}
         reach = {top: _list_covered(below[top]) for top in units}
         covered = {path for top in units for path in reach[top] if path != top.path}
@@ -154,8 +170,8 @@ class Deployments:
         refs = (ref_of(item.obj) for item in documents)
         return {ref for ref in refs if ref.group_kind in _PATH_DEPLOYERS}
 
-    def list_own_paths(self, unit: Unit) -> list[tuple[str, str]]:
-        """Return the name and directory of each of a unit's deployers that deploys itself."""
+    def list_own_paths(self, unit: Unit) -> list[OwnPath]:
+        """Return the deployers of a unit that deploy themselves."""
         self.list_children(unit)
         return self._own_paths.get(unit, [])
 
@@ -248,7 +264,9 @@ class Deployments:
     def _follow(
         self, deployer: Deployer, path: str, parent: Unit, document: Document
     ) -> Iterator[Unit]:
+        """Yield the unit that a deployer deploys. `path` is the file that defines the deployer."""
         tree, notices = self.renderer.tree, self.render(parent).notices
+        # Find the deployed directory in the tree.
         located = deployed_paths.locate(deployer, tree)
         if located is None:
             if self._is_missing(deployer):
@@ -269,6 +287,7 @@ class Deployments:
             text = "Jsonnet is not rendered, so its objects are unknown"
             notice = Diagnostic(text, "", document.origin, detail=deployer.path, is_routine=True)
             notices.append(notice)
+        # Read it with the deployer's settings, variables and values.
         ignore = self._repositories.ignore_rules.get(deployer.repository, "")
         found = deployed_paths.follow(
             deployer, root, directory, tree, ignore=ignore, enable_helm=self.renderer.enable_helm
@@ -280,10 +299,11 @@ class Deployments:
         # Other deployers usually read the subdirectories of the root.
         is_root = root == directory and is_argo
         excluded = {name for name in found.excluded if not is_root or os.path.dirname(name) == root}
+        # A deployer that deploys its own directory unchanged adds no unit.
         changes = (deployer.overlay, deployer.components, deployer.metadata, substitution, excluded)
         has_effect = (any(changes) or deployer.default_namespace) and not deployer.unsupported
         if path in found.build.referenced and deployer.helm_release is None:
-            self._own_paths.setdefault(parent, []).append((deployer.name, directory))
+            self._own_paths.setdefault(parent, []).append(OwnPath(deployer.name, directory))
             if not has_effect and (tops := self._find_equal_tops(found)) is not None:
                 self.managed.setdefault(parent, []).extend(tops)
                 return
@@ -380,19 +400,22 @@ class Deployments:
     ) -> Mapping[str, str]:
         """Return the data of a ConfigMap beside a deployer, or else of the nearest one."""
         for item in self.render(parent).documents:
-            if ref_of(item.obj)[1::2] == ("ConfigMap", name):
+            ref = ref_of(item.obj)
+            if ref.kind == "ConfigMap" and ref.name == name:
                 return get_mapping(item.obj, "data")
         # Each cluster tends to have its own ConfigMap of that name.
         candidates = self._list_config_maps(name)
-        nearest = max(candidates, key=lambda item: len(set(item[0]) & set(location)), default=None)
-        return nearest[1] if nearest else {}
+        nearest = max(
+            candidates, key=lambda item: len(set(item.location) & set(location)), default=None
+        )
+        return nearest.data if nearest else {}
 
-    def _list_config_maps(self, name: str) -> list[tuple[list[str], Mapping[str, str]]]:
-        """Return the path components and data of the files' ConfigMaps with a name."""
+    def _list_config_maps(self, name: str) -> list[_ConfigMapFile]:
+        """Return the ConfigMaps of this name in all files."""
         if name not in self._config_maps:
             contents = ((path, self.renderer.tree.read(path) or b"") for path in self.files)
             self._config_maps[name] = [
-                (path.split(os.sep), get_mapping(obj, "data"))
+                _ConfigMapFile(path.split(os.sep), get_mapping(obj, "data"))
                 for path, data in contents
                 if name.encode() in data and b"ConfigMap" in data
                 for obj in iter_objects(data)

@@ -41,6 +41,7 @@ def render(chart: Chart, *, may_download: bool) -> Rendered:
     if not (program := shutil.which("helm")):
         return Rendered(error=NOT_INSTALLED)
     downloads = chart.list_missing(may_download=may_download) != chart.remote
+    # Helm runs in a temporary directory that has only the chart and its values.
     content = chart.stage(may_download=may_download)
     files = {f"chart/{name}": data for name, data in content.items()}
     value_files = {f"values-{index}.yaml": data for index, data in enumerate(chart.values)}

@@ -19,17 +19,18 @@ from ingressctl.plan.coverage.screening import Screen
 from ingressctl.plan.manifests.values import iter_objects
 from ingressctl.plan.repository import relevance
 from ingressctl.plan.repository.layout import Unit, UnitKey
+from ingressctl.plan.repository.unrendered import Unrendered
 
 _VARIABLE = re.compile(r"\$\{(\w+)(?::?[=-]([^}]*))?\}")
+"""Captures the name and the default of a Flux variable, as in ``${env:=prod}``."""
 
 
 def may_affect_routing(old: Repository, new: Repository) -> bool:
     """Return False only if no check and no request can differ between two versions."""
     # Find the units whose input differs. One with deployers also reads files outside its own.
-    digests = [_group_digests(version) for version in (old, new)]
-    changed = {
-        key for side in digests for key in side if digests[0].get(key) != digests[1].get(key)
-    }
+    old_digests, new_digests = _group_digests(old), _group_digests(new)
+    keys = old_digests.keys() | new_digests.keys()
+    changed = {key for key in keys if old_digests.get(key) != new_digests.get(key)}
     before, after = _render(old, changed), _render(new, changed)
     if _describe_problems(before) != _describe_problems(after):
         return True
@@ -42,14 +43,10 @@ def may_affect_routing(old: Repository, new: Repository) -> bool:
         for key in before.keys() | after.keys()
         for pair in _pair_changed(before.get(key), after.get(key))
     ]
-    unknown = [
-        [
-            *(item for loaded in side.values() for item in loaded.unrendered),
-            *version.list_unrendered(),
-        ]
-        for side, version in ((before, old), (after, new))
-    ]
-    items = [item for found in unrendered.find_changes(*unknown, prunes=True) for item in found]
+    changes = unrendered.find_changes(
+        _list_unrendered(old, before), _list_unrendered(new, after), prunes=True
+    )
+    items = [item for versions in changes for item in versions]
     pairs = [pair for pair in pairs if not screening.is_inert(*pair)]
     if not (pairs or items):
         return False
@@ -67,7 +64,7 @@ def may_affect_routing(old: Repository, new: Repository) -> bool:
 
 
 def _group_digests(version: Repository) -> dict[UnitKey, list[bytes]]:
-    """The sources of one Application can share a key."""
+    """Return the digests of the units by key. The sources of one Application can share a key."""
     digests: dict[UnitKey, list[bytes]] = {}
     for unit in version.units:
         digests.setdefault(unit.key, []).append(unit.digest)
@@ -75,6 +72,7 @@ def _group_digests(version: Repository) -> dict[UnitKey, list[bytes]]:
 
 
 def _render(version: Repository, changed: set[UnitKey]) -> dict[UnitKey, LoadedManifests]:
+    """Build the changed units and those with deployers, and return their objects by key."""
     units = [
         unit
         for unit in version.units
@@ -85,6 +83,14 @@ def _render(version: Repository, changed: set[UnitKey]) -> dict[UnitKey, LoadedM
     for unit in units:
         result.setdefault(unit.key, LoadedManifests()).extend(version.deployments.render(unit))
     return result
+
+
+def _list_unrendered(
+    version: Repository, rendered: dict[UnitKey, LoadedManifests]
+) -> list[Unrendered]:
+    """Return the inputs without known objects, inside the rendered units and outside of any."""
+    of_units = [item for loaded in rendered.values() for item in loaded.unrendered]
+    return [*of_units, *version.list_unrendered()]
 
 
 def _has_problems(loaded: LoadedManifests) -> bool:
@@ -148,6 +154,7 @@ def _list_names(settings: Iterable[object]) -> Iterator[object]:
 
 
 def _substitute(texts: list[str], unit: Unit) -> Iterator[str]:
+    """Yield the texts with the unit's variables replaced. Unknown ones stay as they are."""
     values = unit.substitution.values if unit.substitution else {}
     for text in texts:
         yield _VARIABLE.sub(lambda found: values.get(found[1], found[2] or found[0]), text)

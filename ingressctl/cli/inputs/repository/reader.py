@@ -85,6 +85,7 @@ class Repository:
         result = {folder: LoadedManifests() for folder in files.values()}
         for top in self._list_undeployed():
             result[files[top.path]].notices += self._report_undeployed(top)
+        # Render the units that can affect routing. The others can be rendered on demand.
         needed = _build_relevant(self.units, deployments)
         for unit, top in self.units.items():
             loaded = result[files[top.path]]
@@ -95,6 +96,7 @@ class Repository:
             else:
                 loaded.extend(deployments.renderer.render_installers(unit))
                 loaded.units.unbuilt[unit.key] = render
+        # Record the files that yield no objects.
         for path in (name for name in self._layout.tool_files if name not in self._used):
             result[files[path]].skipped.append(tree.format_path(path))
         for path in (name for name in self._layout.unlisted if name not in self._used):
@@ -158,12 +160,14 @@ class Repository:
 
     def _iter_unused_values(self, paths: list[str]) -> Iterator[Unrendered]:
         """Yield the values files that no release names, if a chart with models has no release."""
-        found = [
+        without_release = [
             chart
             for unit in self.units
             for chart in unit.build.local_charts.values()
             if chart.uses_defaults and relevance.has_models(unit.build)
         ]
+        if not without_release:
+            return
         named = {
             path
             for unit in self.units
@@ -172,10 +176,10 @@ class Repository:
         }
         candidates = {
             path: Part(Origin(self.tree.format_path(path)), self.tree.read(path) or b"")
-            for path in (paths if found else ())
+            for path in paths
             if path not in named and charts.may_be_values(path, self.files[path], self.tree)
         }
-        for chart in found:
+        for chart in without_release:
             yield from unrendered.from_unused_values(chart, candidates)
 
     def report_undeployed_edits(self, baseline: Repository) -> list[Diagnostic]:
@@ -200,6 +204,7 @@ class Repository:
     def _render(self, unit: Unit, baseline: UnitIndex | None) -> LoadedManifests:
         """Return a unit's objects. Its problems are errors if the change can have caused them."""
         loaded, deployed = self.deployments.render(unit), self._selection.deployed
+        # Record where the objects are deployed, and whether they include routes.
         loaded.units.built.add(unit.key)
         loaded.unrendered = [
             replace(item, location=unit.location, cluster=item.cluster or unit.cluster)
@@ -218,6 +223,7 @@ class Repository:
             loaded.units.failed.add(unit.key)
         if not loaded.problems:
             return loaded
+        # Excuse the problems of samples, of undeployed units, and of those that were broken.
         loaded.units.broken[unit.key] = loaded.problems
         if unit not in deployed and not roots.SAMPLE_DIRECTORIES.isdisjoint(unit.location):
             _excuse(loaded, "nothing deploys it")
@@ -243,8 +249,11 @@ def _build_relevant(units: Collection[Unit], deployments: Deployments) -> set[Un
     }
     deployments.build_all(needed)
     others = [unit for unit in units if unit not in needed]
+    if not others:
+        return needed
+    # Another unit matters too if the objects of those may refer to it.
     references = relevance.References()
-    for unit in needed if others else ():
+    for unit in needed:
         references.add(item.obj for item in deployments.render(unit).documents)
     related = list(filter(references.may_reach, others))
     deployments.build_all(related)
@@ -252,6 +261,7 @@ def _build_relevant(units: Collection[Unit], deployments: Deployments) -> set[Un
 
 
 def _was_broken(unit: Unit, loaded: LoadedManifests, baseline: UnitIndex) -> bool:
+    """Return whether a unit has no new problem, or fails to build in both versions."""
     causes = {item.cause for item in baseline.broken.get(unit.key, ())}
     is_same = causes.issuperset(item.cause for item in loaded.problems)
     return is_same or (unit.key in loaded.units.failed and unit.key in baseline.failed)

@@ -17,11 +17,11 @@ from ingressctl.plan.manifests import folder_filter
 from ingressctl.plan.repository.layout import Unit
 
 _FIXTURE_DIRECTORIES = frozenset(("fixtures", "testdata", "tests"))
-"""What is below these is read only if a root reaches it. `test` is often an environment."""
+"""Files in these are read only if a root reaches them. `test` is often an environment."""
 SAMPLE_DIRECTORIES = _FIXTURE_DIRECTORIES.union(
     ("doc", "docs", "example", "examples", "sample", "samples")
 )
-"""What is below these is never a root, and may be broken."""
+"""A unit in these directories is never a root, and may be broken."""
 
 
 class Selection(Record):
@@ -39,16 +39,17 @@ def select(
 ) -> Selection:
     """Return what the `declared` roots reach, or else what the inferred ones do."""
     tops = deployments.tops
-    parked: set[Unit] = set()
+    abandoned: set[Unit] = set()
     if declared:
         reached = _reach({top for path in declared for top in _match(path, tops)}, deployments)
         is_complete = True
     else:
+        # Infer the roots from the units that contain deployers.
         candidates = [top for top in tops if SAMPLE_DIRECTORIES.isdisjoint(top.location)]
         deployments.build_all(filter(deployments.has_deployers, candidates))
         entries = [top for top in candidates if _is_entry(top, deployments)]
-        parked = {top for top in entries if _is_parked(top, deployments, baseline)}
-        roots = set(_iter_roots(entries, deployments)) - parked
+        abandoned = {top for top in entries if _is_abandoned(top, deployments, baseline)}
+        roots = set(_iter_roots(entries, deployments)) - abandoned
         reached = _reach(roots, deployments)
         if leftovers := _list_leftovers(roots, reached, deployments):
             reached = _reach(roots - leftovers, deployments)
@@ -58,7 +59,8 @@ def select(
             is_complete = baseline.is_complete and (bool(entries) or not baseline.is_directory)
     if is_complete:
         return Selection(reached, frozenset(reached), True)
-    others = {top for top in tops if _FIXTURE_DIRECTORIES.isdisjoint(top.location)} - parked
+    # Not everything that is deployed is known, so also read the units that no root reaches.
+    others = {top for top in tops if _FIXTURE_DIRECTORIES.isdisjoint(top.location)} - abandoned
     units = deployments.resolve([top for top in tops if top in reached or top in others])
     has_roots = any(deployments.deploys_paths(unit) for unit in reached)
     return Selection(units, frozenset(reached if has_roots else ()), False)
@@ -79,8 +81,11 @@ def _is_entry(top: Unit, deployments: Deployments) -> bool:
     return bool(deployments.list_deployers(top)) or deployments.may_hide_deployers(top)
 
 
-def _is_parked(top: Unit, deployments: Deployments, baseline: UnitIndex | None) -> bool:
-    """Return whether another deployer created these in the baseline. It will then prune them."""
+def _is_abandoned(top: Unit, deployments: Deployments, baseline: UnitIndex | None) -> bool:
+    """Return whether a unit's deployers were created by another deployer in the baseline.
+
+    Nothing deploys the unit any more, so that deployer will prune them. The unit is no new root.
+    """
     if baseline is None or top.key in baseline.roots or deployments.list_own_paths(top):
         return False
     names = deployments.list_deployers(top)
@@ -127,6 +132,7 @@ def _reach(roots: set[Unit], deployments: Deployments) -> dict[Unit, Unit]:
 
 
 def _is_complete(reached: Collection[Unit], deployments: Deployments) -> bool:
+    """Return whether the reached units deploy paths, and all of those are known."""
     if not any(map(deployments.deploys_paths, reached)):
         return False
     return not any(map(deployments.may_hide_deployers, reached))

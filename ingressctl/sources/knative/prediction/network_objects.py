@@ -53,7 +53,7 @@ class Prediction(Record):
 
     ingress: Raw | None = None
     routing: tuple[Raw, ...] = ()
-    """What the adapter writes. It replaces the objects that a stored KIngress owns."""
+    """The adapter's objects. They replace those that a stored KIngress owns."""
     related: tuple[Raw, ...] = ()
     """The Route and the Services, which are needed only if the snapshot lacks them."""
     failure: str = ""
@@ -92,6 +92,7 @@ def predict(source: Raw, reader: Reader) -> Prediction:
 
 
 def _predict_service(service: Raw, targets: Sequence[TrafficTarget], reader: Reader) -> Prediction:
+    """Run the Route reconciler on ready stand-ins for the revisions, and translate its result."""
     route = _build_route(service, targets, reader)
     revisions = [_build_revision(service, target) for target in targets]
     inputs = (*revisions, *_list_private_placeholders(route, reader))
@@ -101,7 +102,10 @@ def _predict_service(service: Raw, targets: Sequence[TrafficTarget], reader: Rea
 
 
 def _predict_mapping(mapping: Raw, reader: Reader) -> Prediction:
-    """A claim or a target that the input lacks is assumed to exist. Other checks report those."""
+    """Predict a DomainMapping's objects.
+
+    A claim or a target that the input lacks is assumed to exist, because other checks report it.
+    """
     ref, target = ref_of(mapping), reference.get_target(mapping)
     if not target.name or claims.find_holder(ref.name, reader) not in (None, "", ref.namespace):
         return Prediction()
@@ -131,9 +135,8 @@ def _translate(source: Raw, outcome: Outcome, related: Sequence[Raw], reader: Re
         return Prediction(failure=failure, findings=outcome.findings)
     ingress = _continue_stored(ingress, source, reader)
     name = ingresses.get_class(ingress)
-    adapter = extensions.list_enabled_adapters(reader).get(
-        extensions.find_class_provider(name, reader)
-    )
+    provider = extensions.find_class_provider(name, reader)
+    adapter = extensions.list_enabled_adapters(reader).get(provider)
     if adapter is None:
         return Prediction(unknown=f"ingress class {name} is not evaluated")
     missing = [obj for obj in related if not reader.exists(ref_of(obj))]
@@ -155,7 +158,8 @@ def _translate(source: Raw, outcome: Outcome, related: Sequence[Raw], reader: Re
 def _run_adapter(adapter: Adapter, obj: Raw, missing: Sequence[Raw], reader: Reader) -> Translation:
     """Translate a KIngress as if every probe had passed. Raises what the adapter raises."""
     ingress = ingresses.parse(obj)
-    for path, problem in ingress_validation.validate(ingress):
+    if first_problem := next(iter(ingress_validation.validate(ingress)), None):
+        path, problem = first_problem
         raise TranslationError("InvalidSpec", f"{path}: {problem}")
     ready = reader.assuming_ready()
     try:
@@ -189,9 +193,11 @@ def _build_route(service: Raw, targets: Iterable[TrafficTarget], reader: Reader)
     """Return a Service's Route, pinned to the resolved revisions."""
     ref = ref_of(service)
     route = _build_object(ROUTE, ref.namespace, ref.name)
+    stored_ingress = reader.get(get_ingress_ref(service)) or {}
+    stored_route = controller_of(stored_ingress) or {}
     route["metadata"] |= {
         # Certificates and their Secrets are named after the UID.
-        "uid": (controller_of(reader.get(get_ingress_ref(service)) or {}) or {}).get("uid", ""),
+        "uid": stored_route.get("uid", ""),
         "labels": {**labels_of(service), keys.SERVICE: ref.name},
         "annotations": annotations_of(service),
         "ownerReferences": [owner_of(service).reference()],

@@ -55,7 +55,7 @@ def is_known_to_be_unserved(obj: Raw, reader: Reader) -> bool:
 
 
 def drop_annotations(obj: Raw) -> Raw:
-    """Envoy's own settings decide on HTTPS redirects, so Knative's annotation must not matter."""
+    """Return the object without annotations, so that only Envoy's settings decide on redirects."""
     return {**obj, "metadata": {**obj["metadata"], "annotations": {}}}
 
 

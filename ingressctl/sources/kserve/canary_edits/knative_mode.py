@@ -87,7 +87,7 @@ def _set(
 
 
 def _warn_about_lag(edit: Edit, service: InferenceService, names: Sequence[str]) -> Edit:
-    """The newest revision gets its traffic only once it is ready."""
+    """Add a warning if the newest revision must become ready before it gets its traffic."""
     warnings = list(edit.warnings)
     for name in names:
         status = (service.status.get("components") or {}).get(name) or {}

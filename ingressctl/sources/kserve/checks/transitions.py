@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from typing import NamedTuple
 
 from ingressctl.api.formats.mappings import get_mapping, list_items
 from ingressctl.api.kserve.inferenceservices import FieldTypeError, InferenceService
@@ -12,6 +13,7 @@ from ingressctl.core.drift import workloads
 from ingressctl.core.finding_codes import codes
 from ingressctl.core.kinds import DEPLOYMENT, KNATIVE_SERVICE, SERVICE
 from ingressctl.core.results.outcome import Finding
+from ingressctl.core.snapshot import Snapshot
 from ingressctl.sources.kserve.checks.context import KServeContext
 from ingressctl.sources.kserve.inferenceservice.status import revisions
 from ingressctl.sources.kserve.inferenceservice.workloads import (
@@ -22,6 +24,13 @@ from ingressctl.sources.kserve.inferenceservice.workloads import (
 _NOT_IN_PODS = frozenset(
     {"minReplicas", "maxReplicas", "scaleTarget", "scaleMetric", "autoScaling", "timeout"}
 )
+
+
+class _Workload(NamedTuple):
+    """One Deployment of a service. A canary belongs to the component `predictor`."""
+
+    component: str
+    name: str
 
 
 def check(context: KServeContext) -> Iterator[Finding]:
@@ -64,11 +73,9 @@ def _check_grace_periods(
         if old and new and "workloads" in context.settings.write:
             is_replaced = not workloads.has_desired_template(old, new)
         else:
-            is_replaced = all(spec != specs.get((component, name)) for specs in new_specs)
-        pod = get_mapping(get_mapping((old or {}).get("spec"), "template"), "spec") or {
-            **own,
-            **spec,
-        }
+            is_replaced = all(spec != specs.get(_Workload(component, name)) for specs in new_specs)
+        # The old pods have the grace period of their Deployment, if the baseline has that.
+        pod = get_mapping(old, "spec", "template", "spec") or {**own, **spec}
         grace = pod.get(grace_periods.FIELD, grace_periods.KUBERNETES_DEFAULT)
         timeout = own.get("timeout") or grace_periods.DEFAULT_TIMEOUT
         if is_replaced and isinstance(grace, int) and grace < timeout:
@@ -83,12 +90,14 @@ def _check_grace_periods(
             )
 
 
-def _list_pod_specs(service: InferenceService) -> dict[tuple[str, str], dict[str, object]]:
-    """Return the fields that shape each Deployment's pods, by component and Deployment name."""
+def _list_pod_specs(service: InferenceService) -> dict[_Workload, dict[str, object]]:
+    """Return the fields that shape each Deployment's pods."""
     spec = service.raw.get("spec") or {}
-    parts = {(name, service.object_name(name)): spec.get(name) for name, _ in service.components}
+    parts = {
+        _Workload(name, service.object_name(name)): spec.get(name) for name, _ in service.components
+    }
     for canary, raw in zip(service.canaries, list_items(spec, "canary"), strict=False):
-        parts["predictor", service.canary_name(canary)] = raw.get("predictor")
+        parts[_Workload("predictor", service.canary_name(canary))] = raw.get("predictor")
     return {
         key: {field: value for field, value in (part or {}).items() if field not in _NOT_IN_PODS}
         for key, part in parts.items()
@@ -96,16 +105,22 @@ def _list_pod_specs(service: InferenceService) -> dict[tuple[str, str], dict[str
 
 
 def _check_ports(service: InferenceService, context: KServeContext) -> Iterator[Finding]:
+    """Report each workload whose change of ports can fail requests."""
+    takes_steps = context.reader.is_enabled(Switch.GRACEFUL_PROMOTION)
     for _, name in _list_pod_specs(service):
-        refs = [Ref(*kind, service.namespace, name) for kind in (SERVICE, DEPLOYMENT)]
-        old = [obj for ref in refs if (obj := context.base.get(ref))]
-        new = [obj for ref in refs if (obj := context.snapshot.get(ref))]
-        if not len(old) == len(new) == len(refs):
+        old = _find_pair(service.namespace, name, context.base)
+        new = _find_pair(service.namespace, name, context.snapshot)
+        if old is None or new is None:
             continue
-        takes_steps = context.reader.is_enabled(Switch.GRACEFUL_PROMOTION)
-        pairs = port_changes.Pair(*new), port_changes.Pair(*old)
-        if cause := port_changes.explain_loss(*pairs, takes_steps=takes_steps):
+        if cause := port_changes.explain_loss(new, old, takes_steps=takes_steps):
             yield Finding.of(codes.PORT_CHANGE_FAILS_REQUESTS, service.ref, name=name, cause=cause)
+
+
+def _find_pair(namespace: str, name: str, snapshot: Snapshot) -> port_changes.Pair | None:
+    """Return the Service and the Deployment of a name, if both exist."""
+    service = snapshot.get(Ref(*SERVICE, namespace, name))
+    deployment = snapshot.get(Ref(*DEPLOYMENT, namespace, name))
+    return port_changes.Pair(service, deployment) if service and deployment else None
 
 
 def _check_revisions(

@@ -32,12 +32,14 @@ def choose(obj: Raw, mode: str, reader: Reader) -> GatewayChoice | None:
     provider = deployment_modes.select_provider(mode, ingress, reader)
     if obstacle := _check_provider(ref, provider, mode, ingress, reader):
         return GatewayChoice(obstacle=obstacle)
+    # Find the gateways that the configuration offers, and those that apply by default.
     default = [
         gateway.name for gateway in gateways.select_gateways(ingress, find_traits(provider, reader))
     ]
     if mode == "Knative" and not any(default):
         default = list(ingress.gateways)
     offered = list(dict.fromkeys(filter(None, (*default, *ingress.ingressGateways))))
+    # Apply the annotation and the tenant policy.
     names, allowed = _parse_annotation(obj), _find_allowed(ref, reader)
     if not names and allowed is not None:
         # Without an annotation, the policy narrows the default gateways, or else replaces them.

@@ -4,7 +4,7 @@ A simulation predicts what that controller writes: `merging` combines the servic
 and presets, `http_route`, `backends` and `groups` derive the objects, and `prediction` puts them
 into the snapshot, where the checks and `explain` read them like any others.
 
-The controller predicts nothing. If it is told to watch the kind, `model_host` forwards the model
-host's requests to the route that KServe has stored, at the Gateway that `entrance` finds, unless
+The controller predicts nothing. If it watches the kind, `model_host` forwards the model host's
+requests to the route that KServe has stored, at the Gateway that `serving_gateway` finds, unless
 `bypasses` shows that keys would protect nothing.
 """

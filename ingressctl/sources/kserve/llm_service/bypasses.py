@@ -1,4 +1,4 @@
-"""Find the ways in which a request would reach a protected service without its keys.
+"""Find the paths by which a request would reach a protected service without its keys.
 
 Only the model host checks credentials. KServe's Gateway forwards whatever it receives.
 """
@@ -17,7 +17,12 @@ from ingressctl.core.model import Access
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.routing import gateway_services
 from ingressctl.core.snapshot import Reader
-from ingressctl.sources.kserve.llm_service import entrance, fronts, names, references
+from ingressctl.sources.kserve.llm_service import (
+    names,
+    references,
+    serving_gateway,
+    upstream_routes,
+)
 from ingressctl.sources.kserve.llm_service.spec import get_field
 
 _USE_PRIVATE_GATEWAY = (
@@ -36,10 +41,12 @@ def find_public_route(
     """Report a route to the service's pods whose Gateway is public, so that it is refused."""
     if _get_credentials(obj) is None:
         return None
-    for route, way in _iter_ways(obj, own, others, fronts.list_local, reader):
+    for route, description in _iter_reaching_routes(
+        obj, own, others, upstream_routes.list_local, reader
+    ):
         if problem := next(_iter_public_parents(route, reader), ""):
             remedy = _USE_PRIVATE_GATEWAY if route in own else _MOVE_ROUTE
-            return _report(ref_of(obj), f"{way}, and {problem}; {_REFUSED}", remedy)
+            return _report(ref_of(obj), f"{description}, and {problem}; {_REFUSED}", remedy)
     return None
 
 
@@ -50,11 +57,13 @@ def check_input(
     ref, unknown = ref_of(obj), set[Ref]()
     if _get_credentials(obj) is None or find_public_route(obj, own, others, reader):
         return
-    for route, way in _iter_ways(obj, own, others, fronts.list_all, reader):
+    for route, description in _iter_reaching_routes(
+        obj, own, others, upstream_routes.list_all, reader
+    ):
         if ref_of(route).group_kind != HTTP_ROUTE:
-            yield _report(ref, f"{way} without checking them", _REMOVE_ROUTE)
+            yield _report(ref, f"{description} without checking them", _REMOVE_ROUTE)
         elif problem := next(_iter_public_parents(route, reader), ""):
-            yield _report(ref, f"{way}, and {problem}", _MOVE_ROUTE)
+            yield _report(ref, f"{description}, and {problem}", _MOVE_ROUTE)
         else:
             parents = (gateway for gateway, _ in gateway_services.list_parents(route))
             unknown.update(
@@ -64,14 +73,14 @@ def check_input(
         yield Finding.of(codes.LLM_KEYS_NOT_CHECKED, ref, service=str(ref), gateway=str(gateway))
 
 
-def _iter_ways(
+def _iter_reaching_routes(
     obj: Raw,
     own: Sequence[Raw],
     others: Sequence[Raw],
-    list_fronts: Callable[[Ref, Reader], list[Raw]],
+    list_upstream: Callable[[Ref, Reader], list[Raw]],
     reader: Reader,
 ) -> Iterator[tuple[Raw, str]]:
-    """Yield each route that reaches the pods, directly or through Gateways, and say how.
+    """Yield each route that reaches the pods, directly or through Gateways, with a description.
 
     A route to a Gateway counts whatever it matches, since a header alone selects KServe's rules.
     """
@@ -80,20 +89,22 @@ def _iter_ways(
     direct = (
         *own,
         *(route for route in others if _leads_to(route, obj)),
-        *(route for backend in backends for route in list_fronts(backend, reader)),
+        *(route for backend in backends for route in list_upstream(backend, reader)),
     )
     pending = deque((route, "leads to its pods") for route in direct)
     while pending:
-        route, way = pending.popleft()
+        route, description = pending.popleft()
         if ref_of(route) in seen:
             continue
         seen.add(ref_of(route))
-        yield route, f"{ref_of(route)} {way}"
+        yield route, f"{ref_of(route)} {description}"
         is_attached = ref_of(route).group_kind == HTTP_ROUTE
         for gateway, _ in gateway_services.list_parents(route) if is_attached else ():
             if (service := gateway_services.find(gateway, reader)) and service.is_private:
-                way = f"leads to its pods through {gateway}"
-                pending += ((front, way) for front in list_fronts(service.ref, reader))
+                description = f"leads to its pods through {gateway}"
+                pending += (
+                    (upstream, description) for upstream in list_upstream(service.ref, reader)
+                )
 
 
 def _iter_public_parents(route: Raw, reader: Reader) -> Iterator[str]:
@@ -118,7 +129,10 @@ def find_protected_peer(
     services = reader.list(LLM_INFERENCE_SERVICE, ref.namespace)
     peers = [service for service in services if _get_credentials(service) not in accepted]
     for route in routes if peers else ():
-        if any(f"{matched}/".startswith(f"{prefix}/") for matched in entrance.iter_prefixes(route)):
+        if any(
+            f"{matched}/".startswith(f"{prefix}/")
+            for matched in serving_gateway.iter_prefixes(route)
+        ):
             for peer in (peer for peer in peers if _leads_to(route, peer)):
                 text = f"{ref} leads to its pods with another policy; {_REFUSED}"
                 remedy = "give both services the same keys and JWT settings"

@@ -33,8 +33,8 @@ from ingressctl.core.second_hop import envoy_hop, hop_routes
 from ingressctl.core.snapshot import Claim, Reader
 from ingressctl.core.source.model_host import Joined, Routes
 from ingressctl.sources.kserve.common import configuration, deployment_modes
-from ingressctl.sources.kserve.llm_service import bypasses, entrance, groups, names
-from ingressctl.sources.kserve.llm_service.entrance import Entrance, NoEntranceError
+from ingressctl.sources.kserve.llm_service import bypasses, groups, names, serving_gateway
+from ingressctl.sources.kserve.llm_service.serving_gateway import NoGatewayError, ServingGateway
 from ingressctl.sources.kserve.llm_service.spec import get_field
 
 
@@ -49,8 +49,8 @@ def publish(obj: Raw, managed: Raw | None, reader: Reader) -> Outcome:
     if not (provider and envoy_hop.reaches_model_host(provider, reader)):
         return Outcome(provider=provider)
     try:
-        found = entrance.find(ref_of(obj), own, reader)
-    except NoEntranceError as error:
+        found = serving_gateway.find(ref_of(obj), own, reader)
+    except NoGatewayError as error:
         finding = membership.report_unpublished(obj, str(error), error.remedy)
         return Outcome(provider=provider, findings=(finding.lower_if(not error.is_certain),))
     if refusal := bypasses.find_protected_peer(obj, found.prefix, (*own, *others), reader):
@@ -59,7 +59,7 @@ def publish(obj: Raw, managed: Raw | None, reader: Reader) -> Outcome:
 
 
 def check_input(obj: Raw, managed: Raw | None, reader: Reader) -> Iterator[Finding]:
-    """Report the ways around the service's keys that only a simulation can see."""
+    """Report the paths around the service's keys that only a simulation can see."""
     if not (groups.is_stopped(obj) or is_terminating(obj)):
         yield from bypasses.check_input(obj, *_list_routes(obj, managed, reader), reader)
 
@@ -112,7 +112,7 @@ def _select_provider(reader: Reader) -> str:
     )
 
 
-def _iter_routes(obj: Raw, found: Entrance, provider: str, reader: Reader) -> Iterator[Route]:
+def _iter_routes(obj: Raw, found: ServingGateway, provider: str, reader: Reader) -> Iterator[Route]:
     """The model header is removed, because it could select another service at the Gateway."""
     ref, settings = ref_of(obj), membership.load_settings(reader)
     if settings is None:

@@ -87,18 +87,18 @@ class _Session:
     def _send(self, kind: str, *, even_if_empty: bool = False) -> None:
         nonce, sent = next(self._nonces), []
         response = DeltaDiscoveryResponse(type_url=kind, nonce=nonce)
-        for one in [resource_id for resource_id in self._outdated if resource_id.type_url == kind]:
-            resource = self._resources.get(one)
+        for resource_id in [item for item in self._outdated if item.type_url == kind]:
+            resource = self._resources.get(resource_id)
             if resource is None:
                 if kind in _WILDCARD_TYPES:
-                    response.removed_resources.append(one.name)
-            elif kind in _WILDCARD_TYPES or one in self._subscribed:
+                    response.removed_resources.append(resource_id.name)
+            elif kind in _WILDCARD_TYPES or resource_id in self._subscribed:
                 if not resource.needs <= self._accepted:
                     continue
                 body = {"type_url": kind, "value": resource.body}
-                response.resources.add(name=one.name, version=nonce, resource=body)
-                sent.append(one)
-            self._outdated.remove(one)
+                response.resources.add(name=resource_id.name, version=nonce, resource=body)
+                sent.append(resource_id)
+            self._outdated.remove(resource_id)
         if sent or response.removed_resources or even_if_empty:
             self._unanswered[nonce] = sent
             self._call.write(response.SerializeToString())

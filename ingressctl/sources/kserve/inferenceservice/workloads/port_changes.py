@@ -90,10 +90,10 @@ def explain_loss(desired: Pair, stored: Pair, *, takes_steps: bool) -> str:
 
 def _needs_steps(desired: Pair, stored: Pair) -> bool:
     """Return whether the Service's target changes while pods of an earlier template serve."""
-    current, wanted = _get_target(stored.service), _get_target(desired.service)
-    if current in (None, wanted) or not workload_progress.count_pods(stored.deployment):
+    current, new_target = _get_target(stored.service), _get_target(desired.service)
+    if current in (None, new_target) or not workload_progress.count_pods(stored.deployment):
         return False
-    if wanted not in (AGENT_PORT, _find_port(desired.deployment)["containerPort"]):
+    if new_target not in (AGENT_PORT, _find_port(desired.deployment)["containerPort"]):
         return False  # it is a gRPC port
     is_written = workloads.has_desired_template(stored.deployment, desired.deployment)
     return not (is_written and workload_progress.is_rolled_out(stored.deployment))

@@ -126,14 +126,20 @@ def _is_at_rest(graph: Raw, reader: Reader, now: datetime) -> bool:
 
 
 def _is_updating(workload: Raw, reader: Reader, now: datetime) -> bool:
-    """Old pods keep serving for a moment after the status has stopped counting them."""
+    """Return whether pods of an earlier template may still serve.
+
+    They do so for a moment after the status has stopped counting them.
+    """
     if workload_progress.may_serve_earlier_template(workload):
         return True
     return waits.wait_for_settling(workload_progress.get_finish_time(workload), reader, now)
 
 
 def _is_reloading(ingress: Raw, reader: Reader, now: datetime) -> bool:
-    """A probe does not show which route a gateway has loaded unless it ends at a revision."""
+    """Return whether a gateway may still serve an earlier version of a KIngress.
+
+    Ready is not enough: a probe shows which route is loaded only if it ends at a revision.
+    """
     if not ingresses.is_ready(ingress):
         return True
     if waits.wait_for_settling(managed_fields.get_last_status_time(ingress), reader, now):

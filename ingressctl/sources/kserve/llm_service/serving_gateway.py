@@ -23,7 +23,7 @@ from ingressctl.sources.kserve.llm_service.spec import get_field
 _CHAT = "/v1/chat/completions"
 
 
-class Entrance(NamedTuple):
+class ServingGateway(NamedTuple):
     """The Service and port of a Gateway, and the Host and path prefix that select the route."""
 
     service: Ref
@@ -32,7 +32,7 @@ class Entrance(NamedTuple):
     prefix: str
 
 
-class NoEntranceError(Exception):
+class NoGatewayError(Exception):
     """The route cannot be reached. Unless `is_certain`, the input may only be incomplete."""
 
     def __init__(self, text: str, remedy: str, *, is_certain: bool = True) -> None:
@@ -40,21 +40,21 @@ class NoEntranceError(Exception):
         self.remedy, self.is_certain = remedy, is_certain
 
 
-def find(service: Ref, routes: Sequence[Raw], reader: Reader) -> Entrance:
-    """Return the way to one of a service's routes. Raises NoEntranceError."""
+def find(service: Ref, routes: Sequence[Raw], reader: Reader) -> ServingGateway:
+    """Return the Gateway that serves one of a service's routes. Raises NoGatewayError."""
     if not routes:
-        raise NoEntranceError("KServe has no route for the service", "set spec.router.route")
+        raise NoGatewayError("KServe has no route for the service", "set spec.router.route")
     found = [(route, prefix) for route in routes if (prefix := _find_prefix(service, route))]
     if not found:
         path = names.get_own_path(service)
         remedy = f"use KServe's default rules, or add one that removes the prefix {path}"
-        raise NoEntranceError(f"no rule of {ref_of(routes[0])} matches {path}{_CHAT}", remedy)
-    error = NoEntranceError(f"{ref_of(found[0][0])} has no Gateway", "set spec.router.gateway.refs")
+        raise NoGatewayError(f"no rule of {ref_of(routes[0])} matches {path}{_CHAT}", remedy)
+    error = NoGatewayError(f"{ref_of(found[0][0])} has no Gateway", "set spec.router.gateway.refs")
     for route, prefix in found:
         for gateway, parent in gateway_services.list_parents(route):
             try:
-                return Entrance(*_find_listener(route, gateway, parent, reader), prefix)
-            except NoEntranceError as other:
+                return ServingGateway(*_find_listener(route, gateway, parent, reader), prefix)
+            except NoGatewayError as other:
                 error = other
     raise error
 
@@ -86,7 +86,7 @@ def _find_listener(route: Raw, gateway: Ref, parent: Raw, reader: Reader) -> tup
         kind, what = (SERVICE, f"the Service of {gateway}") if obj else (GATEWAY, str(gateway))
         is_certain = presence.is_complete(kind, gateway.namespace, reader)
         remedy = "create it in a watched namespace" if is_certain else "pass it with another -f"
-        raise NoEntranceError(f"{what} was not found", remedy, is_certain=is_certain)
+        raise NoGatewayError(f"{what} was not found", remedy, is_certain=is_certain)
     default = internal_host(found.ref.name, found.ref.namespace, reader.settings.cluster_domain)
     for listener in get_field(obj, "spec").get("listeners") or ():
         port, name = listener.get("port"), listener.get("name")
@@ -98,7 +98,7 @@ def _find_listener(route: Raw, gateway: Ref, parent: Raw, reader: Reader) -> tup
         if is_selected and listener.get("protocol") == "HTTP" and port and host:
             return found.ref, port, host
     remedy = "add one; the model host does not forward over TLS"
-    raise NoEntranceError(f"{gateway} has no HTTP listener for {ref_of(route)}", remedy)
+    raise NoGatewayError(f"{gateway} has no HTTP listener for {ref_of(route)}", remedy)
 
 
 def _select_host(route: Raw, listener: str, default: str) -> str:

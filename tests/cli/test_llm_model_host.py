@@ -110,6 +110,17 @@ def test_a_refused_service_is_not_published(objects, pattern):
     assert "model=" not in offline(objects, "get", "routes", "-A").out
 
 
+@pytest.mark.parametrize(("secret", "is_refused"), [("keys", False), ("other-keys", True)])
+def test_the_members_of_a_traffic_group_need_the_same_keys(secret, is_refused):
+    objects = [
+        *PLATFORM,
+        m.keys("other-keys", "the-key-of-bob-0123456789"),
+        m.member(route=GROUP, api_keys="keys"),
+        m.member("next", route=GROUP, models="", api_keys=secret),
+    ]
+    assert any(re.match("IC8221 .*another policy", one) for one in check(objects)) == is_refused
+
+
 def test_an_open_service_cannot_publish_the_pool_of_a_protected_one():
     borrowed = {("spec", "router", "scheduler"): {"pool": {"ref": {"name": "chat-inference-pool"}}}}
     objects = [*PROTECTED, edit(m.member("open", "free"), borrowed)]

@@ -101,6 +101,12 @@ def test_a_knative_canary_reads_alike_on_every_provider(preview, provider):
     ]
 
 
+def test_a_loss_of_authentication_is_shown_as_a_harm(preview):
+    protected = builders.annotate(service(), {"ingressctl.dev/api-keys": "keys"})
+    out = preview([protected], [service()], "--provider", "envoy").out
+    assert re.search(r"(?m)^  ! iris-ns\.example\.com +loses authentication", out), out
+
+
 def test_a_removed_rule_names_the_backend_that_takes_over(preview):
     before, after = build_change("promotion", "Standard")
     lines = list_route_lines(preview([before], [after]).out)

@@ -66,3 +66,15 @@ def test_each_write_waits_for_the_one_before():
 def test_the_old_routes_are_never_served_at_a_new_host():
     desired = build_proxy("b", host="new.example.com")
     assert warming.stage(desired, store(build_proxy("a")), is_loaded=True).obj == desired
+
+
+def test_another_rewritten_host_needs_a_new_cluster():
+    def rewrite_host(host):
+        proxy = build_proxy("gateway")
+        policy = {"set": [{"name": "Host", "value": host}]}
+        proxy["spec"]["routes"][0]["requestHeadersPolicy"] = policy
+        return proxy
+
+    stored = store(rewrite_host("iris-predictor.lab.svc"))
+    desired = rewrite_host("iris-transformer.lab.svc")
+    assert warming.stage(desired, stored, is_loaded=True).step == Step.PRELOAD

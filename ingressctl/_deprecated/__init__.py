@@ -200,7 +200,9 @@ class _StructAlias(type):
     def __signature__(cls) -> Any:
         signature = import_module("inspect").signature(cls._target)
         old = {new: old for old, new in cls._keywords.items()}
-        renamed = [item.replace(name=old.get(key, key)) for key, item in signature.parameters.items()]
+        renamed = [
+            item.replace(name=old.get(key, key)) for key, item in signature.parameters.items()
+        ]
         return signature.replace(parameters=renamed)
 
 

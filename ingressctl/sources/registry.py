@@ -57,7 +57,9 @@ PRIMARY = tuple(
 PROXY_ONLY = tuple(source for source in SOURCES if source.is_proxy_only)
 SIMULATED = {kind: source.simulate for kind, source in BY_KIND.items() if source.simulate}
 """The functions that stand in for another project's controller in a simulation."""
-OPTIONAL: Mapping[Kind, str] = {kind: source.feature for kind, source in BY_KIND.items() if source.feature}
+OPTIONAL: Mapping[Kind, str] = {
+    kind: source.feature for kind, source in BY_KIND.items() if source.feature
+}
 """The kinds that the controller reconciles only with a feature."""
 RESOURCES = tuple(
     dict.fromkeys(item for source in SOURCES for item in (source.resource, *source.related))

@@ -2,6 +2,8 @@
 
 import pytest
 
+from ingressctl.core.drift import managed_fields
+from ingressctl.reconcile.served import domains
 from tests.unit.plan.simulate.simulation import Simulation, service
 from tests.unit.sources.kserve.inferencegraph.builders import graph
 
@@ -50,3 +52,18 @@ def test_primary_host_stays_when_the_ingress_domain_changes(provider):
     break_workloads(cluster)
     cluster.configure(ingressDomain="example.net", **path)
     assert cluster.mentions("iris-team-a.example.com")
+
+
+def test_a_rewritten_route_keeps_only_the_labels_that_ingressctl_applied():
+    entry = {
+        "manager": managed_fields.get_manager_name("InferenceService"),
+        "operation": "Apply",
+        "fieldsV1": {"f:metadata": {"f:labels": {"f:own": {}}}},
+    }
+    metadata = {"name": "iris", "labels": {"own": "a", "foreign": "b"}, "managedFields": [entry]}
+    route = {
+        "apiVersion": "gateway.networking.k8s.io/v1",
+        "kind": "HTTPRoute",
+        "metadata": metadata,
+    }
+    assert domains.build_apply_body(route, {})["metadata"]["labels"] == {"own": "a"}

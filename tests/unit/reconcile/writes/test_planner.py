@@ -2,8 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
-from datetime import UTC, datetime, timedelta
+from datetime import timedelta
 from typing import Any
 
 import pytest
@@ -11,115 +10,30 @@ import pytest
 from ingressctl.api.refs import Raw, owner_of, ref_of
 from ingressctl.core.compat.differences import Compat
 from ingressctl.core.control_annotations import PAUSED
-from ingressctl.core.drift import managed_fields
-from ingressctl.core.model import Host, HostGroup, Route
-from ingressctl.core.provider import ProviderOutput
-from ingressctl.core.results.outcome import Child, Event, Outcome, PrunePolicy
+from ingressctl.core.results.outcome import Event, PrunePolicy
+from ingressctl.core.results.shared_objects import SharedChanges, SharedObject
 from ingressctl.core.settings import Settings
-from ingressctl.core.snapshot import Lookup, Snapshot
-from ingressctl.core.status import conditions
+from ingressctl.core.snapshot import Lookup
+from ingressctl.core.source import write_policy
+from ingressctl.core.status import conditions, route_status
 from ingressctl.core.values import replace
 from ingressctl.reconcile.diff.sync_and_prune import SyncResult
 from ingressctl.reconcile.pipeline import ReconcileResult
 from ingressctl.reconcile.writes import planner
-from ingressctl.reconcile.writes.planner import ApplyContext, WritePlan
+from ingressctl.reconcile.writes.planner import ApplyContext
 from tests.apiserver import builders
-
-NOW = datetime(2026, 1, 1, 12, 0, 0, tzinfo=UTC)
-ROUTE_KIND = ("gateway.networking.k8s.io", "HTTPRoute")
-ISTIO_KIND = ("networking.istio.io", "VirtualService")
-ALL = Settings(write=frozenset({"routes", "workloads"}))
-OWNER = builders.service("iris", uid="u1")
-READY = {
-    "conditions": [
-        {"type": "IngressReady", "status": "True"},
-        {"type": "Ready", "status": "True"},
-    ]
-}
-
-
-def obj(kind: str, name: str, *, written: datetime | None = None, **meta: Any) -> dict[str, Any]:
-    versions = {
-        "HTTPRoute": "gateway.networking.k8s.io/v1",
-        "Deployment": "apps/v1",
-        "VirtualService": "networking.istio.io/v1",
-    }
-    found = {
-        "apiVersion": versions.get(kind, "v1"),
-        "kind": kind,
-        "metadata": {"name": name, "namespace": "team-a", "uid": f"uid-{name}", **meta},
-        "spec": {},
-    }
-    if written is not None:
-        entry = {
-            "manager": managed_fields.get_manager_name("InferenceService"),
-            "time": written.strftime("%Y-%m-%dT%H:%M:%SZ"),
-        }
-        found["metadata"]["managedFields"] = [entry]
-    return found
-
-
-def child(raw: Raw, *after: Raw) -> Child:
-    return Child(ref_of(raw), raw, "workloads", tuple(map(ref_of, after)))
-
-
-def serving(host: str) -> Route:
-    return Route(ref_of(OWNER), owner_of(OWNER), (HostGroup((Host(host),), (), ()),))
-
-
-def step(
-    *,
-    children: Iterable[Child] = (),
-    routes: Iterable[Raw] = (),
-    created: Iterable[Raw] = (),
-    changed: Iterable[Raw] = (),
-    deleted: Iterable[Raw] = (),
-    status: Any = None,
-    events: tuple[Event, ...] = (),
-    lookups: tuple[Lookup, ...] = (),
-    hosts: tuple[str, ...] = (),
-) -> ReconcileResult:
-    outcome = Outcome(
-        children=tuple(children),
-        routes=tuple(serving(host) for host in hosts),
-        status=status,
-        events=events,
-        ready_condition="IngressReady",
-    )
-    settlement = SyncResult(
-        created=tuple(created),
-        changed=tuple(changed),
-        deleted=tuple(map(ref_of, deleted)),
-    )
-    emission = ProviderOutput(owner_of(OWNER), objects=tuple(routes))
-    return ReconcileResult(ref_of(OWNER), outcome, emission, settlement, lookups)
-
-
-def planned(
-    given: ReconcileResult,
-    *stored: Raw,
-    owner: Raw = OWNER,
-    bearings: ApplyContext | None = None,
-    settings: Settings = ALL,
-    now: datetime = NOW,
-) -> WritePlan:
-    return planner.build_plan(
-        owner,
-        given,
-        Snapshot.of(stored),
-        settings,
-        kinds=(ROUTE_KIND, ISTIO_KIND),
-        context=bearings or ApplyContext(settle=5.0),
-        now=now,
-    )
-
-
-def names(plan: WritePlan) -> list[set[str]]:
-    return [{apply.ref.name for apply in stage} for stage in plan.stages]
-
-
-def deleted(plan: WritePlan) -> list[str]:
-    return [delete.ref.name for delete in plan.deletes]
+from tests.unit.reconcile.writes.plans import (
+    ALL,
+    NOW,
+    OWNER,
+    READY,
+    child,
+    deleted,
+    names,
+    obj,
+    planned,
+    step,
+)
 
 
 def test_backends_are_created_before_routes() -> None:
@@ -256,10 +170,10 @@ def test_backend_in_use_by_envoy_is_not_deleted() -> None:
     target = obj("Deployment", "target")
     given = step(deleted=[target])
     held = ApplyContext(held=frozenset({("team-a", "target")}))
-    assert deleted(planned(given, target, bearings=held)) == []
-    assert deleted(planned(given, target, bearings=ApplyContext())) == ["target"]
+    assert deleted(planned(given, target, context=held)) == []
+    assert deleted(planned(given, target, context=ApplyContext())) == ["target"]
     waiting = ApplyContext(unacknowledged=frozenset({ref_of(OWNER)}))
-    plan = planned(given, target, bearings=waiting)
+    plan = planned(given, target, context=waiting)
     assert (deleted(plan), plan.requeue_after) == ([], 1.0)
 
 
@@ -272,13 +186,13 @@ def test_settled_condition_is_set_once_the_wait_is_over() -> None:
     assert plan.status is not None
     assert conditions.get_status(plan.status, planner.SETTLED) == "True"
     going = planned(
-        step(status=waited, deleted=[target]), target, owner=owner, bearings=ApplyContext()
+        step(status=waited, deleted=[target]), target, owner=owner, context=ApplyContext()
     )
     assert (deleted(going), going.status) == (["target"], None)
     lookup = Lookup("list", ("apps", "Deployment", "team-a", ()), True)
     unseen = step(status=waited, deleted=[target], lookups=(lookup,))
     half = ApplyContext(incomplete=frozenset({("apps", "Deployment", None)}))
-    plan = planned(unseen, target, owner=owner, bearings=half)
+    plan = planned(unseen, target, owner=owner, context=half)
     assert (deleted(plan), plan.status) == ([], None)
 
 
@@ -288,9 +202,9 @@ def test_incomplete_list_prevents_deletes(what: Any) -> None:
     lookup = Lookup(what, ("apps", "Deployment", "team-a", ()), True)
     given = step(deleted=[route, target], lookups=(lookup,))
     half = ApplyContext(incomplete=frozenset({("apps", "Deployment", None)}))
-    assert deleted(planned(given, route, target, bearings=half)) == []
+    assert deleted(planned(given, route, target, context=half)) == []
     other = ApplyContext(incomplete=frozenset({("networking.istio.io", "VirtualService", None)}))
-    assert len(deleted(planned(given, route, target, bearings=other))) == 2
+    assert len(deleted(planned(given, route, target, context=other))) == 2
 
 
 def test_paused_owner_gets_a_finding_and_no_writes() -> None:
@@ -326,7 +240,7 @@ def test_the_first_ready_waits_until_gateways_follow() -> None:
     kserve = Settings(write=ALL.write, compat=Compat.parse("kserve"))
     as_kserve = planned(given, route, settings=kserve)
     assert conditions.get_status(as_kserve.status or {}, "Ready") == "True"
-    settled = planned(given, route, bearings=ApplyContext(settle=0.0))
+    settled = planned(given, route, context=ApplyContext(settle=0.0))
     assert [event.reason for event in settled.events] == ["InferenceServiceReady", "Odd"]
 
 
@@ -363,7 +277,7 @@ def test_only_the_progress_of_a_service_without_a_url_can_wait() -> None:
 
     def can_wait(stored, **changes) -> bool:
         given = step(routes=[route], created=[route], status=second | changes)
-        plan = planned(given, owner=OWNER | {"status": stored}, bearings=ApplyContext(settle=0.0))
+        plan = planned(given, owner=OWNER | {"status": stored}, context=ApplyContext(settle=0.0))
         return plan.is_starting and plan.is_transient
 
     assert can_wait(first)
@@ -414,7 +328,7 @@ def test_public_route_of_a_private_service_is_deleted_despite_incomplete_lists()
     local = {**obj("HTTPRoute", "l"), "spec": {"hostnames": ["r.a.svc.cluster.local"]}}
     looked = (Lookup("list", ("", "Service", "team-a", ()), True),)
     blind = ApplyContext(settle=5.0, incomplete=frozenset({("", "Service", None)}))
-    plan = planned(hiding(public, local, lookups=looked), public, local, bearings=blind)
+    plan = planned(hiding(public, local, lookups=looked), public, local, context=blind)
     assert deleted(plan) == ["r"]
 
 
@@ -422,7 +336,7 @@ def test_kind_with_an_incomplete_list_is_not_created() -> None:
     service, route = obj("Service", "s"), obj("HTTPRoute", "r")
     given = step(children=[child(service)], routes=[route], created=[service, route])
     blind = ApplyContext(settle=5.0, incomplete=frozenset({("", "Service", None)}))
-    assert names(planned(given, bearings=blind)) == [{"r"}]
+    assert names(planned(given, context=blind)) == [{"r"}]
 
 
 @pytest.mark.parametrize(
@@ -440,7 +354,7 @@ def test_incomplete_list_blocks_only_readers_of_its_namespace(
     new, old = obj("Service", "new"), obj("Service", "old")
     looked = (Lookup("list", ("", "Service", asked, ()), True),)
     given = step(children=[child(new)], created=[new], deleted=[old], lookups=looked)
-    plan = planned(given, old, bearings=ApplyContext(incomplete=frozenset({("", "Service", gap)})))
+    plan = planned(given, old, context=ApplyContext(incomplete=frozenset({("", "Service", gap)})))
     assert (bool(plan.stages), bool(plan.deletes)) == (makes, deletes)
 
 
@@ -453,3 +367,48 @@ def test_the_route_of_a_private_owner_is_changed_without_waiting_for_new_childre
     assert names(planned(given, stored)) == [{"s"}, {"r", "new"}]
     private = replace(given, outcome=replace(given.outcome, keep=PrunePolicy(remove_public=True)))
     assert names(planned(private, stored)) == [{"s", "r"}, {"new"}]
+
+
+@pytest.mark.parametrize(("annotations", "expected"), [({}, [{"shared"}]), ({PAUSED: "true"}, [])])
+def test_a_paused_shared_object_is_not_written(annotations, expected):
+    desired = obj("Service", "shared")
+    result = step()
+    shared = SharedChanges(objects=(SharedObject(desired),))
+    result = replace(
+        result,
+        outcome=replace(result.outcome, shared=shared),
+        shared=SyncResult(changed=(desired,)),
+    )
+    assert names(planned(result, obj("Service", "shared", annotations=annotations))) == expected
+
+
+@pytest.mark.parametrize(("namespace", "expected"), [("kserve", []), ("other", ["old"])])
+def test_nothing_is_deleted_while_the_config_maps_that_were_read_are_unlisted(namespace, expected):
+    stale = obj("Service", "old")
+    lookup = Lookup("config", ("kserve", "inferenceservice-config", "ingress"), False)
+    context = ApplyContext(incomplete=frozenset({("", "ConfigMap", namespace)}))
+    plan = planned(step(deleted=[stale], lookups=(lookup,)), stale, context=context)
+    assert deleted(plan) == expected
+
+
+def test_beside_kserve_an_unchanged_status_is_not_written_again():
+    settings = Settings(beside_kserve=True)
+    context = ApplyContext()
+    first = planned(step(status=READY), settings=settings, context=context)
+    stored = {**OWNER, "status": route_status.encode(OWNER, first.status)}
+
+    second = planned(step(status=first.status), owner=stored, settings=settings, context=context)
+    assert second.status is None
+
+    # The stored readiness is read back, so an edit of a route does not wait as a new service does.
+    route = obj("HTTPRoute", "r")
+    edit = step(routes=[route], changed=[route], status=first.status)
+    assert not planned(edit, route, owner=stored, settings=settings).delays_ready
+
+
+def test_merge_patched_children_are_created_or_patched():
+    new, old = obj("Service", "new"), obj("Deployment", "old")
+    result = step(children=[child(new), child(old)], created=[new], changed=[old])
+    plan = planned(replace(result, policy=write_policy.MANAGED), old)
+    methods = {apply.ref.name: apply.method for stage in plan.stages for apply in stage}
+    assert methods == {"new": "create", "old": "patch"}

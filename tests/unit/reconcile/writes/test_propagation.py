@@ -8,7 +8,7 @@ from typing import Any
 
 import pytest
 
-from ingressctl.api.refs import Raw
+from ingressctl.api.refs import Raw, owner_of
 from ingressctl.cli import plugins
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Snapshot
@@ -19,6 +19,7 @@ from ingressctl.reconcile.pipeline import ReconcileResult
 from ingressctl.reconcile.writes import gateway_probes, propagation
 from ingressctl.reconcile.writes.gateway_probes import GatewayProbe, ProbeResult
 from ingressctl.reconcile.writes.propagation import ApplyContext
+from tests.unit.reconcile.writes import plans
 
 NOW = datetime(2026, 1, 1, tzinfo=UTC)
 GATEWAY, LOCAL = "kserve/public", "knative-serving/knative-local-gateway"
@@ -96,7 +97,7 @@ def test_an_address_may_come_from_the_gateways_status(address: str, wanted: str)
 
 
 @pytest.mark.parametrize(
-    ("probed", "quiet", "waits"),
+    ("probed", "delay", "waits"),
     [
         (None, 5.0, True),
         (None, 0.0, False),
@@ -108,20 +109,20 @@ def test_an_address_may_come_from_the_gateways_status(address: str, wanted: str)
     ],
 )
 def test_probe_result_overrides_the_settle_delay(
-    probed: ProbeResult | None, quiet: float, waits: bool
+    probed: ProbeResult | None, delay: float, waits: bool
 ) -> None:
-    assert waiting(SERVICE, ApplyContext(settle=5.0, probed=probed), quiet) == waits
+    assert waiting(SERVICE, ApplyContext(settle=5.0, probed=probed), delay) == waits
 
 
 def test_probe_result_does_not_apply_to_routes_being_written() -> None:
-    bearings = ApplyContext(settle=5.0, probed=YES)
-    assert waiting(SERVICE, bearings, 5.0, routed=True)
+    context = ApplyContext(settle=5.0, probed=YES)
+    assert waiting(SERVICE, context, 5.0, routed=True)
 
 
 def test_unacked_xds_routes_override_a_passed_probe() -> None:
     """The probe may have reached a different gateway pod."""
-    bearings = ApplyContext(settle=5.0, probed=YES, unacknowledged=frozenset({reconciled().ref}))
-    assert waiting(SERVICE, bearings, 5.0)
+    context = ApplyContext(settle=5.0, probed=YES, unacknowledged=frozenset({reconciled().ref}))
+    assert waiting(SERVICE, context, 5.0)
 
 
 def test_ready_service_stays_ready() -> None:
@@ -129,18 +130,18 @@ def test_ready_service_stays_ready() -> None:
     assert not waiting(ready, ApplyContext(settle=5.0, probed=NO), 5.0)
 
 
-def waiting(obj: Raw, bearings: ApplyContext, quiet: float, *, routed: bool = False) -> bool:
+def waiting(obj: Raw, context: ApplyContext, delay: float, *, routed: bool = False) -> bool:
     return propagation.should_delay_ready(
-        obj, reconciled(), Settings(), bearings, quiet, routed=routed
+        obj, reconciled(), Settings(), context, delay, routed=routed
     )
 
 
 def test_condition_names_the_probed_gateway_and_its_response() -> None:
     question = GatewayProbe(GATEWAY, "10.0.0.1:80", "iris.team-a.example.com")
-    bearings = ApplyContext(
+    context = ApplyContext(
         settle=5.0, probed=gateway_probes.classify_response(question, 404, by_model=False)
     )
-    status = propagation.mark_waiting(reconciled().status or {}, reconciled(), bearings)
+    status = propagation.mark_waiting(reconciled().status or {}, reconciled(), context)
     found = {item["type"]: item for item in status["conditions"]}
     for kind in ("IngressReady", "Ready"):
         assert (found[kind]["status"], found[kind]["reason"]) == ("Unknown", "GatewaySettling")
@@ -165,15 +166,23 @@ def test_an_edit_does_not_turn_ready_off_while_the_gateway_reads_it() -> None:
     assert conditions.get_status(kept, "Ready") == "True"
 
 
-@pytest.mark.parametrize(("stored", "quiet"), [("True", 0.0), ("False", 3.0), ("Unknown", 3.0)])
+@pytest.mark.parametrize(("stored", "delay"), [("True", 0.0), ("False", 3.0), ("Unknown", 3.0)])
 def test_ready_is_not_kept_if_the_gateway_is_late_or_it_was_never_ready(
-    stored: str, quiet: float
+    stored: str, delay: float
 ) -> None:
     obj, step = outdated(stored=stored)
-    assert not propagation.should_stay_ready(obj, step, quiet)
+    assert not propagation.should_stay_ready(obj, step, delay)
 
 
 def test_zero_settle_time_causes_no_delay() -> None:
     """Kubernetes timestamps are truncated to whole seconds."""
     timer = propagation.RouteTimer(SERVICE, reconciled(), world(), ApplyContext(settle=0.0), NOW)
+    assert timer.compute_delay(routed=False) == 0.0
+
+
+def test_a_route_that_is_neither_desired_nor_retained_causes_no_delay() -> None:
+    owners = [owner_of(SERVICE).reference()]
+    stale = plans.obj("HTTPRoute", "stale", written=NOW, ownerReferences=owners)
+    snapshot = world().overlay([stale])
+    timer = propagation.RouteTimer(SERVICE, reconciled(), snapshot, ApplyContext(settle=5.0), NOW)
     assert timer.compute_delay(routed=False) == 0.0

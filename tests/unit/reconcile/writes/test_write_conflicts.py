@@ -6,6 +6,7 @@ from typing import Any
 
 from ingressctl.api.refs import Ref, ref_of
 from ingressctl.core import findings
+from ingressctl.core.values import replace
 from ingressctl.reconcile.writes.planner import Apply
 from ingressctl.reconcile.writes.write_conflicts import (
     BACKOFF_SECONDS,
@@ -152,3 +153,9 @@ def test_repeatedly_deleted_object_is_recreated_with_a_short_backoff() -> None:
     (found,) = contests.get_findings(OWNER)
     assert "the existence of" in findings.format_message(found)
     assert "10 s" in findings.format_message(found)
+
+
+def test_cleanup_patch_keeps_the_fields_that_the_update_preserves() -> None:
+    current = stored(1, kept="a", stale="b")
+    update = replace(apply(current), whole=stored(1, kept="a"))
+    assert build_cleanup_patch(update) == {"spec": {"stale": None}}

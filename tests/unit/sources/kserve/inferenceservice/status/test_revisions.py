@@ -133,3 +133,11 @@ def test_traffic_stays_with_the_rolled_out_revision_while_latest_may_be_unwanted
     traffic = knative_traffic.hold_until_ready(desired, stored, "r1")["spec"]["traffic"]
     shares = {target.get("revisionName", "latest"): target["percent"] for target in traffic}
     assert shares == ({"latest": 0, "r1": 100} if is_held else {"latest": 100})
+
+
+def test_the_newest_revision_is_reported_before_it_is_ready():
+    knative = {"latestCreatedRevisionName": "v2", "latestReadyRevisionName": "v1"}
+    assert revisions.track({}, knative) == {
+        "latestCreatedRevision": "v2",
+        "latestReadyRevision": "v1",
+    }

@@ -1,0 +1,90 @@
+"""Which workloads keep their traffic, and how much, while a service changes."""
+
+import pytest
+
+from ingressctl.api.kserve.inferenceservices import TAG_ANNOTATION
+from ingressctl.api.refs import owner_of
+from ingressctl.sources.kserve.inferenceservice import reconcile as kserve
+from tests.unit.sources.kserve.inferenceservice import builders
+from tests.unit.sources.kserve.inferenceservice.builders import AVAILABLE, owned, reconcile, service
+from tests.unit.sources.kserve.inferenceservice.in_cluster_simulation import InCluster
+
+PREDICTOR = {"containers": [{"name": "kserve-container", "image": "model:1"}]}
+
+
+def list_running(name):
+    return [owned("Deployment", name, AVAILABLE), owned("Service", name)]
+
+
+def with_canary_status(obj, percent):
+    canary = {"name": "blue", "ready": True, "trafficPercent": percent}
+    return {**obj, "status": {"canaryStatuses": [canary]}}
+
+
+def get_canary_percent(outcome):
+    [status] = outcome.status["canaryStatuses"]
+    return status["trafficPercent"]
+
+
+def test_the_stable_predictor_gives_up_the_replicas_of_its_canary():
+    assert InCluster("istio", predictor=PREDICTOR | {"minReplicas": 4}).replicas == 3
+
+
+@pytest.mark.parametrize(("stored", "expected"), [(20, 20), (-5, 0)])
+def test_a_removed_canary_keeps_its_share_until_the_predictor_has_pods(stored, expected):
+    obj = with_canary_status(service({"predictor": PREDICTOR}), stored)
+    outcome = reconcile(obj, *list_running("iris-blue-predictor"))
+    assert "iris-blue-predictor" in outcome.serving
+    assert get_canary_percent(outcome) == expected
+
+
+@pytest.mark.parametrize(("pods", "is_former_serving"), [(1, True), (4, False)])
+def test_a_promoted_canary_takes_over_once_it_has_all_its_pods(pods, is_former_serving):
+    spec = {"predictor": PREDICTOR | {"name": "blue", "minReplicas": 4}}
+    obj = with_canary_status(service(spec), 20)
+    desired = builders.child(reconcile(obj), "apps/Deployment", "iris-blue-predictor")
+    counts = dict.fromkeys(("replicas", "updatedReplicas", "availableReplicas"), pods)
+    promoted = {**desired, "status": AVAILABLE | counts}
+    outcome = reconcile(obj, promoted, *list_running("iris-predictor"))
+    assert ("iris-predictor" in outcome.serving) == is_former_serving
+
+
+def test_the_old_pods_of_a_canary_that_no_route_names_get_no_traffic():
+    ready = builders.settings(assume="ready")
+    routes = builders.step(service({"predictor": PREDICTOR}), chosen=ready).output.objects
+    canary = {"trafficPercent": 30, "predictor": PREDICTOR | {"name": "blue"}}
+    obj = service({"predictor": PREDICTOR, "canary": [canary]})
+    template = {"spec": {"containers": [{"name": "kserve-container", "image": "model:0"}]}}
+    outdated = owned("Deployment", "iris-blue-predictor", AVAILABLE, spec={"template": template})
+    reader = builders.reads([builders.config("Standard"), obj, *routes, outdated])
+    reader.snapshot.is_live = True  # a simulation shows only the final weight
+    assert get_canary_percent(kserve.reconcile(obj, reader=reader, now=builders.NOW)) == 0
+
+
+@pytest.mark.parametrize(("step", "is_kept"), [("transformer", True), ("predictor", False)])
+def test_a_removed_transformer_stays_while_a_graph_still_calls_it(step, is_kept):
+    transformer = list_running("iris-transformer")
+    for obj in transformer:
+        obj["metadata"]["labels"]["component"] = "transformer"
+    graph = {
+        "apiVersion": "serving.kserve.io/v1alpha1",
+        "kind": "InferenceGraph",
+        "metadata": {"name": "pipe", "namespace": "team-a", "uid": "graph"},
+        "spec": {"nodes": {"root": {"routerType": "Sequence", "steps": [{"serviceName": "iris"}]}}},
+    }
+    resolved = builders.configmap(
+        "pipe-graph", "team-a", {"graph.json": f'"http://iris-{step}.team-a.svc.cluster.local"'}
+    )
+    resolved["metadata"]["ownerReferences"] = [owner_of(graph).reference()]
+    outcome = reconcile(service({"predictor": PREDICTOR}), *transformer, graph, resolved)
+    assert ("iris-transformer" in outcome.serving) == is_kept
+
+
+@pytest.mark.parametrize(("length", "tag"), [(63, "latest"), (64, None)])
+def test_a_tag_is_dropped_only_if_its_dns_label_is_too_long(length, tag):
+    name = "a" * (length - len("latest--predictor"))
+    obj = service({"predictor": PREDICTOR}, name=name, annotations={TAG_ANNOTATION: "true"})
+    autoscaler = builders.configmap("config-autoscaler", "knative-serving", {})
+    outcome = reconcile(obj, autoscaler, mode="Knative")
+    desired = builders.child(outcome, "serving.knative.dev/Service", f"{name}-predictor")
+    assert desired["spec"]["traffic"][0].get("tag") == tag

@@ -40,12 +40,16 @@ def find(
     lost = {change.owner for change in changes if change.kind == "lost"}
     rejected = [item.obj for item in context.overlay.inputs if result.get(item.ref) is None]
     after = result.overlay(rejected) if rejected else result
-    is_unknown = partial(_has_unknown_routes, after, context)
-    is_picker_rule = partial(_is_picker_rule, context)
-    failing = _list_failing(context, result, steps)
     accounting = Accounting(
-        context.overlay.base, after, lost, _is_live(context), is_unknown, is_picker_rule, failing
+        context.overlay.base,
+        after,
+        lost=lost,
+        is_complete=_is_live(context),
+        is_unknown=partial(_has_unknown_routes, after, context),
+        is_picker_rule=partial(_is_picker_rule, context),
+        failing=_list_failing(context, result, steps),
     )
+    # Collect the gaps of changed objects, then those of input that could not be compared.
     found = [gap for change in _iter_changes(context) for gap in accounting.iter_gaps(change)]
     found += (
         gap for item in _iter_shadowed(context) for gap in accounting.iter_shadowed_gaps(item)
@@ -53,9 +57,11 @@ def find(
     found += _iter_uncompared(context, accounting)
     found += _iter_unpruned(context, accounting)
     found += _iter_unrendered(context, accounting)
+    # Report them at the files that the change touches.
     found = [_name_changed_files(gap, context) for gap in found]
     suppressions = diagnostics.parse_ignores(flags)
-    suppressions += finding_report.read_suppressions(context.overlay.snapshot) if found else ()
+    if found:
+        suppressions += finding_report.read_suppressions(context.overlay.snapshot)
     return tuple(gaps.to_findings(found, suppressions))
 
 
@@ -91,6 +97,7 @@ def _is_rejected(obj: Raw, candidates: set[Ref], context: CommandContext) -> boo
 
 
 def _list_failed_owners(steps: Iterable[ReconcileResult], snapshot: Snapshot) -> set[Ref]:
+    """Return the objects whose reconcile failed, and their owners at every level."""
     failed: set[Ref] = set()
     for step in steps:
         ref = step.ref if step.errors else None
@@ -174,7 +181,9 @@ def _iter_unpruned(context: CommandContext, accounting: Accounting) -> Iterator[
     shared = _list_shared_files(context)
     present = {item.ref for item in context.overlay.inputs} | context.overlay.deleted
     is_copy = context.files.is_version_of(context.base_files)
-    for ref, origin in context.base_origins.items() if shared or is_copy else ():
+    if not (shared or is_copy):
+        return
+    for ref, origin in context.base_origins.items():
         is_missing = ref not in present and (is_copy or origin.file in shared)
         if is_missing and _is_route_or_policy(ref) and accounting.related.has(ref):
             yield Gap(ref, objects.NOT_PRUNED, (origin,), (str(ref),))
@@ -193,6 +202,7 @@ def _is_route_or_policy(ref: Ref) -> bool:
 
 
 def _iter_unrendered(context: CommandContext, accounting: Accounting) -> Iterator[Gap]:
+    """Yield the gaps of charts, templates and other input whose objects are unknown."""
     after = context.files.unrendered
     if context.base_files is None or _is_live(context):
         for item in after:

@@ -34,11 +34,14 @@ from ingressctl.plan.repository.tree import Tree
 
 _ORIGIN_ANNOTATION = "config.kubernetes.io/origin"
 _ORIGIN_PATH = re.compile(rb"config\.kubernetes\.io/origin: \|\n +path: (.+)")
+"""Captures the source file in the annotation that kustomize adds to a built object."""
 _TEMPLATE_PATH = re.compile(rb"^# Source: [^/\n]*/(.+)$", re.MULTILINE)
+"""Captures the template in Helm's comment, as in ``# Source: iris/templates/route.yaml``."""
 _CONTENT_LINE = re.compile(rb"^[^\s#-]", re.MULTILINE)
 _KIND_AND_NAME = re.compile(
     rb"^kind: (.+)$(?s:.*?)^metadata:\n(?:(?:[ #].*)?\n)*?  name: (.+)$", re.MULTILINE
 )
+"""Captures the kind and the name of a document in block style that has its kind first."""
 
 
 @dataclass(slots=True)
@@ -52,6 +55,7 @@ class Renderer:
     def render(self, unit: Unit) -> LoadedManifests:
         """Return the objects of a unit, and the problems with it."""
         loaded, origin = LoadedManifests(), Origin(self.tree.format_path(unit.path))
+        # Record the parts of the unit that cannot be rendered.
         loaded.notices += _report_left_out(unit.build, origin)
         loaded.unrendered += unrendered.from_build(unit, origin)
         if unit.deployer and relevance.has_models(unit.build):
@@ -63,6 +67,7 @@ class Renderer:
             loaded.notices.append(Diagnostic(text, remedy, origin, detail=detail))
             self.mark_unknown(unit, loaded)
             return loaded
+        # Build it. A failure is an error only if the unit may have routes.
         try:
             self._add_objects(unit, loaded)
         except CommandError as error:
@@ -74,6 +79,7 @@ class Renderer:
                 text = "skipped a kustomization without routes"
                 loaded.notices.append(Diagnostic(text, "", origin, detail=problem.cause))
                 loaded.units.skipped[unit.key] = problem
+        # Report the variables and parameters whose values are unknown.
         if unit.substitution and unit.substitution.assumed:
             pairs = ", ".join(f"{key}={text}" for key, text in unit.substitution.assumed.items())
             text = f"the values of some variables are not in the repository; assuming {pairs}"
@@ -239,7 +245,12 @@ class Renderer:
             return Origin(self.tree.format_path(unit.path))
         kind, built = (os.fsdecode(text) for text in identity.groups())
         lines = _map_lines(data)
-        renamed = (line for key, line in lines.items() if key[0] == kind and key[1] in built)
+        # kustomize may have added a prefix or a suffix to the name.
+        renamed = (
+            line
+            for (written_kind, written_name), line in lines.items()
+            if written_kind == kind and written_name in built
+        )
         loaded.texts[self.tree.format_path(path)] = data
         return Origin(self.tree.format_path(path), lines.get((kind, built)) or next(renamed, 1))
 
@@ -279,7 +290,8 @@ def _is_valid_installer(obj: Raw) -> bool:
     metadata = obj["metadata"]
     texts = (metadata.get("name"), metadata.get("namespace", ""))
     maps = (metadata.get("labels", {}), metadata.get("annotations", {}), obj.get("spec", {}))
-    return all(isinstance(item, str) for item in texts) and all(isinstance(m, dict) for m in maps)
+    has_texts = all(isinstance(item, str) for item in texts)
+    return has_texts and all(isinstance(item, dict) for item in maps)
 
 
 def _annotate(documents: list[Document], unit: Unit) -> Iterator[Document]:
@@ -308,22 +320,33 @@ def _iter_undefined(obj: Raw) -> Iterator[tuple[str, str]]:
 def _prepare(unit: Unit, namespace: str, obj: Raw) -> Raw:
     """Apply what kustomize and the deployer do to one object."""
     if isinstance(obj.get("metadata"), dict):
-        metadata = dict(obj["metadata"])
-        if isinstance(annotations := metadata.pop("annotations", None), dict):
-            annotations = {k: v for k, v in annotations.items() if k != _ORIGIN_ANNOTATION}
-        metadata |= {"annotations": annotations} if annotations else {}
-        if namespace:
-            metadata["name" if obj.get("kind") == "Namespace" else "namespace"] = namespace
-        elif unit.default_namespace and not metadata.get("namespace"):
-            is_known = deployers.UNRESOLVED not in unit.default_namespace
-            metadata |= {"namespace": unit.default_namespace} if is_known else {}
-        for key in ("labels", "annotations") if unit.deployer else ():
-            if common := get_mapping(unit.deployer and unit.deployer.metadata, key):
-                metadata[key] = {**get_mapping(metadata, key), **common}
-        obj = {**obj, "metadata": metadata}
+        obj = {**obj, "metadata": _prepare_metadata(unit, namespace, obj)}
     if unit.substitution and deployers.is_substituted(obj):
         obj = unit.substitution.apply(obj)
     return obj
+
+
+def _prepare_metadata(unit: Unit, namespace: str, obj: Raw) -> Raw:
+    """Return the metadata as it is deployed. `namespace` is that of the kustomization."""
+    metadata = dict(obj["metadata"])
+    # Remove the annotation that was requested only to locate the object.
+    annotations = metadata.pop("annotations", None)
+    if isinstance(annotations, dict):
+        annotations = {key: text for key, text in annotations.items() if key != _ORIGIN_ANNOTATION}
+    if annotations:
+        metadata["annotations"] = annotations
+    # The kustomization's namespace overrides the object's. The deployer's is only a default.
+    has_default = unit.default_namespace and deployers.UNRESOLVED not in unit.default_namespace
+    if namespace:
+        metadata["name" if obj.get("kind") == "Namespace" else "namespace"] = namespace
+    elif has_default and not metadata.get("namespace"):
+        metadata["namespace"] = unit.default_namespace
+    # Add the deployer's common labels and annotations.
+    if unit.deployer:
+        for key in ("labels", "annotations"):
+            if common := get_mapping(unit.deployer.metadata, key):
+                metadata[key] = {**get_mapping(metadata, key), **common}
+    return metadata
 
 
 def _report_placeholders(documents: list[Document]) -> Iterator[Diagnostic]:

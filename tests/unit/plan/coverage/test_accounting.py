@@ -100,3 +100,13 @@ def test_an_edit_of_a_failing_model_is_not_checked_unless_it_changes_only_pods(c
 def test_removing_an_unread_field_is_not_checked():
     before = edit(ROUTE, {("spec", "useDefaultGateways"): "All"})
     assert list_causes(before, ROUTE) == [objects.UNREAD_FIELDS]
+
+
+def test_without_models_only_an_edit_of_the_platform_is_not_checked():
+    old, new = (
+        m.build("operators.coreos.com/v1alpha1", "Subscription", "kserve", {"channel": channel})
+        for channel in ("stable", "fast")
+    )
+    accounting = Accounting(Snapshot.of([old]), Snapshot.of([new]))
+    assert not any(accounting.iter_gaps(ObjectChange(ref_of(new), None, new, None)))
+    assert any(accounting.iter_gaps(ObjectChange(ref_of(new), old, new, None)))

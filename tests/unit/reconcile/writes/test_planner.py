@@ -406,6 +406,13 @@ def test_beside_kserve_an_unchanged_status_is_not_written_again():
     assert not planned(edit, route, owner=stored, settings=settings).delays_ready
 
 
+def test_beside_kserve_its_own_route_condition_does_not_end_the_first_wait():
+    route = obj("HTTPRoute", "r")
+    result = step(routes=[route], created=[route], status=READY)
+    owner = {**OWNER, "status": READY}
+    assert planned(result, owner=owner, settings=Settings(beside_kserve=True)).delays_ready
+
+
 def test_merge_patched_children_are_created_or_patched():
     new, old = obj("Service", "new"), obj("Deployment", "old")
     result = step(children=[child(new), child(old)], created=[new], changed=[old])

@@ -14,7 +14,7 @@ from ingressctl.sources.kserve.inferenceservice.workloads.grace_periods import F
 from tests.cli.cli_runner import run
 from tests.simulator import installations
 from tests.simulator.cluster import Cluster
-from tests.simulator.manifests import MAPPING, PREREQUISITES, SERVICE, Desired, Model
+from tests.simulator.manifests import GRAPH, MAPPING, PREREQUISITES, SERVICE, Desired, Model
 from tests.simulator.pods import NEVER
 
 STANDARD, KNATIVE = Desired("Standard", "Standard"), Desired("Knative", "Knative")
@@ -199,3 +199,24 @@ def test_a_removed_tag_stays_until_the_status_has_the_routes_without_it(cluster)
     cluster.api.intercept = lambda _: None
     cluster.settle()
     assert "prev" not in list_tags()
+
+
+@pytest.mark.parametrize("desired", [STANDARD, KNATIVE], ids=lambda desired: desired.mode)
+def test_routers_are_not_replaced_before_their_graph_is_stored(cluster, desired):
+    def fail_config_maps(write):
+        if write.ref.kind == "ConfigMap":
+            raise ApiStatusError(503, "etcd is unavailable")
+
+    def get_template():
+        kind = DEPLOYMENT if desired.mode == "Standard" else KNATIVE_SERVICE
+        return cluster.api.objects[Ref(*kind, GRAPH.namespace, GRAPH.name)]["spec"]["template"]
+
+    deploy(cluster, build(desired), replace(desired, graph_timeout=1).build()[GRAPH])
+    before = get_template()
+    cluster.api.intercept = fail_config_maps
+    cluster.apply(replace(desired, graph_timeout=2).build()[GRAPH])
+    cluster.run(10)
+    assert get_template() == before
+    cluster.api.intercept = lambda _: None
+    cluster.settle()
+    assert get_template() != before

@@ -363,19 +363,15 @@ def _list_applies(
 def _order_stages(result: ReconcileResult, applies: Iterable[Apply]) -> Iterator[tuple[Apply, ...]]:
     """Group applies into stages, with dependencies first and routes after new children.
 
-    Nothing waits for an existing object, except for a Service whose ports change. An update is
-    therefore usually one stage, with routes sent first because their latency is the most visible.
+    Few updates of an existing object block its dependents. An update is therefore usually one
+    stage, with routes sent first because their latency is the most visible.
     """
     after = {child.ref: child.after for child in result.outcome.children}
     remaining = {apply.ref: apply for apply in applies}
     if _removes_public_routes(result):  # a rejected new child must not keep a route public
         after |= {ref: () for ref, apply in remaining.items() if apply.uid and ref not in after}
     while remaining:
-        new = {
-            ref
-            for ref, apply in remaining.items()
-            if ref in after and (not apply.uid or apply.changes_ports)
-        }
+        new = {ref for ref, apply in remaining.items() if ref in after and apply.blocks_dependents}
         ready = [ref for ref in remaining if not new.intersection(after.get(ref, new))]
         group = sorted(ready or remaining, key=after.__contains__)
         yield tuple(remaining.pop(ref) for ref in group)

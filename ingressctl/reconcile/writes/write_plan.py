@@ -6,6 +6,7 @@ from collections.abc import Mapping
 from typing import Any, Literal
 
 from ingressctl.api.refs import Raw, Ref
+from ingressctl.core.kinds import CONFIG_MAP
 from ingressctl.core.results.outcome import Event, Finding, Patch, ReportRejection
 from ingressctl.core.results.shared_objects import Finalizers
 from ingressctl.core.values import Value, replace
@@ -36,6 +37,14 @@ class Apply(Value, frozen=True):
     def changes_ports(self) -> bool:
         """Whether this changes the ports of an existing Service, which routes refer to."""
         return self.stored is not None and workload_updates.changes_ports(self.stored, self.body)
+
+    @property
+    def blocks_dependents(self) -> bool:
+        """Whether the objects that depend on this one must wait for this write.
+
+        They do for a new object, for a Service's new ports, and for a ConfigMap that new pods read.
+        """
+        return not self.uid or self.changes_ports or self.ref.group_kind == CONFIG_MAP
 
     def is_unsafe_create(self, context: ApplyContext) -> bool:
         """Return whether this could overwrite an object that is missing from an incomplete list."""

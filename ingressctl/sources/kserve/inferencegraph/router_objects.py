@@ -10,6 +10,7 @@ from ingressctl.core.kinds import CONFIG_MAP, DEPLOYMENT, KNATIVE_SERVICE, SERVI
 from ingressctl.core.results.outcome import Child
 from ingressctl.core.snapshot import Kind
 from ingressctl.core.source import scaling
+from ingressctl.core.values import replace
 from ingressctl.sources.kserve.inferencegraph import (
     autoscalers,
     graph_checksum,
@@ -35,7 +36,15 @@ def build_desired(scope: GraphScope) -> tuple[Child, ...]:
         return children
     mounted = scope.build_ref(CONFIG_MAP, router_pod.get_configmap_name(scope))
     body = router_pod.build_configmap(scope, graph_checksum.build_annotations(scope))
-    return (Child(mounted, body, "workloads"), *children)
+    waiting = (_wait_for_graph(child, mounted) for child in children)
+    return (Child(mounted, body, "workloads"), *waiting)
+
+
+def _wait_for_graph(child: Child, mounted: Ref) -> Child:
+    """Write the routers' workload after their ConfigMap, or new pods would load the old graph."""
+    if child.ref.group_kind not in (DEPLOYMENT, KNATIVE_SERVICE):
+        return child
+    return replace(child, after=(*child.after, mounted))
 
 
 def build_desired_when_stopped(scope: GraphScope) -> tuple[Child, ...]:

@@ -8,7 +8,7 @@ import yaml
 
 from ingressctl.api.refs import Ref
 from ingressctl.cluster.client.api_errors import ApiStatusError
-from ingressctl.core.kinds import DEPLOYMENT, GATEWAY, HTTP_ROUTE, KNATIVE_SERVICE
+from ingressctl.core.kinds import DEPLOYMENT, GATEWAY, HTTP_ROUTE, KNATIVE_SERVICE, VIRTUAL_SERVICE
 from ingressctl.core.status import conditions
 from ingressctl.sources.kserve.inferenceservice.workloads.grace_periods import FIELD
 from tests.cli.cli_runner import run
@@ -220,3 +220,23 @@ def test_routers_are_not_replaced_before_their_graph_is_stored(cluster, desired)
     cluster.api.intercept = lambda _: None
     cluster.settle()
     assert get_template() != before
+
+
+def test_a_service_that_becomes_private_keeps_its_address_although_writes_fail():
+    route = Ref(*VIRTUAL_SERVICE, SERVICE.namespace, SERVICE.name)
+
+    def fail_updates(write):
+        if write.ref == route and write.method != "DELETE":
+            raise ApiStatusError(503, "etcd is unavailable")
+
+    with Cluster(installations.ISTIO) as cluster:
+        deploy(cluster, *PREREQUISITES, build(KNATIVE))
+        before = cluster.api.objects[route]
+        cluster.api.intercept, cluster.gateway.is_away = fail_updates, True
+        cluster.apply(build(replace(KNATIVE, is_private=True)))
+        cluster.run(1)
+        cluster.api.intercept = lambda _: None
+        cluster.run(5)
+        after = cluster.api.objects[route]
+    assert after["metadata"]["uid"] == before["metadata"]["uid"]
+    assert set(after["spec"]["hosts"]) == {"m.team-a", "m.team-a.svc", "m.team-a.svc.cluster.local"}

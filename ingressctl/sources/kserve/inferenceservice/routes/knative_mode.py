@@ -99,7 +99,10 @@ def _update_visibility(context: RoutingContext, exposure: knative_routes.Exposur
     public = hosts - internal
     if not exposure.local and stored_routes.has_host(service.owner, exposure.host, reader):
         public.add(exposure.host)
-    is_outdated = (bool(public) or not hosts) if exposure.local else not public
+    if exposure.local and public:  # otherwise pruning would delete its in-cluster hosts too
+        _set_urls(context, exposure, keeps_address=True)
+        return True
+    is_outdated = not hosts if exposure.local else not public
     if is_outdated and not _has_serving_revisions(context):
         return False
     if is_outdated or exposure.local or exposure.host in public:

@@ -96,7 +96,7 @@ async def test_a_graph_in_knative_mode_runs_its_steps_too(file: Path) -> None:
     knative["metadata"]["annotations"] = {"serving.kserve.io/deploymentMode": "Serverless"}
     file.write_text(world(yaml.safe_dump(knative)))
     async with running(file, settings=READY) as run:
-        status, seen = await post(run, host=HOST)
+        status, seen = await post(run, host="g.ns.example.com")
     assert (status, seen["service"]) == (200, "m-predictor")
 
 

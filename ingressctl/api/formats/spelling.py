@@ -19,6 +19,21 @@ def suggest(word: str, known: Iterable[str]) -> str:
     return lower[found[0]] if found else ""
 
 
+_ENDINGS = (("", "s"), ("", "es"), ("y", "ies"))
+"""The regular endings of a noun in the singular and in the plural."""
+
+
+def find_other_number(word: str, known: Iterable[str]) -> str:
+    """Return the known word that is the singular or the plural of `word`, or ""."""
+    word, forms = word.lower(), set()
+    for singular, plural in _ENDINGS:
+        if word.endswith(singular):
+            forms.add(word.removesuffix(singular) + plural)
+        if word.endswith(plural):
+            forms.add(word.removesuffix(plural) + singular)
+    return min((name for name in known if name.lower() in forms), default="")
+
+
 _VOWEL_SOUND = re.compile(r"[AEIOaeio]|[FHLMNRSX][A-Z]")
 """The start of ``InferenceService``, or of an abbreviation such as ``HTTPRoute``."""
 

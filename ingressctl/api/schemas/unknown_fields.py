@@ -80,7 +80,12 @@ def may_be_newer(field: UnknownField, tree: FieldTree) -> bool:
 
 def _has_name(level: FieldTree, name: str) -> bool:
     below = (*level.children.values(), *filter(None, [level.each]))
-    return name in level.names or any(_has_name(inner, name) for inner in below)
+    is_here = name in level.names or bool(spelling.find_other_number(name, level.names))
+    return is_here or any(_has_name(inner, name) for inner in below)
+
+
+def _suggest(name: str, level: FieldTree) -> str:
+    return spelling.find_other_number(name, level.names) or spelling.suggest(name, level.names)
 
 
 def _find_in(value: Any, level: FieldTree, path: str) -> Iterator[UnknownField]:
@@ -94,7 +99,7 @@ def _find_in(value: Any, level: FieldTree, path: str) -> Iterator[UnknownField]:
         if level.each is not None:
             yield from _find_in(inner, level.each, field_path)
         elif not level.is_open and name not in level.names:
-            yield UnknownField(field_path, str(name), spelling.suggest(str(name), level.names))
+            yield UnknownField(field_path, str(name), _suggest(str(name), level))
         elif name in level.children:
             yield from _find_in(inner, level.children[name], field_path)
 

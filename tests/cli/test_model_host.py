@@ -63,7 +63,7 @@ def test_routes_and_the_route_map_have_a_rule_for_each_model(files):
     rows = [line.split()[:4] for line in run("get", "routes", *files).out.splitlines()]
     assert [HOST, "model=llm", "a-next-predictor:80", "20"] in rows
     assert [HOST, "model=plain", "c-00001:80", "100"] in rows
-    assert "model=big" in run("preview", *files, "-o", "html").out
+    assert "model: big" in run("preview", *files, "-o", "html").out
 
 
 def test_preview_reports_the_models_that_are_gained_lost_and_shifted(base, tmp_path):

@@ -20,7 +20,7 @@ from ingressctl.plan.describe.inspector import Description, FieldManager
 from ingressctl.plan.describe.owner_chain import OwnerNode
 from ingressctl.plan.describe.ready_state import ReadyState
 from ingressctl.plan.describe.revision_scales import RevisionScale
-from ingressctl.plan.describe.traffic_splits import Share, TrafficSplit
+from ingressctl.plan.describe.traffic_splits import STARTING, Share, TrafficSplit
 from ingressctl.plan.routing import activator_path
 
 INDENT = "  "
@@ -31,7 +31,7 @@ INFO = " i"
 SHARE_MARKS = {
     "%": "ready with traffic",
     "+": "ready without traffic",
-    "!": "failed",
+    "!": "not ready",
     "?": "readiness unknown",
 }
 
@@ -141,9 +141,20 @@ def _format_shares(item: TrafficSplit) -> Iterator[str]:
         yield f"{desired} {served} {share.marker} {_format_share_name(share)}"
         if share.state.status == "False":
             yield f"{'':<14}Error: {share.state.text}"
+        elif share.state == STARTING:
+            yield f"{'':<14}It has no ready pod."
     if item.shares:
-        used = dict.fromkeys(share.marker for share in item.shares)
-        yield f"Markers: {', '.join(f'{marker} {SHARE_MARKS[marker]}' for marker in used)}"
+        yield f"Markers: {', '.join(_iter_legend(item.shares))}"
+
+
+def _iter_legend(shares: tuple[Share, ...]) -> Iterator[str]:
+    """Explain each symbol that the lines of a split use."""
+    for marker in dict.fromkeys(share.marker for share in shares):
+        yield f"{marker} {SHARE_MARKS[marker]}"
+    if any(share.name.startswith("@") for share in shares):
+        yield "@latest follows the newest ready revision"
+    if any(share.tag for share in shares):
+        yield "# tag"
 
 
 def _format_percent(value: float | None) -> str:

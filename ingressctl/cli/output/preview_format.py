@@ -54,7 +54,7 @@ def format_github(
     yield ""
     if caveat := verdict.format_caveat(findings):
         yield from (f"> **Warning:** {caveat}", "")
-    for line in verdict.format_lost_splits(findings):
+    for line in verdict.format_idle_canaries(findings, traffic):
         yield from (f"> **Warning:** {markdown.format_code(line)}", "")
     if notice:
         yield from (f"> **Notice:** {notice}.", "")

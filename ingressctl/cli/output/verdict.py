@@ -12,6 +12,7 @@ from ingressctl.plan.traffic.checks import url_checker
 from ingressctl.plan.traffic.report import TrafficReport
 
 UNCHECKED = "some changes were not checked"
+MAX_CANARIES = 5
 _UNCHECKED_CODES = (codes.UNKNOWN_OBJECTS_CHANGED, codes.TRAFFIC_CHANGES_UNKNOWN)
 
 
@@ -40,7 +41,7 @@ def format_headline(
         or finding_report.has_provider_failure(preview.findings)
     ):
         lines.append("Traffic changes are unknown for the objects that have errors.")
-    lines += format_lost_splits(findings)
+    lines += format_idle_canaries(findings, traffic)
     if traffic.changes:
         return lines
     if any(item.code in url_checker.FAILURE_CODES and not item.is_minor for item in findings):
@@ -48,8 +49,20 @@ def format_headline(
     return lines or ["No traffic changes."]
 
 
-def format_lost_splits(findings: Sequence[Finding]) -> list[str]:
-    """Return a line for each provider that drops a canary, which the routes cannot show."""
+def format_idle_canaries(findings: Sequence[Finding], traffic: TrafficReport | None) -> list[str]:
+    """Return the reasons why canaries get no traffic, which the routes cannot show."""
+    unready = traffic.unready if traffic else ()
+    lines = [
+        f"Canary {canary.name} of {canary.service} gets no traffic because it has no ready pod."
+        for canary in unready[:MAX_CANARIES]
+    ]
+    if rest := unready[MAX_CANARIES:]:
+        lines.append(f"The same applies to {len(rest)} more.")
+    return [*_format_lost_splits(findings), *lines]
+
+
+def _format_lost_splits(findings: Sequence[Finding]) -> list[str]:
+    """Return a line for each provider that drops a canary."""
     losses = filter(ignored_settings.is_lost_split, findings)
     providers = {str(dict(finding.args)["provider"]) for finding in losses}
     return [

@@ -54,11 +54,13 @@ class Share(Record):
     """The name that `ingressctl canary` uses, such as "stable", "blue" or "latest"."""
     backend: str = ""
     """The name of the Service or Revision."""
+    is_unavailable: bool = False
+    """Whether a canary's Deployment is unavailable, and no pod is known to be starting."""
 
     @property
     def marker(self) -> str:
-        """The `kn` marker: ``%`` serving, ``+`` ready but idle, ``!`` failed, ``?`` unknown."""
-        if self.state.status == "False":
+        """The `kn` marker: ``%`` serving, ``+`` ready but idle, ``!`` unready, ``?`` unknown."""
+        if self.state.status == "False" or self.is_unavailable:
             return "!"
         if self.state.status != "True":
             return "?"
@@ -135,11 +137,23 @@ def _list_standard_shares(
             ready_state.get_state(deployment) if deployment is not None else ready_state.UNREPORTED
         )
         role = "stable" if name == stable else "canary" if name in canaries else "leaving"
+        is_unavailable = False
         if role == "canary" and deployment is not None and state.reason in STARTUP_REASONS:
-            state = _find_failure(owner_chain.build_tree(deployment, snapshot)) or STARTING
+            tree = owner_chain.build_tree(deployment, snapshot)
+            state = _find_failure(tree) or STARTING
+            is_unavailable = all(node.ref.group_kind != POD for node in tree.walk())
         own_name = name.removeprefix(service.name).removesuffix("-predictor").removeprefix("-")
         variant = role if name == stable else own_name or role
-        yield Share(name, percent, served.get(name), state, role, variant=variant, backend=name)
+        yield Share(
+            name,
+            percent,
+            served.get(name),
+            state,
+            role,
+            variant=variant,
+            backend=name,
+            is_unavailable=is_unavailable,
+        )
 
 
 def _find_failure(deployment: OwnerNode) -> ReadyState | None:

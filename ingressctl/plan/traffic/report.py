@@ -25,12 +25,14 @@ from ingressctl.plan.traffic import (
     restarts,
     service_urls,
     snapshots,
+    unready_canaries,
 )
 from ingressctl.plan.traffic.backend_changes import BackendChanges
 from ingressctl.plan.traffic.checks import unknown_changes
 from ingressctl.plan.traffic.model import ChangeKind, TrafficChange
 from ingressctl.plan.traffic.routing_state import RoutingState
 from ingressctl.plan.traffic.served_models import ServedModels
+from ingressctl.plan.traffic.unready_canaries import UnreadyCanary
 
 
 class TrafficReport(Record):
@@ -43,6 +45,8 @@ class TrafficReport(Record):
     """The models of the backends after the change, which also knows those before it."""
     failures: tuple[Finding, ...] = ()
     """The changed objects whose routes could not be compared."""
+    unready: tuple[UnreadyCanary, ...] = ()
+    """The canaries of the affected services that get no traffic after the change."""
 
 
 class ChangeGroup(Record):
@@ -107,6 +111,7 @@ def build_report(
         after=new,
         models=ServedModels(new.reader, earlier=ServedModels(old.reader)),
         failures=unknown_changes.check(old, new, backends),
+        unready=tuple(unready_canaries.find(preview.changed | routed_owners, after.snapshot)),
     )
 
 

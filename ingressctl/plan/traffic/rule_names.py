@@ -22,11 +22,12 @@ def name_rule(destination: Destination, *, with_grpc: bool = True) -> str:
     """Format the match that selected a destination, as in ``/v1/*, X-User: me``."""
     for match in destination.rule.matches:
         if route_rows.format_match(match) == destination.match:
-            return _name_match(match, with_grpc=with_grpc)
+            return name_match(match, with_grpc=with_grpc)
     return destination.match
 
 
-def _name_match(match: TableMatch, *, with_grpc: bool) -> str:
+def name_match(match: TableMatch, *, with_grpc: bool = True) -> str:
+    """Format a match by what a client sends, as in ``/v1/*, X-User: me``."""
     headers = [item for item in match.match.headers if item.name not in route_rows.HOST_HEADERS]
     other_headers = [header for header in headers if not route_rows.is_grpc_header(header)]
     # Every model of the model host has the same paths.

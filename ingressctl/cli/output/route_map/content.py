@@ -21,7 +21,7 @@ from ingressctl.plan.checks import finding_report
 from ingressctl.plan.describe import route_rows
 from ingressctl.plan.describe.route_rows import is_knative_probe
 from ingressctl.plan.describe.tag_routes import TagRoute
-from ingressctl.plan.traffic import affected_requests
+from ingressctl.plan.traffic import affected_requests, rule_names
 from ingressctl.plan.traffic.checks import harms
 from ingressctl.plan.traffic.model import TrafficChange
 from ingressctl.plan.traffic.report import TrafficReport
@@ -83,7 +83,7 @@ def build(
             {key: value for key, value in vars(row).items() if key != "sources"} for row in ordered
         ],
         "caveat": " ".join(
-            (verdict.format_caveat(findings), *verdict.format_lost_splits(findings))
+            (verdict.format_caveat(findings), *verdict.format_idle_canaries(findings, traffic))
         ).strip(),
         "traffic": list(traffic_format.format_report(traffic, Colorizer(False))) if traffic else [],
         "findings": list(format_findings(findings, Colorizer(False))),
@@ -184,7 +184,8 @@ def _describe_rule(
         for split, share in rule.shares()
     ]
     return {
-        "matches": list(dict.fromkeys(map(route_rows.format_match, matches))) or ["/*"],
+        "matches": list(dict.fromkeys(map(rule_names.name_match, matches)))
+        or [rule_names.ANY_REQUEST],
         "backends": [(format_response(rule), 100, "")] if rule.status else backends,
         "details": [
             *(f"continues at {name}" for name in state.list_next_hosts(rule, host)),

@@ -148,7 +148,7 @@ def test_get_routes_lists_a_local_host_once_and_never_at_the_public_gateway(writ
 
     folder = write("input", kingress())
     assert len(list_lines()) == 1
-    entries = [line[-2] for line in list_lines("-o", "wide")]
+    entries = [line[-3] for line in list_lines("-o", "wide")]
     assert entries == ["knative-serving/knative-local-gateway", "mesh"]
 
 

@@ -260,12 +260,15 @@ class _Query:
         )
         return tag_routes.find_in_snapshot(refs, self.reader, now=self.context.now)
 
-    def list_rows(self) -> tuple[RouteRow, ...]:
+    def list_rows(self, *, with_models: bool) -> tuple[RouteRow, ...]:
         """Return the route rows of the objects, and of the routes that no object defines."""
+        find_model = _build_model_finder(self.reader) if with_models else None
         refs = {ref_of(obj) for obj in self.objects}
         if not self.lists_all_routes:
             stored = host_tables.read_all(self.reader)
-            return route_rows.list_rows(stored, self.reader, include=refs.__contains__)
+            return route_rows.list_rows(
+                stored, self.reader, include=refs.__contains__, find_model=find_model
+            )
 
         def is_included(ref: Ref) -> bool:
             if ref.group_kind in self.kinds:
@@ -275,8 +278,8 @@ class _Query:
             return self.is_in_scope(ref) and self.selector.selects(labels)
 
         tables = route_rows.build_tables(self.reader, self.state.extra_tables)
-        rows = route_rows.list_rows(tables, self.reader, include=is_included)
-        return route_rows.add_tag_rows(rows, self.tags, self.reader)
+        rows = route_rows.list_rows(tables, self.reader, include=is_included, find_model=find_model)
+        return route_rows.add_tag_rows(rows, self.tags, self.reader, find_model)
 
     def has_chosen_gateways(self) -> bool:
         """Return whether a listed service or graph is limited to some of the public gateways."""
@@ -289,6 +292,13 @@ class _Query:
                 if self.is_in_scope(ref_of(obj))
             )
         return False
+
+
+def _build_model_finder(reader: Reader) -> route_rows.ModelFinder:
+    """Return the lookup that `preview` uses. Only the wide table pays for importing it."""
+    from ingressctl.plan.traffic.served_models import ServedModels
+
+    return ServedModels(reader).find
 
 
 def _print(query: _Query, table: ListFlags, printer: Printer) -> None:
@@ -355,7 +365,7 @@ def _render_route_map(query: _Query) -> str:
 def _build_tables(query: _Query, *, all_namespaces: bool, wide: bool) -> Iterable[TextTable]:
     """Yield one table of routes, or one table per kind."""
     if query.are_routes:
-        rows = query.list_rows()
+        rows = query.list_rows(with_models=wide)
         if not wide:
             rows = route_rows.drop_mesh_copies(rows, query.reader)
         if rows:

@@ -63,7 +63,7 @@ def _format_object_row(
 def build_route_table(
     rows: Iterable[RouteRow], *, all_namespaces: bool, wide: bool, with_gateways: bool = False
 ) -> TextTable:
-    """Build the table of routes. `wide` adds the gateways and the source object."""
+    """Build the table of routes. `wide` adds the gateways, the source object and the model."""
     columns: dict[str, Callable[[RouteRow], str]] = {}
     if all_namespaces:
         columns["NAMESPACE"] = lambda row: row.source.namespace or NONE
@@ -79,8 +79,14 @@ def build_route_table(
         columns["ENTRY"] = lambda row: ",".join(row.gateways) or NONE
     if wide:
         columns["OBJECT"] = lambda row: f"{row.source.kind}/{row.source.name}"
+        columns["MODEL"] = _format_model
     cells = (tuple(format_column(row) for format_column in columns.values()) for row in rows)
     return TextTable(tuple(columns), tuple(cells))
+
+
+def _format_model(row: RouteRow) -> str:
+    has_backend = row.weight is not None or row.backend == UNKNOWN
+    return row.model or (UNKNOWN if has_backend else NONE)
 
 
 def format_cell(value: Any) -> str:

@@ -42,6 +42,8 @@ _PORT = re.compile(r":\d")
 HOST_HEADERS = frozenset((":authority", "host"))
 """Header matches to omit because they repeat the HOST column."""
 
+ModelFinder = Callable[[WeightedBackend], str]
+
 
 class RouteRow(Record):
     """One backend of a rule at a host. `weight` is None if nothing is forwarded.
@@ -59,6 +61,8 @@ class RouteRow(Record):
     gateways: tuple[str, ...]
     reason: str = ""
     """The reason the gateway rejected the route or cannot reach the backend."""
+    model: str = ""
+    """The backend's model or image, if it was looked up and is known."""
 
     @property
     def percent(self) -> str:
@@ -76,12 +80,13 @@ def list_rows(
     reader: Reader,
     *,
     include: Callable[[Ref], bool] = lambda _: True,
+    find_model: ModelFinder | None = None,
 ) -> tuple[RouteRow, ...]:
     """Return the rows of included objects, sorted by namespace, host and rule order."""
     merged: dict[tuple[Ref, str, str, str], RouteRow] = {}
     for table in route_tables:
         for row in (
-            *_list_accepted(table, reader, include),
+            *_list_accepted(table, reader, include, find_model),
             *_list_rejected(table, include),
             *_list_unread(table, include),
         ):
@@ -97,7 +102,10 @@ def _rank(row: RouteRow) -> tuple[str, str, bool]:
 
 
 def add_tag_rows(
-    rows: tuple[RouteRow, ...], tags: Iterable[TagRoute], reader: Reader
+    rows: tuple[RouteRow, ...],
+    tags: Iterable[TagRoute],
+    reader: Reader,
+    find_model: ModelFinder | None = None,
 ) -> tuple[RouteRow, ...]:
     """Add the tag hosts that Knative serves, if no routing object in the snapshot lists them."""
     hosts = {row.host for row in rows}
@@ -111,6 +119,7 @@ def add_tag_rows(
             "knative",
             _get_ready(tag.source, reader),
             (),
+            model=find_model(tag.backend) if find_model else "",
         )
         for tag in tags
         if tag.source != tag.service and not tag.header and tag.host not in hosts
@@ -144,16 +153,17 @@ def _merge_rows(first: RouteRow, other: RouteRow) -> RouteRow:
         kept.ready,
         entries,
         kept.reason,
+        kept.model,
     )
 
 
 def _list_accepted(
-    table: Table, reader: Reader, include: Callable[[Ref], bool]
+    table: Table, reader: Reader, include: Callable[[Ref], bool], find_model: ModelFinder | None
 ) -> Iterator[RouteRow]:
     for virtual_host in table.hosts:
         for rule in virtual_host.rules:
             if include(rule.source) and not any(map(is_knative_probe, rule.matches)):
-                yield from _expand_rule(table.provider, virtual_host, rule, reader)
+                yield from _expand_rule(table.provider, virtual_host, rule, reader, find_model)
 
 
 def is_knative_probe(match: TableMatch) -> bool:
@@ -168,7 +178,11 @@ def is_grpc_header(header: HeaderMatch) -> bool:
 
 
 def _expand_rule(
-    provider: str, virtual_host: VirtualHost, rule: TableRule, reader: Reader
+    provider: str,
+    virtual_host: VirtualHost,
+    rule: TableRule,
+    reader: Reader,
+    find_model: ModelFinder | None,
 ) -> Iterator[RouteRow]:
     ready = _get_ready(rule.source, reader)
     rejected = {item.split: item for item in rule.refused}
@@ -188,6 +202,7 @@ def _expand_rule(
                 "False" if rejection else ready,
                 entries,
                 rejection.reason if rejection else "",
+                find_model(split) if find_model else "",
             )
         if not rule.shares():
             yield RouteRow(*prefix, _format_direct_response(rule), None, provider, ready, entries)

@@ -80,7 +80,8 @@ def lower(
         ]
         lowered.append(_lower_public_access(route.with_groups(tuple(groups)), limits, lost))
         for what, is_minor in lost.items():
-            remedy = emitting.USE_ANOTHER_PROVIDER if is_lost_split(what) else ""
+            has_alternative = limits.provider != "gateway_api" or is_lost_split(what)
+            remedy = emitting.USE_ANOTHER_PROVIDER if has_alternative else ""
             findings[emitting.loss(route, limits.provider, what, remedy).lower_if(is_minor)] = None
     return tuple(lowered), tuple(findings)
 
@@ -113,15 +114,40 @@ def _lower_rule(rule: Rule, limits: Limits, lost: _Losses) -> Rule | None:
     matches = rule.matches
     if not all(map(limits.matches, matches)):
         matches = tuple(filter(limits.matches, matches))
-        lost[f"the matches of rule {rule.name}"] = False
+        dropped = (match for match in rule.matches if match not in matches)
+        lost |= {
+            _describe_lost_requests(_name_condition(match, limits), rule): False
+            for match in dropped
+        }
     if not matches:
         return None
     blocker = _find_blocking_feature(rule, limits)
     if blocker:
-        lost[f"{blocker} of rule {rule.name}, so the rule is dropped"] = False
+        lost[_describe_lost_requests(blocker, rule)] = False
         return None
     supported = rule if matches is rule.matches else replace(rule, matches=matches)
     return _lower_weights(_lower_filters(supported, limits, lost), limits, lost)
+
+
+def _name_condition(match: Match, limits: Limits) -> str:
+    """Name the part of an unsupported match that the provider lacks."""
+    if match.headers and not limits.can("header-match"):
+        return f"routing by the header {match.headers[0].name}"
+    if match.method and not limits.can("method-match"):
+        return f"routing by the method {match.method}"
+    assert match.path
+    return f"routing by the {match.path.kind} path {match.path.value}"
+
+
+def _describe_lost_requests(feature: str, rule: Rule) -> str:
+    """Add to a feature the backends to which its rule would have sent requests."""
+    backends = " or ".join(_name_backends(rule.splits)) or "their destination"
+    return f"{feature}, so the requests that need it are not routed to {backends}"
+
+
+def _name_backends(splits: tuple[WeightedBackend, ...]) -> list[str]:
+    targets = (split.target for split in splits)
+    return [target.host if isinstance(target, External) else target.name for target in targets]
 
 
 def _find_blocking_feature(rule: Rule, limits: Limits) -> str:
@@ -145,10 +171,11 @@ def _lower_filters(rule: Rule, limits: Limits, lost: _Losses) -> Rule:
     if not limits.can("set-headers") and (headers := rule.filter(SetHeaders)) is not None:
         kept = tuple(item for item in kept if not isinstance(item, SetHeaders))
         is_default = _DEFAULT_HEADERS.issuperset(dict(headers.headers))
-        lost[f"the request headers of rule {rule.name}"] = is_default
+        names = ", ".join((*dict(headers.headers), *headers.remove))
+        lost[f"setting the request headers {names} for the model server"] = is_default
     timeout = rule.timeout
     if timeout and not limits.can("timeout"):
-        lost[f"the timeout {timeout} of rule {rule.name}"] = False
+        lost[f"the timeout {timeout}"] = False
         timeout = ""
     if (kept, timeout) == (rule.filters, rule.timeout):
         return rule
@@ -170,8 +197,7 @@ def _lower_weights(rule: Rule, limits: Limits, lost: _Losses) -> Rule:
 def _describe_lost_split(dropped: tuple[WeightedBackend, ...], max_backends: int) -> str:
     """Complete "provider ingress cannot express ..." with the backends that get no requests."""
     limit = "a traffic split" if max_backends == 1 else f"more than {max_backends} weights"
-    targets = (split.target for split in dropped)
-    names = [target.host if isinstance(target, External) else target.name for target in targets]
+    names = _name_backends(dropped)
     if len(names) == 1:
         return f"{limit}, so the canary {names[0]} gets {_NO_TRAFFIC}"
     return f"{limit}, so the canaries {', '.join(names)} get {_NO_TRAFFIC}"

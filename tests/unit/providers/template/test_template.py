@@ -70,9 +70,12 @@ def test_traefik_routes_explain_by_expression() -> None:
 
 def test_openshift_reports_unsupported_regex_matches() -> None:
     """Widening the match to a prefix would misroute predictions."""
-    assert messages(SHIPPED["openshift"], routes.ROUTE) == [
-        "provider openshift cannot express the matches of rule explain"
-    ]
+    (message,) = messages(SHIPPED["openshift"], routes.ROUTE)
+    assert message == (
+        "provider openshift cannot express routing by the regex path "
+        f"{routes.EXPLAIN.matches[0].path.value}, "
+        "so the requests that need it are not routed to iris-explainer"
+    )
 
 
 def test_openshift_reports_unsupported_exact_paths() -> None:
@@ -81,9 +84,11 @@ def test_openshift_reports_unsupported_exact_paths() -> None:
     rule = replace(routes.EXPLAIN, matches=exact)
     group = replace(routes.ROUTE.groups[0], rules=(rule, routes.PREDICT))
     route = routes.ROUTE.with_groups((group,))
-    assert messages(SHIPPED["openshift"], route) == [
-        "provider openshift cannot express the matches of rule explain"
-    ]
+    (message,) = messages(SHIPPED["openshift"], route)
+    assert message == (
+        "provider openshift cannot express routing by the exact path /v1/models/iris:explain, "
+        "so the requests that need it are not routed to iris-explainer"
+    )
 
 
 @pytest.mark.parametrize("name", SHIPPED)
@@ -108,7 +113,7 @@ def test_openshift_names_the_port_of_the_pods() -> None:
 
 
 def test_traefik_reports_unsupported_timeouts() -> None:
-    assert "provider traefik cannot express the timeout 30s of rule predict" in messages(
+    assert "provider traefik cannot express the timeout 30s" in messages(
         SHIPPED["traefik"], routes.ROUTE
     )
 

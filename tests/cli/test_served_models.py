@@ -3,6 +3,7 @@
 import copy
 import json
 import re
+from itertools import pairwise
 
 import pytest
 import yaml
@@ -72,7 +73,7 @@ def test_a_pinned_revision_has_no_known_model_and_promotion_adds_no_revision(sho
     ]
     before, after = knative_service("r.io/a:2", traffic=traffic), knative_service("r.io/a:2")
     assert list_shares(show([before], [after], "--no-knative-serving")) == [
-        "hello-00001 90% -> 0%",
+        "hello-00001 90% -> 0% (model unknown)",
         "hello-00002 10% -> 100% r.io/a:2",
     ]
 
@@ -281,3 +282,56 @@ def test_get_routes_names_a_chosen_gateway_and_a_public_tag():
     assert re.search(r"(?m)^latest-iris-predictor\.ns\.example\.com .* edge/staff$", result.out)
     assert "curl -i http://latest-iris-predictor.ns.example.com/" in result.err
     assert "cluster.local" not in result.err
+
+
+def run_offline(folder, obj, *command):
+    path = folder / "model.yaml"
+    path.write_text(yaml.safe_dump(obj))
+    return run(*command, "-f", path, "--against", "none").out
+
+
+def in_mode(mode, obj):
+    obj["metadata"]["annotations"] = {
+        "serving.kserve.io/deploymentMode": mode,
+        "serving.kserve.io/enable-tag-routing": "true",
+    }
+    return obj
+
+
+@pytest.mark.parametrize("mode", ["Standard", "Knative"])
+def test_the_wide_route_table_names_the_masked_model(tmp_path, mode):
+    model, command = in_mode(mode, service(uri=SIGNED)), ("get", "routes", "--provider", "istio")
+    titles, *rows = run_offline(tmp_path, model, *command, "-o", "wide").splitlines()
+    models = {row.split()[-1] for row in rows if row.split()[2].startswith("iris-predictor")}
+    assert titles.endswith("MODEL")
+    assert models == {"https://***@models.example.com/iris.zip?***"}
+    assert "models.example.com" not in run_offline(tmp_path, model, *command)
+
+
+def test_the_legend_of_a_split_explains_latest_and_tags(tmp_path):
+    out = run_offline(tmp_path, in_mode("Knative", service()), "describe", "isvc/iris")
+    assert "@latest follows the newest ready revision, # tag\n" in out
+
+
+def test_a_first_canary_suggests_a_baseline(tmp_path):
+    out = run_offline(tmp_path, in_mode("Knative", service(canaryTrafficPercent=20)), "check")
+    assert "--against git:HEAD or --against cluster" in out
+
+
+@pytest.mark.parametrize(
+    ("predictor", "lost"),
+    [({}, "headers KServe-Isvc-Name, KServe-Isvc-Namespace"), ({"timeout": 30}, "the timeout 30s")],
+)
+def test_what_an_ingress_loses_is_named_without_rules_and_with_a_fix(tmp_path, predictor, lost):
+    lines = run_offline(tmp_path, in_mode("Standard", service(**predictor)), "check").splitlines()
+    losses = {line: after for line, after in pairwise(lines) if "[IC4001]" in line}
+    assert any(lost in line for line in losses)
+    assert not any("rule" in line.partition("cannot express")[2] for line in losses)
+    assert all("--provider" in fix for fix in losses.values())
+
+
+def test_the_route_map_names_a_header_match_as_a_header(tmp_path):
+    command = ("get", "routes", "--provider", "istio", "-o", "html")
+    rows = read_page(run_offline(tmp_path, in_mode("Standard", service()), *command))["rows"]
+    matches = {match for row in rows for rule in row["rules"] for match in rule["matches"]}
+    assert matches == {"/*", "Knative-Serving-Tag: stable"}

@@ -66,7 +66,7 @@ def _format_list(lines: Iterable[str], *, everything: bool) -> Iterator[str]:
 def _iter_models(group: ChangeGroup, traffic: TrafficReport) -> Iterator[str]:
     for change in group.changes:
         for backend, model in traffic.models.compare(change).items():
-            yield f"{backend} serves {model}"
+            yield f"{backend} serves {model}" if any(model) else f"{backend} {model}"
 
 
 def _format_group(group: ChangeGroup, *, everything: bool) -> str:

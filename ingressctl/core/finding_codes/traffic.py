@@ -242,7 +242,8 @@ CANARY_BEFORE_FIRST_ROLLOUT = define(
     "canary percentage before the first rollout",
     "canaryTrafficPercent {percent} has no effect yet: {service} has no known rolled-out "
     "revision, so the first revision receives all traffic",
-    "roll out a first revision, then set the percentage together with the new model",
+    "roll out a first revision, then set the percentage together with the new model; if the "
+    "service is already deployed, compare with --against git:HEAD or --against cluster",
 )
 """Cause: `canaryTrafficPercent` splits traffic between the latest revision and the last one that
 had all of it. No such earlier revision is known, so the first revision gets everything.

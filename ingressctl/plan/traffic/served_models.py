@@ -47,7 +47,7 @@ class ModelChange(NamedTuple):
         """Format the model, or ``old -> new`` if the backend gets another one."""
         if self.old and self.new and self.old != self.new:
             return f"{self.old} -> {self.new}"
-        return self.new or self.old
+        return self.new or self.old or "(model unknown)"
 
 
 class ServedModels:
@@ -68,19 +68,25 @@ class ServedModels:
     def compare(self, change: TrafficChange) -> dict[str, ModelChange]:
         """Return the models of the backends whose share a change alters, by backend name.
 
-        A new URL counts only if it leads to a new model.
+        A new URL counts only if it leads to a new model. A backend whose model is unknown is listed
+        only beside one whose model is known.
         """
         if change.kind == "step":
-            return self._compare_steps(change)
-        if change.kind not in ("backend", "weight", "new"):
+            found = self._compare_steps(change)
+        elif change.kind in ("backend", "weight", "new"):
+            found = self._compare_backends(change)
+        else:
             return {}
+        return found if any(map(any, found.values())) else {}
+
+    def _compare_backends(self, change: TrafficChange) -> dict[str, ModelChange]:
         found = {}
         for destination in filter(None, (change.before, change.after)):
             for name, backend in destination.targets:
                 old = self.earlier.find(backend) if self.earlier else ""
                 model = ModelChange(old, self.find(backend))
                 is_news = change.kind != "new" or model.old != model.new
-                if any(model) and is_news:
+                if is_news or not any(model):
                     found[name] = model
         return found
 
@@ -92,9 +98,9 @@ class ServedModels:
             targets = dict(shift.before + shift.after) if shift.subject == change.subject else {}
             for name in targets:
                 ref = Ref(*inferenceservices.KIND, change.owner.namespace, name)
-                model = ModelChange(earlier._describe_predictor(ref), self._describe_predictor(ref))
-                if any(model):
-                    found[name] = model
+                found[name] = ModelChange(
+                    earlier._describe_predictor(ref), self._describe_predictor(ref)
+                )
         return found
 
     def _describe_predictor(self, service: Ref) -> str:

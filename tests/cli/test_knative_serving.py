@@ -130,7 +130,8 @@ def test_describe_explains_its_markers_and_lists_a_private_url_once(files):
     service["metadata"]["labels"] = {"networking.knative.dev/visibility": "cluster-local"}
     described = run("describe", "ksvc/hello", *files(yaml.safe_dump(service))).out
     assert described.count("http://hello.demo.svc.cluster.local") == 1
-    assert "Markers: % ready with traffic\n" in described
+    legend = "% ready with traffic, @latest follows the newest ready revision, # tag"
+    assert f"Markers: {legend}\n" in described
 
 
 def test_describe_names_an_autoscaler_class_that_nothing_handles(files):

@@ -152,6 +152,66 @@ def test_prev_needs_a_canary(explain):
     assert "no earlier revision is known" in out
 
 
+@pytest.mark.parametrize("flags", [(), ("--knative-serving",)], ids=["", "serving"])
+def test_prev_of_a_first_revision_names_the_baseline(explain, flags):
+    predictor = {"model": MODEL, "canaryTrafficPercent": 10}
+    objects = [service("Knative", annotations=TAGS, predictor=predictor)]
+    by_host = explain("prev-churn-predictor.growth.example.com", objects, *flags)
+    by_header = explain(KNATIVE, objects, *flags, "-H", "Knative-Serving-Tag: prev")
+    assert ("is ignored" in by_header) == (not flags)
+    for out in (by_host, by_header):
+        assert "no earlier revision is known" in out
+        assert "pass --against" in out
+
+
+@pytest.fixture
+def explain_canary(tmp_path):
+    """Explain a request while a Knative-mode predictor moves from one model to another."""
+
+    def explain_canary(url, *flags, uri="gs://models/churn-2", **components):
+        canary = {"model": {**MODEL, "storageUri": uri}, "canaryTrafficPercent": 10}
+        for name, predictor in (("old", None), ("new", canary)):
+            isvc = service("Knative", annotations=TAGS, predictor=predictor)
+            isvc["spec"] |= components
+            (tmp_path / name).mkdir(exist_ok=True)
+            (tmp_path / name / "input.yaml").write_text(yaml.safe_dump(isvc))
+        result = run("explain", url, "-f", tmp_path / "new", "--against", tmp_path / "old", *flags)
+        assert result.code == 0, result.err + result.out
+        return result.out
+
+    return explain_canary
+
+
+@pytest.mark.parametrize(
+    ("host", "flags", "cause"),
+    [
+        ("churn", ("-H", "Knative-Serving-Tag: prev"), "it selects a revision of the transformer"),
+        ("prev-churn-transformer", (), "the host selects a revision of the transformer"),
+        ("prev-churn", (), "is served at prev-churn-predictor"),
+    ],
+)
+def test_a_tag_of_the_predictor_is_not_one_of_the_transformer(explain_canary, host, flags, cause):
+    out = explain_canary(host + DOMAINS["Knative"], *flags, transformer=SERVER)
+    assert cause in out
+    assert "http://prev-churn-predictor.growth.example.com, which bypasses the transformer" in out
+
+
+@pytest.mark.parametrize(
+    ("provider", "is_split", "cause"),
+    [
+        ("istio", "false", "calls the stable predictor directly and never a canary"),
+        ("ingress", "false", "calls the stable predictor directly and never a canary"),
+        ("istio", "true", "applies only if the transformer passes the header on"),
+    ],
+)
+def test_a_standard_mode_tag_stops_at_the_transformer(explain, provider, is_split, cause):
+    isvc = service("Standard", annotations={**TAGS, "ingressctl.dev/split-in-cluster": is_split})
+    isvc["spec"]["transformer"] = SERVER
+    out = explain(STANDARD, [isvc], "--provider", provider, "-H", "Knative-Serving-Tag: blue")
+    assert cause in out
+    assert "http://blue-churn-predictor-growth.example.com, which bypasses the transformer" in out
+
+
 def test_a_tag_host_of_a_stopped_service_names_the_annotation(explain):
     stopped = service("Standard", annotations={**TAGS, "serving.kserve.io/stop": "true"})
     out = explain("blue-churn-predictor-growth.example.com", [stopped])

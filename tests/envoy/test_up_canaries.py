@@ -80,8 +80,12 @@ async def test_each_edit_of_a_model_creates_a_revision(tmp_path, settings):
 @pytest.mark.parametrize("settings", [Settings(provider="envoy"), SERVING], ids=["", "serving"])
 async def test_a_canary_without_an_earlier_revision_is_reported(tmp_path, settings):
     (file := tmp_path / "iris.yaml").write_text(CANARY)
-    async with running(file, settings=settings) as up:
+    async with running(file, settings=settings, logs_requests=True) as up:
         await up.says("tag latest of iris:")
+        await call(up, "iris.demo.example.com", "prev")
+        # The simulation of Serving goes on until `prev` is a second name of the only revision.
+        result = "tag prev, rule tag-prev-" if settings is SERVING else "ignored tag prev, rule "
+        await up.says(f"200 GET /v1: iris, {result}predict ")
     assert any("canaryTrafficPercent has no effect" in line for line in up.lines)
     assert {line.split(":")[0] for line in up.lines if line[:4] == "tag "} == {"tag latest of iris"}
 

@@ -7,7 +7,7 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from http import HTTPStatus
 from typing import Any
 
-from ingressctl.api.kserve import inferencegraphs
+from ingressctl.api.kserve import inferencegraphs, inferenceservices
 from ingressctl.api.kserve.inferenceservices import DEFAULT_TAG_HEADER
 from ingressctl.api.refs import Ref
 from ingressctl.core.model import Service
@@ -81,7 +81,7 @@ def list_logged_headers(tags: Iterable[TagRoute]) -> tuple[str, ...]:
     return (names.LOG_ID_HEADER, *sorted({DEFAULT_TAG_HEADER.lower(), *tag_headers}))
 
 
-def _describe_tag(entry: Entry, owner: Ref, tags: Sequence[TagRoute]) -> str:
+def _describe_tag(entry: Entry, owner: Ref, rule: str, tags: Sequence[TagRoute]) -> str:
     """Return the tag that selects the backend, or the requested tag that was ignored."""
     # A route belongs to the service, or to its Knative Service or the KIngress of the same name.
     own = [tag for tag in tags if owner[2:] in (tag.service[2:], tag.source[2:])]
@@ -90,7 +90,8 @@ def _describe_tag(entry: Entry, owner: Ref, tags: Sequence[TagRoute]) -> str:
         if not tag.header and tag.host == host:
             return f"tag {tag.tag}"
     for tag in own:
-        if tag.header and _get_header(entry, tag.header) == tag.tag:
+        is_requested = tag.header and _get_header(entry, tag.header) == tag.tag
+        if is_requested and _can_select(owner, rule, tag.tag):
             return f"tag {tag.tag}"
     if owner.group_kind == inferencegraphs.KIND:  # its router may pass the header on
         return ""
@@ -99,11 +100,20 @@ def _describe_tag(entry: Entry, owner: Ref, tags: Sequence[TagRoute]) -> str:
     return f"ignored tag {requested}" if requested else ""
 
 
+def _can_select(owner: Ref, rule: str, tag: str) -> bool:
+    """Return whether a rule may have been chosen for a tag in a header.
+
+    A tag of an InferenceService need not apply to the request, which may be one for its
+    transformer. Its rules are named after their tags, unlike those of Knative.
+    """
+    return owner.group_kind != inferenceservices.KIND or f"tag-{tag}-" in rule
+
+
 def format_request(outer: Entry, inner: Entry, tags: Sequence[TagRoute] = ()) -> str:
     """Return a line such as ``200 GET /: iris, rule predict -> iris-predictor-00002 (3 ms)``."""
     owner, rule = names.parse_route(outer.get("route") or "")
     if owner.name:
-        parts = (owner.name, _describe_tag(outer, owner, tags), f"rule {rule}")
+        parts = (owner.name, _describe_tag(outer, owner, rule, tags), f"rule {rule}")
         result = ", ".join(filter(None, parts))
     else:
         result = f"{_describe_own_route(rule, outer.get('status'))} {outer.get('host')}"

@@ -2,4 +2,5 @@
 
 `addressees` finds the service that the request is meant for. `private_services`, `tags`,
 `unready_canaries` and `model_names` each know one cause, and `causes` asks them in turn.
+`tag_components` covers the tags of a service that has a transformer or an explainer.
 """

@@ -93,6 +93,17 @@ def find_reached(leaf: Leaf, snapshot: Snapshot) -> Raw | None:
     return owner if owner and ref_of(owner).group_kind in _KINDS else None
 
 
+def find_component(leaf: Leaf, service: Ref, snapshot: Snapshot) -> str:
+    """Return the component of an InferenceService at the end of a path, or "" if it is unknown."""
+    target = leaf.branch.split.target if leaf.branch else None
+    if not isinstance(target, Service):
+        return ""
+    owner = knative_services.find_revision_owner(target.namespace, target.name, snapshot)
+    name = ref_of(owner).name if owner else target.name
+    component = name.removeprefix(service.name).rpartition("-")[2]
+    return component if component in COMPONENTS else ""
+
+
 def is_standard(obj: Raw) -> bool:
     """Return whether a reconciled service or graph is in Standard mode."""
     mode = str(get_mapping(obj, "status").get("deploymentMode"))

@@ -8,7 +8,8 @@ from itertools import islice
 
 from ingressctl.api.annotations import keys
 from ingressctl.api.kserve import inferenceservices
-from ingressctl.api.kserve.inferenceservices import FieldTypeError, InferenceService
+from ingressctl.api.kserve.inferenceservices import PREVIOUS_TAG, FieldTypeError, InferenceService
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, kind_of, ref_of
 from ingressctl.core.kinds import KNATIVE_SERVICE
 from ingressctl.core.model import Service
@@ -76,6 +77,7 @@ def _explain_routed(
             continue
         if not ignored:
             yield from unready_canaries.explain_shares(service, backends)
+            yield from _explain_previous(service, request, leaf, reader)
         if wrong_name := model_names.explain(service, leaf, request, reader.snapshot):
             yield wrong_name
 
@@ -87,6 +89,8 @@ def _explain_header(
     selector = tag_selectors.read_header(obj, request)
     if selector is None or tag_selectors.is_matched(selector, leaf):
         return
+    component = addressees.find_component(leaf, ref_of(obj), reader.snapshot)
+    selector = replace(selector, component=component)
     routes = tag_routes.find_in_snapshot([ref_of(obj)], reader, now=now)
     hints = list(_explain_tag(obj, selector, routes, reader))
     is_direct = leaf.attempts[-1].provider == cluster_dns.PROVIDER
@@ -94,7 +98,20 @@ def _explain_header(
         fix = f'add the annotation {keys.SPLIT_IN_CLUSTER}: "true", or use the public URL'
         hints = [Hint("the request goes straight to a Service, so no gateway reads it", fix)]
     for hint in hints:
-        yield Hint(f"the header {selector.header} is ignored: {hint.cause}", hint.fix)
+        scope = " by the gateway" if hint.may_apply_later else ""
+        yield Hint(f"the header {selector.header} is ignored{scope}: {hint.cause}", hint.fix)
+
+
+def _explain_previous(
+    service: InferenceService, request: Request, leaf: Leaf, reader: Reader
+) -> Iterator[Hint]:
+    """Explain a request for `prev` that is routed, but to the new model."""
+    selector = tag_selectors.read_header(service.raw, request)
+    selector = selector or tag_selectors.read_host(service.raw, request)
+    if selector and selector.tag == PREVIOUS_TAG:
+        component = addressees.find_component(leaf, service.ref, reader.snapshot)
+        if hint := tags.explain_sole_revision(service, component):
+            yield hint
 
 
 def _explain_tag(

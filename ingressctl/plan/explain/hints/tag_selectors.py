@@ -22,6 +22,8 @@ class TagSelector(Record):
     header: str = ""
     is_guess: bool = False
     """Whether the host is not known to have a tag's form, so that `tag` may be a misspelling."""
+    component: str = ""
+    """The component that the host names or that gets the header, or "" if that is unknown."""
 
 
 def read_header(obj: Raw, request: Request) -> TagSelector | None:
@@ -47,27 +49,27 @@ def read_host(obj: Raw, request: Request) -> TagSelector | None:
     """
     name = ref_of(obj).name
     requested = _find_dns_label(request.bare_host, name)
-    for host, is_guess in _iter_untagged_hosts(obj):
+    for host, component, is_guess in _iter_untagged_hosts(obj):
         if tag := _subtract_words(requested, _find_dns_label(host, name)):
-            return TagSelector(tag, is_guess=is_guess)
+            return TagSelector(tag, is_guess=is_guess, component=component)
         if requested == _find_dns_label(host, name):
             break
     return None
 
 
-def _iter_untagged_hosts(obj: Raw) -> Iterator[tuple[str, bool]]:
-    """Yield the hosts that may have been tagged, each with whether that is only a guess."""
+def _iter_untagged_hosts(obj: Raw) -> Iterator[tuple[str, str, bool]]:
+    """Yield the hosts that may have been tagged, with their component and whether it is a guess."""
     ref, status = ref_of(obj), get_mapping(obj, "status")
     if ref.group_kind == KNATIVE_SERVICE:
-        yield _get_host(status) or ref.name, False
+        yield _get_host(status) or ref.name, "", False
         return
     for component in get_mapping(status, "components"):
-        yield _get_host(get_mapping(status, "components", component)), False
+        yield _get_host(get_mapping(status, "components", component)), component, False
     # Before a status has the predictor's URL, assume the default templates of both modes.
-    yield f"{ref.name}-predictor-{ref.namespace}", True
-    yield f"{ref.name}-predictor", True
+    yield f"{ref.name}-predictor-{ref.namespace}", "predictor", True
+    yield f"{ref.name}-predictor", "predictor", True
     # Tags have no host of this form, but users expect one.
-    yield _get_host(status), True
+    yield _get_host(status), "", True
 
 
 def _get_host(status: Raw) -> str:

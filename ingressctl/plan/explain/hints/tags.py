@@ -4,19 +4,25 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
+from ingressctl.api.formats.mappings import get_mapping, list_items
 from ingressctl.api.kserve.inferenceservices import PREVIOUS_TAG, TAG_ANNOTATION, InferenceService
 from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.api.switches import Switch
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.checks import get_spec
 from ingressctl.plan.describe.tag_routes import TagRoute
-from ingressctl.plan.explain.hints import addressees, unready_canaries
+from ingressctl.plan.explain.hints import addressees, tag_components, unready_canaries
 from ingressctl.plan.explain.hints.hint import Hint
 from ingressctl.plan.explain.hints.tag_selectors import TagSelector
 from ingressctl.sources.kserve.inferenceservice.routes import variant_options
 
 LATEST_TAG = "latest"
 FULL_PERCENT = 100
+
+_BASELINE_FIX = (
+    "pass --against with the deployed version (cluster, git:HEAD or a folder); if there is none, "
+    "roll out one model first"
+)
 
 
 def explain_for_inference_service(
@@ -39,11 +45,46 @@ def explain_for_inference_service(
         return Hint(cause, "add +tag-routing to --compat")
     if selector.tag not in declared:
         return _explain_unknown(service.ref, selector.tag, declared)
-    if is_standard and (unready := unready_canaries.explain_tag(service, selector.tag)):
+    if is_standard:
+        return _explain_standard_tag(service, selector, routes, reader)
+    return _explain_revision_tag(service, selector, routes)
+
+
+def _explain_standard_tag(
+    service: InferenceService, selector: TagSelector, routes: Sequence[TagRoute], reader: Reader
+) -> Hint | None:
+    """Explain a declared tag in Standard mode, where tags select a predictor."""
+    if unready := unready_canaries.explain_tag(service, selector.tag):
         return unready
-    if is_previous and all(route.tag != PREVIOUS_TAG for route in routes):
-        return _explain_missing_previous(service)
-    return _explain_selector(service.ref, selector, routes)
+    if selector.header and selector.component in ("transformer", "explainer"):
+        return tag_components.explain_caller(service, selector, routes, reader)
+    own = [route for route in routes if route.tag == selector.tag]
+    by_host = next((route for route in own if not route.header), None)
+    if by_host is None:
+        return _explain_selector(service.ref, selector, own)
+    redirect = tag_components.format_redirect(service, "predictor", by_host)
+    if selector.header and not any(route.header for route in own):
+        return Hint(f"the provider of {service.ref} cannot route by header", redirect)
+    return _explain_selector(service.ref, selector, own, redirect)
+
+
+def _explain_revision_tag(
+    service: InferenceService, selector: TagSelector, routes: Sequence[TagRoute]
+) -> Hint | None:
+    """Explain `latest` or `prev` in Knative mode, where each component has its own tags."""
+    tagged = tag_components.list_tagged(service, selector.tag, routes)
+    if not tagged:
+        return _explain_missing_previous(service) if selector.tag == PREVIOUS_TAG else None
+    if selector.component and selector.component not in tagged:
+        return tag_components.explain_revisions(service, selector, tagged[0], routes)
+    # Without a component, the request is meant for the one that the service's own host leads to.
+    component = selector.component or ("transformer" if "transformer" in tagged else tagged[0])
+    by_host = tag_components.find_host_route(service, component, selector.tag, routes)
+    by_header = [route for route in routes if route.header]
+    if by_host is None:
+        return _explain_selector(service.ref, selector, by_header)
+    redirect = tag_components.format_redirect(service, component, by_host)
+    return _explain_selector(service.ref, selector, [by_host, *by_header], redirect)
 
 
 def explain_for_knative_service(
@@ -63,6 +104,24 @@ def explain_for_knative_service(
             "enable that feature in the ConfigMap config-features, or use the tag's own host",
         )
     return _explain_selector(ref_of(obj), selector, routes)
+
+
+def explain_sole_revision(service: InferenceService, component: str) -> Hint | None:
+    """Return a hint if a component's `prev` is routed, but to the same revision as `latest`."""
+    status = get_mapping(service.status, "components", component)
+    revisions = {
+        target.get("revisionName")
+        for target in list_items(status, "traffic")
+        if target.get("tag") == PREVIOUS_TAG
+    }
+    latest = status.get("latestReadyRevision")
+    if revisions != {latest} or status.get("latestCreatedRevision") != latest:
+        return None
+    cause = (
+        f"the tag {PREVIOUS_TAG!r} of {service.ref} means its latest revision, {latest}, because "
+        "no earlier revision is known"
+    )
+    return Hint(cause, _BASELINE_FIX)
 
 
 def _list_tags(service: InferenceService) -> tuple[str, ...]:
@@ -94,8 +153,7 @@ def _explain_missing_previous(service: InferenceService) -> Hint:
     )
     percents = (component.canaryTrafficPercent for _, component in service.components)
     if any(percent is not None and percent < FULL_PERCENT for percent in percents):
-        fix = "roll out one model first; if it is deployed, pass --against cluster or git:HEAD"
-        return Hint(f"{cause}, and no earlier revision is known", fix)
+        return Hint(f"{cause}, and no earlier revision is known", _BASELINE_FIX)
     return Hint(cause, "set canaryTrafficPercent below 100 when you change the model")
 
 
@@ -104,16 +162,19 @@ def _explain_unknown(service: Ref, tag: str, declared: Sequence[str]) -> Hint:
 
 
 def _explain_selector(
-    service: Ref, selector: TagSelector, routes: Sequence[TagRoute]
+    service: Ref, selector: TagSelector, routes: Sequence[TagRoute], redirect: str = ""
 ) -> Hint | None:
-    """Explain a tag that works, but only through another host or header than the request's."""
+    """Explain a tag that works, but only through another host or header than the request's.
+
+    `redirect` replaces the plain advice to call the tag's host.
+    """
     own = [route for route in routes if route.tag == selector.tag]
     by_host = next((route for route in own if not route.header), None)
     by_header = next((route for route in own if route.header), None)
     if not selector.header:
         if by_host:
             cause = f"the tag {selector.tag!r} of {service} is served at {by_host.host}"
-            return Hint(cause, f"send the request to {by_host.url}")
+            return Hint(cause, redirect or f"send the request to {by_host.url}")
         if by_header:
             cause = f"the tag {selector.tag!r} of {service} has no host of its own"
             return Hint(cause, f"send the header {by_header.header} to {by_header.url}")
@@ -122,6 +183,6 @@ def _explain_selector(
         cause = f"{service} reads its tags from the header {by_header.header}"
         return Hint(cause, f"send -H '{by_header.header}: {selector.tag}'")
     if by_host and not by_header:
-        cause = f"the provider of {service} cannot route by header"
-        return Hint(cause, f"send the request to the tag's own host, {by_host.url}")
+        cause = f"no route of {service} reads it for the tag {selector.tag!r}"
+        return Hint(cause, redirect or f"send the request to {by_host.url}")
     return None

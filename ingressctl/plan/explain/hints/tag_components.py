@@ -1,0 +1,92 @@
+"""Explain a tag that is sent to one component of a service but belongs to another."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from contextlib import suppress
+
+from ingressctl.api.formats.mappings import get_mapping, list_items
+from ingressctl.api.kserve.configmaps import ConfigError
+from ingressctl.api.kserve.inferenceservices import InferenceService
+from ingressctl.core.snapshot import Reader
+from ingressctl.plan.describe.tag_routes import TagRoute
+from ingressctl.plan.explain.hints.hint import Hint
+from ingressctl.plan.explain.hints.tag_selectors import TagSelector
+from ingressctl.sources.kserve.inferenceservice import in_cluster
+from ingressctl.sources.kserve.inferenceservice.workloads import split_bypass
+
+
+def list_tagged(service: InferenceService, tag: str, routes: Sequence[TagRoute]) -> list[str]:
+    """Return the components of a Knative-mode service that have a revision with the tag.
+
+    Header routes are no evidence. They come from a further reconcile, which gives a first revision
+    the tag `prev` although the traced routes lack it.
+    """
+    tagged = []
+    for component, _ in service.components:
+        traffic = list_items(get_mapping(service.status, "components", component), "traffic")
+        is_in_status = any(target.get("tag") == tag for target in traffic)
+        if is_in_status or find_host_route(service, component, tag, routes):
+            tagged.append(component)
+    return tagged
+
+
+def find_host_route(
+    service: InferenceService, component: str, tag: str, routes: Sequence[TagRoute]
+) -> TagRoute | None:
+    """Return the route of the tag's host in a component's Knative Service."""
+    by_host = [route for route in routes if route.tag == tag and not route.header]
+    name = service.object_name(component)
+    return next((route for route in by_host if route.source.name == name), None)
+
+
+def format_redirect(service: InferenceService, component: str, route: TagRoute) -> str:
+    """Return the advice to call a component's tag host, with a warning if that skips a step."""
+    if component == "predictor" and service.spec.transformer is not None:
+        return f"send the predictor's input to {route.url}, which bypasses the transformer"
+    return f"send the request to {route.url}"
+
+
+def explain_revisions(
+    service: InferenceService, selector: TagSelector, tagged: str, routes: Sequence[TagRoute]
+) -> Hint | None:
+    """Explain that in Knative mode, the component `tagged` has the tag and the receiver has not."""
+    route = find_host_route(service, tagged, selector.tag, routes)
+    if route is None:
+        return None
+    subject = "it" if selector.header else "the host"
+    cause = (
+        f"{subject} selects a revision of the {selector.component} of {service.ref}, which has no "
+        f"tag {selector.tag!r}; the {tagged} has that tag"
+    )
+    return Hint(cause, format_redirect(service, tagged, route))
+
+
+def explain_caller(
+    service: InferenceService, selector: TagSelector, routes: Sequence[TagRoute], reader: Reader
+) -> Hint:
+    """Explain a header that in Standard mode reaches the transformer or the explainer."""
+    component = selector.component
+    by_host = [route for route in routes if route.tag == selector.tag and not route.header]
+    fixes = [format_redirect(service, "predictor", by_host[0])] if by_host else []
+    receiver = f"the request goes to the {component} of {service.ref}"
+    remedy = _find_bypass_remedy(service, reader) if component == "transformer" else ""
+    if remedy:
+        fixes.append(f"{remedy}, and copy the header in the transformer")
+        cause = f"{receiver}, which calls the stable predictor directly and never a canary"
+        return Hint(cause, "; or ".join(fixes))
+    if component == "transformer" and in_cluster.is_requested(service):
+        cause = f"{receiver}, so the tag applies only if the transformer passes the header on"
+        fixes.insert(0, "copy the header into the transformer's calls of the predictor")
+        return Hint(cause, "; or ".join(fixes), may_apply_later=True)
+    cause = f"{receiver}, and tags select only a predictor"
+    return Hint(cause, f"omit the header; it does not select another {component}")
+
+
+def _find_bypass_remedy(service: InferenceService, reader: Reader) -> str:
+    """Return how to split the transformer's calls, or "" if they are not known to be unsplit."""
+    with suppress(ConfigError):  # has its own finding
+        for bypass in split_bypass.find_bypasses(service, reader):
+            if bypass.caller == split_bypass.TRANSFORMER:
+                return bypass.remedy
+    return ""

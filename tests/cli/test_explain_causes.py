@@ -212,6 +212,21 @@ def test_a_standard_mode_tag_stops_at_the_transformer(explain, provider, is_spli
     assert "http://blue-churn-predictor-growth.example.com, which bypasses the transformer" in out
 
 
+def test_each_revision_is_shown_with_its_model_and_without_credentials(explain_canary):
+    out = explain_canary(KNATIVE, uri="https://me:secret@models.example.com/churn-2")
+    lines = {line.split()[0]: line for line in out.splitlines() if " %  churn-predictor" in line}
+    assert lines["90"].endswith(":80  gs://models/churn")
+    assert lines["10"].endswith("models.example.com/churn-2")
+    assert "secret" not in out
+
+
+def test_a_standard_mode_split_names_its_models_in_json(explain):
+    isvc = service("Standard", predictor={"model": {**MODEL, "storageUri": "gs://models/old"}})
+    (attempt,) = json.loads(explain(STANDARD, [isvc], "--provider", "istio", "-ojson"))["attempts"]
+    models = [backend["model"] for backend in attempt["backends"]]
+    assert models == ["gs://models/old", "gs://models/churn"]
+
+
 def test_a_tag_host_of_a_stopped_service_names_the_annotation(explain):
     stopped = service("Standard", annotations={**TAGS, "serving.kserve.io/stop": "true"})
     out = explain("blue-churn-predictor-growth.example.com", [stopped])

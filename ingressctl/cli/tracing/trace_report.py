@@ -10,11 +10,15 @@ from ingressctl.cli import diagnostics, options
 from ingressctl.cli.inputs.command_context import CommandContext
 from ingressctl.cli.output.console import Printer
 from ingressctl.cli.tracing import graph_walks, input_state, reached_graphs, request_trace
+from ingressctl.core.snapshot import Reader
 from ingressctl.core.table import Request
 from ingressctl.dataplane.router.simulator import SimulationResult
 from ingressctl.plan.explain import (
     tracer,
 )
+from ingressctl.plan.explain.model import add_models
+from ingressctl.plan.routing.effective_state import EffectiveState
+from ingressctl.plan.traffic.served_models import ServedModels
 
 
 class Question(Record):
@@ -66,7 +70,7 @@ def answer(
         is_answered = not (explanation.missed or explanation.is_denied)
         if graph_input and is_answered and not is_body_read:
             printer.warn("warning: -d is ignored because no InferenceGraph or gateway reads it")
-        _print(explanation, graph_runs, question, printer)
+        _print(_name_models(explanation, state, context), graph_runs, question, printer)
     diagnostics.exit_command(
         failed=failed or state.is_incomplete,
         has_changes=False,
@@ -75,6 +79,17 @@ def answer(
         ),
         exit_flags=exit_flags,
     )
+
+
+def _name_models(
+    explanation: tracer.Explanation, state: EffectiveState, context: CommandContext
+) -> tracer.Explanation:
+    """Add the model of each final backend. Only the base knows that of an earlier revision."""
+    settings, providers = context.settings, context.providers
+    earlier = ServedModels(Reader(context.overlay.base, settings, providers=providers))
+    models = ServedModels(Reader(state.snapshot, settings, providers=providers), earlier)
+    attempts = tuple(add_models(attempt, models.find) for attempt in explanation.attempts)
+    return replace(explanation, attempts=attempts)
 
 
 def _print(

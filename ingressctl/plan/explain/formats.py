@@ -112,7 +112,8 @@ def _format_changes(before: Request | Hop, hop: Hop) -> Iterator[str]:
 
 def _format_branch(branch: Branch, indent: str, trace: bool) -> Iterator[str]:
     subset = f" subset {branch.split.subset}" if branch.split.subset else ""
-    note = subset + _format_branch_note(branch)
+    model = f"  {branch.model}" if branch.model else ""
+    note = subset + model + _format_branch_note(branch)
     yield f"{indent}{_format_percent(branch.share):>5}  {branch.backend}{note}"
     if branch.then is not None:
         yield from _format_attempt(branch.then, indent + INDENT * 2, trace)
@@ -220,6 +221,7 @@ def _branch_to_json(branch: Branch) -> dict[str, Any]:
     return {
         "backend": branch.backend,
         **({"subset": branch.split.subset} if branch.split.subset else {}),
+        **({"model": branch.model} if branch.model else {}),
         "share": branch.share,
         "role": branch.split.role,
         "host": branch.host,

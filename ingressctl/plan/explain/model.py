@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping
 
 from ingressctl.api.records import Record, replace
 from ingressctl.core.model import WeightedBackend
@@ -37,6 +37,8 @@ class Branch(Record):
     limit: HopTimeout | None = None
     uses_activator: bool | None = None
     """Whether the activator is in the path to a Knative revision, or None if that is unknown."""
+    model: str = ""
+    """The model or image that a final backend serves, or "" if that is unknown."""
 
 
 class Attempt(Record):
@@ -133,3 +135,16 @@ def walk(attempt: Attempt) -> Iterator[Attempt]:
     for branch in attempt.branches:
         if branch.then is not None:
             yield from walk(branch.then)
+
+
+def add_models(attempt: Attempt, find_model: Callable[[WeightedBackend], str]) -> Attempt:
+    """Return the attempt with the model of each final backend that requests can reach."""
+    branches = []
+    for branch in attempt.branches:
+        if branch.then is not None:
+            branches.append(replace(branch, then=add_models(branch.then, find_model)))
+        elif branch.status or branch.split.role == "gateway":
+            branches.append(branch)
+        else:
+            branches.append(replace(branch, model=find_model(branch.split)))
+    return replace(attempt, branches=tuple(branches))

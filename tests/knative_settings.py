@@ -102,7 +102,7 @@ def build_config_map(name, data):
 
 def summarize(trace):
     """Return the gateways, backends, statuses and timeouts in the text that explain prints."""
-    pattern = r"^ *(at \S+|[\d.]+ % +\S+|times out after .*|\d{3}\b.*|location .*|response .*)"
+    pattern = r"^ *(at \S+|[\d.]+ % +\S+|a slow request .*|\d{3}\b.*|location .*|response .*)"
     return re.findall(pattern, trace, re.MULTILINE)
 
 

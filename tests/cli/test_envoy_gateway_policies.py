@@ -48,12 +48,12 @@ def explain(path="/", *stored, flags=()):
 
 
 def test_a_rule_without_a_timeout_gets_the_default_or_that_of_a_policy():
-    assert "times out after 15s (the default of Envoy Gateway)" in explain()
+    assert "time out after 15s (the default of Envoy Gateway)" in explain()
     policy = build_policy(
         "BackendTrafficPolicy", GATEWAY, timeout={"http": {"requestTimeout": "2m"}}
     )
     output = explain("/", policy)
-    assert "times out after 2m (set by BackendTrafficPolicy" in output
+    assert "time out after 2m (set by BackendTrafficPolicy" in output
     assert "IC3304" not in output
     assert "15s" not in offline([with_class(GATEWAY, "other"), ROUTE], "explain", URL)
 

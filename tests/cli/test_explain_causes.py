@@ -105,7 +105,9 @@ def test_a_private_service_does_not_answer_for_one_with_a_longer_name(explain):
 
 def test_other_ways_to_be_private_are_named(explain):
     objects = [config(disableIngressCreation=True), service("Standard")]
-    assert "sets ingress.disableIngressCreation" in explain(STANDARD, objects)
+    out = explain(STANDARD, objects)
+    assert "a gateway would respond with 404" in out
+    assert "sets ingress.disableIngressCreation" in out
     labels = {"networking.knative.dev/visibility": "cluster-local"}
     out = explain(KNATIVE, [service("Knative", predictor={"model": MODEL, "labels": labels})])
     assert "spec.predictor.labels has networking.knative.dev/visibility" in out

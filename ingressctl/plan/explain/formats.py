@@ -30,7 +30,7 @@ def render_text(explanation: Explanation, *, trace: bool = False) -> str:
     if explanation.private:
         lines += ["Reachable only inside the cluster: no public gateway serves this host.", ""]
     if not explanation.attempts:
-        lines += ["No gateway found for this request.", ""]
+        lines += ["No route matches this host, so a gateway would respond with 404.", ""]
     for attempt in explanation.attempts:
         lines += [*_format_attempt(attempt, "", trace), *_format_effective_timeouts(attempt), ""]
     lines += [*explanation.hints, *([""] if explanation.hints else [])]
@@ -134,7 +134,7 @@ def _format_effective_timeouts(attempt: Attempt) -> Iterator[str]:
     """Yield the timeout that expires first on each path."""
     found = {hop_timeouts.find_shortest(leaf) for leaf in iter_leaves(attempt)}
     for limit in sorted((item for item in found if item), key=lambda item: item.where):
-        yield f"{INDENT}times out after {limit.text}: {limit.where}"
+        yield f"{INDENT}a slow request would time out after {limit.text}, at {limit.where}"
 
 
 def _format_skipped_rule(loss: SkippedRule) -> str:

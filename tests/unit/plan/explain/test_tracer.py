@@ -314,7 +314,7 @@ def test_text_names_rule_rewrites_shares_limits_and_losers() -> None:
         "header   kserve-isvc-name: iris",
         "10 %  iris-predictor-00002.team-a.svc.cluster.local:80",
         "90 %  iris-predictor-00001.team-a.svc.cluster.local:80",
-        "times out after 120s: revision iris-predictor-00002",
+        "a slow request would time out after 120s, at revision iris-predictor-00002",
         "skipped: VirtualService team-a/iris",
     ):
         assert line in text

@@ -43,6 +43,12 @@ async def test_routes_of_a_file_are_served_by_stubs(file: Path) -> None:
     assert (status, seen["service"], seen["namespace"]) == (200, "m-predictor", "ns")
 
 
+async def test_an_edit_that_changes_no_route_is_acknowledged(file: Path) -> None:
+    async with running(file) as run:
+        file.write_text(manifest() + "# a comment\n")
+        await run.says("read the files again; the routes are unchanged")
+
+
 async def test_a_changed_file_is_served(file: Path) -> None:
     async with running(file) as run:
         file.write_text(manifest(domain="example.org"))

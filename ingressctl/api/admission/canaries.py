@@ -115,6 +115,8 @@ def _validate_scaling(predictor: Predictor, path: str, stable: Predictor) -> Ite
 
 
 def _validate_total_percent(canaries: list[Canary]) -> Iterator[FieldError]:
+    if any(canary.trafficPercent > 100 for canary in canaries):
+        return  # that canary has its own error
     total = sum(canary.trafficPercent for canary in canaries)
     if total > 100:
         yield FieldError(

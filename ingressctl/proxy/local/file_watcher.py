@@ -21,8 +21,8 @@ Signature = frozenset[tuple[str, int, int, int]]
 
 async def watch(
     paths: Iterable[str], *, recursive: bool, seen: Signature
-) -> AsyncGenerator[None, None]:
-    """Yield whenever a file under `paths` is written, added or removed.
+) -> AsyncGenerator[set[str], None]:
+    """Yield the files under `paths` that were written, added or removed, whenever there are any.
 
     Compute `seen` before reading the files, so that a change during the read is not missed.
     """
@@ -32,8 +32,9 @@ async def watch(
         current = compute_signature(roots, recursive=recursive)
         elapsed = time.perf_counter() - start
         if current != seen:
+            changed = {path for path, *_ in current ^ seen}
             seen = current
-            yield
+            yield changed
         await asyncio.sleep(max(INTERVAL, elapsed / MAX_CPU_SHARE))
 
 

@@ -11,6 +11,7 @@ import contextlib
 from collections.abc import Callable, Iterable
 from dataclasses import dataclass, field
 from datetime import UTC, datetime
+from pathlib import Path
 
 from ingressctl.api.kserve.configmaps import ConfigError
 from ingressctl.api.kserve.inferenceservices import PREVIOUS_TAG
@@ -21,6 +22,7 @@ from ingressctl.core import findings
 from ingressctl.core.results.outcome import Finding, ReconcileFailure
 from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.plan.describe import tag_routes
+from ingressctl.plan.manifests import folder_filter
 from ingressctl.plan.routing import proxy_routes, served_revisions
 from ingressctl.plan.routing.proxy_routes import ServedRoutes
 from ingressctl.providers.envoy import host_bindings, names, snapshot
@@ -266,10 +268,10 @@ class UpRunner:
             self.options.paths, recursive=self.options.recursive, seen=seen
         )
         async with contextlib.aclosing(changes):
-            async for _ in changes:
-                await self._reload()
+            async for changed in changes:
+                await self._reload(changed)
 
-    async def _reload(self) -> None:
+    async def _reload(self, changed_files: set[str]) -> None:
         """Serve the current files, or report why they were rejected."""
         try:
             # Use a thread: thousands of services take seconds, and echo servers share this loop.
@@ -296,11 +298,23 @@ class UpRunner:
             self._input_rejected = False
         if changes:
             self.info(messages.format_change(before, self._list_public_hosts()))
+        elif self._has_manifest(changed_files):
+            self.info("read the files again; the routes are unchanged")
         self._announce_https()
         self._announce_weights(served)
         self._announce_tags(served)
         if before:
             self._warn_without_hosts(served)
+
+    def _has_manifest(self, files: set[str]) -> bool:
+        """Return whether any of the files is a manifest.
+
+        Other files must not cause output: a log of `up` in a watched folder would grow forever.
+        """
+        named = {Path(path) for path in self.options.paths}
+        return any(
+            path.suffix in folder_filter.SUFFIXES or path in named for path in map(Path, files)
+        )
 
     async def _start_backends(self, served: ServedRoutes) -> LocalFacts:
         """Start the local backends. Raises InvalidInputError or EnvoyError."""

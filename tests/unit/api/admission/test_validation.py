@@ -264,7 +264,8 @@ class TestCanaries:
 
     @pytest.mark.parametrize("percent", [-1, 101])
     def test_a_percentage_has_its_own_path(self, percent: int) -> None:
-        assert "spec.canary[0].trafficPercent" in collect_errors(canary_service(canary(percent)))
+        errors = collect_errors(canary_service(canary(percent)))
+        assert list(errors) == ["spec.canary[0].trafficPercent"]
 
     @pytest.mark.parametrize("name", [None, ""])
     def test_a_name_is_required(self, name: str | None) -> None:

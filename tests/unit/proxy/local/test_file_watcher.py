@@ -64,5 +64,5 @@ async def test_change_between_read_and_watch_is_detected(tmp_path: Path) -> None
     path.write_text("another")
     changes = file_watcher.watch([str(path)], recursive=False, seen=seen)
     async with asyncio.timeout(10):
-        await anext(changes)
+        assert await anext(changes) == {str(path)}
     await changes.aclose()

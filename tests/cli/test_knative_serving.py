@@ -69,9 +69,10 @@ def test_plain_service_needs_no_flags():
         "created Deployment demo/hello-00001-deployment",
         "created VirtualService demo/hello-ingress",
     } < list_changes("-f", EXAMPLE)
-    assert "hello-00001.demo.svc.cluster.local:80  (through the activator)" in (
-        run("explain", URL, "-f", EXAMPLE).out
-    )
+    trace = run("explain", URL, "-f", EXAMPLE).out
+    (backend,) = (line for line in trace.splitlines() if "%  hello-00001." in line)
+    assert "hello-00001.demo.svc.cluster.local:80  " in backend
+    assert backend.endswith("  (through the activator)")
     assert run("describe", "ksvc/hello", "-f", EXAMPLE).out.startswith(
         "KService demo/hello is ready"
     )

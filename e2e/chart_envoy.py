@@ -79,6 +79,7 @@ class ChartEnvoy:
     def _localize(self, text: str) -> str:
         for old, new in (
             ("/etc/ingressctl/bootstrap", str(self.folder)),
+            ("/etc/ingressctl/certificates/..data", str(self.folder)),
             ("/etc/ingressctl/certificates", str(self.folder)),
             ("/tmp/admin.sock", str(self.folder / "admin.sock")),
             (f"address: {HOST}", "address: 127.0.0.1"),

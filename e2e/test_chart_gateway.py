@@ -56,6 +56,7 @@ class Place:
         self.bootstrap, self.certificates = folder / "bootstrap", folder / "certificates"
         self.bootstrap.mkdir()
         self.certificates.mkdir()
+        (self.certificates / "..data").symlink_to(".")
         for name, text in self._texts().items():
             (self.bootstrap / name).write_text(text)
         self.put("ca.crt", authority.certificate)
@@ -248,7 +249,10 @@ async def test_a_pod_with_certificates_starts_while_the_controller_is_down(place
 
 
 async def test_a_first_pod_waits_for_the_controller_and_then_for_its_files(place, authority):
-    """The kubelet may write the files after it has started the main container."""
+    """The kubelet may write the files after it has started the main container.
+
+    It moves `..data` into place first. The links to the files come later, and Envoy ignores them.
+    """
     staged = place.certificates.rename(place.folder / "staged")
     place.certificates.mkdir()
 
@@ -266,8 +270,8 @@ async def test_a_first_pod_waits_for_the_controller_and_then_for_its_files(place
             assert await init.wait() == 0
     async with controller(place, authority), running(place):
         await until(lambda: has_counted("sds.client.update_(failure|rejected)", "admin.sock"))
-        for path in list(staged.iterdir()):
-            path.rename(place.certificates / path.name)
+        (place.certificates / "..data_tmp").symlink_to(staged)
+        (place.certificates / "..data_tmp").rename(place.certificates / "..data")
         await until(is_ready)
 
 

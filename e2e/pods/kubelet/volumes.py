@@ -46,6 +46,8 @@ def write(pod: Pod, data: sources.Data, account: Path | None) -> Mounts:
             for name, content in _list_files(part, pod, data):
                 (folder / name).parent.mkdir(parents=True, exist_ok=True)
                 (folder / name).write_bytes(content)
+        if "secret" in volume and not (folder / "..data").is_symlink():
+            (folder / "..data").symlink_to(".")  # the real kubelet's link to the current files
     return Mounts(folders, data, account)
 
 

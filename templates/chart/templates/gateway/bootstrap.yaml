@@ -11,21 +11,22 @@ metadata:
   labels:
     {{- include "ingressctl.labels" $mine | nindent 4 }}
 data:
-  # Envoy watches the certificate files because the controller rotates them.
+  # Envoy watches the certificate files because the controller rotates them. It reads them when
+  # the kubelet replaces `..data`. On a first install, the links beside `..data` come only later.
   client.yaml: |
     resources:
     - "@type": type.googleapis.com/envoy.extensions.transport_sockets.tls.v3.Secret
       name: client
       tls_certificate:
-        certificate_chain: {filename: /etc/ingressctl/certificates/client.crt}
-        private_key: {filename: /etc/ingressctl/certificates/client.key}
+        certificate_chain: {filename: /etc/ingressctl/certificates/..data/client.crt}
+        private_key: {filename: /etc/ingressctl/certificates/..data/client.key}
         watched_directory: {path: /etc/ingressctl/certificates}
   authority.yaml: |
     resources:
     - "@type": type.googleapis.com/envoy.extensions.transport_sockets.tls.v3.Secret
       name: authority
       validation_context:
-        trusted_ca: {filename: /etc/ingressctl/certificates/ca.crt}
+        trusted_ca: {filename: /etc/ingressctl/certificates/..data/ca.crt}
         watched_directory: {path: /etc/ingressctl/certificates}
         match_typed_subject_alt_names:
         - {san_type: DNS, matcher: {exact: {{ $host }}}}

@@ -7,9 +7,10 @@ service is Ready, it must fit the latest state. No version may get far more than
 from __future__ import annotations
 
 import asyncio
+import bisect
 import itertools
 import time
-from collections import Counter, deque
+from collections import Counter
 from collections.abc import Mapping, Sequence
 from typing import NamedTuple
 
@@ -26,7 +27,7 @@ SAMPLES_AT_ONCE = 10
 TIMEOUT_SECONDS = 90
 WINDOW = 50
 EXCESS = 40
-"""The percentage points by which a version may exceed its share of `WINDOW` responses in a row.
+"""The percentage points by which a version may exceed its share of `WINDOW` requests in a row.
 
 That is seven standard deviations of a 20% share.
 """
@@ -39,6 +40,14 @@ class Response(NamedTuple):
     text: str = ""
     pod: str = ""
     version: str = ""
+
+
+class _Answer(NamedTuple):
+    """The version that answered a request, and its largest share. Requests count up as sent."""
+
+    request: int
+    version: str
+    limit: int
 
 
 class Failure(NamedTuple):
@@ -71,7 +80,7 @@ class Load:
         self.is_paused = False
         self.unready = {"domain", "graph"}
         """The kinds of URLs that get no requests yet, because their own object may not be Ready."""
-        self._recent = deque[tuple[str, int]](maxlen=WINDOW)
+        self._answered: list[_Answer] = []
         self._service, self._headers = service, headers
         self._states, self._settled, self._steps = [state], 0, ""
         self._tasks: set[asyncio.Task[object]] = set()
@@ -125,21 +134,27 @@ class Load:
 
     async def _send(self, url: Url, has_key: bool) -> Response:
         self.sent += 1
-        first, began = self._settled, time.strftime("%H:%M:%S")
+        number, first, began = self.sent, self._settled, time.strftime("%H:%M:%S")
         response = await self._post(url, {"x-api-key": KEY} if has_key else {})
         states = self._states[first:]
         if response.pod and not url.tag:
-            response = self._check_share(response, states)
+            response = self._check_share(number, response, states)
         if not is_correct(response, url, has_key, states):
             steps = self._steps if first < len(self._states) - 1 else f"after {self._steps}"
             self.failures.append(Failure(self._service, began, steps, url, has_key, response))
         return response
 
-    def _check_share(self, response: Response, states: Sequence[State]) -> Response:
-        """Turn a response into a failure if its version has answered too many recent requests."""
+    def _check_share(self, number: int, response: Response, states: Sequence[State]) -> Response:
+        """Turn a response into a failure if its version got too many of the requests before it.
+
+        They count in the order of sending, because the activator releases held requests together.
+        """
         version = response.version
-        self._recent.append((version, max(state.get_limit(version) for state in states)))
-        limits = [limit for other, limit in self._recent if other == version]
+        answer = _Answer(number, version, max(state.get_limit(version) for state in states))
+        position = bisect.bisect(self._answered, answer)
+        self._answered.insert(position, answer)
+        recent = self._answered[max(position + 1 - WINDOW, 0) : position + 1]
+        limits = [other.limit for other in recent if other.version == version]
         if 100 * len(limits) / WINDOW > max(limits) + EXCESS:
             return Response(0, f"far more than {max(limits)}% went to ", response.pod, version)
         return response

@@ -28,7 +28,10 @@
 - settings: "ingress:kserveIngressGateway httpRoutePathMatchType gatewayImplementation"
   cells: istio ingress contour envoy
   inert: It applies to HTTPRoutes.
-- settings: "ingress:localGatewayService knativeLocal* ingressClassName ingressAnnotations ingressTLS* additional* disableHTTP*"
+- settings: "ingress:localGatewayService knativeLocalGatewayService"
+  cells: Knative/ingress
+  reported: true
+- settings: "ingress:ingressClassName ingressAnnotations ingressTLS* additional* disableHTTP*"
   cells: Knative/ingress
   inert: &no-route An Ingress cannot rewrite the host, so the service's route is dropped, which is reported.
 - settings: "ingress:knativeLocalGatewayService"

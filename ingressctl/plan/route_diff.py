@@ -84,7 +84,7 @@ class _Host(NamedTuple):
 
 
 class _Effect(NamedTuple):
-    """What happens to some of the requests for a host."""
+    """One change to a host's traffic, with its kind and details."""
 
     host: _Host
     kind: ChangeKind
@@ -364,7 +364,7 @@ def _rank_rule(rule: RuleChange) -> tuple[bool, bool, str, bool]:
 
 
 class _Line(NamedTuple):
-    """What must differ between two lines of the diff for a reader to tell them apart."""
+    """The key of a line in the diff. Two lines with the same key would look identical."""
 
     host: _Host
     port: int

@@ -220,3 +220,8 @@ def _list_components(spec: Spec) -> tuple[tuple[str, Component], ...]:
     if spec.explainer is not None:
         present.append(("explainer", spec.explainer))
     return tuple(present)
+
+
+def is_tag_routing_requested(annotations: Mapping[str, str]) -> bool:
+    """Return whether the annotations enable tag routing. The value's case does not matter."""
+    return annotations.get(TAG_ANNOTATION, "").lower() == "true"

@@ -101,7 +101,7 @@ def _locate(provider: str, entry: str, reader: Reader) -> _GatewayPods:
 
 
 def _locate_gateway_api(entry: str, reader: Reader) -> _GatewayPods:
-    """Like `_locate`, for the Gateway ``NAMESPACE/NAME``."""
+    """Return the labels and namespace of the pods of the Gateway ``NAMESPACE/NAME``."""
     namespace, _, name = entry.partition("/")
     if behavior.is_serving(entry, reader):
         labels = {

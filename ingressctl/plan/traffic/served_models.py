@@ -38,7 +38,7 @@ _MODEL_FLAGS = ("--model_id", "--model")
 
 
 class ModelChange(NamedTuple):
-    """What a backend serves before and after a change. Either is "" if it is absent or unknown."""
+    """A backend's model before and after a change. Either is "" if it is absent or unknown."""
 
     old: str
     new: str

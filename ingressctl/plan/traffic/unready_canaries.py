@@ -34,7 +34,7 @@ def _iter_unready(service: InferenceService) -> Iterator[UnreadyCanary]:
         return
     statuses = service.status.get("canaryStatuses") or ()
     unready = {status.get("name") for status in statuses if not status.get("ready")}
-    has_tags = service.annotations.get(inferenceservices.TAG_ANNOTATION, "").lower() == "true"
+    has_tags = inferenceservices.is_tag_routing_requested(service.annotations)
     for canary in service.canaries:
         name = canary.predictor.name or ""
         if name in unready and (canary.trafficPercent or has_tags):

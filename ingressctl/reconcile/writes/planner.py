@@ -371,8 +371,11 @@ def _order_stages(result: ReconcileResult, applies: Iterable[Apply]) -> Iterator
     if _removes_public_routes(result):  # a rejected new child must not keep a route public
         after |= {ref: () for ref, apply in remaining.items() if apply.uid and ref not in after}
     while remaining:
-        new = {ref for ref, apply in remaining.items() if ref in after and apply.blocks_dependents}
-        ready = [ref for ref in remaining if not new.intersection(after.get(ref, new))]
+        blocking = {
+            ref for ref, apply in remaining.items() if ref in after and apply.blocks_dependents
+        }
+        # A child waits for its own dependencies, and a route for every child.
+        ready = [ref for ref in remaining if not blocking.intersection(after.get(ref, blocking))]
         group = sorted(ready or remaining, key=after.__contains__)
         yield tuple(remaining.pop(ref) for ref in group)
 

@@ -5,19 +5,24 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from ingressctl.api.formats.mappings import get_mapping, list_items
-from ingressctl.api.kserve.inferenceservices import PREVIOUS_TAG, TAG_ANNOTATION, InferenceService
+from ingressctl.api.kserve.inferenceservices import (
+    PREVIOUS_TAG,
+    TAG_ANNOTATION,
+    InferenceService,
+    is_tag_routing_requested,
+)
 from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.api.switches import Switch
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.checks import get_spec
 from ingressctl.plan.describe.tag_routes import TagRoute
+from ingressctl.plan.describe.traffic_splits import FULL_PERCENT
 from ingressctl.plan.explain.hints import addressees, tag_components, unready_canaries
 from ingressctl.plan.explain.hints.hint import Hint
 from ingressctl.plan.explain.hints.tag_selectors import TagSelector
 from ingressctl.sources.kserve.inferenceservice.routes import variant_options
 
 LATEST_TAG = "latest"
-FULL_PERCENT = 100
 
 _BASELINE_FIX = (
     "pass --against with the deployed version (cluster, git:HEAD or a folder); if there is none, "
@@ -133,7 +138,7 @@ def _has_annotation(service: InferenceService, is_standard: bool) -> bool:
     holders = [service.annotations]
     if not is_standard:
         holders += [component.annotations or {} for _, component in service.components]
-    return any(holder.get(TAG_ANNOTATION, "").lower() == "true" for holder in holders)
+    return any(map(is_tag_routing_requested, holders))
 
 
 def _explain_missing_annotation(service: Ref, tag: str, declared: Sequence[str]) -> Hint:

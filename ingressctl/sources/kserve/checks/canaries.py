@@ -9,7 +9,11 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 
-from ingressctl.api.kserve.inferenceservices import TAG_ANNOTATION, InferenceService
+from ingressctl.api.kserve.inferenceservices import (
+    TAG_ANNOTATION,
+    InferenceService,
+    is_tag_routing_requested,
+)
 from ingressctl.api.refs import Raw, Ref
 from ingressctl.api.switches import Switch
 from ingressctl.core.finding_codes import codes
@@ -40,7 +44,7 @@ def _check_standard_mode(service: InferenceService, context: KServeContext) -> I
                 path=path,
                 difference=Switch.VALIDATE_CANARY_PERCENT,
             )
-    has_tags = service.annotations.get(TAG_ANNOTATION, "").lower() == "true"
+    has_tags = is_tag_routing_requested(service.annotations)
     if has_tags and not context.settings.compat.is_enabled(Switch.TAG_ROUTING):
         yield Finding.of(codes.TAG_ROUTING_IGNORED, service.ref, annotation=TAG_ANNOTATION)
 

@@ -64,7 +64,7 @@ def predict(obj: Raw, reader: Reader) -> Prediction:
 
 
 def list_workloads(obj: Raw, reader: Reader) -> tuple[Raw, ...]:
-    """Return an outline of the service's Deployments, for the checks of selectors."""
+    """Return minimal versions of the service's Deployments, to check selectors against."""
     try:
         service = merging.merge(obj, reader)
     except PredictionError:

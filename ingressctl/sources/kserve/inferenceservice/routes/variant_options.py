@@ -16,6 +16,7 @@ from ingressctl.api.kserve.inferenceservices import (
     DEFAULT_TAG_HEADER,
     TAG_ANNOTATION,
     InferenceService,
+    is_tag_routing_requested,
 )
 from ingressctl.api.refs import format_annotation_path
 from ingressctl.api.switches import Switch
@@ -70,7 +71,7 @@ def parse(service: InferenceService, reader: Reader) -> VariantOptions:
 
 def has_tag_routing(annotations: Mapping[str, str], reader: Reader) -> bool:
     """Return whether both the annotations and the compatibility settings enable tag routing."""
-    requested = annotations.get(TAG_ANNOTATION, "").lower() == "true"
+    requested = is_tag_routing_requested(annotations)
     return requested and reader.is_enabled(Switch.TAG_ROUTING)
 
 

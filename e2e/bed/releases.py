@@ -13,10 +13,8 @@ from e2e.bed.prerequisites import UnavailableError
 
 ROOT = Path(__file__).resolve().parents[2]
 FIRST, PREVIOUS = "5e5c837", "1b727284"
-LATEST, LATEST_VERSION = "5f97fade", "0.2.0"
+LATEST, LATEST_VERSION = "40ba1144", "0.3.0"
 LAST_WITH_CHART_CERTIFICATE = WITH_KEYS = "5ccb62f7"
-LATEST = "5f97fade"
-"""Release 0.2.0."""
 
 
 def ensure_checkout(commit: str) -> Path:

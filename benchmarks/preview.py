@@ -1,6 +1,6 @@
 """``python -m benchmarks.preview [N]``: the CPU time of previewing a small change.
 
-One new service, and one edit among N services, are compared with the latest release. One edit on a
+One new service, and one edit among N services, are compared with release 0.2.0. One edit on a
 cluster dump is compared with listing that dump's routes. Times include the program's startup.
 """
 
@@ -19,6 +19,7 @@ from benchmarks.output import print_figures
 from e2e.bed import releases
 from tests import builders
 
+RELEASE = "5f97fade"
 ROUNDS = 7
 
 
@@ -56,7 +57,7 @@ def write_inputs(folder: Path, count: int) -> dict[str, list[str]]:
 
 def run(count: int) -> dict[str, float]:
     """Take all measurements. Raises UnavailableError."""
-    released = releases.ensure_checkout(releases.LATEST)
+    released = releases.ensure_checkout(RELEASE)
     for checkout in (released, releases.ROOT):
         releases.compile_package(checkout)
     with tempfile.TemporaryDirectory() as name:

@@ -241,6 +241,12 @@ def test_a_withdrawn_route_names_its_finding(explain):
     assert "growth/churn: no public route is published" in out
 
 
+def test_knative_mode_reads_the_tag_annotation_only_in_lower_case(explain):
+    objects = [service("Knative", annotations=dict.fromkeys(TAGS, "True"))]
+    out = explain("latest-churn-predictor.growth.example.com", objects)
+    assert 'lacks the annotation serving.kserve.io/enable-tag-routing: "true"' in out
+
+
 def test_mistakes_of_in_cluster_clients_are_named(explain):
     objects = [service("Standard", annotations=TAGS, labels=PRIVATE)]
     address = "churn-predictor.growth.svc.cluster.local"

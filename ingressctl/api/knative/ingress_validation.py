@@ -9,13 +9,13 @@ from typing import NamedTuple
 
 from ingressctl.api import dns
 from ingressctl.api.knative.ingresses import KIngress, Path, Rule, Split, Tls
+from ingressctl.api.traffic import FULL_PERCENT
 
 _HEADER_NAME = re.compile(r"[-!#$%&'*+.^_`|~0-9A-Za-z]+")
 _CONTROL_CHARACTER = re.compile(r"[\x00-\x08\x0a-\x1f\x7f]")
 _PATH = re.compile(r"(/[^\x00-\x20\x7f?#]*)?")
 _PORT = re.compile(r":\d{1,5}$")
 _MAX_PORT = 65535
-_TOTAL_PERCENT = 100
 
 
 class Violation(NamedTuple):
@@ -65,7 +65,7 @@ def _validate_path(path: Path, field: str, namespace: str) -> Iterator[Violation
     total = sum(split.percent for split in path.splits)
     if not path.splits:
         yield Violation(f"{field}.splits", "at least one split is required")
-    elif total != _TOTAL_PERCENT:
+    elif total != FULL_PERCENT:
         yield Violation(f"{field}.splits", f"percentages add up to {total}; the total must be 100")
 
 
@@ -81,7 +81,7 @@ def _validate_split(split: Split, field: str, namespace: str) -> Iterator[Violat
     port = split.service_port
     if not port or (isinstance(port, int) and not 0 < port <= _MAX_PORT):
         yield Violation(f"{field}.servicePort", "must be a port name or a number from 1 to 65535")
-    if not 0 <= split.percent <= _TOTAL_PERCENT:
+    if not 0 <= split.percent <= FULL_PERCENT:
         yield Violation(f"{field}.percent", "must be between 0 and 100")
     yield from _validate_headers(split.append_headers.items(), f"{field}.appendHeaders")
 

@@ -26,6 +26,7 @@ from pydantic import (
 from ingressctl.api import dns, gateway_features, model_rewrites
 from ingressctl.api.formats import gotemplate, key_servers, pydantic_errors, quantities
 from ingressctl.api.kserve.cors import CorsConfig
+from ingressctl.api.kserve.inferenceservices import SOURCE_URI_ANNOTATION
 from ingressctl.api.kserve.tenants import TenantPolicy
 
 NAME = "inferenceservice-config"
@@ -281,7 +282,7 @@ class RouterConfig(ConfigModel):
 BUILT_IN_ANNOTATIONS = (
     "autoscaling.knative.dev/min-scale",
     "autoscaling.knative.dev/max-scale",
-    "internal.serving.kserve.io/storage-initializer-sourceuri",
+    SOURCE_URI_ANNOTATION,
     "kubectl.kubernetes.io/last-applied-configuration",
     "modelFormat",
 )

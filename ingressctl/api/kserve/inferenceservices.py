@@ -19,6 +19,8 @@ KIND = (GROUP, "InferenceService")
 
 MODE_ANNOTATION = "serving.kserve.io/deploymentMode"
 STOP_ANNOTATION = "serving.kserve.io/stop"
+SOURCE_URI_ANNOTATION = "internal.serving.kserve.io/storage-initializer-sourceuri"
+"""The URI of the model that a pod loads."""
 PREVIOUS_TAG = "prev"
 TAG_ANNOTATION = "serving.kserve.io/enable-tag-routing"
 DEFAULT_TAG_HEADER = "Knative-Serving-Tag"

@@ -8,12 +8,11 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from ingressctl.api.traffic import FULL_PERCENT
 from ingressctl.core.finding_codes import codes
 from ingressctl.core.model import Route, Rule
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader
-
-WHOLE = 100
 
 
 def apply(
@@ -31,7 +30,7 @@ def _check_weights(routes: tuple[Route, ...]) -> Iterator[Finding]:
                     continue
                 total = total_weight(rule)
                 negative = any((split.weight or 0) < 0 for split in rule.splits)
-                if total not in (None, WHOLE) or negative:
+                if total not in (None, FULL_PERCENT) or negative:
                     weights = ", ".join(str(split.weight or 0) for split in rule.splits)
                     yield Finding.of(
                         codes.INVALID_TRAFFIC_WEIGHTS,

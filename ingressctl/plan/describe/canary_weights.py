@@ -13,12 +13,12 @@ from ingressctl.api.kserve import rollouts
 from ingressctl.api.kserve.inferenceservices import KIND as INFERENCE_SERVICE
 from ingressctl.api.kserve.inferenceservices import FieldTypeError, InferenceService
 from ingressctl.api.refs import Raw, kind_of
+from ingressctl.api.traffic import FULL_PERCENT
 from ingressctl.core.control_annotations import is_external
 from ingressctl.core.kinds import KNATIVE_SERVICE
 from ingressctl.core.model import Route, Service
 from ingressctl.core.snapshot import Snapshot
 from ingressctl.plan.describe import traffic_splits
-from ingressctl.plan.describe.traffic_splits import FULL_PERCENT
 
 
 class Weight(NamedTuple):

@@ -16,6 +16,7 @@ from ingressctl.api.kserve.inferenceservices import FieldTypeError, InferenceSer
 from ingressctl.api.kserve.rollouts import Progress
 from ingressctl.api.records import Record, replace
 from ingressctl.api.refs import Raw, Ref, ref_of
+from ingressctl.api.traffic import FULL_PERCENT
 from ingressctl.core.kinds import DEPLOYMENT, POD
 from ingressctl.core.snapshot import Snapshot
 from ingressctl.plan.describe import owner_chain, ready_state
@@ -28,7 +29,6 @@ from ingressctl.sources.kserve.inferenceservice.workloads import handover
 KNATIVE_SERVICE = (KNATIVE, "Service")
 REVISION = (KNATIVE, "Revision")
 ROUTE = (KNATIVE, "Route")
-FULL_PERCENT = 100
 STARTING = ReadyState("Unknown", "Starting", "no pod is ready yet")
 STARTUP_REASONS = frozenset(
     ("MinimumReplicasUnavailable", "ContainersNotReady", "ContainersNotInitialized")

@@ -15,7 +15,7 @@ from ingressctl.api.formats import masking
 from ingressctl.api.formats.mappings import get_list, get_mapping, get_text
 from ingressctl.api.knative import names
 from ingressctl.api.kserve import inferencegraphs, inferenceservices
-from ingressctl.api.kserve.inferenceservices import InferenceService
+from ingressctl.api.kserve.inferenceservices import SOURCE_URI_ANNOTATION, InferenceService
 from ingressctl.api.refs import Kind, Raw, Ref, controller_ref, ref_of
 from ingressctl.core.kinds import (
     DEPLOYMENT,
@@ -32,7 +32,6 @@ from ingressctl.plan.routing import pod_templates
 from ingressctl.plan.traffic import graph_shares
 from ingressctl.plan.traffic.model import TrafficChange
 
-_SOURCE_URI = "internal.serving.kserve.io/storage-initializer-sourceuri"
 _MODEL_FLAGS = ("--model_id", "--model")
 """The flags with which the Hugging Face runtime and vLLM download a model themselves."""
 
@@ -219,7 +218,7 @@ def _get_latest_revision(service: Raw) -> str:
 
 def _describe_template(template: Raw) -> str:
     """Describe a pod template or a Revision. KServe annotates its own with their model."""
-    uri = get_text(template, "metadata", "annotations", _SOURCE_URI)
+    uri = get_text(template, "metadata", "annotations", SOURCE_URI_ANNOTATION)
     return uri or _describe_spec(get_mapping(template, "spec"))
 
 

@@ -9,6 +9,7 @@ from collections.abc import Iterator
 from ingressctl.api.admission.refusals import FieldError
 from ingressctl.api.knative.admission import fields, metadata
 from ingressctl.api.knative.admission.fields import Node
+from ingressctl.api.traffic import FULL_PERCENT
 
 _FIELDS = ("configurationName", "latestRevision", "percent", "revisionName", "tag")
 _SYNONYMS = {
@@ -17,7 +18,6 @@ _SYNONYMS = {
     "name": "tag or revisionName",
 }
 _QUALIFIED_NAME = re.compile(r"([a-z0-9.-]{1,253}/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?")
-_TOTAL_PERCENT = 100
 
 
 def validate(spec: Node, *, is_service: bool) -> Iterator[FieldError]:
@@ -26,7 +26,7 @@ def validate(spec: Node, *, is_service: bool) -> Iterator[FieldError]:
     tags = Counter(target.get_text("tag") for target in targets)
     for target in targets:
         yield from fields.check_fields(target, _FIELDS, _SYNONYMS)
-        yield from fields.check_range(target, "percent", 0, _TOTAL_PERCENT)
+        yield from fields.check_range(target, "percent", 0, FULL_PERCENT)
         yield from _validate_latest(target)
         yield from _validate_reference(target, is_service=is_service)
         tag = target.get_text("tag")
@@ -35,8 +35,8 @@ def validate(spec: Node, *, is_service: bool) -> Iterator[FieldError]:
         if tag and tags[tag] > 1:
             yield target.refuse("tag", f'Multiple definitions for "{tag}"', "use each tag once")
     total = sum(target.get_number("percent") for target in targets)
-    if total != _TOTAL_PERCENT:
-        message = f"Traffic targets sum to {total}, want {_TOTAL_PERCENT}"
+    if total != FULL_PERCENT:
+        message = f"Traffic targets sum to {total}, want {FULL_PERCENT}"
         yield spec.refuse("traffic", message, "make the percentages add up to 100")
 
 

@@ -13,10 +13,10 @@ from ingressctl.api.kserve.inferenceservices import (
 )
 from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.api.switches import Switch
+from ingressctl.api.traffic import FULL_PERCENT
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.checks import get_spec
 from ingressctl.plan.describe.tag_routes import TagRoute
-from ingressctl.plan.describe.traffic_splits import FULL_PERCENT
 from ingressctl.plan.explain.hints import addressees, tag_components, unready_canaries
 from ingressctl.plan.explain.hints.hint import Hint
 from ingressctl.plan.explain.hints.tag_selectors import TagSelector
@@ -134,11 +134,15 @@ def _list_tags(service: InferenceService) -> tuple[str, ...]:
 
 
 def _has_annotation(service: InferenceService, is_standard: bool) -> bool:
-    """In Knative mode, the annotation also works on a component."""
-    holders = [service.annotations]
-    if not is_standard:
-        holders += [component.annotations or {} for _, component in service.components]
-    return any(map(is_tag_routing_requested, holders))
+    """Return whether the annotation enables tags in the service's mode."""
+    if is_standard:
+        return is_tag_routing_requested(service.annotations)
+    # As in KServe, Knative mode also reads it on a component, and accepts only lower case.
+    of_components = (component.annotations or {} for _, component in service.components)
+    return any(
+        annotations.get(TAG_ANNOTATION) == "true"
+        for annotations in (service.annotations, *of_components)
+    )
 
 
 def _explain_missing_annotation(service: Ref, tag: str, declared: Sequence[str]) -> Hint:

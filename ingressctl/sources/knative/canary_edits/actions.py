@@ -5,11 +5,12 @@ from __future__ import annotations
 from collections.abc import Collection, Mapping
 
 from ingressctl.api.refs import Raw, controller_ref
+from ingressctl.api.traffic import FULL_PERCENT
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source import canary_weights
 from ingressctl.core.source.canary_edits import CanaryError, Edit, Request
 from ingressctl.sources.knative.canary_edits.revisions import Revisions
-from ingressctl.sources.knative.canary_edits.variants import FULL, LATEST, PREVIOUS, Variants
+from ingressctl.sources.knative.canary_edits.variants import LATEST, PREVIOUS, Variants
 
 
 def apply(obj: Raw, request: Request, *, stored: Raw, reader: Reader) -> Edit:
@@ -53,8 +54,8 @@ def _set(variants: Variants, request: Request) -> dict[str, int]:
     words = [_resolve_word(word, variants) for word in canary_weights.split_words(request.words)]
     named = {word.partition("=")[0] for word in words} - {canary_weights.REST}
     if named == {variants.stable} and not variants.get_pinned(variants.stable):
-        if words == [f"{variants.stable}={FULL}"]:
-            return dict.fromkeys(variants.targets, 0) | {variants.stable: FULL}
+        if words == [f"{variants.stable}={FULL_PERCENT}"]:
+            return dict.fromkeys(variants.targets, 0) | {variants.stable: FULL_PERCENT}
         variants.stable = variants.resolve(PREVIOUS)
     if not variants.canaries:
         variants.resolve(LATEST)
@@ -79,7 +80,7 @@ def _promote(variants: Variants, request: Request) -> dict[str, int]:
     if not variants.get_pinned(promoted):
         _require_newest_ready(variants.revisions, request.command)
     return {
-        name: FULL if name == promoted else 0
+        name: FULL_PERCENT if name == promoted else 0
         for name in variants.targets
         if name == promoted or variants.is_tagged(name)
     }
@@ -116,7 +117,7 @@ _ACTIONS = {"set": _set, "promote": _promote, "abort": _abort}
 
 def _give_rest_to_stable(variants: Variants, changed: Mapping[str, int]) -> dict[str, int]:
     canaries = {**variants.canaries, **changed}
-    return {**variants.weights, **canaries, variants.stable: FULL - sum(canaries.values())}
+    return {**variants.weights, **canaries, variants.stable: FULL_PERCENT - sum(canaries.values())}
 
 
 def _find_problems(variants: Variants, names: Collection[str]) -> dict[str, str]:

@@ -6,11 +6,11 @@ import re
 from collections.abc import Sequence
 
 from ingressctl.api.refs import Raw, ref_of
+from ingressctl.api.traffic import FULL_PERCENT
 from ingressctl.core.source.canary_edits import CanaryError
 from ingressctl.sources.knative.canary_edits.revisions import Revisions
 
 LATEST, PREVIOUS = "latest", "prev"
-FULL = 100
 
 _WEIGHT = re.compile(r"(?:@?([^=, ]+)=)?(100|[0-9]{1,2})%?")
 _EXAMPLE_PERCENT = 20
@@ -25,7 +25,7 @@ class Variants:
         self.revisions, self._words = revisions, words
         self._service, self._command = ref_of(service).name, command
         self.targets: dict[str, Raw] = {}
-        default = ({"latestRevision": True, "percent": FULL},)
+        default = ({"latestRevision": True, "percent": FULL_PERCENT},)
         for target in (service.get("spec") or {}).get("traffic") or default:
             self._add(target)
         self.stable = self._find_stable()
@@ -87,7 +87,7 @@ class Variants:
         if previous := self.revisions.find_previous():
             return self._find_or_add(previous)
         percent = _find_latest_percent(self._words)
-        example = f"{self._service}-00001={FULL - percent} {LATEST}={percent}"
+        example = f"{self._service}-00001={FULL_PERCENT - percent} {LATEST}={percent}"
         raise CanaryError(
             "no previous revision is known",
             f"name the revision, as in: {self._command} {example}; "
@@ -135,5 +135,6 @@ def _find_latest_percent(words: Sequence[str]) -> int:
     """Return the share that the arguments give the latest revision, for use in an example."""
     for word in ",".join(words).split(","):
         if match := _WEIGHT.fullmatch(word):
-            return FULL - int(match[2]) if match[1] in (PREVIOUS, "stable") else int(match[2])
+            name, percent = match[1], int(match[2])
+            return FULL_PERCENT - percent if name in (PREVIOUS, "stable") else percent
     return _EXAMPLE_PERCENT

@@ -8,11 +8,11 @@ from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.kserve import rollouts
 from ingressctl.api.kserve.inferenceservices import PREVIOUS_TAG, InferenceService
 from ingressctl.api.refs import Raw
+from ingressctl.api.traffic import FULL_PERCENT
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source import canary_weights
 from ingressctl.core.source.canary_edits import CanaryError, Edit, Request
 from ingressctl.sources.kserve.canary_edits import overrides
-from ingressctl.sources.kserve.inferenceservice.status.revisions import FULL
 from ingressctl.sources.kserve.inferenceservice.workloads.knative_traffic import LATEST
 
 _FIELD = "canaryTrafficPercent"
@@ -51,7 +51,7 @@ def apply(obj: Raw, service: InferenceService, request: Request, reader: Reader)
         return overrides.remove_plan(_with_percent(obj, active, 0), service, active)
     edit = _warn_about_lag(_with_percent(obj, active, None), service, active)
     progress = rollouts.read_progress(service.raw)
-    if progress and (progress.phase, progress.weight) == ("Succeeded", FULL):
+    if progress and (progress.phase, progress.weight) == ("Succeeded", FULL_PERCENT):
         return edit  # the plan can be reused for the next revision
     if progress and progress.phase == "RolledBack" and progress.canary in active:
         warning = f"canary {LATEST} ({progress.canary}) was rolled back: {progress.message}"
@@ -75,7 +75,7 @@ def _set(
     if "workloads" in reader.settings.write or rollouts.read_progress(service.raw):
         overrides.require_manual_weights(service, names)
     percent = dict(service.components)[names[0]].canaryTrafficPercent
-    current = {LATEST: FULL if percent is None else percent}
+    current = {LATEST: FULL_PERCENT if percent is None else percent}
     changed = canary_weights.resolve(request.words, current, PREVIOUS_TAG, request.command)
     edit = _with_percent(obj, names, (current | changed)[LATEST])
     if not overrides.is_planned(service, names):
@@ -103,5 +103,9 @@ def _with_percent(obj: Raw, names: Sequence[str], percent: int | None) -> Edit:
         spec[name] = {**(spec.get(name) or {}), _FIELD: percent}
         if percent is None:
             del spec[name][_FIELD]
-    change = "promoted latest" if percent is None else f"prev {FULL - percent}%, latest {percent}%"
+    change = (
+        "promoted latest"
+        if percent is None
+        else f"prev {FULL_PERCENT - percent}%, latest {percent}%"
+    )
     return Edit({**obj, "spec": spec}, f"{change} ({', '.join(names)})")

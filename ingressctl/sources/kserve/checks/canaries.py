@@ -16,12 +16,11 @@ from ingressctl.api.kserve.inferenceservices import (
 )
 from ingressctl.api.refs import Raw, Ref
 from ingressctl.api.switches import Switch
+from ingressctl.api.traffic import FULL_PERCENT
 from ingressctl.core.finding_codes import codes
 from ingressctl.core.kinds import KNATIVE_SERVICE
 from ingressctl.core.results.outcome import Finding
 from ingressctl.sources.kserve.checks.context import KServeContext
-
-FULL_PERCENT = 100
 
 
 def check(context: KServeContext) -> Iterator[Finding]:

@@ -9,6 +9,7 @@ from ingressctl.api.formats.mappings import get_mapping, list_items
 from ingressctl.api.kserve.inferenceservices import FieldTypeError, InferenceService
 from ingressctl.api.refs import Raw, Ref
 from ingressctl.api.switches import Switch
+from ingressctl.api.traffic import FULL_PERCENT
 from ingressctl.core.drift import workloads
 from ingressctl.core.finding_codes import codes
 from ingressctl.core.kinds import DEPLOYMENT, KNATIVE_SERVICE, SERVICE
@@ -136,7 +137,7 @@ def _check_revisions(
             continue
         spec = get_mapping(after.raw["spec"], component)
         percent = spec.get("canaryTrafficPercent")
-        percent = percent if isinstance(percent, int) else revisions.FULL
+        percent = percent if isinstance(percent, int) else FULL_PERCENT
         is_raised = percent > revisions.get_latest_percent(old)
         if is_raised and not workloads.has_desired_template(old, new):
             yield Finding.of(

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from ingressctl.api.kserve import route_labels
+from ingressctl.api.kserve import inferenceservices, route_labels
 
 SERVICE_LABEL = route_labels.SERVICE_LABEL
 
@@ -19,4 +19,4 @@ MODEL_VOLUME = "kserve-provision-location"
 
 INTERNAL = "internal.serving.kserve.io/"
 """The prefix of the annotations that the controller sets for the pod webhook."""
-SOURCE_URI = f"{INTERNAL}storage-initializer-sourceuri"
+SOURCE_URI = inferenceservices.SOURCE_URI_ANNOTATION

@@ -9,6 +9,7 @@ from __future__ import annotations
 from ingressctl.api import backups
 from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.refs import Ref
+from ingressctl.api.traffic import FULL_PERCENT
 from ingressctl.core import findings
 from ingressctl.core.finding_codes import codes
 from ingressctl.core.results.outcome import Event, Finding
@@ -16,7 +17,6 @@ from ingressctl.core.serving import generations
 from ingressctl.core.serving.resources import CONFIGURATION, KSERVICE, REVISION
 from ingressctl.sources.kserve.inferenceservice.phase_result import ComponentsResult
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
-from ingressctl.sources.kserve.inferenceservice.status.revisions import FULL
 
 _STABLE = "latestRolledoutRevision"
 
@@ -55,7 +55,7 @@ def set_stable(scope: ServiceScope, component: str, revision: str) -> None:
 
 def is_stable_missing(scope: ServiceScope, component: str, percent: int | None) -> bool:
     """Return whether a restored component has a canary, but no revision for the other traffic."""
-    if percent is None or percent >= FULL:
+    if percent is None or percent >= FULL_PERCENT:
         return False
     service, reader, stable = scope.service, scope.reader, get_stable(scope, component)
     if not stable:

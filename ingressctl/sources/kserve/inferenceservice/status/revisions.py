@@ -11,9 +11,9 @@ from typing import Any
 
 from ingressctl.api.formats.mappings import list_items
 from ingressctl.api.refs import Raw
+from ingressctl.api.traffic import FULL_PERCENT
 from ingressctl.core.status import conditions
 
-FULL = 100
 REVISION_FIELDS = (
     "latestRolledoutRevision",
     "previousRolledoutRevision",
@@ -53,7 +53,7 @@ def track_rollout(stored: Status, knative: Status) -> dict[str, str]:
         if not target.get("latestRevision") or target.get("revisionName") != ready:
             continue
         if ready != latest:
-            if target.get("percent") == FULL:
+            if target.get("percent") == FULL_PERCENT:
                 previous, latest = latest, ready
         elif previous and _is_rollback(target, knative, traffic):
             latest = previous
@@ -69,10 +69,11 @@ def _is_rollback(target: Raw, knative: Status, traffic: Iterable[Raw]) -> bool:
     if conditions.get_status(knative, "ConfigurationsReady") not in ("True", ""):
         return False
     ready = target["revisionName"]
-    if ready != knative.get("latestCreatedRevisionName") or (target.get("percent") or 0) >= FULL:
+    has_all_traffic = (target.get("percent") or 0) >= FULL_PERCENT
+    if has_all_traffic or ready != knative.get("latestCreatedRevisionName"):
         return False
     shares = (item.get("percent") or 0 for item in traffic if item.get("revisionName") == ready)
-    return sum(shares) == FULL
+    return sum(shares) == FULL_PERCENT
 
 
 def _is_ready(knative: Status) -> bool:
@@ -83,5 +84,5 @@ def get_latest_percent(knative_service: Raw) -> int:
     """Return the share that a Knative Service's spec gives to the latest ready revision."""
     traffic = list_items(knative_service.get("spec"), "traffic")
     if not traffic:
-        return FULL
+        return FULL_PERCENT
     return sum(target.get("percent") or 0 for target in traffic if target.get("latestRevision"))

@@ -16,6 +16,7 @@ from ingressctl.api.knative.names import build_revision_name
 from ingressctl.api.kserve.inferenceservices import Canary
 from ingressctl.api.refs import Raw, Ref, controller_of, uid_of
 from ingressctl.api.switches import Switch
+from ingressctl.api.traffic import FULL_PERCENT
 from ingressctl.core import naming
 from ingressctl.core.kinds import DEPLOYMENT, KNATIVE_SERVICE, SERVICE
 from ingressctl.core.routing import knative_hosts
@@ -186,10 +187,10 @@ def _is_split_wanted(
         return True
     if not scope.get_component_status(component).get("latestRolledoutRevision"):
         return True
-    if revisions.get_latest_percent({"spec": status}) == revisions.FULL:
-        return revisions.get_latest_percent(stored) == revisions.FULL
+    if revisions.get_latest_percent({"spec": status}) == FULL_PERCENT:
+        return revisions.get_latest_percent(stored) == FULL_PERCENT
     percent = dict(scope.service.components)[component].canaryTrafficPercent
-    return percent is not None and percent < revisions.FULL
+    return percent is not None and percent < FULL_PERCENT
 
 
 def _track_visibility(scope: ServiceScope, component: str, url: str) -> None:

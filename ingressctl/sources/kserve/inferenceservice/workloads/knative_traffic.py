@@ -14,6 +14,7 @@ from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.kserve.inferenceservices import PREVIOUS_TAG, TAG_ANNOTATION, InferenceService
 from ingressctl.api.refs import Raw
 from ingressctl.api.switches import Switch
+from ingressctl.api.traffic import FULL_PERCENT
 from ingressctl.core import naming
 from ingressctl.core.drift import workloads
 from ingressctl.core.finding_codes import codes
@@ -21,7 +22,7 @@ from ingressctl.core.results.outcome import Finding
 from ingressctl.core.routing import knative_hosts
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.status import conditions
-from ingressctl.sources.kserve.inferenceservice.status.revisions import FULL, get_latest_percent
+from ingressctl.sources.kserve.inferenceservice.status.revisions import get_latest_percent
 
 LATEST = "latest"
 
@@ -33,14 +34,14 @@ def build_targets(
 ) -> list[Target]:
     """Return the traffic targets for canaryTrafficPercent and the rolled-out revision."""
     split = percent is not None and bool(rolled_out)
-    latest: Target = {"latestRevision": True, "percent": percent if split else FULL}
+    latest: Target = {"latestRevision": True, "percent": percent if split else FULL_PERCENT}
     if annotations.get(TAG_ANNOTATION) == "true":
         latest["tag"] = LATEST
-    if not split or percent is None or percent >= FULL:
+    if not split or percent is None or percent >= FULL_PERCENT:
         return [latest]
     previous: Target = {
         "latestRevision": False,
-        "percent": FULL - percent,
+        "percent": FULL_PERCENT - percent,
         "revisionName": rolled_out,
         "tag": PREVIOUS_TAG,
     }
@@ -58,7 +59,7 @@ def hold_until_ready(desired: Raw, stored: Raw, rolled_out: str) -> Raw:
         return desired
     latest, *previous = desired["spec"]["traffic"]
     stable = previous[0] if previous else {"latestRevision": False, "revisionName": rolled_out}
-    traffic = [{**latest, "percent": 0}, {**stable, "percent": FULL}]
+    traffic = [{**latest, "percent": 0}, {**stable, "percent": FULL_PERCENT}]
     return {**desired, "spec": {**desired["spec"], "traffic": traffic}}
 
 

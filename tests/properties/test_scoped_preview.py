@@ -15,7 +15,7 @@ import yaml
 from ingressctl.plan.explain.tracer import Tracer
 from ingressctl.plan.manifests.overlay import BaseSimulation
 from ingressctl.plan.simulate import engine
-from ingressctl.plan.traffic import bystanders
+from ingressctl.plan.traffic import unaffected_services
 from ingressctl.plan.traffic.checks import url_traces
 from tests import builders, tiers
 from tests.cli.cli_runner import run
@@ -141,7 +141,7 @@ def test_results_equal_those_of_the_full_simulation(seed, tmp_path, monkeypatch)
     scoped = [run(*command, *flags) for command in commands]
     monkeypatch.setattr(BaseSimulation, "has_settings", lambda *_: False)
     monkeypatch.setattr(url_traces, "_select_near", lambda *_: lambda _: True)
-    monkeypatch.setattr(bystanders, "leave_out", lambda before, after, *_: (before, after))
+    monkeypatch.setattr(unaffected_services, "leave_out", lambda before, after, *_: (before, after))
     for command, result in zip(commands, scoped, strict=True):
         full = run(*command, *flags)
         lines = map(list_lines, (full, result))

@@ -32,7 +32,7 @@ _ASSIGNMENT = re.compile(
 )
 """Matches ``password=abc``, ``"token": "abc"``, ``--api-key abc`` and ``Bearer abc``."""
 _URI = re.compile(r"""(?<=://)[^\s"\\]+""")
-"""What follows the scheme, as in ``user:password@host/model?signature=abc``."""
+"""Matches the text after the scheme, as in ``user:password@host/model?signature=abc``."""
 _PLAIN_AUTHORITY = re.compile(r"(?:[^/:@?]*|\[[^/@]*\])(?::\d+)?/")
 """A host without a login, as in ``registry:5000/``. A later @ starts a digest or a revision."""
 _QUERY_START = re.compile(r"[?#](?=[\w%&])")

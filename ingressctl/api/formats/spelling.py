@@ -1,4 +1,4 @@
-"""Spelling suggestions and articles for error messages."""
+"""Spelling suggestions, articles and whole-word searches, for messages and hints."""
 
 from __future__ import annotations
 
@@ -41,3 +41,8 @@ _VOWEL_SOUND = re.compile(r"[AEIOaeio]|[FHLMNRSX][A-Z]")
 def add_article(noun: str) -> str:
     """Return ``an InferenceService``, ``an HTTPRoute`` or ``a Gateway``."""
     return f"an {noun}" if _VOWEL_SOUND.match(noun) else f"a {noun}"
+
+
+def build_word_pattern(word: str) -> str:
+    """Return a pattern that finds ``iris`` in ``blue-iris.demo``, but not in ``iris2``."""
+    return rf"(?<![a-z0-9]){re.escape(word)}(?![a-z0-9])"

@@ -97,7 +97,7 @@ def command(
             results.print_verdict(
                 reports, token, flags, printer, is_on_github=output_format == "github"
             )
-        introduced = [item for one in reports for item in one.comparison.introduced]
+        introduced = [item for report in reports for item in report.comparison.introduced]
         diagnostics.exit_command(
             failed=False, has_changes=False, findings=introduced, exit_flags=flags.exit
         )

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import os.path
 from collections.abc import Iterator, Mapping
-from typing import Any
+from typing import Any, NamedTuple
 
 import msgspec
 
@@ -40,8 +40,14 @@ _DESCRIPTIONS = {
 }
 
 _Path = tuple[str | int, ...]
-_Mistake = tuple[_Path, str, str]
-"""A field, what is wrong with it, and the fix."""
+
+
+class _Mistake(NamedTuple):
+    """An invalid field."""
+
+    path: _Path
+    cause: str
+    remedy: str
 
 
 class Project(Record):
@@ -74,7 +80,9 @@ def parse(data: bytes, name: str) -> Project:
         Problem(f"duplicate key {key!r}", "remove one of them", f"{name}:{line}")
         for key, line in documents[0].duplicates
     ]
-    for path, cause, remedy in list(_check_types(content, _TYPES, ())) or _check_entries(content):
+    # The entries can be checked only if their types are right.
+    mistakes = list(_check_types(content, _TYPES, ())) or list(_check_entries(content))
+    for path, cause, remedy in mistakes:
         field = ".".join(part for part in path if isinstance(part, str))
         where = f"{name}:{yaml_parser.find_line(node, path)}"
         problems.append(Problem(cause, remedy, f"{where}: {field}" if field else where))
@@ -94,7 +102,7 @@ def _check_types(value: Any, expected: Any, path: _Path) -> Iterator[_Mistake]:
     if value is None and not isinstance(path[-1], int):
         return
     if not isinstance(value, kind):
-        yield path, f"must be {_DESCRIPTIONS[kind]}", "correct the value"
+        yield _Mistake(path, f"must be {_DESCRIPTIONS[kind]}", "correct the value")
     elif kind is list:
         for index, item in enumerate(value):
             yield from _check_types(item, str, (*path, index))
@@ -103,16 +111,20 @@ def _check_types(value: Any, expected: Any, path: _Path) -> Iterator[_Mistake]:
             if key in expected:
                 yield from _check_types(item, expected[key], (*path, key))
             else:
-                yield (*path, key), "unknown setting", suggestions.format_choices(key, expected)
+                yield _Mistake(
+                    (*path, key), "unknown setting", suggestions.format_choices(key, expected)
+                )
 
 
 def _check_entries(content: Mapping[str, Any]) -> Iterator[_Mistake]:
     for index, root in enumerate(content.get("roots") or ()):
         if os.path.isabs(root) or os.path.normpath(root).split("/")[0] == "..":
             cause = f"{root!r} is outside the repository"
-            yield ("roots", index), cause, "use a path relative to this file"
+            yield _Mistake(("roots", index), cause, "use a path relative to this file")
     for index, text in enumerate(content.get("ignore") or ()):
         try:
             finding_report.parse_ignore(text)
         except finding_report.SuppressionError as error:
-            yield ("ignore", index), str(error), "use IC2001 or IC2001=Kind/namespace/name"
+            yield _Mistake(
+                ("ignore", index), str(error), "use IC2001 or IC2001=Kind/namespace/name"
+            )

@@ -86,7 +86,8 @@ def format_verdict(reports: Sequence[Report], threshold: Level, paint: console.C
     text = f"no {'new ' if is_compared else ''}{levels[threshold]}"
     if reports[1:]:
         text += f" in {len(reports)} environments"
-    if accepted := finding_report.group_findings(one for item in reports for one in item.accepted):
+    accepted = finding_report.group_findings(item for report in reports for item in report.accepted)
+    if accepted:
         text += f", apart from {console.pluralize(len(accepted), 'accepted finding')}"
     return f"{paint('green', 'Passed:')} {text}"
 

@@ -26,7 +26,7 @@ def condense(findings: Iterable[Finding]) -> list[FindingGroup]:
         else:
             groups[key] = group
     levels = finding_report.LEVELS
-    return sorted(groups.values(), key=lambda one: -levels.index(table.get_level(one.finding)))
+    return sorted(groups.values(), key=lambda group: -levels.index(table.get_level(group.finding)))
 
 
 def _merge_losses(findings: Iterable[Finding]) -> list[Finding]:

@@ -76,7 +76,9 @@ class RouteDiffFormatter(Record):
                 )
             yield from self._format_owner(owner, routes)
         if rest := owners[len(shown) :]:
-            counts = Counter(kind for one in rest for kind in {item.kind for item in one.traffic})
+            counts = Counter(
+                kind for owner in rest for kind in {item.kind for item in owner.traffic}
+            )
             effects = (
                 f"; {title.lower()}: {counts[kind]}"
                 for kind, title in traffic_format.TITLES.items()
@@ -110,7 +112,7 @@ class RouteDiffFormatter(Record):
             names = " and ".join(_name(ref, owner) for ref in routes.waits_for)
             yield from self._format_line("  ", f"once the new pods of {names} are ready")
         for detail in dict.fromkeys(change.detail for change in routes.restarts):
-            subjects = (one.subject for one in routes.restarts if one.detail == detail)
+            subjects = (item.subject for item in routes.restarts if item.detail == detail)
             names = ", ".join(text.replace(f" {owner.namespace}/", " ") for text in subjects)
             yield from self._format_line("  ~ ", f"pods restart: {names} ({detail})")
 
@@ -154,7 +156,9 @@ class RouteDiffFormatter(Record):
         return layout.abbreviate(group.hosts, width if group.is_new else 0, "host")
 
     def _format_generated(self, owner: _Owner) -> Iterator[str]:
-        changes = [one for one in owner.generated if self.everything or not _is_internal(one.ref)]
+        changes = [
+            change for change in owner.generated if self.everything or not _is_internal(change.ref)
+        ]
         if self.everything or len(changes) <= MAX_OBJECT_LINES:
             for change in changes or owner.generated[:MAX_OBJECT_LINES]:
                 name = _name(change.ref, owner.ref)

@@ -4,7 +4,9 @@ from __future__ import annotations
 
 import re
 
+from ingressctl.api.formats.spelling import build_word_pattern
 from ingressctl.api.records import replace
+from ingressctl.api.refs import Ref
 from ingressctl.cli.inputs.command_context import CommandContext
 from ingressctl.cli.output.console import Printer
 from ingressctl.core.snapshot import Reader
@@ -78,14 +80,16 @@ def _skip_other_invalid_objects(
         return state
     trace = tracer.render_text(explanation, trace=False)
     host = explanation.request.bare_host
+
+    def may_affect_request(ref: Ref) -> bool:
+        if ref.kind == "ConfigMap" or re.search(build_word_pattern(ref.name), trace):
+            return True
+        # The object may claim the host by its name or by a wildcard, such as '*.example.com'.
+        content = repr(context.overlay.snapshot.get(ref))
+        return host in content or "'*" in content
+
     invalid = {ref for item in (*state.rejections, *state.failures) for ref in item.refs[:1]}
-    others = {
-        ref
-        for ref in invalid
-        if ref.kind != "ConfigMap"
-        and not re.search(rf"(?<![a-z0-9]){re.escape(ref.name)}(?![a-z0-9])", trace)
-        and not re.search(rf"{re.escape(host)}|'\*", repr(context.overlay.snapshot.get(ref)))
-    }
+    others = {ref for ref in invalid if not may_affect_request(ref)}
     if others:
         more = f" and {len(others) - 1} more" if len(others) > 1 else ""
         printer.warn(f"warning: skipped the invalid {min(others)}{more}; run check for details")

@@ -81,7 +81,7 @@ def _validate_host(host: str) -> str:
 
 
 def _parse_header(text: str) -> tuple[str, str]:
-    """Errors do not repeat the text, which may contain an API key."""
+    """Split a header into name and value. Errors omit the text, which may contain an API key."""
     name, colon, value = text.partition(":")
     name = name.strip().lower()
     if not colon or not _TOKEN.fullmatch(name):

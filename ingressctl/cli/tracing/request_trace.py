@@ -101,7 +101,10 @@ def _trace_with_hints(
 def _find_model_header(
     explanation: tracer.Explanation, state: effective_state.EffectiveState, context: CommandContext
 ) -> model_headers.ModelHeader | None:
-    """A rule that answers without the header makes it irrelevant, unless the gateway adds it."""
+    """Return the header by which the routes select a model, if it matters to the request.
+
+    It does not if a rule answers without the header, unless the gateway adds it.
+    """
     if not state.snapshot.has_any(HTTP_ROUTE):
         return None
     reader = Reader(state.snapshot, context.settings, providers=context.providers)

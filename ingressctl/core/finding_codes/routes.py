@@ -187,8 +187,8 @@ EARLIER_TIMEOUT_SHORTER = define(
     "IC3310",
     "warning",
     "earlier hop has a shorter timeout",
-    "{tight} times out after {limit}, although {patient} would wait {longer}",
-    "raise the timeout of {tight}, or lower that of {patient}",
+    "{earlier} times out after {limit}, although {later} would wait {longer}",
+    "raise the timeout of {earlier}, or lower that of {later}",
 )
 """Cause: A gateway on the request's path has a shorter timeout than a later hop. It ends a slow
 request while the model is still working on it.

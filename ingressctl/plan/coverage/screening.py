@@ -12,6 +12,7 @@ from collections.abc import Iterable
 from functools import lru_cache
 
 from ingressctl.api.formats.mappings import get_mapping, get_text
+from ingressctl.api.formats.spelling import build_word_pattern
 from ingressctl.api.refs import Raw, ref_of
 from ingressctl.plan.coverage import field_rules, leaves, relations
 from ingressctl.plan.installation import controllers
@@ -28,10 +29,13 @@ _ROUTING_TEXT = re.compile(
 )
 """Text that may refer to a model or its gateway, such as ``iris-predictor`` or ``targetRef``."""
 _PRODUCT = re.compile(f"{relations.ANY_PRODUCT}|gateway|ingress")
+"""Matches the name of a serving or gateway product, as in ``kserve-crd`` or ``ingress-nginx``."""
 _NOTHING = "(?!)"
 """A regular expression that never matches."""
 _GATEWAY_HINT = re.compile("gateway|ingress|istio|activator")
+"""Matches a namespace or selector that may be a gateway's, such as ``istio-system``."""
 _POLICY_FILE = re.compile(rb"targetRef|targetSelectors|parametersRef")
+"""Matches the fields with which a policy or a setting attaches to a route or gateway."""
 
 
 def is_inert(before: Raw | None, after: Raw | None) -> bool:
@@ -81,7 +85,7 @@ class Screen:
         found = [obj for obj in model_objects if _has_valid_metadata(obj)]
         refs = list(filter(relations.RelatedObjects(found).has, map(ref_of, found)))
         names = {ref.name for ref in refs if relations.is_model(ref) or ref.kind == "Service"}
-        self._names = re.compile("|".join(map(_match_word, sorted(names))) or _NOTHING)
+        self._names = re.compile("|".join(map(build_word_pattern, sorted(names))) or _NOTHING)
         self._namespaces = {ref.namespace or default_namespace for ref in refs}
         self._routing_text = routing_text
 
@@ -119,7 +123,8 @@ class Screen:
         return bool(_ROUTING_TEXT.search(text) or self._names.search(text))
 
     def _is_named(self, name: str) -> bool:
-        return name in self._routing_text and bool(re.search(_match_word(name), self._routing_text))
+        text = self._routing_text
+        return name in text and bool(re.search(build_word_pattern(name), text))
 
 
 def _has_valid_metadata(obj: Raw) -> bool:
@@ -135,10 +140,6 @@ def _has_valid_metadata(obj: Raw) -> bool:
             return False
         texts += entries.values()
     return all(isinstance(text, str) for text in texts)
-
-
-def _match_word(name: str) -> str:
-    return rf"(?<![a-z0-9]){re.escape(name)}(?![a-z0-9])"
 
 
 def _get_selector(obj: Raw) -> object:

@@ -24,7 +24,7 @@ from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.plan.checks import inputs, runner
 from ingressctl.plan.describe import tag_routes
 from ingressctl.plan.manifests.overlay import InputObject, Overlay, list_dependents
-from ingressctl.plan.preview import attribution, diff, families, runtime_fields, sample_requests
+from ingressctl.plan.preview import attribution, descendants, diff, runtime_fields, sample_requests
 from ingressctl.plan.preview.attribution import SwitchIds
 from ingressctl.plan.preview.diff import Action, Change
 from ingressctl.plan.simulate import dry_run, engine, rollout
@@ -83,7 +83,9 @@ class Preview(Record):
     @property
     def changed(self) -> frozenset[Ref]:
         """The objects that users wrote and that change, or whose generated objects do."""
-        return frozenset(one.ref for item in self.sections for one in (item, *item.affected))
+        return frozenset(
+            item.ref for section in self.sections for item in (section, *section.affected)
+        )
 
     def iter_changes(self) -> Iterator[Change]:
         """Yield every change in order."""
@@ -131,7 +133,7 @@ def build_preview(
         partial(run.collect_desired, owners),
         run.after,
         run.overlay,
-        () if whole else run.format_sample_requests(frozenset(one.ref for one in sections)),
+        () if whole else run.format_sample_requests(frozenset(section.ref for section in sections)),
         () if whole else run.list_tags(),
     )
 
@@ -181,13 +183,13 @@ class _PreviewRun:
         self._hosts = {ref: self._list_moved_hosts(ref) for ref in self.touched.refs}
         self.touched.hosts = frozenset().union(*self._hosts.values())
         self.steps = {result.ref: result for result in self.after.steps}
-        self.families = families.group(self.after, self.raw, settings)
+        self.steps_by_root = descendants.group_steps(self.after, self.raw, settings)
 
     def _list_moved_hosts(self, ref: Ref) -> frozenset[str]:
         """Return the hosts on which a changed object or its descendants have other claims."""
         before, after = self.overlay.base, self.after.snapshot
-        family = {ref, *list_dependents(before, ref), *list_dependents(after, ref)}
-        return engine.list_moved_hosts(frozenset(family), before, after, self.settings)
+        related = {ref, *list_dependents(before, ref), *list_dependents(after, ref)}
+        return engine.list_moved_hosts(frozenset(related), before, after, self.settings)
 
     def _has_read(self, result: pipeline.ReconcileResult, ref: Ref) -> bool:
         changes = engine.ChangeSet((ref,))
@@ -241,7 +243,7 @@ class _PreviewRun:
         settings = replace(self.settings, compat=compat)
         # A standalone Route labels the revisions of Configurations that do not read it.
         only = self._with_causes(
-            only.union(ref for ref in self.families if ref.group_kind in REFERRING_KINDS)
+            only.union(ref for ref in self.steps_by_root if ref.group_kind in REFERRING_KINDS)
         )
         items = [self.raw[ref] for ref in only if ref in self.raw]
         snapshot = dry_run.readmit(items, self.overlay.snapshot, settings)
@@ -266,21 +268,21 @@ class _PreviewRun:
         input_refs = {item.ref for item in self.overlay.inputs}
         return tuple(
             owner
-            for owner, steps in self.families.items()
+            for owner, steps in self.steps_by_root.items()
             if owner in input_refs or any(step.has_read_any(self.touched) for step in steps)
         )
 
     def list_causes(self, owner: Ref) -> tuple[Ref, ...]:
         """Return the changed input objects that an owner read."""
-        steps = self.families.get(owner) or (self.steps[owner],)
+        steps = self.steps_by_root.get(owner) or (self.steps[owner],)
         return tuple(
             ref
             for ref in sorted(self.touched.refs)
-            if any(self._has_read(one, ref) for one in steps)
+            if any(self._has_read(step, ref) for step in steps)
         )
 
     def _list_steps(self, owners: Iterable[Ref]) -> list[pipeline.ReconcileResult]:
-        return [step for owner in owners for step in self.families.get(owner, ())]
+        return [step for owner in owners for step in self.steps_by_root.get(owner, ())]
 
     def diff_generated(self, owner: Ref) -> tuple[Change, ...]:
         """Return the changes to the owner's managed objects."""
@@ -323,7 +325,7 @@ class _PreviewRun:
 
     def _list_managed(self, owner: Raw, snapshot: Snapshot) -> dict[Ref, Raw]:
         """Return the owner's managed children, and with Serving all its managed descendants."""
-        generated = families.iter_generated(owner, snapshot, self.raw, self.settings)
+        generated = descendants.iter_generated(owner, snapshot, self.raw, self.settings)
         return {
             ref_of(obj): runtime_fields.keep_stored(obj, self.overlay.base.get(ref_of(obj)))
             for parent, obj in generated

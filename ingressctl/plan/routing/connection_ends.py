@@ -12,6 +12,7 @@ from ingressctl.api.records import Record
 from ingressctl.api.refs import Raw, Ref, controller_of, labels_of, ref_of
 from ingressctl.core.installed import find_traits
 from ingressctl.core.kinds import GATEWAY, SERVICE
+from ingressctl.core.routing.headless import is_headless
 from ingressctl.core.second_hop.envoy_hop import ENVOY
 from ingressctl.core.snapshot import Reader
 from ingressctl.plan.checks import knative_services
@@ -216,11 +217,6 @@ def find_target_port(service: Mapping[str, object], port: int) -> int | str:
             target: int | str = item.get("targetPort") or item.get("port") or 0
             return target
     return port if is_headless(service) else 0
-
-
-def is_headless(service: Mapping[str, object]) -> bool:
-    """Return whether a Service's name resolves to the addresses of its pods."""
-    return get_mapping(service, "spec").get("clusterIP") == "None"
 
 
 def _find_port(template: pod_templates.PodTemplate, target: int | str) -> Port | None:

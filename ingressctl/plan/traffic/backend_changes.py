@@ -14,6 +14,7 @@ from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, controller_of, is_alias, labels_of, ref_of
 from ingressctl.core.kinds import KNATIVE_SERVICE, NAMESPACE, NETWORK_POLICY, SERVICE
 from ingressctl.core.model import Service, Target, WeightedBackend
+from ingressctl.core.routing.headless import is_headless
 from ingressctl.core.snapshot import Reader
 from ingressctl.plan.checks import knative_services
 from ingressctl.plan.explain import pool_members
@@ -127,7 +128,7 @@ def _has_pods(service: Raw, reader: Reader) -> bool:
 
 def _list_ports(service: Raw) -> set[object]:
     ports = [get_mapping(item) for item in get_list(service.get("spec"), "ports")]
-    keys = ("port", "targetPort") if connection_ends.is_headless(service) else ("port",)
+    keys = ("port", "targetPort") if is_headless(service) else ("port",)
     return set() if is_alias(service) else {item.get(key) for item in ports for key in keys}
 
 

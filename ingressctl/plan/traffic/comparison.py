@@ -66,7 +66,7 @@ class _Gateways(NamedTuple):
 
 
 class _ChangeKey(NamedTuple):
-    """What the requests that demonstrate one change have in common."""
+    """The key that groups the requests which demonstrate the same change."""
 
     effect: Effect
     owner: Ref
@@ -361,8 +361,8 @@ def _is_accidental(state: RoutingState, request: Request, found: Destination) ->
     if state.is_public(request.entry) or ".svc" in request.host:
         return False
     owner = controller_ref(state.reader.snapshot.get(found.rule.source) or {})
-    tests = (header for match in found.rule.matches for header in match.match.headers)
-    is_prefix = any(one.kind == "prefix" and one.value != request.host for one in tests)
+    headers = (header for match in found.rule.matches for header in match.match.headers)
+    is_prefix = any(item.kind == "prefix" and item.value != request.host for item in headers)
     return is_prefix and owner is not None and owner.group_kind == KNATIVE_INGRESS
 
 

@@ -18,13 +18,13 @@ from ingressctl.plan.preview.builder import Preview
 from ingressctl.plan.routing import proxy_routes
 from ingressctl.plan.simulate.engine import Simulation
 from ingressctl.plan.traffic import (
-    bystanders,
     comparison,
     graph_shares,
     llm_selectors,
     restarts,
     service_urls,
     snapshots,
+    unaffected_services,
     unready_canaries,
 )
 from ingressctl.plan.traffic.backend_changes import BackendChanges
@@ -85,7 +85,7 @@ def build_report(
 
     # Read the route tables, which is the main cost.
     if not with_all_routes:
-        before, after = bystanders.leave_out(before, after, preview.changed, reader)
+        before, after = unaffected_services.leave_out(before, after, preview.changed, reader)
 
     def read(simulation: Simulation) -> RoutingState:
         tables = proxy_routes.build_tables(simulation, settings, providers, followed)

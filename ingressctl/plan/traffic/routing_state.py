@@ -88,7 +88,7 @@ class RoutingState:
         self._gateway_pods = cache(partial(authorization.find_gateway_pods, reader=reader))
         self.backend_changes: BackendChanges | None = None
         """Set on the later of two states, whose requests fail at the backends that were broken."""
-        self.doubts: dict[tuple[Ref, str], Outage] = {}
+        self.possible_outages: dict[tuple[Ref, str], Outage] = {}
         """The possible outages that resolved requests have met, by Service and reason."""
         self._next_hosts: dict[object, list[str]] = {}
         self._has_long_hosts = False
@@ -188,12 +188,12 @@ class RoutingState:
         return authorization.find_restriction(self._gateway_pods(gateway), request, reader, gateway)
 
     def _is_cut_off(self, step: Step, edge: Edge) -> bool:
-        """Return whether a backend is certain to fail. A possible outage is kept in `doubts`."""
+        """Return whether a backend is certain to fail. An uncertain outage is only recorded."""
         if self.backend_changes and self.backend_changes.find_loss(edge.split):
             return True
         outage = self._outages.find(step, edge)
         if outage and not outage.is_certain:
-            self.doubts[outage.service, outage.reason] = outage
+            self.possible_outages[outage.service, outage.reason] = outage
         return bool(outage and outage.is_certain)
 
     def _resolve_undecided(self, request: Request) -> Destination | None:
@@ -227,7 +227,7 @@ class RoutingState:
         """Add where a hop sends its `share` of the requests, following the later hops."""
         rule = hop.rule
         if outage := self._outages.find_at_gateway(step):
-            self.doubts[outage.service, outage.reason] = outage
+            self.possible_outages[outage.service, outage.reason] = outage
         # The gateway responds itself.
         if not step.edges:
             trace.add(format_response(rule), share, is_answered=rule.status < 400)

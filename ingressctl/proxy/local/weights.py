@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping
 
 from ingressctl.api.refs import Ref
+from ingressctl.api.traffic import FULL_PERCENT
 from ingressctl.core.model import Route, Rule, Service
 from ingressctl.plan.routing.proxy_routes import RoutesByOwner
 
@@ -24,7 +25,8 @@ class WeightLog:
         self._served = {owner: _read_weights(owned) for owner, owned in routes.items()}
         for owner, weights in self._served.items():
             before = previous.get(owner)
-            has_changed = weights != before if before else len(weights) > 1
+            is_split = len(weights) > 1
+            has_changed = (weights != before) if before else is_split
             if weights and has_changed:
                 shares = ", ".join(f"{name} {percent}%" for name, percent in weights.items())
                 yield f"weights of {owner.name}: {shares}"
@@ -37,7 +39,7 @@ def _read_weights(routes: Iterable[Route]) -> Weights:
     weights: dict[str, int] = {}
     for split in rule.splits if rule else ():
         if isinstance(split.target, Service):
-            percent = 100 if split.weight is None else split.weight
+            percent = FULL_PERCENT if split.weight is None else split.weight
             weights[split.target.name] = weights.get(split.target.name, 0) + percent
     return weights
 

@@ -14,6 +14,7 @@ from ingressctl.api.refs import MAPPINGS, Kind, Raw, is_alias, is_terminating, k
 from ingressctl.core.control_annotations import is_paused
 from ingressctl.core.drift import managed_fields, spec_comparison, workloads
 from ingressctl.core.results.outcome import Patch
+from ingressctl.core.routing.headless import is_headless
 from ingressctl.core.serving import resources
 from ingressctl.core.snapshot import Reader
 
@@ -83,7 +84,7 @@ def _diff_service(stored: Raw, desired: Raw) -> Fields:
     current = stored.get("spec") or {}
     if is_alias(desired) != is_alias(stored) or (is_alias(desired) and current.get("clusterIP")):
         return {"spec": desired["spec"]}
-    if _is_headless(desired) != _is_headless(stored):
+    if is_headless(desired) != is_headless(stored):
         return {"spec": {"type": "ExternalName", "externalName": "pending.invalid"}}
     spec = {**{k: v for k, v in current.items() if k not in _SERVICE_FIELDS}, **desired["spec"]}
     return {} if _is_same(spec, current, _default_service) else {"spec": spec}
@@ -114,10 +115,6 @@ def _default_subsets(subsets: Iterable[Fields] | None) -> Any:
         for subset in subsets or ()
     ]
     return _drop_empty(defaulted)
-
-
-def _is_headless(service: Raw) -> bool:
-    return (service.get("spec") or {}).get("clusterIP") == "None"
 
 
 def _drop_empty(value: Any) -> Any:

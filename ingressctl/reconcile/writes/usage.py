@@ -88,7 +88,7 @@ class Usage:
 
     @property
     def _protects_backends(self) -> bool:
-        """KServe deletes a backend even if that leaves a route without one."""
+        """Whether backends wait for their routes. KServe deletes one even if a route needs it."""
         return self._reader.is_enabled(Switch.WAIT_FOR_GATEWAY)
 
     @cached_property

@@ -21,6 +21,7 @@ DOWNLOAD_SECONDS = 120
 NOT_INSTALLED = "helm is not on the PATH"
 
 _ROUTING_GROUP = re.compile(r".*\.(?:kserve\.io|knative\.dev|istio\.io|networking\.k8s\.io)")
+"""Matches ``serving.kserve.io`` and ``gateway.networking.k8s.io``."""
 _WRAPPER = """#!/bin/sh
 if [ "$1" = version ]; then echo v3.0.0; else exec helm "$@"; fi
 """
@@ -78,7 +79,7 @@ def _list_api_versions() -> list[str]:
 def _render_copy(
     program: str, files: tuple[tuple[str, bytes], ...], arguments: tuple[str, ...], downloads: bool
 ) -> Rendered:
-    """Cached, because most charts are the same in the baseline and in the input."""
+    """Run Helm on a copy of the files. It is cached, because most charts are in both versions."""
     program = os.path.abspath(program)
     with tempfile.TemporaryDirectory() as copy:
         try:

@@ -167,7 +167,9 @@ def _iter_rules(state: RoutingState) -> Iterator[tuple[str, str, TableRule]]:
     for host, items in state.hosts.items():
         for item in () if state.is_short_form(host) else items:
             for gateway in item.entries or ("",):
-                rules = (one for one in item.rules if not any(map(is_knative_probe, one.matches)))
+                rules = (
+                    rule for rule in item.rules if not any(map(is_knative_probe, rule.matches))
+                )
                 yield from ((gateway, host, rule) for rule in rules)
 
 

@@ -11,6 +11,7 @@ from ingressctl.core.installed import find_traits
 from ingressctl.core.kinds import NETWORK_POLICY, SERVICE
 from ingressctl.core.model import Service
 from ingressctl.core.results.outcome import Finding
+from ingressctl.core.routing.headless import is_headless
 from ingressctl.core.snapshot import Reader
 from ingressctl.plan.checks import knative_services
 from ingressctl.plan.explain.walker import Edge, Step
@@ -95,7 +96,7 @@ class Outages:
 def _check_headless(service: Ref, port: int, reader: Reader) -> Outage | None:
     """A client connects to the pods of a headless Service directly, so no port is mapped."""
     stored = reader.get(service) or {}
-    if not connection_ends.is_headless(stored):
+    if not is_headless(stored):
         return None
     mapped = {
         get_mapping(item).get("port"): pod_port.number

@@ -2,32 +2,31 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterator
 from itertools import pairwise
 
 from ingressctl.api.refs import Ref
 from ingressctl.core.finding_codes import codes
 from ingressctl.core.results.outcome import Finding
+from ingressctl.core.table import Hop
 from ingressctl.plan.explain.model import Leaf
 
 
 def check(leaf: Leaf) -> Iterator[Finding]:
     """Report hops that time out sooner than the next hop."""
-    known = [limit for limit in leaf.timeouts if limit.seconds is not None]
-    rule = next((attempt for attempt in leaf.attempts), None)
-    for earlier, later in pairwise(known):
-        assert earlier.seconds is not None
-        assert later.seconds is not None
-        if earlier.seconds < later.seconds and rule is not None:
+    known = [(limit.seconds, limit) for limit in leaf.timeouts if limit.seconds is not None]
+    for (earlier_seconds, earlier), (later_seconds, later) in pairwise(known):
+        if earlier_seconds < later_seconds and leaf.attempts:
             yield Finding.of(
                 codes.EARLIER_TIMEOUT_SHORTER,
                 *_list_route_refs(leaf),
-                tight=earlier.where,
+                earlier=earlier.where,
                 limit=earlier.text,
-                patient=later.where,
+                later=later.where,
                 longer=later.text,
             )
 
 
-def _list_route_refs(leaf: Leaf) -> Iterable[Ref]:
-    return (a.answer.rule.source for a in leaf.attempts if hasattr(a.answer, "rule"))
+def _list_route_refs(leaf: Leaf) -> list[Ref]:
+    answers = (attempt.answer for attempt in leaf.attempts)
+    return [answer.rule.source for answer in answers if isinstance(answer, Hop)]

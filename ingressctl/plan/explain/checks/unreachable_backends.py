@@ -9,6 +9,7 @@ from ingressctl.core.finding_codes import codes
 from ingressctl.core.kinds import SERVICE
 from ingressctl.core.model import Service, WeightedBackend
 from ingressctl.core.results.outcome import Finding
+from ingressctl.core.routing.headless import is_headless
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.table import TableRule
 from ingressctl.plan.checks import missing_services
@@ -16,7 +17,6 @@ from ingressctl.plan.explain import (
     dead_ends,
 )
 from ingressctl.plan.explain.walker import Edge
-from ingressctl.plan.routing import connection_ends
 
 
 def check_refusal(edge: Edge, route: Ref) -> Iterator[Finding]:
@@ -56,6 +56,6 @@ def _describe_missing_backend(split: WeightedBackend, reader: Reader) -> str:
     stored = reader.get(ref) or {}
     ports = (stored.get("spec") or {}).get("ports") or ()
     known = {port.get("port") for port in ports}
-    if not known or not split.port or split.port in known or connection_ends.is_headless(stored):
+    if not known or not split.port or split.port in known or is_headless(stored):
         return ""
     return f"port {split.port} of Service {target.namespace}/{target.name} is not in the input"

@@ -6,6 +6,7 @@ import re
 from typing import NamedTuple
 
 from ingressctl.api.formats.mappings import get_mapping
+from ingressctl.api.formats.spelling import build_word_pattern
 from ingressctl.api.kserve import configmaps, inferencegraphs, inferenceservices
 from ingressctl.api.refs import Raw, Ref, controller_of, ref_of
 from ingressctl.core.kinds import KNATIVE_SERVICE, SERVICE
@@ -76,7 +77,7 @@ def _compare(text: str, ref: Ref) -> _Likeness | None:
 def _find_word(word: str, text: str) -> re.Match[str] | None:
     if word not in text:  # saves compiling a pattern for each object of a large cluster
         return None
-    return re.search(rf"(?<![a-z0-9]){re.escape(word)}(?![a-z0-9])", text)
+    return re.search(build_word_pattern(word), text)
 
 
 def find_reached(leaf: Leaf, snapshot: Snapshot) -> Raw | None:

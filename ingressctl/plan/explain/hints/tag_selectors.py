@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from typing import NamedTuple
 from urllib.parse import urlsplit
 
 from ingressctl.api.annotations import keys
@@ -24,6 +25,14 @@ class TagSelector(Record):
     """Whether the host is not known to have a tag's form, so that `tag` may be a misspelling."""
     component: str = ""
     """The component that the host names or that gets the header, or "" if that is unknown."""
+
+
+class _UntaggedHost(NamedTuple):
+    """A host to which a tag may be added. The other fields are those of `TagSelector`."""
+
+    name: str
+    component: str = ""
+    is_guess: bool = False
 
 
 def read_header(obj: Raw, request: Request) -> TagSelector | None:
@@ -49,27 +58,28 @@ def read_host(obj: Raw, request: Request) -> TagSelector | None:
     """
     name = ref_of(obj).name
     requested = _find_dns_label(request.bare_host, name)
-    for host, component, is_guess in _iter_untagged_hosts(obj):
-        if tag := _subtract_words(requested, _find_dns_label(host, name)):
-            return TagSelector(tag, is_guess=is_guess, component=component)
-        if requested == _find_dns_label(host, name):
+    for host in _iter_untagged_hosts(obj):
+        untagged = _find_dns_label(host.name, name)
+        if tag := _subtract_words(requested, untagged):
+            return TagSelector(tag, is_guess=host.is_guess, component=host.component)
+        if requested == untagged:
             break
     return None
 
 
-def _iter_untagged_hosts(obj: Raw) -> Iterator[tuple[str, str, bool]]:
-    """Yield the hosts that may have been tagged, with their component and whether it is a guess."""
+def _iter_untagged_hosts(obj: Raw) -> Iterator[_UntaggedHost]:
+    """Yield the hosts that may have been tagged, the known ones first."""
     ref, status = ref_of(obj), get_mapping(obj, "status")
     if ref.group_kind == KNATIVE_SERVICE:
-        yield _get_host(status) or ref.name, "", False
+        yield _UntaggedHost(_get_host(status) or ref.name)
         return
     for component in get_mapping(status, "components"):
-        yield _get_host(get_mapping(status, "components", component)), component, False
+        yield _UntaggedHost(_get_host(get_mapping(status, "components", component)), component)
     # Before a status has the predictor's URL, assume the default templates of both modes.
-    yield f"{ref.name}-predictor-{ref.namespace}", "predictor", True
-    yield f"{ref.name}-predictor", "predictor", True
+    yield _UntaggedHost(f"{ref.name}-predictor-{ref.namespace}", "predictor", is_guess=True)
+    yield _UntaggedHost(f"{ref.name}-predictor", "predictor", is_guess=True)
     # Tags have no host of this form, but users expect one.
-    yield _get_host(status), "", True
+    yield _UntaggedHost(_get_host(status), is_guess=True)
 
 
 def _get_host(status: Raw) -> str:

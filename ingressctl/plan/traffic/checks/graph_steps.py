@@ -16,6 +16,7 @@ from ingressctl.core import presence
 from ingressctl.core.finding_codes import codes
 from ingressctl.core.kinds import SERVICE
 from ingressctl.core.results.outcome import Finding
+from ingressctl.core.routing.headless import is_headless
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.table import Request
 from ingressctl.plan.checks import knative_services
@@ -23,6 +24,7 @@ from ingressctl.plan.explain.model import iter_leaves
 from ingressctl.plan.explain.tracer import Tracer
 from ingressctl.plan.routing import cluster_dns
 from ingressctl.plan.routing.gateway_topology import MESH
+from ingressctl.plan.traffic.checks.request_failures import Failure
 
 _USE_NAME = "use serviceName, which follows the service's address and protocol"
 
@@ -38,13 +40,13 @@ def check(graph: Raw, tracer: Tracer) -> Iterator[Finding]:
                 ref,
                 path=f"{path}.serviceUrl",
                 url=url,
-                problem=failure[0],
-                remedy=failure[1],
+                problem=failure.problem,
+                remedy=failure.remedy,
             )
 
 
-def _describe_failure(url: str, namespace: str, tracer: Tracer) -> tuple[str, str] | None:
-    """Return the problem and the fix. A host outside the cluster is not judged."""
+def _describe_failure(url: str, namespace: str, tracer: Tracer) -> Failure | None:
+    """Return why a step's URL fails, or None. A host outside the cluster is not judged."""
     reader = tracer.tables.reader
     try:
         parts = urlsplit(url)
@@ -59,34 +61,30 @@ def _describe_failure(url: str, namespace: str, tracer: Tracer) -> tuple[str, st
     if not reader.exists(service):
         is_local = ".svc" in host or reader.has_any(SERVICE, service.namespace)
         return _describe_missing(service, port, reader) if is_local else None
+    # The Service exists, so trace the request, and then check the port.
     authority = host if port == cluster_dns.HTTP_PORT else f"{host}:{port}"
     explanation = tracer.trace(Request("POST", authority, parts.path or "/", port=port), MESH)
     for leaf in (leaf for attempt in explanation.attempts for leaf in iter_leaves(attempt)):
         if leaf.share and leaf.branch and leaf.status:
-            return leaf.branch.reason, f"correct the URL, or {_USE_NAME}"
-    ports = [
-        item.get("port") for item in get_mapping(reader.get(service), "spec").get("ports") or ()
-    ]
-    if ports and port not in ports and not _maps_no_ports(service, reader):
-        return f"{service} has no port {port}", f"use port {ports[0]}, or {_USE_NAME}"
+            return Failure(leaf.branch.reason, f"correct the URL, or {_USE_NAME}")
+    stored = reader.get(service)
+    ports = [item.get("port") for item in get_mapping(stored, "spec").get("ports") or ()]
+    if ports and port not in ports and not is_headless(stored):
+        return Failure(f"{service} has no port {port}", f"use port {ports[0]}, or {_USE_NAME}")
     return None
 
 
-def _maps_no_ports(service: Ref, reader: Reader) -> bool:
-    """Clients of a headless Service connect to the pods, on any port."""
-    return get_mapping(reader.get(service), "spec").get("clusterIP") == "None"
-
-
-def _describe_missing(service: Ref, port: int, reader: Reader) -> tuple[str, str] | None:
+def _describe_missing(service: Ref, port: int, reader: Reader) -> Failure | None:
+    """Describe a Service that the snapshot lacks, unless it may exist all the same."""
     if knative_services.is_placeholder(service.namespace, service.name, reader.snapshot):
         return None
     model = reader.get(Ref(*inferenceservices.KIND, service.namespace, service.name))
     if model is None:
-        is_missing = presence.is_missing(service, reader, port=port)
-        return (
-            (f"there is no {service}", f"correct the host, or {_USE_NAME}") if is_missing else None
-        )
-    address = get_mapping(get_mapping(model, "status"), "address").get("url")
+        if presence.is_missing(service, reader, port=port):
+            return Failure(f"there is no {service}", f"correct the host, or {_USE_NAME}")
+        return None
+    # The URL names an InferenceService, which may have its address at another Service.
+    address = get_mapping(model, "status", "address").get("url")
     if not address or str(urlsplit(str(address)).hostname).startswith(f"{service.name}."):
         return None
-    return f"there is no {service}; the model answers at {address}", _USE_NAME
+    return Failure(f"there is no {service}; the model answers at {address}", _USE_NAME)

@@ -14,16 +14,14 @@ from ingressctl.core.values import replace
 from ingressctl.plan.explain import dead_ends
 from ingressctl.plan.explain.model import Branch, Leaf, iter_leaves
 from ingressctl.plan.explain.tracer import Tracer
-from ingressctl.plan.traffic.checks import (
-    traced_urls,
-)
+from ingressctl.plan.traffic.checks import traced_urls
 from ingressctl.plan.traffic.checks.traced_urls import TracedUrl
 
 _MAX_REDIRECTS = 5
 
 
 class Failure(NamedTuple):
-    """What goes wrong with a request, and how to fix it."""
+    """The error that a request gets, and its fix."""
 
     problem: str
     remedy: str

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from ingressctl.api.refs import Ref
 from ingressctl.core.finding_codes import codes
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.source.checks import get_spec
@@ -18,7 +19,7 @@ def check(
     found = (
         *_report_unknown_changes(before, after),
         *_report_unknown_backends(backends),
-        *_report_doubts(before, after),
+        *_report_possible_outages(before, after),
     )
     return tuple(dict.fromkeys(found))
 
@@ -35,31 +36,37 @@ def _report_unknown_changes(before: RoutingState, after: RoutingState) -> tuple[
     return tuple(
         Finding.of(codes.TRAFFIC_CHANGES_UNKNOWN, ref, text=reason)
         for ref, reason in reasons.items()
-        if get_spec(before.reader.snapshot.get(ref) or {})
-        != get_spec(after.reader.snapshot.get(ref) or {})
+        if _is_edited(ref, before, after)
     )
 
 
-def _report_doubts(before: RoutingState, after: RoutingState) -> Iterator[Finding]:
+def _report_possible_outages(before: RoutingState, after: RoutingState) -> Iterator[Finding]:
     """Report the NetworkPolicies that may start to block requests to an existing backend.
 
     Few policies admit every client in the cluster, so that only counts for a model without a route.
     """
-    routed = {
-        after.find_owner(ref)
-        for hosts in (after.hosts.values() if after.doubts else ())
-        for host in hosts
-        for rule in host.rules
-        if any(map(after.is_public, host.entries or ("",)))
-        for ref in (rule.source, *iter_services(rule.splits))
-    }
-    for key, outage in after.doubts.items():
+    if not after.possible_outages:
+        return
+    routed = set(map(after.find_owner, _iter_publicly_routed(after)))
+    for key, outage in after.possible_outages.items():
         if outage.is_any_client and after.find_owner(outage.service) in routed:
             continue
-        policies, snapshot = outage.finding.refs, before.reader.snapshot
-        is_edited = any(
-            get_spec(snapshot.get(ref) or {}) != get_spec(after.reader.snapshot.get(ref) or {})
-            for ref in policies
-        )
-        if is_edited or (key not in before.doubts and snapshot.get(outage.service)):
+        policies = outage.finding.refs
+        is_edited = any(_is_edited(ref, before, after) for ref in policies)
+        is_new = key not in before.possible_outages
+        if is_edited or (is_new and before.reader.snapshot.get(outage.service)):
             yield Finding.of(codes.TRAFFIC_CHANGES_UNKNOWN, policies[0], text=outage.reason)
+
+
+def _iter_publicly_routed(state: RoutingState) -> Iterator[Ref]:
+    """Yield the route objects at public gateways, and the Services to which they lead."""
+    for host in (host for hosts in state.hosts.values() for host in hosts):
+        if any(map(state.is_public, host.entries or ("",))):
+            for rule in host.rules:
+                yield rule.source
+                yield from iter_services(rule.splits)
+
+
+def _is_edited(ref: Ref, before: RoutingState, after: RoutingState) -> bool:
+    old, new = before.reader.snapshot.get(ref), after.reader.snapshot.get(ref)
+    return get_spec(old or {}) != get_spec(new or {})

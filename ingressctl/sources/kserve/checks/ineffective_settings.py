@@ -72,7 +72,7 @@ def _check_workload_settings(service: InferenceService) -> Iterator[Finding]:
 
 
 def _check_tag_routing(service: InferenceService) -> Iterator[Finding]:
-    """Standard mode ignores the case of the value, but Knative mode follows KServe."""
+    """Report a value such as "True", which works only in Standard mode."""
     value = service.annotations.get(TAG_ANNOTATION, "")
     if value != "true" and value.lower() == "true":
         text = "Knative mode reads the value only in lower case"

@@ -67,7 +67,8 @@ def _check_grace_periods(
     reported: set[str] = set()
     for (component, name), spec in _list_pod_specs(before).items():
         own = get_mapping(before.raw["spec"], component)
-        if component in reported or not {"timeout", grace_periods.FIELD} & {*own, *spec}:
+        is_customized = any(key in own or key in spec for key in ("timeout", grace_periods.FIELD))
+        if component in reported or not is_customized:
             continue
         ref = Ref(*DEPLOYMENT, before.namespace, name)
         old, new = context.base.get(ref), context.snapshot.get(ref)

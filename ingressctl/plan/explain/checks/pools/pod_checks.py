@@ -12,11 +12,12 @@ from ingressctl.core import presence
 from ingressctl.core.finding_codes import codes
 from ingressctl.core.kinds import DEPLOYMENT, LLM_INFERENCE_SERVICE, POOLS, SERVICE
 from ingressctl.core.results.outcome import Finding
+from ingressctl.core.routing.headless import is_headless
 from ingressctl.core.snapshot import Reader
 from ingressctl.plan.explain import pool_members
 from ingressctl.plan.explain.checks import service_checks
 from ingressctl.plan.explain.checks.pools import uses
-from ingressctl.plan.routing import connection_ends, pod_templates
+from ingressctl.plan.routing import pod_templates
 from ingressctl.plan.routing.pod_templates import PodTemplate
 
 _SHADOW_SERVICE_LABEL = "istio.io/inferencepool-name"
@@ -84,7 +85,7 @@ def _lacks_pool(template: PodTemplate, pool: Pool, reader: Reader) -> bool:
 def _has_all_pods(namespace: str, reader: Reader) -> bool:
     """Only Deployments are listed. StatefulSets and LeaderWorkerSets have a headless Service."""
     return presence.is_complete(DEPLOYMENT, namespace, reader) and not any(
-        connection_ends.is_headless(obj) and _SHADOW_SERVICE_LABEL not in labels_of(obj)
+        is_headless(obj) and _SHADOW_SERVICE_LABEL not in labels_of(obj)
         for obj in reader.list(SERVICE, namespace)
     )
 

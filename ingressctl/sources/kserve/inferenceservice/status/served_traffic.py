@@ -32,6 +32,7 @@ def select_served(previous: Status, stored: Raw, desired: Raw) -> list[Raw]:
         if target.get("tag") in (None, *usable):
             served.append(dict(target))
         elif target.get("percent") or target["tag"] != PREVIOUS_TAG:
+            # Keep the target without its tag. At 0%, `prev` exists only for its tag.
             served.append(
                 {key: value for key, value in target.items() if key not in ("tag", "url")}
             )

@@ -31,9 +31,12 @@ def order(scope: ServiceScope, result: ComponentsResult, now: datetime) -> None:
         is_written = workloads.has_desired_template(stored, desired)
         if is_written and workload_progress.is_rolled_out(stored):
             continue
+        # Until the update has finished, the canary gets the lower of its two weights.
         current = _get_current_weight(scope, canary)
         limits[str(canary.predictor.name)] = min(current, canary.trafficPercent)
-        if not is_written and (current > canary.trafficPercent or _are_routes_new(scope, now)):
+        # The pods keep their template until the gateways serve that weight.
+        is_weight_falling = current > canary.trafficPercent
+        if not is_written and (is_weight_falling or _are_routes_new(scope, now)):
             result.keep_stored(ref.name, scope.reader)
     scope.draft.weight_limits = limits
     scope.draft.fields["canaryStatuses"] = [

@@ -29,6 +29,7 @@ def add_default(desired: Raw, stored: Raw | None) -> Raw:
     extended = {**desired, "spec": {**desired["spec"], "template": template}}
     if stored is None or workloads.has_desired_template(stored, extended):
         return extended
+    # The running pods lack the period. They get it when another change replaces them.
     return desired if workloads.has_desired_template(stored, desired) else extended
 
 

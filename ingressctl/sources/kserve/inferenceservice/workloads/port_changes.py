@@ -20,6 +20,7 @@ from typing import NamedTuple
 from ingressctl.api.formats.mappings import get_mapping, list_items
 from ingressctl.api.refs import Raw, annotations_of
 from ingressctl.core.drift import workloads
+from ingressctl.core.routing.headless import is_headless
 from ingressctl.core.status import conditions, workload_progress
 from ingressctl.sources.kserve.inferenceservice import service_ports
 from ingressctl.sources.kserve.inferenceservice.podspec import pods
@@ -58,10 +59,12 @@ def select_step(desired: Pair, stored: Pair) -> Pair:
     if target in (new.get("name"), new["containerPort"]):
         return waiting  # step 3, or only the new pods have the agent
     if old["containerPort"] == new["containerPort"]:
+        # No name can help: the agent is being removed, or the earlier template is lost.
         is_agent_removed = target == AGENT_PORT
         return desired if is_agent_removed or _are_most_pods_new(stored.deployment) else waiting
     if not _can_share_name(desired.deployment, stored.deployment):
         return waiting
+    # Hold back the new template until the running pods and the Service use the name.
 
     name = old.get("name") or new.get("name") or _DEFAULT_NAME
     spec = {**desired.deployment["spec"], "template": _get_template(stored.deployment)}
@@ -81,7 +84,7 @@ def explain_loss(desired: Pair, stored: Pair, *, takes_steps: bool) -> str:
         return ""
     if not takes_steps:
         return "it targets the new port before any pod listens there"
-    if get_mapping(stored.service, "spec").get("clusterIP") == "None":
+    if is_headless(stored.service):
         return "it is headless, so its clients connect to the old port of the new pods"
     if not _can_share_name(desired.deployment, stored.deployment):
         return "its old and new pods cannot have one name for their ports"

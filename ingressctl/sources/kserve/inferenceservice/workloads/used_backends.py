@@ -49,9 +49,11 @@ def list_used(scope: ServiceScope, stale: Iterable[Raw], now: datetime) -> set[s
     components = {ref_of(obj).name: labels_of(obj).get(COMPONENT_LABEL) for obj in stale}
     if not components:
         return set()
+    # Unknown clients use the published address.
     address = get_mapping(scope.service.status, "address").get("url")
     used = _parse_services([urls.get_host(str(address or ""))], scope)
     canaries = {name for name in components if _is_canary(name, scope)}
+    # A caller uses its current targets, and during its update also those that it may have had.
     for caller in _list_running_callers(scope, components, now):
         used |= caller.services
         if not caller.is_updating:
@@ -86,11 +88,13 @@ def _list_running_callers(
             hosts = map(callers.read_predictor_host, _list_containers(workload))
             is_updating = _is_updating(workload, reader, now)
             yield _RunningCaller(_parse_services(hosts, scope), is_updating, ("predictor",))
+    # Any other graph that is being updated may have called the service before its edit.
     names = (service.object_name(service.entry), *stale)
     known = {caller.ref for name in names for caller in callers.list_callers(service, name, reader)}
     for graph in callers.list_graphs(service.namespace, reader):
-        if ref_of(graph) in known or not _is_at_rest(graph, reader, now):
+        if ref_of(graph) in known or not _is_settled(graph, reader, now):
             yield _read_router(graph, scope, now)._replace(is_known=ref_of(graph) in known)
+    # A DomainMapping calls the service through its KIngress.
     known_names = {ref.name for ref in known}
     for ingress in callers.list_mapping_ingresses(service.namespace, reader):
         is_updating = _is_reloading(ingress, reader, now)
@@ -115,7 +119,7 @@ def _read_router(graph: Raw, scope: ServiceScope, now: datetime) -> _RunningCall
     return _RunningCaller(_parse_services(_URL_HOST.findall(" ".join(texts)), scope), is_updating)
 
 
-def _is_at_rest(graph: Raw, reader: Reader, now: datetime) -> bool:
+def _is_settled(graph: Raw, reader: Reader, now: datetime) -> bool:
     """Return whether a graph's routers have all been following its spec for the settle time."""
     ready = conditions.get_condition(get_mapping(graph, "status"), "Ready")
     if ready.get("status") != "True" or not workload_progress.is_observed(graph):

@@ -16,14 +16,14 @@ from ingressctl.reconcile.pipeline import ReconcileResult
 from ingressctl.sources import registry
 
 
-def group(
+def group_steps(
     simulation: Simulation, inputs: Container[Ref], settings: Settings
 ) -> dict[Ref, list[ReconcileResult]]:
     """Group the steps by their nearest ancestor that is an input or has no reconciled owner."""
     if not settings.replaces_serving:
         return {step.ref: [step] for step in simulation.steps}
     reconciled = {step.ref for step in simulation.steps}
-    families: dict[Ref, list[ReconcileResult]] = {}
+    steps_by_root: dict[Ref, list[ReconcileResult]] = {}
     for step in simulation.steps:
         chain = [step.ref]
         while chain[-1] not in inputs:
@@ -31,14 +31,14 @@ def group(
             if owner is None or owner not in reconciled or owner in chain:
                 break
             chain.append(owner)
-        families.setdefault(chain[-1], []).append(step)
-    return families
+        steps_by_root.setdefault(chain[-1], []).append(step)
+    return steps_by_root
 
 
 def iter_generated(
     root: Raw, snapshot: Snapshot, inputs: Container[Ref], settings: Settings
 ) -> Iterator[tuple[Ref, Raw]]:
-    """Yield the objects that the root's family generates, each with its direct owner."""
+    """Yield the objects that the root and its descendants generate, each with its direct owner."""
     pending, seen = [root], {ref_of(root)}
     while pending:
         owner = pending.pop()

@@ -26,7 +26,7 @@ _Owners = Mapping[Ref, Ref]
 def leave_out(
     before: Simulation, after: Simulation, changed: Collection[Ref], reader: Reader
 ) -> tuple[Simulation, Simulation]:
-    """Return both states without the bystanders of the `changed` objects."""
+    """Return both states without the services that the `changed` objects cannot affect."""
     if any(ref.group_kind not in pipeline.SOURCES for ref in changed):
         return before, after
     # Every unchanged InferenceService is a candidate, together with its generated objects.
@@ -92,7 +92,8 @@ def _iter_hosts(state: Simulation, reader: Reader) -> Iterator[tuple[Ref, str]]:
         hosts = host_index.list_host_patterns(obj, ref, reader.settings.cluster_domain)
         yield from ((ref, host) for host in hosts)
     for step in state.steps:
-        yield from ((step.ref, host.name) for one in step.output.routes for host in one.hosts())
+        for route in step.output.routes:
+            yield from ((step.ref, host.name) for host in route.hosts())
 
 
 def _drop(state: Simulation, refs: set[Ref]) -> Simulation:

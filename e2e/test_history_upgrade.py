@@ -1,7 +1,6 @@
 """Upgrading from the latest release under load fails no request and restarts no model."""
 
 import contextlib
-import sys
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
@@ -14,6 +13,7 @@ from e2e.history import installations, load
 from e2e.history.runner import History
 from e2e.history.service import MODES, Service
 from e2e.history.steps import State
+from e2e.pods.images import table
 
 pytestmark = pytest.mark.full
 
@@ -32,8 +32,7 @@ def released():
 
 @pytest.fixture(scope="module")
 def images(released):
-    program = [sys.executable, "-P", "-m", "ingressctl"]
-    return {"*/ingressctl:released": ["env", f"PYTHONPATH={released}", *program]}
+    return {"*/ingressctl:released": table.build_ingressctl_command(released)}
 
 
 def list_replica_sets(bed):

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import contextlib
 import json
-import sys
 
 import pytest
 
@@ -14,6 +13,7 @@ from e2e.bed import bed as beds
 from e2e.bed import prerequisites, releases
 from e2e.load.loop import BackgroundLoop
 from e2e.load.traffic import Traffic
+from e2e.pods.images import table
 from e2e.terminal import Terminal
 
 pytestmark = pytest.mark.full
@@ -62,8 +62,7 @@ def released():
 
 @pytest.fixture(scope="module")
 def images(released):
-    program = [sys.executable, "-m", "ingressctl"]
-    return {"ingressctl:released": ["env", f"PYTHONPATH={released}", *program]}
+    return {"ingressctl:released": table.build_ingressctl_command(released)}
 
 
 @pytest.fixture(scope="module")

@@ -10,6 +10,7 @@ from __future__ import annotations
 import asyncio
 import fnmatch
 import functools
+import itertools
 import json
 import os
 import shlex
@@ -45,11 +46,21 @@ def _build_module_program(name: str) -> Program:
     return Program((sys.executable, "-m", name), {"PYTHONPATH": str(ROOT)})
 
 
-def _build_ingressctl_program() -> Program:
-    """A graph's router runs the console script by name."""
-    module = _build_module_program("ingressctl")
+def build_ingressctl_command(checkout: Path) -> list[str]:
+    """Return the image of a checkout. A graph's router runs the console script by name."""
     path = os.pathsep.join([str(Path(sys.executable).parent), PATH])
-    return Program(module.argv, {**module.env, "PATH": path})
+    return [f"PYTHONPATH={checkout}", f"PATH={path}", sys.executable, "-P", "-m", "ingressctl"]
+
+
+def _parse_program(words: Sequence[str]) -> Program:
+    """Read leading ``NAME=value`` words as variables, which a container's `command` gets too."""
+    assignments = list(itertools.takewhile(lambda word: "=" in word, words))
+    variables = dict(word.split("=", 1) for word in assignments)
+    return Program(tuple(words[len(assignments) :]), variables)
+
+
+def _build_ingressctl_program() -> Program:
+    return _parse_program(build_ingressctl_command(ROOT))
 
 
 def _build_binary_program(path: str | Path) -> Program:
@@ -97,7 +108,7 @@ class ImageTable:
     """The built-in programs, plus those that a test adds by pattern."""
 
     def __init__(self, added: Mapping[str, Sequence[str]] | None = None) -> None:
-        self._added = {pattern: Program(tuple(argv)) for pattern, argv in (added or {}).items()}
+        self._added = {pattern: _parse_program(argv) for pattern, argv in (added or {}).items()}
 
     async def find(self, image: str) -> Program:
         """Return the program for an image. Raises ImagePullError."""

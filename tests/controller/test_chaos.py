@@ -17,7 +17,6 @@ from typing import Any
 import pytest
 
 from ingressctl.cluster.controller.mass_change_guard import GuardOptions
-from tests import tiers
 from tests.apiserver import builders, fake_controllers
 from tests.apiserver.replica import (
     FAST,
@@ -104,7 +103,8 @@ async def without_faults(seed: int, folder: Path) -> dict[str, Any]:
             return state(server)
 
 
-@pytest.mark.parametrize("seed", tiers.sample([1, 2, 3]))
+@pytest.mark.slow
+@pytest.mark.parametrize("seed", [1, 2, 3])
 async def test_state_converges_despite_injected_faults(
     seed: int, tmp_path: Path, caplog: pytest.LogCaptureFixture
 ) -> None:

@@ -11,14 +11,17 @@ import pytest
 from ingressctl.core import waits
 from tests.simulator.history import LENGTH, History
 
-QUICK = 16
+QUICK_SEEDS = range(10)
+SLOW_SEEDS = range(10, 16)
 SOAK_STEPS = 20_000
 SOAK_SEED = int(os.environ.get("INGRESSCTL_HISTORY_SEED", "1"))
 _SOAK_COUNT = -(-SOAK_STEPS // LENGTH)
 _BATCH = 50
 
 
-@pytest.mark.parametrize("seed", range(QUICK))
+@pytest.mark.parametrize(
+    "seed", [*QUICK_SEEDS, *(pytest.param(seed, marks=pytest.mark.slow) for seed in SLOW_SEEDS)]
+)
 def test_a_history_keeps_the_invariants(seed):
     History.draw(seed).check()
 

@@ -181,6 +181,7 @@ def test_new_keys_end_ready_although_the_first_status_write_fails(cluster, desir
     assert get_ready(cluster)["status"] == "True"
 
 
+@pytest.mark.slow
 def test_a_removed_tag_stays_until_the_status_has_the_routes_without_it(cluster):
     def fail_status(write):
         if write.ref == SERVICE and write.subresource == "status":

@@ -19,7 +19,8 @@ class Benchmark:
     arguments: tuple[str, ...]
     rows: tuple[tuple[str, str, str, str], ...]
     runs: int = RUNS
-    seconds: int = 600
+    seconds: int = 3600
+    """The time after which a run counts as hanging."""
 
 
 def define_render_benchmark(mode: str, provider: str) -> Benchmark:
@@ -73,7 +74,6 @@ def define_controller_benchmark(services: int) -> Benchmark:
             ("edit_during_domain_p50_ms", f"{label}: edit during domain change, p50", "ms", ""),
         ),
         runs=1,
-        seconds=3600,
     )
 
 
@@ -331,7 +331,6 @@ BENCHMARKS = (
             ("envoy_failures", "1,000 KIngress changes under load: envoy failures", "", "0"),
         ),
         runs=1,
-        seconds=3600,
     ),
     Benchmark(
         "serving",
@@ -372,7 +371,6 @@ BENCHMARKS = (
             for key, label, unit, target in AUTOSCALER_FIGURES[name]
         ),
         runs=1,
-        seconds=3600,
     ),
     Benchmark(
         "admission",
@@ -390,7 +388,6 @@ BENCHMARKS = (
             ),
             ("request_cpu_ms", "admission: CPU per request, both webhooks", "ms", AS_RELEASED),
         ),
-        seconds=3600,
     ),
     Benchmark(
         "oversized",
@@ -408,7 +405,6 @@ BENCHMARKS = (
                 (f"{reader}_mb", f"most expensive object, {reader}: added memory", "MB", "<= 100"),
             )
         ),
-        seconds=3600,
     ),
     Benchmark(
         "file",

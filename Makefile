@@ -51,9 +51,10 @@ e2e-full e2e-knative: PROGRAMS = build-all
 PROGRAMS = build
 
 # Many tests mostly wait, so several groups run at a time, each in its own network namespace. The
-# longest start first.
-e2e: GROUPS = --jobs=2 e2e-rest e2e-node e2e-traffic e2e-history-istio e2e-history-others
-e2e-full: GROUPS = --jobs=3 e2e-traffic e2e-history-others e2e-history-istio e2e-rest e2e-node e2e-conformance
+# longest start first. With more groups than cores, idle clusters starve the steps of the tests.
+JOBS ?= 2
+e2e: GROUPS = e2e-rest e2e-node e2e-traffic e2e-history-istio e2e-history-others
+e2e-full: GROUPS = e2e-traffic e2e-history-others e2e-history-istio e2e-rest e2e-node e2e-conformance
 e2e-full: llama-files
 e2e e2e-full: $(STAMP)
 	$(BIN)/python -m e2e.bed $(PROGRAMS)
@@ -63,7 +64,7 @@ ifdef ARGS
 	$(E2E) e2e $(ARGS)
 else
 	$(MAKE) test-slow
-	$(MAKE) --keep-going --output-sync MARKERS='$(MARKERS)' $(GROUPS)
+	$(MAKE) --keep-going --output-sync --jobs=$(JOBS) MARKERS='$(MARKERS)' $(GROUPS)
 endif
 
 E2E = $(BIN)/python -m e2e.pods.private $(BIN)/python -m pytest -rsfE -m '$(MARKERS)'

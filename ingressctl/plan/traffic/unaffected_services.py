@@ -97,5 +97,7 @@ def _iter_hosts(state: Simulation, reader: Reader) -> Iterator[tuple[Ref, str]]:
 
 
 def _drop(state: Simulation, refs: set[Ref]) -> Simulation:
+    if not refs:  # a new snapshot would lose the cached predictions of Knative's routes
+        return state
     steps = tuple(step for step in state.steps if step.ref not in refs)
     return replace(state, snapshot=state.snapshot.overlay((), without=refs), steps=steps)

@@ -177,8 +177,8 @@ image:
 	docker buildx build --platform linux/amd64,linux/arm64 --file Containerfile \
 	    --tag $(IMAGE) --output $(IMAGE_OUTPUT) .
 
-bench: $(STAMP)
-	$(BIN)/python -m benchmarks
+bench: $(STAMP) $(if $(shell command -v micromamba),$(BUILDERS)/bin/kustomize)
+	PATH="$(BUILDERS)/bin:$$PATH" $(BIN)/python -m benchmarks $(ARGS)
 
 demo: $(STAMP)
 	$(BIN)/python -m tools.demo

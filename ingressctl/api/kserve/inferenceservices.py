@@ -227,3 +227,8 @@ def _list_components(spec: Spec) -> tuple[tuple[str, Component], ...]:
 def is_tag_routing_requested(annotations: Mapping[str, str]) -> bool:
     """Return whether the annotations enable tag routing. The value's case does not matter."""
     return annotations.get(TAG_ANNOTATION, "").lower() == "true"
+
+
+def is_latest_tag_requested(annotations: Mapping[str, str]) -> bool:
+    """Return whether Knative mode tags the latest revision. As in KServe, the case matters."""
+    return annotations.get(TAG_ANNOTATION) == "true"

@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.refs import Raw, ref_of, uid_of
 from ingressctl.core.kinds import DEPLOYMENT
 from ingressctl.core.snapshot import Snapshot
 from ingressctl.core.source.permissions import WRITES
-from ingressctl.core.status import workload_progress
 from ingressctl.plan.installation import controllers
 
 
@@ -38,4 +38,5 @@ def _list_outages(namespace: str, snapshot: Snapshot, *, uses_gateway: bool) -> 
 
 def _is_down(deployment: Raw) -> bool:
     """Return whether a stored Deployment is down. One from a file has no UID and no status."""
-    return bool(uid_of(deployment)) and not workload_progress.count_pods(deployment)
+    available = get_mapping(deployment, "status").get("availableReplicas")
+    return bool(uid_of(deployment)) and not available

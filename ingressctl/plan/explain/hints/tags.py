@@ -9,6 +9,7 @@ from ingressctl.api.kserve.inferenceservices import (
     PREVIOUS_TAG,
     TAG_ANNOTATION,
     InferenceService,
+    is_latest_tag_requested,
     is_tag_routing_requested,
 )
 from ingressctl.api.refs import Raw, Ref, ref_of
@@ -137,12 +138,9 @@ def _has_annotation(service: InferenceService, is_standard: bool) -> bool:
     """Return whether the annotation enables tags in the service's mode."""
     if is_standard:
         return is_tag_routing_requested(service.annotations)
-    # As in KServe, Knative mode also reads it on a component, and accepts only lower case.
+    # Knative mode also reads it on a component.
     of_components = (component.annotations or {} for _, component in service.components)
-    return any(
-        annotations.get(TAG_ANNOTATION) == "true"
-        for annotations in (service.annotations, *of_components)
-    )
+    return any(map(is_latest_tag_requested, (service.annotations, *of_components)))
 
 
 def _explain_missing_annotation(service: Ref, tag: str, declared: Sequence[str]) -> Hint:

@@ -16,6 +16,7 @@ from ingressctl.core import presence
 from ingressctl.core.finding_codes import codes
 from ingressctl.core.kinds import SERVICE
 from ingressctl.core.results.outcome import Finding
+from ingressctl.core.routing import service_protocols
 from ingressctl.core.routing.headless import is_headless
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.table import Request
@@ -68,7 +69,7 @@ def _describe_failure(url: str, namespace: str, tracer: Tracer) -> Failure | Non
         if leaf.share and leaf.branch and leaf.status:
             return Failure(leaf.branch.reason, f"correct the URL, or {_USE_NAME}")
     stored = reader.get(service)
-    ports = [item.get("port") for item in get_mapping(stored, "spec").get("ports") or ()]
+    ports = [item.get("port") for item in service_protocols.list_ports(stored)]
     if ports and port not in ports and not is_headless(stored):
         return Failure(f"{service} has no port {port}", f"use port {ports[0]}, or {_USE_NAME}")
     return None

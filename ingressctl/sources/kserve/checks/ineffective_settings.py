@@ -5,7 +5,12 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ingressctl.api.annotations import upstream_keys
-from ingressctl.api.kserve.inferenceservices import TAG_ANNOTATION, InferenceService
+from ingressctl.api.kserve.inferenceservices import (
+    TAG_ANNOTATION,
+    InferenceService,
+    is_latest_tag_requested,
+    is_tag_routing_requested,
+)
 from ingressctl.api.refs import format_annotation_path
 from ingressctl.core.finding_codes import codes
 from ingressctl.core.results.outcome import Finding
@@ -73,8 +78,8 @@ def _check_workload_settings(service: InferenceService) -> Iterator[Finding]:
 
 def _check_tag_routing(service: InferenceService) -> Iterator[Finding]:
     """Report a value such as "True", which works only in Standard mode."""
-    value = service.annotations.get(TAG_ANNOTATION, "")
-    if value != "true" and value.lower() == "true":
+    annotations = service.annotations
+    if is_tag_routing_requested(annotations) and not is_latest_tag_requested(annotations):
         text = "Knative mode reads the value only in lower case"
         yield _report(service, TAG_ANNOTATION, text, 'write "true"')
 

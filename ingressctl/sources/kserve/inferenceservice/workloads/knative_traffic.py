@@ -11,7 +11,12 @@ from typing import Any
 
 from ingressctl.api import dns
 from ingressctl.api.formats.mappings import get_mapping
-from ingressctl.api.kserve.inferenceservices import PREVIOUS_TAG, TAG_ANNOTATION, InferenceService
+from ingressctl.api.kserve.inferenceservices import (
+    PREVIOUS_TAG,
+    TAG_ANNOTATION,
+    InferenceService,
+    is_latest_tag_requested,
+)
 from ingressctl.api.refs import Raw
 from ingressctl.api.switches import Switch
 from ingressctl.api.traffic import FULL_PERCENT
@@ -35,7 +40,7 @@ def build_targets(
     """Return the traffic targets for canaryTrafficPercent and the rolled-out revision."""
     split = percent is not None and bool(rolled_out)
     latest: Target = {"latestRevision": True, "percent": percent if split else FULL_PERCENT}
-    if annotations.get(TAG_ANNOTATION) == "true":
+    if is_latest_tag_requested(annotations):
         latest["tag"] = LATEST
     if not split or percent is None or percent >= FULL_PERCENT:
         return [latest]

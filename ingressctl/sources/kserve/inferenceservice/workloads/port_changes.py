@@ -64,8 +64,8 @@ def select_step(desired: Pair, stored: Pair) -> Pair:
         return desired if is_agent_removed or _are_most_pods_new(stored.deployment) else waiting
     if not _can_share_name(desired.deployment, stored.deployment):
         return waiting
-    # Hold back the new template until the running pods and the Service use the name.
 
+    # Hold back the new template until the running pods and the Service use the name.
     name = old.get("name") or new.get("name") or _DEFAULT_NAME
     spec = {**desired.deployment["spec"], "template": _get_template(stored.deployment)}
     running = _with_name({**desired.deployment, "spec": spec}, name)

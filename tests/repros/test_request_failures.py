@@ -52,3 +52,12 @@ def test_check_reports_only_the_fault(name, edits, code):
     words = ("check", "-f", "-", "--against", "none", "--fail-on", "warning")
     done = cli_runner.run(*words, stdin=text.encode())
     assert (done.code, code in done.out) == (int(bool(code)), True), done.out
+
+
+@pytest.mark.parametrize(("port_name", "is_rejected"), [("grpc", True), ("h2c", False)])
+def test_explain_reports_a_revision_that_knative_rejects(port_name, is_rejected):
+    text = (Path(__file__).parent / "grpc-port-name-in-knative-mode" / "input.yaml").read_text()
+    text = text.replace("name: grpc", f"name: {port_name}")
+    done = cli_runner.run("explain", "http://elm.lab.example.com/", "-f", "-", stdin=text.encode())
+    assert "elm-predictor-00001" in done.out
+    assert ("IC3608" in done.out) == is_rejected

@@ -32,7 +32,7 @@ from ingressctl.plan.explain import (
     pool_members,
     uncertainty,
 )
-from ingressctl.plan.explain.checks import path_checks, unreachable_backends
+from ingressctl.plan.explain.checks import backend_checks, path_checks, unreachable_backends
 from ingressctl.plan.explain.checks.outages import Outages
 from ingressctl.plan.explain.checks.pools import pool_checks
 from ingressctl.plan.explain.formats import as_json, render_text
@@ -103,6 +103,7 @@ class Tracer:
             attempts.append(trace.describe(self._walker.walk(sent, table), tuple(also)))
         for attempt in attempts:
             trace.record(path_checks.check_path(attempt, topology))
+            trace.record(backend_checks.check_admission(attempt, self.tables.knative.original))
         trace.record(self.tables.check_domain_claims(request.bare_host))
         answer = Explanation(request, tuple(attempts), tuple(trace.findings), private)
         if not answer.missed:

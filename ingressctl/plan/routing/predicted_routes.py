@@ -31,6 +31,8 @@ class Completion(Record):
 
     reader: Reader
     predictions: Mapping[Ref, Prediction]
+    original: Reader
+    """The reader without the predicted objects. It has the results that earlier checks cached."""
 
     def map_sources(self) -> dict[Ref, Ref]:
         """Map each predicted route object to its Knative Service or DomainMapping."""
@@ -89,10 +91,10 @@ def complete(
         added += (item.ingress, *item.routing)
         added += (obj for obj in item.related if not reader.exists(ref_of(obj)))
     if not added:
-        return Completion(reader, predictions)
+        return Completion(reader, predictions, original=reader)
     snapshot = reader.snapshot.overlay((), without=replaced) if replaced else reader.snapshot
     completed = Reader(snapshot.overlay(added), reader.settings, providers=reader.providers)
-    return Completion(completed, predictions)
+    return Completion(completed, predictions, original=reader)
 
 
 def is_routed_by_proxy(source: Raw, reader: Reader) -> bool:

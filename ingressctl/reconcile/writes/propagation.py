@@ -150,12 +150,14 @@ def _replaces_knative_host(obj: Raw, result: ReconcileResult, settings: Settings
     """
     if result.served.choice is None:
         return False
-    statuses = (
-        get_mapping(obj, "status"),
-        keep_old_urls(result.status or {}, obj, result, settings),
-    )
-    old, new = (urlsplit(str(status.get("url") or "")).hostname for status in statuses)
-    return old != new
+    stored_status = get_mapping(obj, "status")
+    # The next status keeps an old URL whose host is still served.
+    next_status = keep_old_urls(result.status or {}, obj, result, settings)
+    return _get_url_host(stored_status) != _get_url_host(next_status)
+
+
+def _get_url_host(status: Raw) -> str | None:
+    return urlsplit(str(status.get("url") or "")).hostname
 
 
 def _is_closing(obj: Raw, result: ReconcileResult) -> bool:

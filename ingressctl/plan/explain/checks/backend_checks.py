@@ -15,7 +15,7 @@ from ingressctl.core.source.checks import get_spec
 from ingressctl.core.table import Hop
 from ingressctl.plan.checks import knative_rejections, knative_services
 from ingressctl.plan.explain.checks import gateway_checks, service_checks
-from ingressctl.plan.explain.model import Attempt, Branch
+from ingressctl.plan.explain.model import Attempt, Branch, walk
 from ingressctl.plan.routing import cluster_dns
 from ingressctl.plan.routing.gateway_topology import MESH, GatewayTopology
 from ingressctl.providers.istio import gateways
@@ -30,9 +30,33 @@ def check(attempt: Attempt, topology: GatewayTopology) -> Iterator[Finding]:
         for entry in _list_gateways(attempt, topology):
             yield from gateway_checks.check(entry, topology)
     if isinstance(attempt.answer, Hop):
-        for branch in attempt.branches:
-            if branch.share and not branch.status:
-                yield from _check_branch(attempt, attempt.answer.rule.source, branch, topology)
+        for branch in _list_forwarding_branches(attempt):
+            yield from _check_branch(attempt, attempt.answer.rule.source, branch, topology)
+
+
+def check_admission(attempt: Attempt, reader: Reader) -> Iterator[Finding]:
+    """Report the revisions on a request's path whose Knative Service the webhook would reject."""
+    for hop in walk(attempt):
+        for branch in _list_forwarding_branches(hop):
+            ref = _find_service(branch, reader)
+            if ref is None:
+                continue
+            owner = knative_services.find_revision_owner(ref.namespace, ref.name, reader.snapshot)
+            if owner:
+                yield from knative_rejections.check_service(owner, reader)
+
+
+def _list_forwarding_branches(attempt: Attempt) -> list[Branch]:
+    """Return the branches that receive requests and that the gateway does not answer itself."""
+    return [branch for branch in attempt.branches if branch.share and not branch.status]
+
+
+def _find_service(branch: Branch, reader: Reader) -> Ref | None:
+    """Return the Service that a branch points to, or None for a host outside the cluster."""
+    target = branch.split.target
+    if isinstance(target, Service):
+        return Ref(*SERVICE, target.namespace, target.name)
+    return cluster_dns.parse_service_host(target.host, reader.settings.cluster_domain)
 
 
 def _list_gateways(attempt: Attempt, topology: GatewayTopology) -> Iterator[str]:
@@ -47,14 +71,9 @@ def _check_branch(
     attempt: Attempt, route: Ref, branch: Branch, topology: GatewayTopology
 ) -> Iterator[Finding]:
     reader, target, port = topology.reader, branch.split.target, branch.split.port
-    if isinstance(target, Service):
-        ref: Ref | None = Ref(*SERVICE, target.namespace, target.name)
-    else:
-        ref = cluster_dns.parse_service_host(target.host, reader.settings.cluster_domain)
+    ref = _find_service(branch, reader)
     if ref is None:
         return
-    if owner := knative_services.find_revision_owner(ref.namespace, ref.name, reader.snapshot):
-        yield from knative_rejections.check_service(owner, reader)
     if (service := _resolve_alias(reader.get(ref), reader)) is None:
         if not reader.exists(ref) and port and port not in _PLACEHOLDER_PORTS:
             yield from _check_placeholder(route, ref, port, reader)

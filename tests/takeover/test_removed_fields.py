@@ -6,7 +6,7 @@ import pytest
 import yaml
 
 from ingressctl.api.refs import Ref, ref_of
-from ingressctl.core.drift import leftovers, managed_fields
+from ingressctl.core.drift import leftovers, managed_fields, workloads
 from ingressctl.reconcile.writes.write_conflicts import ConflictTracker
 from ingressctl.reconcile.writes.write_plan import Apply
 from tests.apiserver.field_ownership import merge_patch
@@ -81,6 +81,29 @@ def test_a_removed_field_is_removed_from_the_workload(ref, field):
     fresh, _ = deploy_like_kserve(ref, merge_patch(present, removal))
     result = apply_defaults(cluster.snapshot.get(ref))["spec"]["template"]
     assert result == fresh.specs[ref]["template"] != stored["spec"]["template"]
+
+
+@pytest.mark.parametrize("ref", [DEPLOYMENT, KSVC], ids=lambda ref: ref.kind)
+@pytest.mark.parametrize("field", ["nodeSelector", "gpu", "label"])
+def test_a_simulated_write_releases_the_fields_that_it_removes(ref, field):
+    """Otherwise a preview never sees the new template as written, and keeps a canary at 0%."""
+    label = {"labels": {"tier": "gold"}}, {"labels": None}
+    present, removal = {**FIELDS, "label": label}[field]
+    mode = "Standard" if ref == DEPLOYMENT else "Knative"
+    cluster = Simulation(service(mode, predictor=merge_patch(MODEL, present)))
+    stored = cluster.snapshot.get(ref)
+    ours = entry(OURS, {"spec": stored["spec"]}, "Apply", keyed=("containers",))
+    foreign = entry("kubectl", {"metadata": {"labels": {"team": "a"}}})
+    cluster.patch({"metadata": {"managedFields": [ours, foreign]}}, ref)
+
+    cluster.patch({"spec": {"predictor": removal}})
+
+    written = cluster.snapshot.get(ref)
+    assert written["spec"]["template"] != stored["spec"]["template"]
+    assert workloads.has_desired_template(written, written)
+    kept, other = written["metadata"]["managedFields"]
+    assert "f:containers" in kept["fieldsV1"]["f:spec"]["f:template"]["f:spec"]
+    assert other == foreign
 
 
 def test_only_the_leftovers_change_hands():

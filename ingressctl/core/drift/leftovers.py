@@ -58,6 +58,37 @@ def take_over(stored: Raw, desired: Raw, manager: str) -> list[Raw] | None:
     return [*rest, {**own, "fieldsType": "FieldsV1", "fieldsV1": owned}]
 
 
+def release_removed_fields(obj: Raw) -> Raw:
+    """Return a written object without the ownership of spec fields that it no longer has.
+
+    The API server does this at every write. Unless a simulation does it too, a removed field still
+    looks unwanted, and the object never seems to have its desired spec.
+    """
+    entries = managed_fields.list_entries(obj)
+    kept = [_release_removed(entry, obj.get("spec")) for entry in entries]
+    if kept == entries:
+        return obj
+    return {**obj, "metadata": {**obj["metadata"], "managedFields": kept}}
+
+
+def _release_removed(entry: Raw, spec: Any) -> Raw:
+    tree = _get_tree(entry)
+    if "f:spec" not in tree:
+        return entry
+    return {**entry, "fieldsV1": {**tree, "f:spec": _select_present(tree["f:spec"], spec)}}
+
+
+def _select_present(owned: Tree, stored: Any) -> Tree:
+    """Return the part of `owned` that exists in the stored value."""
+    present: dict[str, Any] = {}
+    for key, inner in owned.items():
+        if not key.startswith(("f:", "k:")):  # the parent itself ("."), or a member of a set
+            present[key] = inner
+        elif (value := _look_up(key, stored)) is not None:
+            present[key] = _select_present(inner, value)
+    return present
+
+
 def get_foreign_fields(stored: Raw) -> Tree:
     """Return the fields of every manager other than the object's current or former controller."""
     entries = managed_fields.list_entries(stored)

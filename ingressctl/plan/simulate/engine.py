@@ -22,6 +22,7 @@ from ingressctl.api.refs import (
     ref_of,
     uid_of,
 )
+from ingressctl.core.drift import leftovers
 from ingressctl.core.provider import Provider
 from ingressctl.core.results.outcome import (
     Patch,
@@ -306,7 +307,8 @@ def _run_pass(
             child_ref = ref_of(changed)
             if child_ref in writers and _is_older(writers[child_ref], ref, snapshot):
                 continue  # the newer owner detects the ownership conflict on its next pass
-            written[child_ref], writers[child_ref] = changed, ref
+            written[child_ref] = leftovers.release_removed_fields(changed)
+            writers[child_ref] = ref
         patches.extend(step.patches)
         deleted.extend(step.changes.deleted)
         new = _store_status(obj, step.status, settings)

@@ -61,3 +61,21 @@ def test_explain_reports_a_revision_that_knative_rejects(port_name, is_rejected)
     done = cli_runner.run("explain", "http://elm.lab.example.com/", "-f", "-", stdin=text.encode())
     assert "elm-predictor-00001" in done.out
     assert ("IC3608" in done.out) == is_rejected
+
+
+PROBE = "readinessProbe: {httpGet: {port: 8081}, timeoutSeconds: 5"
+
+
+@pytest.mark.parametrize(
+    ("image", "refusal"),
+    [
+        (f"elm:1\n      {PROBE}}}", "timeoutSeconds is disallowed when periodSeconds is zero"),
+        (f"elm:1\n      {PROBE}, periodSeconds: 5}}", ""),
+        ("ELM:1", "Failed to parse image reference"),
+    ],
+)
+def test_check_reports_a_probe_or_image_that_knative_rejects(image, refusal):
+    text = (Path(__file__).parent / "grpc-port-name-in-knative-mode" / "input.yaml").read_text()
+    text = text.replace("name: grpc", "name: h2c").replace("elm:1", image)
+    done = cli_runner.run("check", "-f", "-", "--against", "none", stdin=text.encode())
+    assert (done.code, refusal in done.out) == (int(bool(refusal)), True), done.out

@@ -14,6 +14,12 @@ from ingressctl.core.source.checks import CheckContext
 from ingressctl.plan.manifests import overlay
 from ingressctl.sources import registry
 
+_REVISION_TIMEOUT = "spec.template.spec.timeoutSeconds"
+"""Another check reports this field, and names the setting that limits it."""
+
+_MISSING_IMAGE = "missing field(s): image"
+"""An assumed runtime has no image, so this refusal says nothing about the cluster."""
+
 
 def check(context: CheckContext) -> Iterator[Finding]:
     """Report each desired Knative Service that the webhook would reject."""
@@ -40,8 +46,7 @@ def _review(obj: Raw, reader: Reader) -> Iterator[Finding]:
     if result is None or owner is None:
         return
     for refusal in result.refusals:
-        # Another check names the timeout's setting, and an assumed runtime has no image.
-        if refusal.path.endswith(("timeoutSeconds", "image")):
+        if refusal.path == _REVISION_TIMEOUT or refusal.message == _MISSING_IMAGE:
             continue
         yield Finding.of(
             codes.KNATIVE_REJECTS_COMPONENT,

@@ -184,7 +184,7 @@ def test_a_deployment_that_gave_up_ends_the_wait(api: ThreadedApiServer, tmp_pat
     assert (
         "error: InferenceService a/m will not become ready: Deployment a/m-predictor: "
         "ProgressDeadlineExceeded: no progress\n"
-        "  help: see ingressctl describe inferenceservice.serving.kserve.io/m\n" in done.err
+        "  help: see ingressctl describe inferenceservice.serving.kserve.io/m -n a\n" in done.err
     )
 
 
@@ -201,7 +201,7 @@ def test_kind_without_readiness_is_rejected(api: ThreadedApiServer, tmp_path: Pa
     ]
     done = wait(api, tmp_path, "vs/m")
     assert done.code == 2
-    assert "wait for its owner instead: ingressctl wait inferenceservice/m" in done.err
+    assert "wait for its owner instead: ingressctl wait inferenceservice/m -n a" in done.err
 
 
 def test_another_condition_is_waited_for_by_name(api: ThreadedApiServer, tmp_path: Path) -> None:

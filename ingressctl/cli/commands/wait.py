@@ -201,7 +201,8 @@ class _Waiter:
         cause = self._status.cause
         detail = cause and (cause.detail if cause.ref == self._ref else cause.text)
         message = f"{self._ref} {self._describe_failure()}: {detail or 'no reason reported'}"
-        remedy = cause.help if cause and cause.help else f"see ingressctl describe {name}"
+        describe = f"see ingressctl describe {name}{_format_namespace_flag(self._ref)}"
+        remedy = cause.help if cause and cause.help else describe
         self._printer.print_error(Problem(message, remedy))
         return exit_status.NOT_READY
 
@@ -224,6 +225,9 @@ def _build_no_readiness_error(ref: Ref, owner: Ref | None) -> CommandError:
     detail = f"{ref} does not report readiness: its kind has no Ready condition"
     if owner is None:
         return CommandError.of(detail, "wait for its owner instead")
-    return CommandError.of(
-        detail, f"wait for its owner instead: ingressctl wait {owner.kind.lower()}/{owner.name}"
-    )
+    target = f"{owner.kind.lower()}/{owner.name}{_format_namespace_flag(owner)}"
+    return CommandError.of(detail, f"wait for its owner instead: ingressctl wait {target}")
+
+
+def _format_namespace_flag(ref: Ref) -> str:
+    return f" -n {ref.namespace}" if ref.namespace else ""

@@ -28,6 +28,8 @@ PLAN = {
     ],
     "interval": "2s",
 }
+SCRAPE_ERROR = 0.01
+"""More than one request in 160. One that ends while Envoy is scraped can count as abandoned."""
 
 
 class Rollout:
@@ -111,7 +113,8 @@ class Scenarios:
             result = rollout.run("good")
             assert result.phase == "Succeeded", result
             (serving,) = (one for one in rollout.read_status() if one["observed"])
-            assert (serving["desired"], serving["observed"], serving["errorRate"]) == (100, 100, 0)
+            assert (serving["desired"], serving["observed"]) == (100, 100)
+            assert serving["errorRate"] < SCRAPE_ERROR
             assert serving["p99Seconds"] > 0
             assert "IC7203" not in {one["code"] for one in shell.check()}
         assert not [one for one in rollout.traffic.failures if '"broken"' not in one.text]
@@ -132,4 +135,4 @@ class Scenarios:
             result = rollout.run("good")
             assert result.phase == "Succeeded", result
             (serving,) = (one for one in rollout.read_status("10m") if one["desired"])
-            assert serving["errorRate"] == 0
+            assert serving["errorRate"] < SCRAPE_ERROR

@@ -115,12 +115,15 @@ def _build_terms(series: Sequence[Series], part: _Part, seconds: float) -> str:
 
 
 def _build_abandoned(attempts: Attempts, responses: str, window: int) -> str:
-    """Return a lower bound of the requests that ended before their response began.
+    """Return a cautious estimate of the requests that ended before their response began.
 
     Envoy has no counter for them, so they are the sent requests that were not answered, were not
     retried and are not in progress. A stream counts as answered from its headers on, however long
     it lasts and whoever ends it. The terms are exact differences between two scrapes, because
     `increase` extrapolates each series differently, and the remainder would look like errors.
+
+    Envoy reads its counters before its gauges. A request that is answered between the two is
+    neither answered nor in progress in that scrape, and counts until the next one.
     """
     sent = f"{attempts.sent}[{window}s]"
     terms = [f"sum(last_over_time({sent}) - min_over_time({sent}))"]

@@ -21,6 +21,8 @@ from ingressctl.plan.explain import model, tracer
 pytestmark = pytest.mark.full
 
 ADDRESSES = {name: stubs.get_address(index) for index, name in enumerate(BACKENDS)}
+GATEWAY_NAMESPACE = {"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": "kserve"}}
+"""Without it, the input is no evidence that this namespace has no ReferenceGrant."""
 
 
 def build_backends(port):
@@ -84,7 +86,7 @@ async def deploy_and_compare(bed, sets):
             stored = await bulk_api.store(client, objects)
         for item in sets:
             own = [obj for obj in stored if obj["metadata"]["name"].split("-")[0] == item.name]
-            world = Snapshot.of([*backends, *own])
+            world = Snapshot.of([GATEWAY_NAMESPACE, *backends, *own])
             expected += [(request, predict(request, world, item.name)) for request in item.requests]
         (bed.logs / "routes.json").write_text(json.dumps(stored))
         assert {predicted[0] for _, predicted in expected} == {200, 302, 404, 500}

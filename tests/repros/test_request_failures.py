@@ -79,3 +79,34 @@ def test_check_reports_a_probe_or_image_that_knative_rejects(image, refusal):
     text = text.replace("name: grpc", "name: h2c").replace("elm:1", image)
     done = cli_runner.run("check", "-f", "-", "--against", "none", stdin=text.encode())
     assert (done.code, refusal in done.out) == (int(bool(refusal)), True), done.out
+
+
+FOREIGN_BACKEND = """
+apiVersion: gateway.networking.k8s.io/v1
+kind: HTTPRoute
+metadata: {name: elm, namespace: lab}
+spec:
+  parentRefs: [{name: public}]
+  hostnames: [elm.example.org]
+  rules: [{backendRefs: [{name: elm, namespace: shared, port: 80}]}]
+---
+"""
+NAMESPACE = "{apiVersion: v1, kind: Namespace, metadata: {name: shared}}"
+GRANT = """
+apiVersion: gateway.networking.k8s.io/v1beta1
+kind: ReferenceGrant
+metadata: {name: lab, namespace: shared}
+spec:
+  from: [{group: gateway.networking.k8s.io, kind: HTTPRoute, namespace: lab}]
+  to: [{group: "", kind: Service}]
+"""
+
+
+@pytest.mark.parametrize(
+    ("evidence", "expected"), [("", {"IC5804"}), (NAMESPACE, {"IC3307"}), (GRANT, set())]
+)
+def test_explain_says_when_it_assumes_a_reference_grant(evidence, expected):
+    text = FOREIGN_BACKEND + evidence
+    done = cli_runner.run("explain", "http://elm.example.org/", "-f", "-", stdin=text.encode())
+    assert "HTTPRoute lab/elm" in done.out
+    assert {code for code in ("IC5804", "IC3307") if code in done.out} == expected

@@ -22,18 +22,23 @@ _DELEGATION = (HTTP_PROXY[0], "TLSCertificateDelegation")
 def check(context: CheckContext) -> Iterator[Finding]:
     """Report missing ReferenceGrants and TLSCertificateDelegations."""
     for source, target, is_known in _list_ungranted(context):
-        text = backends.describe_missing_grant(source, target)
-        yield Finding.of(
-            codes.REFERENCE_NOT_PERMITTED,
-            source,
-            text=text if is_known else f"in the input, {text}",
-            permit="ReferenceGrant",
-            namespace=target.namespace,
-        ).lower_if(not is_known)
+        yield report_missing_grant(source, target, is_known=is_known)
     for ref, obj in context.list_objects(HTTP_PROXY):
         # Delegations are not read from a cluster, whose status reports a missing one.
         if not (overlay.is_live(obj) or context.settings.listed or ref in context.owners):
             yield from _check_delegation(ref, obj, context)
+
+
+def report_missing_grant(source: Ref, target: Ref, *, is_known: bool) -> Finding:
+    """Return the finding for a reference without a grant. If the input may lack it, it is minor."""
+    text = backends.describe_missing_grant(source, target)
+    return Finding.of(
+        codes.REFERENCE_NOT_PERMITTED,
+        source,
+        text=text if is_known else f"in the input, {text}",
+        permit="ReferenceGrant",
+        namespace=target.namespace,
+    ).lower_if(not is_known)
 
 
 def _list_ungranted(context: CheckContext) -> Iterator[tuple[Ref, Ref, bool]]:

@@ -4,20 +4,22 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ingressctl.api.refs import Raw, Ref, is_alias, ref_of
+from ingressctl.api.refs import Raw, Ref, controller_ref, is_alias, ref_of
 from ingressctl.core.finding_codes import codes
 from ingressctl.core.installed import find_traits
-from ingressctl.core.kinds import DESTINATION_RULE, SERVICE
+from ingressctl.core.kinds import DESTINATION_RULE, HTTP_ROUTE, SERVICE
 from ingressctl.core.model import Service
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.checks import get_spec
 from ingressctl.core.table import Hop
 from ingressctl.plan.checks import knative_rejections, knative_services
+from ingressctl.plan.checks.routes import cross_namespace
 from ingressctl.plan.explain.checks import gateway_checks, service_checks
 from ingressctl.plan.explain.model import Attempt, Branch, walk
 from ingressctl.plan.routing import cluster_dns
 from ingressctl.plan.routing.gateway_topology import MESH, GatewayTopology
+from ingressctl.providers.gateway_api import backends
 from ingressctl.providers.istio import gateways
 
 _PLACEHOLDER_PORTS = (80, 443)
@@ -74,6 +76,8 @@ def _check_branch(
     ref = _find_service(branch, reader)
     if ref is None:
         return
+    if isinstance(target, Service) and attempt.entry != MESH:
+        yield from _check_grant(route, ref, reader)
     if (service := _resolve_alias(reader.get(ref), reader)) is None:
         if not reader.exists(ref) and port and port not in _PLACEHOLDER_PORTS:
             yield from _check_placeholder(route, ref, port, reader)
@@ -89,6 +93,15 @@ def _check_branch(
     yield from service_checks.check(service, port, reader)
     if entry:
         yield from gateway_checks.check_service_port(entry, service, port, reader)
+
+
+def _check_grant(route: Ref, service: Ref, reader: Reader) -> Iterator[Finding]:
+    """Say that the trace assumes a ReferenceGrant. If one is known to be missing, it has a 500."""
+    if route.group != HTTP_ROUTE[0] or backends.may_refer(route, service, reader):
+        return
+    obj = reader.get(route)
+    if obj and controller_ref(obj) is None:  # a provider reports the grants of its own routes
+        yield cross_namespace.report_missing_grant(route, service, is_known=False)
 
 
 def _resolve_alias(service: Raw | None, reader: Reader) -> Raw | None:

@@ -5,12 +5,15 @@ from __future__ import annotations
 import asyncio
 from collections.abc import Iterable
 from typing import Any
+from urllib.parse import urlencode
 
 from e2e.pods import api
 from ingressctl.api.refs import Kind, Raw, ref_of
 from ingressctl.reconcile.resources import kinds
 
 MAX_CONCURRENCY = 32
+PAGE_SIZE = 200
+"""On a busy machine, one request for thousands of routes exceeds the client's timeout."""
 TRIES = 5
 EXISTS = 409
 
@@ -79,6 +82,13 @@ async def list_objects(client: api.Client, kind: Kind) -> list[Raw]:
     resource = kinds.BY_IDENTITY[kind]
     version = f"{resource.group}/{resource.versions[0]}" if resource.group else resource.versions[0]
     root = "/apis" if resource.group else "/api"
-    found = await client.get(f"{root}/{version}/{resource.plural}")
     type_meta = {"apiVersion": version, "kind": resource.kind}
-    return [{**type_meta, **item} for item in found["items"]]
+    objects: list[Raw] = []
+    token = ""
+    while True:
+        query = urlencode({"limit": PAGE_SIZE, "continue": token})
+        page = await client.get(f"{root}/{version}/{resource.plural}?{query}")
+        objects += ({**type_meta, **item} for item in page["items"])
+        token = page["metadata"].get("continue")
+        if not token:
+            return objects

@@ -125,10 +125,10 @@ async def send_traffic(
 
 
 async def sample_versions(traffic: Traffic) -> Counter[str]:
-    """Count the next responses by version."""
-    start = traffic.answered
+    """Count the versions that answer the next requests, however long each takes."""
+    numbers = range(traffic.sent + 1, traffic.sent + 1 + SAMPLE)
     async with asyncio.timeout(SECONDS):
-        while traffic.answered < start + SAMPLE:
+        while not all(number in traffic.version_by_request for number in numbers):
             assert not traffic.failures, traffic.failures[:10]
             await asyncio.sleep(0.1)
-    return traffic.since(start)
+    return Counter(traffic.version_by_request[number] for number in numbers)

@@ -55,7 +55,8 @@ class Traffic:
         self.timeout = TIMEOUT_SECONDS
         self.sent = 0
         self.failures: list[Failure] = []
-        self._answered: list[str] = []
+        self.version_by_request: dict[int, str] = {}
+        """The version that answered each request, by its number, in the order of the responses."""
         self._address = address
         self._rate = rate
         self._backend_host = backend_host
@@ -79,11 +80,11 @@ class Traffic:
     @property
     def answered(self) -> int:
         """The number of successful requests."""
-        return len(self._answered)
+        return len(self.version_by_request)
 
     def since(self, count: int) -> Counter[str]:
         """Count the responses by version, skipping the first `count`."""
-        return Counter(self._answered[count:])
+        return Counter(list(self.version_by_request.values())[count:])
 
     async def _send(self) -> None:
         due = time.monotonic()
@@ -96,7 +97,7 @@ class Traffic:
 
     async def _send_one(self, host: str, versions: frozenset[str]) -> None:
         self.sent += 1
-        began = time.monotonic() - self._began
+        number, began = self.sent, time.monotonic() - self._began
         try:
             status, text = await self._post(host)
             problem = _check_response(
@@ -107,7 +108,7 @@ class Traffic:
         if problem:
             self.failures.append(Failure(round(began, 2), host, problem))
         else:
-            self._answered.append(str(json.loads(text)["version"]))
+            self.version_by_request[number] = str(json.loads(text)["version"])
 
     async def _post(self, host: str) -> tuple[int, str]:
         url = f"http://{self._address}{PATH}"

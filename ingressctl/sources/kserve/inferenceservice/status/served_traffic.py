@@ -1,6 +1,6 @@
 """Report of a Knative Service's traffic only what its gateways serve.
 
-Knative lists a tag as soon as it is in the spec, and is not Ready during any change of traffic.
+Knative lists a tag or a share as soon as it is in the spec, and is not Ready until it is served.
 """
 
 from __future__ import annotations
@@ -16,11 +16,14 @@ from ingressctl.core.status import conditions, workload_progress
 Status = Mapping[str, Any]
 
 
-def select_served(previous: Status, stored: Raw, desired: Raw) -> list[Raw]:
+def select_served(
+    previous: Status, stored: Raw, desired: Raw, *, stays_ready: bool = False
+) -> list[Raw]:
     """Return the traffic of a stored Knative Service without the tags that must not be used.
 
     A tag is published once its host answers, and withdrawn before that host is deleted. `previous`
-    is the component's last status.
+    is the component's last status. If the component `stays_ready` while its traffic moves, it keeps
+    its last shares, because Ready says that the gateways serve them.
     """
     status = get_mapping(stored, "status")
     usable = _list_tags(desired["spec"]) & _list_tags(stored.get("spec"))
@@ -28,7 +31,7 @@ def select_served(previous: Status, stored: Raw, desired: Raw) -> list[Raw]:
     if not (is_routed and workload_progress.is_observed(stored)):
         usable &= _list_tags(previous)
     served: list[Raw] = []
-    for target in list_items(status, "traffic"):
+    for target in list_items(previous if stays_ready else status, "traffic"):
         if target.get("tag") in (None, *usable):
             served.append(dict(target))
         elif target.get("percent") or target["tag"] != PREVIOUS_TAG:

@@ -148,10 +148,12 @@ def update_knative_status(scope: ServiceScope, component: str, desired: Raw | No
     tracked = revisions.track(previous, status, is_wanted=is_wanted)
     stays_ready = False
     if stored and desired and _waits_for_gateways(scope):
-        if "traffic" in tracked:
-            tracked["traffic"] = served_traffic.select_served(previous, stored, desired)
         was_ready = conditions.get_status(scope.service.status, "Ready") == "True"
         stays_ready = was_ready and served_traffic.is_only_reweighted(previous, stored, desired)
+        if "traffic" in tracked:
+            tracked["traffic"] = served_traffic.select_served(
+                previous, stored, desired, stays_ready=stays_ready
+            )
     _update(scope, component, tracked)
     _track_visibility(scope, component, str(status.get("url") or ""))
     _copy_observed_generation(scope, {"status": status})

@@ -27,3 +27,11 @@ def test_a_tag_is_published_late_and_withdrawn_early(published, routes_ready, de
     stored = build_service(TAGGED, routes_ready)
     previous = {"traffic": [published]}
     assert served_traffic.select_served(previous, stored, build_service(desired)) == [expected]
+
+
+@pytest.mark.parametrize(("stays_ready", "percent"), [(True, 0), (False, 30)])
+def test_a_ready_component_reports_new_shares_only_once_they_are_served(stays_ready, percent):
+    stored = build_service(TAGGED | {"percent": 30}, routes_ready="Unknown")
+    previous = {"traffic": [TAGGED | {"percent": 0}]}
+    served = served_traffic.select_served(previous, stored, stored, stays_ready=stays_ready)
+    assert served == [TAGGED | {"percent": percent}]

@@ -152,7 +152,11 @@ def test_a_domain_outside_the_gateways_hosts_is_not_ready(bed, shell):
     wait = f"kubectl wait domainmapping {domain} --timeout=2m --for=condition=Ready"
     shell.run(f"{wait}=False")
     assert "HostNotOnGateway" in bed.kubectl("get", "domainmappings")
-    patch = [{"op": "add", "path": "/spec/servers/0/hosts/-", "value": domain}]
+    # The mapping's URL has https, so the HTTP server alone is not enough.
+    patch = [
+        {"op": "add", "path": f"/spec/servers/{server}/hosts/-", "value": domain}
+        for server in (0, 1)
+    ]
     gateway = ("gateways.networking.istio.io/ingressctl-ingressctl", "-n", istio_mesh.NAMESPACE)
     bed.kubectl("patch", *gateway, "--type=json", "-p", json.dumps(patch))
     shell.run(wait)

@@ -81,6 +81,30 @@ def test_check_reports_a_probe_or_image_that_knative_rejects(image, refusal):
     assert (done.code, refusal in done.out) == (int(bool(refusal)), True), done.out
 
 
+NO_IMAGE = "{containers: [{name: kserve-container}]}"
+ASSUMED_RUNTIME = "{model: {modelFormat: {name: sklearn}, storageUri: 'gs://models/elm'}}"
+
+
+@pytest.mark.parametrize(
+    ("spec", "is_rejected"),
+    [
+        (f"predictor: {ASSUMED_RUNTIME}", False),
+        (f"predictor: {NO_IMAGE}", True),
+        (f"predictor: {ASSUMED_RUNTIME}, transformer: {NO_IMAGE}", True),
+    ],
+)
+def test_check_reports_a_missing_image_unless_an_assumed_runtime_has_it(spec, is_rejected):
+    text = f"""
+apiVersion: serving.kserve.io/v1beta1
+kind: InferenceService
+metadata: {{name: elm, annotations: {{serving.kserve.io/deploymentMode: Knative}}}}
+spec: {{{spec}}}
+"""
+    done = cli_runner.run("check", "-f", "-", "--against", "none", stdin=text.encode())
+    reports = done.out.count("missing field(s): image")
+    assert (done.code, reports) == (int(is_rejected), int(is_rejected)), done.out
+
+
 FOREIGN_BACKEND = """
 apiVersion: gateway.networking.k8s.io/v1
 kind: HTTPRoute

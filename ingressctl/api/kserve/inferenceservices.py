@@ -12,6 +12,7 @@ from typing import Any
 import msgspec
 
 from ingressctl.api.formats.integers import Int32, Int64
+from ingressctl.api.kinds import CLUSTER_SERVING_RUNTIME, SERVING_RUNTIME
 from ingressctl.api.refs import MAPPINGS, Owner, Raw, Ref, owner_of, ref_of
 
 GROUP = "serving.kserve.io"
@@ -222,6 +223,15 @@ def _list_components(spec: Spec) -> tuple[tuple[str, Component], ...]:
     if spec.explainer is not None:
         present.append(("explainer", spec.explainer))
     return tuple(present)
+
+
+def get_recorded_runtime(status: Raw, namespace: str) -> Ref | None:
+    """Return the runtime that the status of a service in this namespace names."""
+    if name := status.get("servingRuntimeName"):
+        return Ref(*SERVING_RUNTIME, namespace, str(name))
+    if name := status.get("clusterServingRuntimeName"):
+        return Ref(*CLUSTER_SERVING_RUNTIME, "", str(name))
+    return None
 
 
 def is_tag_routing_requested(annotations: Mapping[str, str]) -> bool:

@@ -4,8 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.kserve import inferenceservices
-from ingressctl.api.refs import Raw, controller_ref, ref_of
+from ingressctl.api.refs import Raw, Ref, controller_ref, ref_of
 from ingressctl.core.finding_codes import codes
 from ingressctl.core.kinds import KNATIVE_SERVICE
 from ingressctl.core.results.outcome import Finding
@@ -18,7 +19,6 @@ _REVISION_TIMEOUT = "spec.template.spec.timeoutSeconds"
 """Another check reports this field, and names the setting that limits it."""
 
 _MISSING_IMAGE = "missing field(s): image"
-"""An assumed runtime has no image, so this refusal says nothing about the cluster."""
 
 
 def check(context: CheckContext) -> Iterator[Finding]:
@@ -46,7 +46,10 @@ def _review(obj: Raw, reader: Reader) -> Iterator[Finding]:
     if result is None or owner is None:
         return
     for refusal in result.refusals:
-        if refusal.path == _REVISION_TIMEOUT or refusal.message == _MISSING_IMAGE:
+        if refusal.path == _REVISION_TIMEOUT:
+            continue
+        is_runtime_image = component == "predictor" and refusal.message == _MISSING_IMAGE
+        if is_runtime_image and _has_assumed_runtime(owner, reader):
             continue
         yield Finding.of(
             codes.KNATIVE_REJECTS_COMPONENT,
@@ -56,3 +59,10 @@ def _review(obj: Raw, reader: Reader) -> Iterator[Finding]:
             text=refusal.message,
             remedy=refusal.remedy or "correct the component",
         )
+
+
+def _has_assumed_runtime(service: Ref, reader: Reader) -> bool:
+    """Return whether the service's runtime is not in the input, so that its image is unknown."""
+    status = get_mapping(reader.get(service) or {}, "status")
+    runtime = inferenceservices.get_recorded_runtime(status, service.namespace)
+    return runtime is not None and not reader.exists(runtime)

@@ -87,12 +87,8 @@ def _check_service(ref: Ref, obj: Raw, context: CheckContext) -> Iterator[Findin
 
 
 def _loses_host_ipc(ref: Ref, obj: Raw, status: Raw, context: CheckContext) -> bool:
-    namespaced = status.get("servingRuntimeName")
-    runtime = context.snapshot.get(
-        Ref(_GROUP, "ServingRuntime", ref.namespace, namespaced)
-        if namespaced
-        else Ref(_GROUP, "ClusterServingRuntime", "", status.get("clusterServingRuntimeName") or "")
-    )
+    recorded = inferenceservices.get_recorded_runtime(status, ref.namespace)
+    runtime = context.snapshot.get(recorded) if recorded else None
     if not get_spec(runtime or {}).get("hostIPC"):
         return False
     return "hostIPC" not in (get_spec(obj).get("predictor") or {})

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from ingressctl.api.refs import Ref
+from ingressctl.api.kserve import inferenceservices
 from ingressctl.api.switches import Switch
 from ingressctl.core.finding_codes import codes
 from ingressctl.core.results.outcome import Event, Finding
@@ -21,26 +21,15 @@ def select_and_record(
 ) -> predictor_pod.ResolvedPredictor:
     """Return the normalized predictor with its runtime. Raises ComponentError."""
     spec = predictor_pod.normalize(scope.get_component_spec("predictor"))
+    serving = inferenceservices.get_recorded_runtime(scope.service.status, scope.service.namespace)
     selected = predictor_pod.select_runtime(
-        spec, scope.service, reader=scope.reader, serving=_get_current_runtime(scope)
+        spec, scope.service, reader=scope.reader, serving=serving
     )
     if selected.choice is not None:
         _record_choice(scope, result, selected.choice)
     elif scope.reader.is_enabled(Switch.PRUNE_COMPONENT_STATUS):
         _clear_runtime_names(scope)  # KServe leaves the last runtime's name in the status
     return selected
-
-
-def _get_current_runtime(scope: ServiceScope) -> Ref | None:
-    """Return the runtime recorded in the stored status."""
-    status = scope.service.status
-    namespaced, cluster_scoped = (
-        status.get("servingRuntimeName"),
-        status.get("clusterServingRuntimeName"),
-    )
-    if namespaced:
-        return Ref(*runtime_selection.NAMESPACED, scope.service.namespace, str(namespaced))
-    return Ref(*runtime_selection.CLUSTER, "", str(cluster_scoped)) if cluster_scoped else None
 
 
 def _record_choice(

@@ -110,10 +110,7 @@ def _build_ambiguous_error(text: str, found: Iterable[Raw]) -> CommandError:
         return CommandError.of(
             f"{text} is in several namespaces: {namespaces}", "choose one with -n"
         )
-    words = (
-        f"{kind_names.format_singular(kind_names.BY_IDENTITY[ref.group, ref.kind])}/{ref.name}"
-        for ref in refs
-    )
+    words = map(kind_names.format_name, refs)
     return CommandError.of(f"{text} matches more than one object", f"use {' or '.join(words)}")
 
 

@@ -201,7 +201,8 @@ def test_kind_without_readiness_is_rejected(api: ThreadedApiServer, tmp_path: Pa
     ]
     done = wait(api, tmp_path, "vs/m")
     assert done.code == 2
-    assert "wait for its owner instead: ingressctl wait inferenceservice/m -n a" in done.err
+    command = "ingressctl wait inferenceservice.serving.kserve.io/m -n a"
+    assert f"wait for its owner instead: {command}" in done.err
 
 
 def test_another_condition_is_waited_for_by_name(api: ThreadedApiServer, tmp_path: Path) -> None:

@@ -191,8 +191,7 @@ def _report_unrouted(context: CommandContext, state: EffectiveState) -> Iterator
         knative = (obj for obj in children if kind_of(obj) == KNATIVE_SERVICE)
         if any(host_tables.is_only_entry(obj, reader) for obj in knative):
             continue
-        kind = kind_names.format_singular(kind_names.BY_IDENTITY[ref.group_kind])
-        where = f"{kind}/{ref.name} -n {ref.namespace}"
+        where = kind_names.format_arguments(ref)
         yield Diagnostic(
             f"{ref} has no route",
             f"run ingressctl describe {where} with the same input to see why",
@@ -328,7 +327,7 @@ def _print(query: _Query, table: ListFlags, printer: Printer) -> None:
             text = _render_route_map(query)
         printer.print_raw(text)
     elif output_format == "name":
-        printer.print_lines(map(_format_name, query.objects))
+        printer.print_lines(kind_names.format_name(ref_of(obj)) for obj in query.objects)
     else:
         table_format.print_structured(
             wrap_in_list(map(_strip_managed_fields, query.objects)), output_format, printer
@@ -389,11 +388,6 @@ def _print_empty(query: _Query, printer: Printer) -> None:
         printer.info("No resources found.")
         return
     printer.info(f"No resources found in {query.namespace} namespace.")
-
-
-def _format_name(obj: Raw) -> str:
-    ref = ref_of(obj)
-    return f"{kind_names.format_singular(kind_names.BY_IDENTITY[ref.group, ref.kind])}/{ref.name}"
 
 
 def _strip_managed_fields(obj: Raw) -> Mapping[str, Any]:

@@ -193,15 +193,13 @@ class _Waiter:
 
     def report_result(self) -> int:
         """Print the result and return the exit code."""
-        resource = kind_names.BY_IDENTITY[self._ref.group, self._ref.kind]
-        name = f"{kind_names.format_singular(resource)}/{self._ref.name}"
         if self._status.met:
-            self._printer.print_lines([f"{name} condition met"])
+            self._printer.print_lines([f"{kind_names.format_name(self._ref)} condition met"])
             return exit_status.OK
         cause = self._status.cause
         detail = cause and (cause.detail if cause.ref == self._ref else cause.text)
         message = f"{self._ref} {self._describe_failure()}: {detail or 'no reason reported'}"
-        describe = f"see ingressctl describe {name}{_format_namespace_flag(self._ref)}"
+        describe = f"see ingressctl describe {kind_names.format_arguments(self._ref)}"
         remedy = cause.help if cause and cause.help else describe
         self._printer.print_error(Problem(message, remedy))
         return exit_status.NOT_READY
@@ -225,9 +223,5 @@ def _build_no_readiness_error(ref: Ref, owner: Ref | None) -> CommandError:
     detail = f"{ref} does not report readiness: its kind has no Ready condition"
     if owner is None:
         return CommandError.of(detail, "wait for its owner instead")
-    target = f"{owner.kind.lower()}/{owner.name}{_format_namespace_flag(owner)}"
+    target = kind_names.format_arguments(owner)
     return CommandError.of(detail, f"wait for its owner instead: ingressctl wait {target}")
-
-
-def _format_namespace_flag(ref: Ref) -> str:
-    return f" -n {ref.namespace}" if ref.namespace else ""

@@ -42,11 +42,10 @@ def _report_unready(obj: Raw, context: CheckContext) -> Finding:
     cause = owner_chain.find_root_cause(node) or node
     text = cause.state.text or "no reason is reported"
     ref = ref_of(obj)
-    kind = kind_names.format_singular(kind_names.BY_IDENTITY[ref.group_kind])
     return Finding.of(
         codes.SERVICE_NOT_READY,
         ref,
         subject=str(ref),
         cause=text if cause is node else f"{cause.ref}: {text}",
-        target=f"{kind}/{ref.name} -n {ref.namespace}",
+        target=kind_names.format_arguments(ref),
     )

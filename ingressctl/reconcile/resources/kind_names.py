@@ -10,6 +10,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from functools import cache
 
+from ingressctl.api.refs import Ref
 from ingressctl.core.kinds import (
     CONFIG_MAP,
     DEPLOYMENT,
@@ -99,10 +100,15 @@ def format_plural(resource: Resource) -> str:
     return f"{resource.plural}.{resource.group}" if resource.group else resource.plural
 
 
-def format_singular(resource: Resource) -> str:
-    """Return the qualified singular that `-o name` prints."""
-    kind = resource.kind.lower()
-    return f"{kind}.{resource.group}" if resource.group else kind
+def format_name(ref: Ref) -> str:
+    """Return what `-o name` prints, such as ``httproute.gateway.networking.k8s.io/iris``."""
+    kind = f"{ref.kind.lower()}.{ref.group}" if ref.group else ref.kind.lower()
+    return f"{kind}/{ref.name}"
+
+
+def format_arguments(ref: Ref) -> str:
+    """Return the arguments that select an object in a command, such as ``pod/iris -n team-a``."""
+    return f"{format_name(ref)} -n {ref.namespace}" if ref.namespace else format_name(ref)
 
 
 @cache

@@ -59,8 +59,9 @@ class Installation:
         if self.has_sidecars:
             istio_mesh.enable_injection(bed, name)
         if self.has_login:
-            policy = terminal.read_block("Serve a model", "yaml", self.page)
-            bed.apply(policy.replace("team-a", name))
+            for heading in ("Serve a model", "Serve a graph or transformer"):
+                policies = terminal.read_block(heading, "yaml", self.page)
+                bed.apply(policies.replace("team-a", name))
 
     def log_in(self, bed: Bed) -> dict[str, str]:
         """Return the headers that every request needs to pass the gateway itself."""

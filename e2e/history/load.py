@@ -17,7 +17,7 @@ from typing import NamedTuple
 import aiohttp
 
 from e2e.addons import manifests
-from e2e.history.service import KEY, Service, Url
+from e2e.history.service import DRAIN_SECONDS, KEY, Service, Url
 from e2e.history.steps import State
 from e2e.load.traffic import BODY, PATH
 
@@ -83,6 +83,8 @@ class Load:
         self._answered: list[_Answer] = []
         self._service, self._headers = service, headers
         self._states, self._settled, self._steps = [state], 0, ""
+        self._settled_at = [0.0]
+        """When each state up to `_settled` became the oldest that is accepted."""
         self._tasks: set[asyncio.Task[object]] = set()
 
     def begin(self, step: str, state: State) -> None:
@@ -94,6 +96,7 @@ class Load:
     def settle(self) -> None:
         """Accept only the responses of the latest state."""
         self._settled = len(self._states) - 1
+        self._settled_at += [time.monotonic()] * (len(self._states) - len(self._settled_at))
 
     async def start(self, rate: float) -> None:
         """Start sending this many requests per second."""
@@ -135,7 +138,10 @@ class Load:
     async def _send(self, url: Url, has_key: bool) -> Response:
         self.sent += 1
         number, first, began = self.sent, self._settled, time.strftime("%H:%M:%S")
+        draining = self._find_oldest_draining()
         response = await self._post(url, {"x-api-key": KEY} if has_key else {})
+        if response.pod and self._service.is_called_directly(url):
+            first = draining  # the router keeps its connection to a terminating pod
         states = self._states[first:]
         if response.pod and not url.tag:
             response = self._check_share(number, response, states)
@@ -143,6 +149,10 @@ class Load:
             steps = self._steps if first < len(self._states) - 1 else f"after {self._steps}"
             self.failures.append(Failure(self._service, began, steps, url, has_key, response))
         return response
+
+    def _find_oldest_draining(self) -> int:
+        """Return the position of the oldest state whose pods may still be terminating."""
+        return max(bisect.bisect(self._settled_at, time.monotonic() - DRAIN_SECONDS) - 1, 0)
 
     def _check_share(self, number: int, response: Response, states: Sequence[State]) -> Response:
         """Turn a response into a failure if its version got too many of the requests before it.

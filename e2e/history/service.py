@@ -15,6 +15,7 @@ MODES = ("Standard", "Knative")
 NAME = "iris"
 GRAPH = "chain"
 KEY = "the-key-of-alice"
+DRAIN_SECONDS = 10
 
 
 class Url(NamedTuple):
@@ -47,6 +48,12 @@ class Service:
     def domain(self) -> str:
         """The name of its DomainMapping."""
         return f"{self.namespace}.example.com"
+
+    def is_called_directly(self, url: Url) -> bool:
+        """Return whether a URL reaches the pods on connections that no proxy manages."""
+        return (
+            url.kind == "graph" and self.mode == "Standard" and not self.installation.has_sidecars
+        )
 
     def list_urls(self) -> list[Url]:
         """Return every URL that it has in some state."""
@@ -113,4 +120,4 @@ class Service:
 
 def _build_model(version: int) -> Object:
     """Like any model server, it must keep serving until the gateways have dropped its pod."""
-    return build_model(f"v{version}", env=[{"name": "DRAIN", "value": "10"}])
+    return build_model(f"v{version}", env=[{"name": "DRAIN", "value": str(DRAIN_SECONDS)}])

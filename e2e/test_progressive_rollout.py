@@ -65,11 +65,9 @@ class Scenario:
         self.wait("the result", lambda: self.progress and self.progress.phase != "Progressing")
 
     def serves_only(self, version):
-        answered, failed = self.traffic.answered, len(self.traffic.failures)
-        self.wait("requests", lambda: self.traffic.answered >= answered + 200)
-        return (
-            set(self.traffic.since(answered)) == {version} and len(self.traffic.failures) == failed
-        )
+        numbers = self.traffic.list_next(200)
+        self.wait("requests", lambda: self.traffic.have_ended(numbers))
+        return set(self.traffic.count_versions(numbers)) == {version}
 
     def get(self, *args):
         return json.loads(self.bed.kubectl("get", *args, "-n", service.NAMESPACE, "-o=json"))

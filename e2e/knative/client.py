@@ -126,9 +126,10 @@ async def send_traffic(
 
 async def sample_versions(traffic: Traffic) -> Counter[str]:
     """Count the versions that answer the next requests, however long each takes."""
-    numbers = range(traffic.sent + 1, traffic.sent + 1 + SAMPLE)
+    numbers = traffic.list_next(SAMPLE)
     async with asyncio.timeout(SECONDS):
-        while not all(number in traffic.version_by_request for number in numbers):
+        while not traffic.have_ended(numbers):
             assert not traffic.failures, traffic.failures[:10]
             await asyncio.sleep(0.1)
-    return Counter(traffic.version_by_request[number] for number in numbers)
+    assert not traffic.failures, traffic.failures[:10]
+    return traffic.count_versions(numbers)

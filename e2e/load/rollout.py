@@ -186,11 +186,11 @@ class Rollout:
 
     def _has_share(self, version: str, percent: int) -> bool:
         """Sample new requests and return whether `version` gets about `percent` of them."""
-        before = self.traffic.answered
-        while self.traffic.answered < before + SAMPLE_SIZE:
+        numbers = self.traffic.list_next(SAMPLE_SIZE)
+        while not self.traffic.have_ended(numbers):
             self._supervisor.restart_if_killed()
             time.sleep(0.1)
-        counted = self.traffic.since(before)
+        counted = self.traffic.count_versions(numbers)
         share = 100 * counted[version] / counted.total()
         exact = percent in (0, 100)
         return share == percent if exact else abs(share - percent) < 5 + percent / 10

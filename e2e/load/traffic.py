@@ -55,13 +55,14 @@ class Traffic:
         self.timeout = TIMEOUT_SECONDS
         self.sent = 0
         self.failures: list[Failure] = []
-        self.version_by_request: dict[int, str] = {}
-        """The version that answered each request, by its number, in the order of the responses."""
+        self._version_by_request: dict[int, str] = {}
+        """The version that answered each request, by its number."""
         self._address = address
         self._rate = rate
         self._backend_host = backend_host
         self._keep_alive = keep_alive
         self._began = time.monotonic()
+        self._ended: set[int] = set()
         self._in_flight: set[asyncio.Task[None]] = set()
 
     async def start(self) -> None:
@@ -80,11 +81,19 @@ class Traffic:
     @property
     def answered(self) -> int:
         """The number of successful requests."""
-        return len(self.version_by_request)
+        return len(self._version_by_request)
 
-    def since(self, count: int) -> Counter[str]:
-        """Count the responses by version, skipping the first `count`."""
-        return Counter(list(self.version_by_request.values())[count:])
+    def list_next(self, count: int) -> range:
+        """Return the numbers of the requests that will be sent next."""
+        return range(self.sent + 1, self.sent + 1 + count)
+
+    def have_ended(self, numbers: range) -> bool:
+        """Return whether each of these requests has succeeded or failed."""
+        return all(number in self._ended for number in numbers)
+
+    def count_versions(self, numbers: range) -> Counter[str]:
+        """Count the versions that answered these requests. A failed request counts as ""."""
+        return Counter(self._version_by_request.get(number, "") for number in numbers)
 
     async def _send(self) -> None:
         due = time.monotonic()
@@ -108,7 +117,8 @@ class Traffic:
         if problem:
             self.failures.append(Failure(round(began, 2), host, problem))
         else:
-            self.version_by_request[number] = str(json.loads(text)["version"])
+            self._version_by_request[number] = str(json.loads(text)["version"])
+        self._ended.add(number)
 
     async def _post(self, host: str) -> tuple[int, str]:
         url = f"http://{self._address}{PATH}"

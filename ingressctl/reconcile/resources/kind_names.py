@@ -100,10 +100,15 @@ def format_plural(resource: Resource) -> str:
     return f"{resource.plural}.{resource.group}" if resource.group else resource.plural
 
 
+def format_singular(resource: Resource | Ref) -> str:
+    """Return the qualified singular, such as ``httproute.gateway.networking.k8s.io``."""
+    kind = resource.kind.lower()
+    return f"{kind}.{resource.group}" if resource.group else kind
+
+
 def format_name(ref: Ref) -> str:
     """Return what `-o name` prints, such as ``httproute.gateway.networking.k8s.io/iris``."""
-    kind = f"{ref.kind.lower()}.{ref.group}" if ref.group else ref.kind.lower()
-    return f"{kind}/{ref.name}"
+    return f"{format_singular(ref)}/{ref.name}"
 
 
 def format_arguments(ref: Ref) -> str:

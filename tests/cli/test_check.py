@@ -7,6 +7,8 @@ from pathlib import Path
 
 import pytest
 
+from ingressctl.core.snapshot import Snapshot
+from ingressctl.plan.checks import finding_report
 from tests.cli.cli_runner import run
 
 INPUTS = Path(__file__).parent / "inputs"
@@ -74,6 +76,13 @@ def test_unused_suppression_is_reported(tmp_path: Path) -> None:
     annotated.write_text(MODEL.read_text().replace("annotations:", note))
     done = run("check", "-f", annotated, "--against", "none")
     assert "info [IC1501] (InferenceService team-a/churn" in done.out
+
+
+def test_a_repeated_suppression_counts_once() -> None:
+    metadata = {"name": "a", "annotations": {finding_report.ANNOTATION: "IC2001, IC4001 IC2001"}}
+    snapshot = Snapshot.of([{"apiVersion": "v1", "kind": "Namespace", "metadata": metadata}])
+    suppressions = finding_report.read_suppressions(snapshot)
+    assert [suppression.code for suppression in suppressions] == ["IC2001", "IC4001"]
 
 
 def test_two_owners_of_one_host_are_found_across_namespaces(tmp_path: Path) -> None:

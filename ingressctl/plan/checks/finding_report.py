@@ -65,10 +65,10 @@ def parse_ignore(text: str) -> Suppression:
 
 
 def read_suppressions(snapshot: Snapshot) -> Iterator[Suppression]:
-    """Yield the suppressions from each object's comma-separated annotation."""
+    """Yield the suppressions from each object's comma-separated annotation, each code once."""
     for obj in snapshot:
         text = annotations_of(obj).get(ANNOTATION)
-        for code in (text or "").replace(",", " ").split():
+        for code in dict.fromkeys((text or "").replace(",", " ").split()):
             ref = ref_of(obj)
             yield Suppression(code, "", f"annotation {ANNOTATION}: {code} of {ref}", ref)
 

@@ -65,9 +65,10 @@ class Scenario:
         self.wait("the result", lambda: self.progress and self.progress.phase != "Progressing")
 
     def serves_only(self, version):
-        numbers = self.traffic.list_next(200)
+        numbers, failed = self.traffic.list_next(200), len(self.traffic.failures)
         self.wait("requests", lambda: self.traffic.have_ended(numbers))
-        return set(self.traffic.count_versions(numbers)) == {version}
+        versions = set(self.traffic.count_versions(numbers))
+        return versions == {version} and len(self.traffic.failures) == failed
 
     def get(self, *args):
         return json.loads(self.bed.kubectl("get", *args, "-n", service.NAMESPACE, "-o=json"))

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
+from ingressctl.api.kserve import inferenceservices
 from ingressctl.api.kserve.inferenceservices import FieldTypeError, InferenceService
 from ingressctl.api.refs import Raw, Ref
 from ingressctl.core.kinds import CLUSTER_SERVING_RUNTIME, SERVING_RUNTIME
@@ -65,10 +66,8 @@ def find_runtime(
     service: InferenceService, model: Mapping[str, Any], snapshot: Snapshot
 ) -> Mapping[str, Any]:
     """Return the runtime named in the model spec or recorded in the status."""
-    recorded = service.status.get("servingRuntimeName") or service.status.get(
-        "clusterServingRuntimeName"
-    )
-    name = str(model.get("runtime") or recorded or "")
+    recorded = inferenceservices.get_recorded_runtime(service.status, service.namespace)
+    name = str(model.get("runtime") or (recorded.name if recorded else ""))
     for group, kind in RUNTIMES:
         namespace = service.namespace if kind == "ServingRuntime" else ""
         found = snapshot.get(Ref(group, kind, namespace, name))

@@ -62,12 +62,21 @@ def find_denial(obj: Raw) -> str:
     Earlier releases admitted most mistakes, so only one that leaves a model open to anonymous
     callers stops it from serving. A variation such as ``ratelimit`` has always been invalid.
     """
-    for mistake in _find_all(obj):
+    for mistake in _find_in_our_domain(obj):
         meant = mistake.unenforced
         is_open = meant and meant.access == "credentials" and not _has_credentials(obj)
         if is_open or _is_invalid(obj, mistake):
             return f"{mistake.path}: {mistake.problem or UNKNOWN}; {mistake.remedy}"
     return ""
+
+
+def _find_in_our_domain(obj: Raw) -> Iterator[Mistake]:
+    """Yield the mistakes that can cause a denial, without the costly check of other keys."""
+    for field, entries in _list_fields(obj):
+        for key, value in entries.items():
+            is_ours = isinstance(key, str) and spelling.has_our_domain(key)
+            if is_ours and (mistake := _check_entry(obj, field, key, value)):
+                yield mistake
 
 
 def _is_invalid(obj: Raw, mistake: Mistake) -> bool:

@@ -12,6 +12,7 @@ from typing import Any
 import msgspec
 
 from ingressctl.api.formats.integers import Int32, Int64
+from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.kinds import CLUSTER_SERVING_RUNTIME, SERVING_RUNTIME
 from ingressctl.api.refs import MAPPINGS, Owner, Raw, Ref, owner_of, ref_of
 
@@ -232,6 +233,21 @@ def get_recorded_runtime(status: Raw, namespace: str) -> Ref | None:
     if name := status.get("clusterServingRuntimeName"):
         return Ref(*CLUSTER_SERVING_RUNTIME, "", str(name))
     return None
+
+
+def find_runtime_ref(name: str, namespace: str, get: Callable[[Ref], Raw | None]) -> Ref | None:
+    """Return the existing runtime with this name. The namespace's own hides the cluster's."""
+    candidates = (Ref(*SERVING_RUNTIME, namespace, name), Ref(*CLUSTER_SERVING_RUNTIME, "", name))
+    return next((ref for ref in candidates if get(ref) is not None), None)
+
+
+def get_runtime_spec(service: Raw, model: Raw, get: Callable[[Ref], Raw | None]) -> Raw:
+    """Return the spec of the runtime that a model or its service's status names, or {}."""
+    namespace = ref_of(service).namespace
+    recorded = get_recorded_runtime(get_mapping(service, "status"), namespace)
+    name = model.get("runtime") or (recorded.name if recorded else "")
+    ref = find_runtime_ref(str(name), namespace, get) if name else None
+    return get_mapping(get(ref), "spec") if ref else {}
 
 
 def is_tag_routing_requested(annotations: Mapping[str, str]) -> bool:

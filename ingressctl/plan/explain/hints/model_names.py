@@ -6,6 +6,7 @@ import re
 from urllib.parse import unquote
 
 from ingressctl.api.formats.mappings import get_mapping, list_items
+from ingressctl.api.kserve import inferenceservices
 from ingressctl.api.kserve.inferenceservices import InferenceService
 from ingressctl.api.refs import Raw, Ref
 from ingressctl.core.kinds import DEPLOYMENT, KNATIVE_REVISION
@@ -17,7 +18,6 @@ from ingressctl.plan.checks import knative_services
 from ingressctl.plan.explain.hints.hint import Hint
 from ingressctl.plan.explain.model import Leaf
 from ingressctl.sources.kserve.common import models
-from ingressctl.sources.kserve.inferenceservice import inference_paths
 
 _MODEL_PATH = re.compile(r"/v[12]/models/(?P<name>[^/:?]+)")
 """The start of ``/v1/models/iris:predict`` or ``/v2/models/iris/infer``."""
@@ -74,8 +74,8 @@ def _list_specified(service: InferenceService, backend: Service, snapshot: Snaps
     if model is None:
         return list_items(component, "containers")
     # The model's arguments follow those of the runtime, and its variables replace the runtime's.
-    runtime = inference_paths.find_runtime(service, model, snapshot)
-    inherited = next(iter(list_items(get_spec(runtime), "containers")), {})
+    runtime = inferenceservices.get_runtime_spec(service.raw, model, snapshot.get)
+    inherited = next(iter(list_items(runtime, "containers")), {})
     args = [_NAME_TEMPLATE.sub(service.name, str(arg)) for arg in inherited.get("args") or ()]
     return [{**model, "args": [*args, *(model.get("args") or ())]}]
 

@@ -9,11 +9,11 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
+from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.kserve import inferenceservices
 from ingressctl.api.refs import Raw, Ref
 from ingressctl.api.schemas import shapes
 from ingressctl.api.switches import Switch
-from ingressctl.core.kinds import CLUSTER_SERVING_RUNTIME, SERVING_RUNTIME
 from ingressctl.core.snapshot import Reader
 from ingressctl.sources.kserve.common import models
 
@@ -88,13 +88,11 @@ def _resolve_protocol(obj: Raw, predictor: Raw, reader: Reader) -> str:
 
 
 def _get_runtime_protocols(name: str, namespace: str, reader: Reader) -> tuple[str, ...]:
-    found = reader.get(Ref(*SERVING_RUNTIME, namespace, name))
-    if found is None:
-        found = reader.get(Ref(*CLUSTER_SERVING_RUNTIME, "", name))
-    if found is None:
+    ref = inferenceservices.find_runtime_ref(name, namespace, reader.get)
+    if ref is None:
         text = f"No ServingRuntimes or ClusterServingRuntimes with the name: {name}"
         raise TargetError("RuntimeNotFound", text, waits=True)
-    return tuple((found.get("spec") or {}).get("protocolVersions") or ())
+    return tuple(get_mapping(reader.get(ref), "spec").get("protocolVersions") or ())
 
 
 def _select_http_protocol(supported: Iterable[str], runtime: str) -> str:

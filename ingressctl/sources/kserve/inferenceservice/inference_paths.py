@@ -3,13 +3,10 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from typing import Any
 
 from ingressctl.api.kserve import inferenceservices
 from ingressctl.api.kserve.inferenceservices import FieldTypeError, InferenceService
-from ingressctl.api.refs import Raw, Ref
-from ingressctl.core.kinds import CLUSTER_SERVING_RUNTIME, SERVING_RUNTIME
-from ingressctl.core.snapshot import Snapshot
+from ingressctl.api.refs import Raw
 from ingressctl.core.source.checks import SimulationView
 from ingressctl.sources.kserve.common import models
 
@@ -19,10 +16,6 @@ GRPC_METHODS: Mapping[str, str] = {
     "grpc-v1": "tensorflow.serving.PredictionService/Predict",
     "grpc-v2": "inference.GRPCInferenceService/ModelInfer",
 }
-RUNTIMES = (
-    SERVING_RUNTIME,
-    CLUSTER_SERVING_RUNTIME,
-)
 
 
 def get_path_and_method(obj: Raw, simulation: SimulationView) -> tuple[str, str]:
@@ -57,20 +50,6 @@ def _detect_protocol(service: InferenceService, simulation: SimulationView) -> s
     kind = str((model.get("modelFormat") or {}).get("name") or "")
     if kind in OPENAI_SERVERS:
         return "openai"
-    runtime = find_runtime(service, model, simulation.snapshot)
-    supported = tuple((runtime.get("spec") or {}).get("protocolVersions") or ())
+    runtime = inferenceservices.get_runtime_spec(service.raw, model, simulation.snapshot.get)
+    supported = tuple(runtime.get("protocolVersions") or ())
     return "v2" if supported and "v1" not in supported and "v2" in supported else "v1"
-
-
-def find_runtime(
-    service: InferenceService, model: Mapping[str, Any], snapshot: Snapshot
-) -> Mapping[str, Any]:
-    """Return the runtime named in the model spec or recorded in the status."""
-    recorded = inferenceservices.get_recorded_runtime(service.status, service.namespace)
-    name = str(model.get("runtime") or (recorded.name if recorded else ""))
-    for group, kind in RUNTIMES:
-        namespace = service.namespace if kind == "ServingRuntime" else ""
-        found = snapshot.get(Ref(group, kind, namespace, name))
-        if found is not None:
-            return found
-    return {}

@@ -9,11 +9,10 @@ from ingressctl.api.admission.implementations import KSERVE_CONTAINER
 from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.kserve import inferenceservices
 from ingressctl.api.model_rewrites import is_path_prefix
-from ingressctl.api.refs import MAPPINGS, Raw, Ref, ref_of
+from ingressctl.api.refs import MAPPINGS, Raw
 from ingressctl.core.model_host import membership
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.model_host import Joined, Routes
-from ingressctl.sources.kserve.inferenceservice.podspec import runtime_selection
 
 _HUGGING_FACE_PREFIX = "/openai"
 """KServe's Hugging Face server has its OpenAI endpoints below this path by default."""
@@ -66,14 +65,8 @@ def _iter_containers(obj: Raw, reader: Reader) -> Iterator[Raw]:
         yield from _list_mappings(predictor, "containers")[:1]
         return
     yield model
-    namespace = ref_of(obj).namespace
-    recorded = inferenceservices.get_recorded_runtime(get_mapping(obj, "status"), namespace)
-    name = model.get("runtime") or (recorded.name if recorded else "")
-    runtime = name and (
-        reader.get(Ref(*runtime_selection.NAMESPACED, namespace, str(name)))
-        or reader.get(Ref(*runtime_selection.CLUSTER, "", str(name)))
-    )
-    containers = _list_mappings(get_mapping(runtime, "spec"), "containers")
+    runtime = inferenceservices.get_runtime_spec(obj, model, reader.get)
+    containers = _list_mappings(runtime, "containers")
     yield from (container for container in containers if container.get("name") == KSERVE_CONTAINER)
 
 

@@ -15,6 +15,7 @@ from typing import Any, NamedTuple
 
 from ingressctl.api import limits
 from ingressctl.api.formats import spelling
+from ingressctl.api.kserve import inferenceservices
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, annotations_of, ref_of
 from ingressctl.api.switches import Switch
@@ -132,9 +133,8 @@ def choose(
 
 def get_runtime(name: str, service: Ref, reader: Reader) -> ServingRuntime:
     """Look up a runtime in the namespace, then in the cluster. Raises ModelError."""
-    for ref in (Ref(*NAMESPACED, service.namespace, name), Ref(*CLUSTER, "", name)):
-        if reader.get(ref) is not None:
-            return _load_runtime(ref, reader)
+    if ref := inferenceservices.find_runtime_ref(name, service.namespace, reader.get):
+        return _load_runtime(ref, reader)
     for runtime in _list_assumed_runtimes(service, reader):
         if runtime.ref.name == name:
             return runtime

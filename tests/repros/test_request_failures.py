@@ -1,5 +1,6 @@
 """Vary the repros of failing requests, to cover their neighbors and the healthy cases."""
 
+import re
 from pathlib import Path
 
 import pytest
@@ -103,6 +104,37 @@ spec: {{{spec}}}
     done = cli_runner.run("check", "-f", "-", "--against", "none", stdin=text.encode())
     reports = done.out.count("missing field(s): image")
     assert (done.code, reports) == (int(is_rejected), int(is_rejected)), done.out
+
+
+RUNTIME_SIDECAR = ASSUMED_RUNTIME[:-1] + ", containers: [{name: tokenizer}]}"
+WITH_IMAGE = "{name: kserve-container, image: example.com/elm}"
+CANARY = "{trafficPercent: 10, predictor: {name: b, containers: [{name: kserve-container}]}}"
+
+
+@pytest.mark.parametrize(
+    ("spec", "fields"),
+    [
+        (f"predictor: {ASSUMED_RUNTIME}", []),
+        (f"predictor: {RUNTIME_SIDECAR}", []),
+        (f"predictor: {NO_IMAGE}", ["predictor.containers[0]"]),
+        (f"predictor: {{containers: [{WITH_IMAGE}, {{name: log}}]}}", ["predictor.containers[1]"]),
+        (f"predictor: {ASSUMED_RUNTIME}, explainer: {NO_IMAGE}", ["explainer.containers[0]"]),
+        (
+            f"predictor: {ASSUMED_RUNTIME}, canary: [{CANARY}]",
+            ["canary[0].predictor.containers[0]"],
+        ),
+    ],
+)
+def test_check_names_each_standard_mode_container_that_cannot_get_an_image(spec, fields):
+    text = f"""
+apiVersion: serving.kserve.io/v1beta1
+kind: InferenceService
+metadata: {{name: elm, annotations: {{serving.kserve.io/deploymentMode: Standard}}}}
+spec: {{{spec}}}
+"""
+    done = cli_runner.run("check", "-f", "-", "--against", "none", stdin=text.encode())
+    assert re.findall(r"spec\.(\S+) has no image", done.out) == fields, done.out
+    assert done.code == len(fields), done.out
 
 
 FOREIGN_BACKEND = """

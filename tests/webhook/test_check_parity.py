@@ -28,6 +28,7 @@ NOT_DENIED = {
     "it depends on Knative's settings, and Knative's rules refuse the generated Service": (
         "IC2070 IC3210 IC3608"
     ),
+    "KServe admits it, and the API server refuses the generated Deployment": "IC3615",
     "it depends on other objects, which may be applied in any order": (
         "IC1304 IC2004 IC2101 IC2503 IC2505 IC3001 IC4201 IC4401 IC5001 IC5003 IC5101 IC8101"
     ),

@@ -364,6 +364,38 @@ spec:
 Fix: Set the route's timeout to at least the model's `timeout`.
 """
 
+CONTAINER_WITHOUT_IMAGE = define(
+    "IC3615",
+    "error",
+    "container has no image",
+    "{container} has no image, so the API server rejects its Deployment",
+    "set the container's image",
+)
+"""Cause: In Standard mode, a container has no image, and its component has no `model` whose runtime
+could supply one. The InferenceService is admitted, but the component is never deployed. In Knative
+mode, the finding is IC3608.
+
+Example: The transformer sets only its arguments.
+
+```yaml
+apiVersion: serving.kserve.io/v1beta1
+kind: InferenceService
+metadata:
+  name: iris
+  annotations:
+    serving.kserve.io/deploymentMode: Standard
+spec:
+  predictor:
+    model: {modelFormat: {name: sklearn}, storageUri: gs://models/iris/1}
+  transformer:
+    containers:
+      - name: kserve-container
+        args: [--model_name=iris]
+```
+
+Fix: Set `image` in the container.
+"""
+
 PATTERN_IN_LITERAL_PATH = define(
     "IC3670",
     "warning",

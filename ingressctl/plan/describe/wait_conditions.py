@@ -64,6 +64,7 @@ TERMINAL_CODES = admission_review.REJECTION_CODES | {
 
 _CONFIRMING_REASONS = {
     codes.KNATIVE_REJECTS_COMPONENT: "WriteRefused",
+    codes.CONTAINER_WITHOUT_IMAGE: "WriteRefused",
     codes.ACCESS_NOT_ENFORCEABLE: access_checks.REASONS[codes.ACCESS_NOT_ENFORCEABLE],
 }
 """Findings that are terminal only if the status agrees, since the settings may be unreadable."""

@@ -143,8 +143,10 @@ def _is_reloading(ingress: Raw, reader: Reader, now: datetime) -> bool:
     """Return whether a gateway may still serve an earlier version of a KIngress.
 
     Ready is not enough: a probe shows which route is loaded only if it ends at a revision.
+    A KIngress that was never edited has no earlier version, and may stay unready for good.
     """
-    if not ingresses.is_ready(ingress):
+    is_edited = ingresses.get_generation(ingress) != 1
+    if is_edited and not ingresses.is_ready(ingress):
         return True
     if waits.wait_for_settling(managed_fields.get_last_status_time(ingress), reader, now):
         return True

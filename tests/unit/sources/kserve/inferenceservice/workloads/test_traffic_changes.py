@@ -2,9 +2,11 @@
 
 import pytest
 
+from ingressctl.api.knative import keys
 from ingressctl.api.kserve.inferenceservices import TAG_ANNOTATION
 from ingressctl.api.refs import owner_of
 from ingressctl.sources.kserve.inferenceservice import reconcile as kserve
+from tests.kingress import builders as kingresses
 from tests.unit.sources.kserve.inferenceservice import builders
 from tests.unit.sources.kserve.inferenceservice.builders import AVAILABLE, owned, reconcile, service
 from tests.unit.sources.kserve.inferenceservice.in_cluster_simulation import InCluster
@@ -78,6 +80,29 @@ def test_a_removed_transformer_stays_while_a_graph_still_calls_it(step, is_kept)
     resolved["metadata"]["ownerReferences"] = [owner_of(graph).reference()]
     outcome = reconcile(service({"predictor": PREDICTOR}), *transformer, graph, resolved)
     assert ("iris-transformer" in outcome.serving) == is_kept
+
+
+@pytest.mark.parametrize(
+    ("generation", "backend", "is_kept"),
+    [(1, "iris-predictor", False), (2, "iris-predictor", True), (1, "iris-blue-predictor", True)],
+)
+def test_an_unready_mapping_keeps_a_removed_canary_only_if_it_may_lead_there(
+    generation, backend, is_kept
+):
+    """A KIngress that was restored without its DomainMapping never becomes Ready."""
+    canary = list_running("iris-blue-predictor")
+    for obj in canary:
+        obj["metadata"]["labels"]["component"] = "predictor"
+    rule = kingresses.rule("shop.test", splits=[kingresses.split(backend)])
+    mapping = kingresses.kingress("shop.test", rule)
+    mapping["metadata"] |= {
+        "namespace": "team-a",
+        "generation": generation,
+        "labels": {keys.DOMAIN_MAPPING_NAMESPACE: "team-a"},
+    }
+    status = {"canaryStatuses": [{"name": "blue", "ready": False, "trafficPercent": 0}]}
+    outcome = reconcile({**service({"predictor": PREDICTOR}), "status": status}, *canary, mapping)
+    assert ("iris-blue-predictor" in outcome.serving) == is_kept
 
 
 @pytest.mark.parametrize(("length", "tag"), [(63, "latest"), (64, None)])

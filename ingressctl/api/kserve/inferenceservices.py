@@ -168,6 +168,14 @@ class InferenceService:
         annotations = {name: text for name, text in self.annotations.items() if name != key}
         return InferenceService({**self.raw, "metadata": {**meta, "annotations": annotations}})
 
+    def get_component_specs(self) -> dict[str, Raw]:
+        """Return the raw spec of each component and each canary's predictor, by field path."""
+        spec = get_mapping(self.raw, "spec")
+        specs = {f"spec.{name}": get_mapping(spec, name) for name, _ in self.components}
+        for index, canary in enumerate(spec.get("canary") or ()):
+            specs[f"spec.canary[{index}].predictor"] = get_mapping(canary, "predictor")
+        return specs
+
     def object_name(self, component: str) -> str:
         """Return the name of the component's Service, Deployment or Knative Service."""
         if component == "predictor" and self.spec.predictor.name:

@@ -8,8 +8,6 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ingressctl.api.formats.mappings import get_mapping
-from ingressctl.api.kserve.inferenceservices import InferenceService
 from ingressctl.api.refs import Raw
 from ingressctl.core.finding_codes import codes
 from ingressctl.core.results.outcome import Finding
@@ -22,7 +20,7 @@ def check(context: KServeContext) -> Iterator[Finding]:
     for service in context.services:
         if context.get_mode(service) != "Standard":
             continue
-        for path, component in _iter_components(service):
+        for path, component in service.get_component_specs().items():
             if _inherits_images(component):
                 continue
             for index, container in enumerate(component.get("containers") or ()):
@@ -31,15 +29,6 @@ def check(context: KServeContext) -> Iterator[Finding]:
                     yield Finding.of(
                         codes.CONTAINER_WITHOUT_IMAGE, service.ref, path=field, container=field
                     )
-
-
-def _iter_components(service: InferenceService) -> Iterator[tuple[str, Raw]]:
-    """Yield the path and the spec of each component and canary."""
-    spec = get_mapping(service.raw, "spec")
-    for name, _ in service.components:
-        yield f"spec.{name}", get_mapping(spec, name)
-    for index, canary in enumerate(spec.get("canary") or ()):
-        yield f"spec.canary[{index}].predictor", get_mapping(canary, "predictor")
 
 
 def _inherits_images(component: Raw) -> bool:

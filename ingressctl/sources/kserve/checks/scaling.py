@@ -70,11 +70,7 @@ def check(context: KServeContext) -> Iterator[Finding]:
 
 
 def _list_components(service: InferenceService) -> Iterator[_Scaled]:
-    spec = get_spec(service.raw)
-    parts = {f"spec.{name}": spec[name] for name, _ in service.components}
-    for index, canary in enumerate(spec.get("canary") or ()):
-        parts[f"spec.canary[{index}].predictor"] = canary.get("predictor") or {}
-    for path, part in parts.items():
+    for path, part in service.get_component_specs().items():
         own = part.get("annotations") or {}
         yield _Scaled(path, part, {**service.annotations, **own}, own)
 

@@ -38,22 +38,20 @@ def find(obj: Raw) -> Iterator[Mistake]:
 
 def _find_all(obj: Raw) -> Iterator[Mistake]:
     """The object may be malformed."""
-    for field, entries in _list_fields(obj):
-        for key, value in entries.items():
-            if not isinstance(key, str):
-                continue
-            if spelling.has_our_domain(key):
-                mistake = _check_entry(obj, field, key, value)
-            elif (meant := upstream_keys.find_meant(key)) and meant not in entries:
-                problem = "there is no such label" if field.endswith("labels") else ""
-                mistake = Mistake(key, f'{field}["{key}"]', problem, f"did you mean {meant}?")
-            elif field.endswith("annotations") and upstream_keys.is_invalid_flag(key, value):
-                problem, remedy = "its value is not a Boolean", 'write "true" or "false"'
-                mistake = Mistake(key, f'{field}["{key}"]', problem, remedy)
-            else:
-                mistake = _check_foreign_key(obj, key) if field == _OWN_ANNOTATIONS else None
-            if mistake:
-                yield mistake
+    for field, entries, key in _iter_keys(obj):
+        value = entries[key]
+        if spelling.has_our_domain(key):
+            mistake = _check_entry(obj, field, key, value)
+        elif (meant := upstream_keys.find_meant(key)) and meant not in entries:
+            problem = "there is no such label" if field.endswith("labels") else ""
+            mistake = Mistake(key, f'{field}["{key}"]', problem, f"did you mean {meant}?")
+        elif field.endswith("annotations") and upstream_keys.is_invalid_flag(key, value):
+            problem, remedy = "its value is not a Boolean", 'write "true" or "false"'
+            mistake = Mistake(key, f'{field}["{key}"]', problem, remedy)
+        else:
+            mistake = _check_foreign_key(obj, key) if field == _OWN_ANNOTATIONS else None
+        if mistake:
+            yield mistake
 
 
 def find_denial(obj: Raw) -> str:
@@ -72,11 +70,11 @@ def find_denial(obj: Raw) -> str:
 
 def _find_in_our_domain(obj: Raw) -> Iterator[Mistake]:
     """Yield the mistakes that can cause a denial, without the costly check of other keys."""
-    for field, entries in _list_fields(obj):
-        for key, value in entries.items():
-            is_ours = isinstance(key, str) and spelling.has_our_domain(key)
-            if is_ours and (mistake := _check_entry(obj, field, key, value)):
-                yield mistake
+    for field, entries, key in _iter_keys(obj):
+        if not spelling.has_our_domain(key):
+            continue
+        if mistake := _check_entry(obj, field, key, entries[key]):
+            yield mistake
 
 
 def _is_invalid(obj: Raw, mistake: Mistake) -> bool:
@@ -96,12 +94,12 @@ def _get_annotations(obj: Raw) -> Mapping[str, Any]:
     return get_mapping(obj.get("metadata"), "annotations")
 
 
-def _list_fields(obj: Raw) -> Iterator[tuple[str, Mapping[str, Any]]]:
-    """Yield the path and content of each field that has labels or annotations."""
+def _iter_keys(obj: Raw) -> Iterator[tuple[str, Mapping[str, Any], str]]:
+    """Yield each label and annotation key, after the path and the content of its field."""
     for path, parent in _list_parents(obj):
         for name in ("annotations", "labels") if parent else ():
-            if entries := get_mapping(parent, name):
-                yield f"{path}.{name}", entries
+            field, entries = f"{path}.{name}", get_mapping(parent, name)
+            yield from ((field, entries, key) for key in entries if isinstance(key, str))
 
 
 def _list_parents(obj: Raw) -> Iterator[tuple[str, object]]:

@@ -47,14 +47,16 @@ APISERVER = _define_kubernetes_program("kube-apiserver")
 KUBECTL = _define_kubernetes_program("kubectl")
 CONTROLLER_MANAGER = _define_kubernetes_program("kube-controller-manager")
 NODE = tuple(map(_define_kubernetes_program, ("kubelet", "kube-proxy", "kube-scheduler")))
-ETCD = Program("etcd", "etcd", "go.etcd.io/etcd/server/v3")
+# Kubernetes' module pins the etcd that it is tested with, and has most of its dependencies. Istio
+# needs another module, because it would upgrade the API server's CEL and server-side apply.
+ETCD = Program("etcd", "kubernetes", "go.etcd.io/etcd/server/v3")
 ISTIOD = Program("pilot-discovery", "istio", "istio.io/istio/pilot/cmd/pilot-discovery")
 ISTIO_AGENT = Program("pilot-agent", "istio", "istio.io/istio/pilot/cmd/pilot-agent")
-# Envoy Gateway shares the Kubernetes and Envoy APIs with Istio, so one module compiles them once.
+# Envoy Gateway and Helm share most of their libraries with Istio, so one module compiles them once.
 ENVOY_GATEWAY = Program("envoy-gateway", "istio", "github.com/envoyproxy/gateway/cmd/envoy-gateway")
+HELM = Program("helm", "istio", "helm.sh/helm/v3/cmd/helm")
 # The endpoint picker needs an older Prometheus library than Istio, so it has a module of its own.
 ENDPOINT_PICKER = Program("epp", "picker", "sigs.k8s.io/gateway-api-inference-extension/cmd/epp")
-HELM = Program("helm", "helm", "helm.sh/helm/v3/cmd/helm")
 
 KNATIVE = tuple(
     Program(name, "knative", f"knative.dev/serving/cmd/{name}")

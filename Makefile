@@ -25,7 +25,7 @@ help:
 	@echo "make image  build the image for amd64 and arm64 (needs Docker Buildx)"
 
 .PHONY: help test test-slow e2e e2e-full e2e-node e2e-conformance e2e-traffic e2e-rest e2e-knative e2e-llama soak e2e-shell node-shell mesh-shell check bench demo docs readme chart lock clean
-.PHONY: e2e-history-istio e2e-history-others llama-files check-workflows record-interfaces dist image site
+.PHONY: venv e2e-build e2e-history-istio e2e-history-others llama-files check-workflows record-interfaces dist image site
 
 # Repositories are tested with kustomize, kubectl and Helm. Without micromamba, those on the PATH
 # are used.
@@ -57,15 +57,20 @@ e2e: GROUPS = e2e-rest e2e-node e2e-traffic e2e-history-istio e2e-history-others
 e2e-full: GROUPS = e2e-traffic e2e-history-others e2e-history-istio e2e-rest e2e-node e2e-conformance
 e2e-full: llama-files
 e2e e2e-full: $(STAMP)
-	$(BIN)/python -m e2e.bed $(PROGRAMS)
-	$(BIN)/python -m e2e.pods.images.kserve_home
-	$(BIN)/python -m e2e.node $(PROGRAMS)
 ifdef ARGS
+	$(MAKE) PROGRAMS=$(PROGRAMS) e2e-build
 	$(E2E) e2e $(ARGS)
 else
-	$(MAKE) test-slow
+	$(MAKE) --output-sync --jobs=2 PROGRAMS=$(PROGRAMS) e2e-build test-slow
 	$(MAKE) --keep-going --output-sync --jobs=$(JOBS) MARKERS='$(MARKERS)' $(GROUPS)
 endif
+
+# The builds have the lowest priority, so that they can run beside the tests that need no cluster.
+# They lock their cache, so several of these targets may run at once.
+e2e-build: $(STAMP)
+	nice -n 19 $(BIN)/python -m e2e.bed $(PROGRAMS)
+	nice -n 19 $(BIN)/python -m e2e.pods.images.kserve_home
+	nice -n 19 $(BIN)/python -m e2e.node $(PROGRAMS)
 
 E2E = $(BIN)/python -m e2e.pods.private $(BIN)/python -m pytest -rsfE -m '$(MARKERS)'
 NODE_TESTS = $(wildcard e2e/test_node_*.py)
@@ -195,6 +200,8 @@ $(SITE_VENV)/.installed: tools/docs/requirements.lock
 	$(PYTHON) -m venv $(SITE_VENV)
 	$(SITE_VENV)/bin/python -m pip install -q --require-hashes -r $<
 	@touch $@
+
+venv: $(STAMP)
 
 $(STAMP): pyproject.toml requirements.lock
 	@command -v $(PYTHON) >/dev/null || { echo "make: $(PYTHON) is missing: install Python 3.11 or newer, or name it with PYTHON=..." >&2; exit 1; }

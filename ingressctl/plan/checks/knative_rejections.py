@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ingressctl.api.formats.mappings import get_mapping
+from ingressctl.api.knative.admission import fields
 from ingressctl.api.kserve import inferenceservices
 from ingressctl.api.refs import Raw, Ref, controller_ref, ref_of
 from ingressctl.core.finding_codes import codes
@@ -18,7 +19,7 @@ from ingressctl.sources import registry
 _REVISION_TIMEOUT = "spec.template.spec.timeoutSeconds"
 """Another check reports this field, and names the setting that limits it."""
 
-_MISSING_IMAGE = "missing field(s): image"
+_MISSING_IMAGE = fields.format_absence("image")
 
 
 def check(context: CheckContext) -> Iterator[Finding]:

@@ -73,7 +73,7 @@ def _validate_port_count(pod: Node, containers: Sequence[Node]) -> Iterator[Fiel
     if len(ports) > 1:
         yield ports[1].refuse("", "more than one container port is set", remedy)
     elif not ports and len(containers) > 1:
-        yield pod.refuse("containers", "missing field(s): ports", remedy)
+        yield pod.refuse("containers", fields.format_absence("ports"), remedy)
 
 
 def _validate_serving(container: Node) -> Iterator[FieldError]:

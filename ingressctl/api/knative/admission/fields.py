@@ -40,6 +40,11 @@ class WrongTypeError(ValueError):
         self.refusal = FieldError(str(self), path, _TYPE_REMEDIES[expected])
 
 
+def format_absence(field: str) -> str:
+    """Return Knative's message for a required field that is not set."""
+    return f"missing field(s): {field}"
+
+
 class Node(Record):
     """A mapping and its path. Absent fields read as empty; others may raise WrongTypeError."""
 
@@ -112,7 +117,7 @@ class Node(Record):
 
     def refuse_absence(self, key: str, remedy: str = "") -> FieldError:
         """Return a refusal of a field's absence."""
-        return self.refuse(key, f"missing field(s): {key}", remedy or f"set {key}")
+        return self.refuse(key, format_absence(key), remedy or f"set {key}")
 
     def _get(self, key: str, expected: type[_T]) -> _T | None:
         value = self.data.get(key)

@@ -9,7 +9,7 @@ from ingressctl.api import dns
 from ingressctl.api.admission.refusals import FieldError
 from ingressctl.api.formats import go_values, quantities
 from ingressctl.api.knative import autoscaling, autoscaling_hints, keys
-from ingressctl.api.knative.admission.fields import Node
+from ingressctl.api.knative.admission.fields import Node, format_absence
 from ingressctl.api.knative.autoscaler_config import AutoscalerConfig
 
 _LABEL_PATTERN = "[a-z]([-a-z0-9]*[a-z0-9])?"
@@ -75,7 +75,7 @@ def validate_owner_label(meta: Node, owner_kind: str) -> Iterator[FieldError]:
     owners = meta.list_children("ownerReferences")
     names = {owner.get_text("name") for owner in owners if owner.get_text("kind") == owner_kind}
     if labels.has(key) and labels.get_text(key) not in names and not _is_restored(meta, key):
-        message = f"missing field(s): an owner reference to {owner_kind} {labels.get_text(key)}"
+        message = format_absence(f"an owner reference to {owner_kind} {labels.get_text(key)}")
         yield labels.refuse(key, message, "remove the label; Knative sets it")
 
 

@@ -25,7 +25,7 @@ def _summarize(root: Node, path: str) -> str:
     """Return Knative's message for an invalid field of a KIngress."""
     value, field = field_paths.get_value(root.data, path), path.rpartition(".")[2]
     if not value:
-        return f"missing field(s): {field}"
+        return fields.format_absence(field)
     if field == "serviceNamespace":
         return "service namespace must match ingress namespace"
     if field == "splits":

@@ -183,7 +183,7 @@ def describe(
 
     `forbidden` lists the kinds that the user may not read. Their absence is not an error.
     """
-    # A KIngress is reconciled by itself, although a Knative Service owns it.
+    # Reconcile the top owner. A KIngress is reconciled by itself, although it has an owner.
     root = obj if kind_of(obj) == ingresses.KIND else owner_chain.find_root(obj, snapshot)
     is_live = overlay.is_live(root)
     simulation = engine.run(
@@ -195,67 +195,81 @@ def describe(
         passes=1 if is_live else engine.MAX_PASSES,
     )
     result = next((step for step in simulation.steps if step.ref == ref_of(root)), None)
+
+    # Show a live object as it is stored, and one from a file as the controller would leave it.
     shown = snapshot if is_live else simulation.snapshot
     if is_live and settings.beside_kserve and result and result.status:
         shown = shown.overlay((route_status.mark_pending(root, result.status),))
     obj, root = (shown.get(ref_of(item)) or item for item in (obj, root))
-    missing = (
-        result.changes.created
-        if result and is_live and ready_state.get_state(root).is_unready
-        else ()
-    )
+
+    # Build the tree. Children that were never created may explain why the owner is not Ready.
+    is_unready = is_live and ready_state.get_state(root).is_unready
+    missing = result.changes.created if result and is_unready else ()
     node = owner_chain.build_tree(obj, shown, missing=missing)
     reported = _collect_findings(node, root, simulation, snapshot, settings)
     if result and unreadable.lacks_runtime(result, forbidden):
         reported = tuple(item for item in reported if item.code != codes.NO_USABLE_RUNTIME)
+
+    # List the routes, including the xDS routes, which no object holds.
     reader = Reader(shown, settings, providers=providers)
     if is_live and (recorded := route_record.read(root)):
         stored = engine.Simulation(snapshot, (), 0, snapshot)
-        extra_tables = proxy_routes.build_tables(
+        tables = proxy_routes.build_tables(
             stored, settings, providers, recorded={ref_of(root): recorded}
         )
-    elif (
-        result
-        and (result.output.routes or not extra_tables)
-        and rollout_state.is_acknowledged(root, result, settings)
-    ):
-        # Without a record, xDS routes are computed as the controller does.
-        extra_tables = proxy_routes.build_tables(simulation, settings, providers)
-    rows = _list_routes(node, reader, extra_tables)
+    else:
+        tables = _compute_proxy_tables(root, result, simulation, reader, given=extra_tables)
+    rows = _list_routes(node, reader, tables)
     tags = tag_routes.find(simulation, reader, now=now, only=(node.ref,))
+
+    # Find the traffic shares, and the edits that have not reached them yet.
     progress = rollout_state.get_progress(obj, result)
     untagged = (row for row in rows if all(tag.header or tag.host != row.host for tag in tags))
     splits = traffic_splits.find(node, untagged, shown, progress)
     node = traffic_splits.mark_starting_canaries(node, splits)
     pending = pending_edits.list_outdated(node, shown, settings, now=now, providers=providers)
+
+    # Find out why the object is not Ready, or why its stored status may be outdated.
     is_partial = bool(forbidden - kind_names.DETAIL_KINDS)
+    own_result = result if ref_of(root) == node.ref else None
+    outage = ""
+    if is_live:
+        outage = installation_outages.find(node.ref.namespace, snapshot, uses_gateway=bool(tables))
     return Description(
-        obj,
-        node,
-        tuple(_list_owner_nodes(obj, shown)),
-        _find_cause(
-            node,
-            splits,
-            reported,
-            result if ref_of(root) == node.ref else None,
-            is_partial=is_partial,
-        ),
-        tuple(dict.fromkeys(_list_urls(obj, rows))),
-        splits,
-        rows,
-        reported,
-        tuple(_list_managers(obj)),
-        annotations_of(obj).get(PAUSED, ""),
-        result,
-        shown,
-        tags,
-        progress,
-        revision_scales.find(node, shown),
-        tuple(pending),
-        installation_outages.find(node.ref.namespace, snapshot, uses_gateway=bool(extra_tables))
-        if is_live
-        else "",
+        obj=obj,
+        node=node,
+        owners=tuple(_list_owner_nodes(obj, shown)),
+        cause=_find_cause(node, splits, reported, own_result, is_partial=is_partial),
+        urls=tuple(dict.fromkeys(_list_urls(obj, rows))),
+        splits=splits,
+        rows=rows,
+        findings=reported,
+        managers=tuple(_list_managers(obj)),
+        paused=annotations_of(obj).get(PAUSED, ""),
+        step=result,
+        snapshot=shown,
+        tags=tags,
+        rollout=progress,
+        scales=revision_scales.find(node, shown),
+        pending_workloads=tuple(pending),
+        outage=outage,
     )
+
+
+def _compute_proxy_tables(
+    root: Raw,
+    result: ReconcileResult | None,
+    simulation: engine.Simulation,
+    reader: Reader,
+    *,
+    given: tuple[Table, ...],
+) -> tuple[Table, ...]:
+    """Compute the xDS routes as the controller does, or return `given` if it would not."""
+    if result is None or (given and not result.output.routes):
+        return given
+    if not rollout_state.is_acknowledged(root, result, reader.settings):
+        return given
+    return proxy_routes.build_tables(simulation, reader.settings, reader.providers)
 
 
 def _list_owner_nodes(obj: Raw, snapshot: Snapshot) -> Iterator[OwnerNode]:

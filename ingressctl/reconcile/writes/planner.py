@@ -255,20 +255,14 @@ def _plan(
     reported = status_writes.adjust_for_propagation(
         obj, result, settings, context, delay, routed=routed, is_report_due=is_due
     )
-    is_waiting = reported.is_waiting or waiting or allowed != applies
-    desired_status = reported.status
     if not settings.beside_kserve and "generation" in obj["metadata"]:
         pending = routed or bool(delay)
-        desired_status = progress.report(
-            obj, desired_status, result, snapshot, are_routes_pending=pending
-        )
-        is_waiting = is_waiting or bool(
-            conditions.get_status(desired_status or {}, progress.CONDITION)
-        )
+        reported = _add_progress(obj, reported, result, snapshot, are_routes_pending=pending)
+    is_waiting = reported.is_waiting or waiting or allowed != applies
     is_pruning = bool(deletes) or prune_set.has_incomplete_input(context)
     status = status_writes.build_status(
         obj,
-        desired_status,
+        reported.status,
         waiting,
         context,
         now,
@@ -291,6 +285,24 @@ def _plan(
         writes_routes=routed,
         is_transient=is_transient and not (deletes or waiting),
         is_starting=is_starting,
+    )
+
+
+def _add_progress(
+    obj: Raw,
+    reported: status_writes.PropagatedStatus,
+    result: ReconcileResult,
+    snapshot: Snapshot,
+    *,
+    are_routes_pending: bool,
+) -> status_writes.PropagatedStatus:
+    """Report an unfinished update in the status. The owner must then be reconciled again."""
+    status = progress.report(
+        obj, reported.status, result, snapshot, are_routes_pending=are_routes_pending
+    )
+    is_updating = bool(conditions.get_status(status or {}, progress.CONDITION))
+    return status_writes.PropagatedStatus(
+        status, delays_ready=reported.delays_ready, is_waiting=reported.is_waiting or is_updating
     )
 
 

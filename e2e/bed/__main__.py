@@ -19,12 +19,13 @@ def build(selected: Iterable[programs.Program]) -> int:
         return prerequisites.report(error)
     for program in missing:
         print(f"building {program.name} ...", flush=True)
+        reported = len(timing.spans)
         try:
             go_build.ensure_built(program)
         except prerequisites.UnavailableError as error:
             code |= prerequisites.report(error)
-        else:
-            print(timing.format_span(*timing.spans[-1]), flush=True)
+        for span in timing.spans[reported:]:  # there is none if another process built it meanwhile
+            print(timing.format_span(*span), flush=True)
     return code | _fetch()
 
 

@@ -66,6 +66,14 @@ def test_a_knative_services_revisions_are_named_by_image(show, flag):
     ]
 
 
+@pytest.mark.parametrize("output", ["human", "traffic", "html"])
+def test_a_new_revision_is_not_called_a_restart(show, output):
+    before, after = knative_service("r.io/a:1"), knative_service("r.io/a:2")
+    out = show([before], [after], output=output).lower()
+    assert "new pods:" in out
+    assert "pods restart" not in out
+
+
 def test_a_pinned_revision_has_no_known_model_and_promotion_adds_no_revision(show):
     traffic = [
         {"revisionName": "hello-00001", "percent": 90},

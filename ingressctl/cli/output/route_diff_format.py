@@ -77,13 +77,10 @@ class RouteDiffFormatter(Record):
             yield from self._format_owner(owner, routes)
         if rest := owners[len(shown) :]:
             counts = Counter(
-                kind for owner in rest for kind in {item.kind for item in owner.traffic}
+                title for owner in rest for title in traffic_format.group_by_title(owner.traffic)
             )
-            effects = (
-                f"; {title.lower()}: {counts[kind]}"
-                for kind, title in traffic_format.TITLES.items()
-                if counts[kind]
-            )
+            titles = traffic_format.group_by_title(item for owner in rest for item in owner.traffic)
+            effects = (f"; {title.lower()}: {counts[title]}" for title in titles)
             text = f"and {len(rest)} more (--show-all lists them){''.join(effects)}"
             yield from layout.wrap(text, self.width)
 
@@ -112,9 +109,11 @@ class RouteDiffFormatter(Record):
             names = " and ".join(_name(ref, owner) for ref in routes.waits_for)
             yield from self._format_line("  ", f"once the new pods of {names} are ready")
         for detail in dict.fromkeys(change.detail for change in routes.restarts):
-            subjects = (item.subject for item in routes.restarts if item.detail == detail)
+            changes = [change for change in routes.restarts if change.detail == detail]
+            subjects = (change.subject for change in changes)
             names = ", ".join(text.replace(f" {owner.namespace}/", " ") for text in subjects)
-            yield from self._format_line("  ~ ", f"pods restart: {names} ({detail})")
+            title = traffic_format.get_title(changes[0]).lower()
+            yield from self._format_line("  ~ ", f"{title}: {names} ({detail})")
 
     def _format_harms(self, harms: Sequence[Harm]) -> Iterator[str]:
         column = _choose_column(harm.url for harm in harms)

@@ -4,13 +4,12 @@ from __future__ import annotations
 
 import math
 from collections.abc import Iterable, Iterator, Mapping
-from itertools import groupby
 from typing import Any
 
 from ingressctl.cli.output.console import Colorizer, finding_to_json, pluralize
 from ingressctl.core.results.outcome import Finding
 from ingressctl.plan import route_diff
-from ingressctl.plan.traffic import affected_requests, llm_selectors, report
+from ingressctl.plan.traffic import affected_requests, llm_selectors, report, restarts
 from ingressctl.plan.traffic.model import ChangeKind, Destination, TrafficChange
 from ingressctl.plan.traffic.report import ChangeGroup, TrafficReport
 from ingressctl.plan.traffic.served_models import ServedModels
@@ -37,14 +36,29 @@ MAX_SUBJECTS = 6
 MAX_OWNERS = 3
 
 
+def get_title(change: TrafficChange) -> str:
+    """Return the title of a change. A new revision starts its pods beside the existing ones."""
+    if change.kind == "restart" and change.detail == restarts.NEW_REVISION:
+        return "New pods"
+    return TITLES[change.kind]
+
+
+def group_by_title(changes: Iterable[TrafficChange]) -> dict[str, list[TrafficChange]]:
+    """Group changes by their titles, with the most serious kind first."""
+    kinds = list(TITLES)
+    grouped: dict[str, list[TrafficChange]] = {}
+    for change in sorted(changes, key=lambda change: kinds.index(change.kind)):
+        grouped.setdefault(get_title(change), []).append(change)
+    return grouped
+
+
 def format_report(
     traffic: TrafficReport, paint: Colorizer, *, everything: bool = False
 ) -> Iterator[str]:
     """Format each group with its first URLs, or with all of them if `everything` is set."""
-    found = report.group_changes(route_diff.drop_grpc_twins(traffic.changes))
-    for kind, groups in groupby(found, key=lambda group: group.kind):
-        yield paint(_COLORS.get(kind, "yellow"), f"{TITLES[kind]}:")
-        for group in groups:
+    for title, changes in group_by_title(route_diff.drop_grpc_twins(traffic.changes)).items():
+        yield paint(_COLORS.get(changes[0].kind, "yellow"), f"{title}:")
+        for group in report.group_changes(changes):
             yield f"  {_format_group(group, everything=everything)}"
             if len(group.owners) > 1:
                 owners = group.owners if everything else group.owners[:MAX_OWNERS]

@@ -16,7 +16,8 @@ from ingressctl.plan.simulate.engine import Simulation
 from ingressctl.plan.traffic.model import TrafficChange
 from ingressctl.reconcile import pipeline
 
-_DETAILS = {DEPLOYMENT: "pod template changes", KNATIVE_SERVICE: "new revision"}
+NEW_REVISION = "new revision"
+_DETAILS = {DEPLOYMENT: "pod template changes", KNATIVE_SERVICE: NEW_REVISION}
 
 
 def iter_restarts(

@@ -121,7 +121,7 @@ def _add_changes(rows: _Rows, changes: Iterable[TrafficChange]) -> None:
             text = subject if change.kind == "lost" else change.detail or subject
             if change.kind == "lost" and change.detail and not change.selector:
                 text += f" ({change.detail})"
-            row.notes[f"{traffic_format.TITLES[change.kind]}: {text}"] = change.kind
+            row.notes[f"{traffic_format.get_title(change)}: {text}"] = change.kind
             row.lost |= change.kind == "lost"
 
 
@@ -141,16 +141,13 @@ def _summarize(
 ) -> list[dict[str, str]]:
     """Return the lines that open the page, most serious first, each with its CSS class."""
     lines = []
-    for kind, title in traffic_format.TITLES.items():
-        ordered = sorted(
-            (change for change in changes if change.kind == kind),
-            key=lambda change: not change.is_public,
-        )
-        if subjects := list(dict.fromkeys(map(traffic_format.format_subject, ordered))):
-            listed = ", ".join(subjects[:MAX_SUMMARY_URLS])
-            rest = len(subjects) - MAX_SUMMARY_URLS
-            text = f"{title}: {listed}" + (f", and {rest} more" if rest > 0 else "")
-            lines.append({"text": text, "kind": kind})
+    for title, group in traffic_format.group_by_title(changes).items():
+        ordered = sorted(group, key=lambda change: not change.is_public)
+        subjects = list(dict.fromkeys(map(traffic_format.format_subject, ordered)))
+        listed = ", ".join(subjects[:MAX_SUMMARY_URLS])
+        rest = len(subjects) - MAX_SUMMARY_URLS
+        text = f"{title}: {listed}" + (f", and {rest} more" if rest > 0 else "")
+        lines.append({"text": text, "kind": group[0].kind})
     if is_preview and not changes:
         lines.append({"text": "No route changes were found.", "kind": "total"})
     served = [row for row in rows if row.rules]

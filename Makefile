@@ -25,7 +25,7 @@ help:
 	@echo "make image  build the image for amd64 and arm64 (needs Docker Buildx)"
 
 .PHONY: help test test-slow e2e e2e-full e2e-node e2e-conformance e2e-traffic e2e-rest e2e-knative e2e-llama soak e2e-shell node-shell mesh-shell check bench demo docs readme chart lock clean
-.PHONY: venv e2e-build e2e-history-istio e2e-history-others llama-files check-workflows record-interfaces dist image site
+.PHONY: venv e2e-build e2e-groups e2e-pairs e2e-history-istio e2e-history-others llama-files check-workflows record-interfaces dist image site
 
 # Repositories are tested with kustomize, kubectl and Helm. Without micromamba, those on the PATH
 # are used.
@@ -46,8 +46,8 @@ $(abspath $(VENV))/helm-%/bin/helm: | $(STAMP)
 
 # The cluster binaries are built once per machine. Without Go, the tests are skipped.
 e2e: MARKERS = not soak and not full
-e2e-full e2e-knative e2e-llama: MARKERS = not soak
-e2e-full e2e-knative: PROGRAMS = build-all
+e2e-full e2e-pairs e2e-knative e2e-llama: MARKERS = not soak
+e2e-full e2e-pairs e2e-knative: PROGRAMS = build-all
 PROGRAMS = build
 
 # Many tests mostly wait, so several groups run at a time, each in its own network namespace. The
@@ -55,6 +55,8 @@ PROGRAMS = build
 JOBS ?= 2
 e2e: GROUPS = e2e-rest e2e-node e2e-traffic e2e-history-istio e2e-history-others
 e2e-full: GROUPS = e2e-traffic e2e-history-others e2e-history-istio e2e-rest e2e-node e2e-conformance
+e2e: STAGES = e2e-groups
+e2e-full: STAGES = e2e-groups e2e-pairs
 e2e-full: llama-files
 e2e e2e-full: $(STAMP)
 ifdef ARGS
@@ -62,8 +64,11 @@ ifdef ARGS
 	$(E2E) e2e $(ARGS)
 else
 	$(MAKE) --output-sync --jobs=2 PROGRAMS=$(PROGRAMS) e2e-build test-slow
-	$(MAKE) --keep-going --output-sync --jobs=$(JOBS) MARKERS='$(MARKERS)' $(GROUPS)
+	$(MAKE) --keep-going --jobs=1 MARKERS='$(MARKERS)' GROUPS='$(GROUPS)' $(STAGES)
 endif
+
+e2e-groups:
+	$(MAKE) --keep-going --output-sync --jobs=$(JOBS) $(GROUPS)
 
 # The builds have the lowest priority, so that they can run beside the tests that need no cluster.
 # They lock their cache, so several of these targets may run at once.
@@ -75,6 +80,7 @@ e2e-build: $(STAMP)
 E2E = $(BIN)/python -m e2e.pods.private $(BIN)/python -m pytest -rsfE -m '$(MARKERS)'
 NODE_TESTS = $(wildcard e2e/test_node_*.py)
 HISTORY_TESTS = $(wildcard e2e/test_history*.py)
+PAIR_TEST = e2e/test_history.py::test_every_pair_of_steps
 CONFORMANCE_TESTS = $(wildcard e2e/test_*_conformance*.py)
 TRAFFIC_TESTS = $(filter-out $(CONFORMANCE_TESTS),$(wildcard $(patsubst %,e2e/test_%*.py,load router progressive inference chaos pods worlds knative install istio_mesh kubeflow envoy_gateway)))
 KNATIVE_TESTS = $(wildcard $(patsubst %,e2e/test_%*.py,ingress_conformance knative serving activator scale_to_zero install_scale))
@@ -83,10 +89,15 @@ e2e-node:
 	$(E2E) $(NODE_TESTS)
 
 e2e-history-istio:
-	$(E2E) $(HISTORY_TESTS) -k 'istio or kubeflow'
+	$(E2E) $(HISTORY_TESTS) --deselect $(PAIR_TEST) -k 'istio or kubeflow'
 
 e2e-history-others:
-	$(E2E) $(HISTORY_TESTS) -k 'not (istio or kubeflow)'
+	$(E2E) $(HISTORY_TESTS) --deselect $(PAIR_TEST) -k 'not (istio or kubeflow)'
+
+# This test keeps two cores busy for hours, so it runs alone, and prints each step as it starts.
+e2e-pairs: $(STAMP)
+	$(BIN)/python -m e2e.bed $(PROGRAMS)
+	$(E2E) --capture=no $(PAIR_TEST) $(ARGS)
 
 e2e-conformance:
 	$(E2E) $(CONFORMANCE_TESTS)

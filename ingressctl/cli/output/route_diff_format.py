@@ -76,11 +76,8 @@ class RouteDiffFormatter(Record):
                 )
             yield from self._format_owner(owner, routes)
         if rest := owners[len(shown) :]:
-            counts = Counter(
-                title for owner in rest for title in traffic_format.group_by_title(owner.traffic)
-            )
-            titles = traffic_format.group_by_title(item for owner in rest for item in owner.traffic)
-            effects = (f"; {title.lower()}: {counts[title]}" for title in titles)
+            counts = _count_owners_by_title(rest)
+            effects = (f"; {title.lower()}: {count}" for title, count in counts.items())
             text = f"and {len(rest)} more (--show-all lists them){''.join(effects)}"
             yield from layout.wrap(text, self.width)
 
@@ -246,6 +243,14 @@ def _collect_owners(preview: Preview, traffic: TrafficReport | None) -> list[_Ow
     for ref, changes in (route_diff.group_by_owner(traffic) if traffic else {}).items():
         owners.setdefault(ref, _Owner(ref, origins.get(ref))).traffic = changes
     return sorted(owners.values(), key=lambda owner: (not owner.is_harmed, not owner.traffic))
+
+
+def _count_owners_by_title(owners: Iterable[_Owner]) -> dict[str, int]:
+    """Count the owners that have a change with each title, with the most serious title first."""
+    counts: Counter[str] = Counter()
+    for owner in owners:
+        counts.update({traffic_format.get_title(change) for change in owner.traffic})
+    return {title: counts[title] for title in traffic_format.ORDERED_TITLES if counts[title]}
 
 
 def _iter_sections(sections: Iterable[Section]) -> Iterator[Section]:

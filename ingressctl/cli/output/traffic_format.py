@@ -31,6 +31,9 @@ TITLES: Mapping[ChangeKind, str] = {
     "new": "New",
     "restart": "Pods restart",
 }
+_NEW_PODS = "New pods"
+ORDERED_TITLES = (*TITLES.values(), _NEW_PODS)
+"""Every title that `get_title` returns, with the most serious first."""
 _COLORS = {"lost": "red", "public": "red", "unprotected": "red", "new": "green"}
 MAX_SUBJECTS = 6
 MAX_OWNERS = 3
@@ -39,17 +42,16 @@ MAX_OWNERS = 3
 def get_title(change: TrafficChange) -> str:
     """Return the title of a change. A new revision starts its pods beside the existing ones."""
     if change.kind == "restart" and change.detail == restarts.NEW_REVISION:
-        return "New pods"
+        return _NEW_PODS
     return TITLES[change.kind]
 
 
 def group_by_title(changes: Iterable[TrafficChange]) -> dict[str, list[TrafficChange]]:
     """Group changes by their titles, with the most serious kind first."""
-    kinds = list(TITLES)
     grouped: dict[str, list[TrafficChange]] = {}
-    for change in sorted(changes, key=lambda change: kinds.index(change.kind)):
+    for change in changes:
         grouped.setdefault(get_title(change), []).append(change)
-    return grouped
+    return {title: grouped[title] for title in ORDERED_TITLES if title in grouped}
 
 
 def format_report(

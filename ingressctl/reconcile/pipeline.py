@@ -223,6 +223,9 @@ def reconcile_after_crash(obj: Raw, *, reader: Reader, now: datetime) -> Outcome
     keep = cluster_local.keep_after_failure(obj, hides=reader.is_enabled(Switch.PRUNE_STALE_ROUTES))
     error = shapes.find_type_error(obj)
     outcome = Outcome(keep=keep) if error is None else unreadable(error, keep)
+    source = source_registry.find_source(obj)
+    if source and source.extend_fallback:
+        outcome = source.extend_fallback(obj, outcome)
     return replace(outcome, is_fallback=True)
 
 

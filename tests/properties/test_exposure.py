@@ -4,6 +4,7 @@ Requests are walked through the route tables of all providers, and judged by the
 arrive at. A namespace may publish its own private service, so those chains are left out for it.
 """
 
+import re
 from contextlib import ExitStack
 from random import Random
 
@@ -32,6 +33,8 @@ from tests.properties.exposure_objects import (
     start,
 )
 
+# For example, app-00001.gen-1.rt.team-a.net-contour.invalid belongs to the KIngress rt.
+PROBE_HOST = re.compile(rf"[^.]+\.gen-\d+\.(?P<ingress>.+)\.{NAMESPACE}\.{CONTOUR_PROBE_DOMAIN}")
 PAUSED = {"ingressctl.dev/paused": "true"}
 PRIVATE = dict.fromkeys(
     ("networking.knative.dev/visibility", "networking.kserve.io/visibility"), "cluster-local"
@@ -48,9 +51,11 @@ def run():
 
 
 def is_own_publication(host):
-    """Contour's probe host for a public Route stays here, because nothing answers its probes."""
-    is_probe = host.endswith(f".rt.{NAMESPACE}.{CONTOUR_PROBE_DOMAIN}")
-    return is_probe or host.startswith((f"{NAMESPACE}-", "rt.", "mapped."))
+    """Contour's probe host for such a KIngress stays here, because nothing answers its probes."""
+    if probe := PROBE_HOST.fullmatch(host):
+        ingress = probe["ingress"]
+        return bool(re.fullmatch(r"rt|way-\d+", ingress)) or is_own_publication(ingress)
+    return host.startswith((f"{NAMESPACE}-", "rt.", "mapped."))
 
 
 @pytest.mark.parametrize(
@@ -173,6 +178,42 @@ def test_a_pause_does_not_keep_a_closed_service_open(name, annotations, labels, 
     assert list_ways_to(name, cluster)
     cluster.apply(build_owner(name, PAUSED | annotations, labels))
     assert all(map(is_own_publication, list_ways_to(name, cluster)))
+
+
+@pytest.mark.parametrize("provider", tiers.sample(["contour", "envoy", "istio", "gateway_api"]))
+@pytest.mark.parametrize("obstacle", tiers.sample(["crash", "pause", "invalid", "none"], 2))
+def test_a_kingress_whose_rules_become_local_loses_every_public_host(provider, obstacle, run):
+    """The KIngress has no visibility label. On Contour, its child has a public probe host."""
+    public = build_ingress("web", NAMESPACE, provider, "web.example.org", "iris-predictor")
+    cluster = run(provider, public)
+    assert [host for host in list_ways_to("iris", cluster) if "web." in host]
+    local_host = f"web.{NAMESPACE}.svc.cluster.local"
+    private = build_ingress(
+        "web", NAMESPACE, provider, local_host, "iris-predictor", visibility="ClusterLocal"
+    )
+    if obstacle == "crash":
+        cluster.crashed.add(ref_of(private))
+    elif obstacle == "pause":
+        private["metadata"]["annotations"] |= PAUSED
+    elif obstacle == "invalid":
+        private["spec"]["rules"][0]["http"]["paths"][0]["splits"][0]["percent"] = 30
+    cluster.apply(private)
+    assert not [host for host in list_ways_to("iris", cluster) if "web." in host]
+
+
+@pytest.mark.parametrize("provider", tiers.sample(["contour", "envoy", "istio", "gateway_api"]))
+@pytest.mark.parametrize(
+    ("host", "visibility"),
+    [("web.example.org", "ExternalIP"), (f"web.{NAMESPACE}.svc.cluster.local", "ClusterLocal")],
+)
+def test_a_crash_alone_removes_no_route_of_a_kingress(provider, host, visibility, run):
+    web = build_ingress("web", NAMESPACE, provider, host, "iris-predictor", visibility=visibility)
+    cluster = run(provider, web)
+    objects, routes = set(map(ref_of, cluster.snapshot)), cluster.list_routes()
+    cluster.crashed.add(ref_of(web))
+    cluster.switch(provider)  # a restart reconciles every object
+    assert objects <= set(map(ref_of, cluster.snapshot))
+    assert cluster.list_routes() == routes
 
 
 def test_a_domain_mapping_that_repeats_the_keys_shares_the_limit(monkeypatch):

@@ -121,6 +121,8 @@ class Source(Record, kw_only=True):
 
     It runs even if `reconcile` fails, so it must rely on as little as possible.
     """
+    extend_fallback: Callable[[Raw, Outcome], Outcome] | None = None
+    """Adds the kind's own visibility rule and route kinds to the outcome after a crash."""
 
     admission: Mapping[Kind, Admit] = msgspec.field(default_factory=dict)
     """Admission for `resource` and the related kinds."""

@@ -12,7 +12,7 @@ from ingressctl.core import emitting
 from ingressctl.core.backend_metrics import NamedMeter
 from ingressctl.core.control_annotations import is_external
 from ingressctl.core.extensions import Extensions
-from ingressctl.core.kinds import HTTP_PROXY, SERVICE
+from ingressctl.core.kinds import HTTP_PROXY, KNATIVE_INGRESS, SERVICE
 from ingressctl.core.lowering import Limits, lower
 from ingressctl.core.model import Route
 from ingressctl.core.provider import (
@@ -32,7 +32,7 @@ from ingressctl.core.snapshot import Kind, Reader
 from ingressctl.core.table import Table
 from ingressctl.providers.contour import emit, forwarding, lowering, read, status
 from ingressctl.providers.contour.knative.adapter import ContourAdapter
-from ingressctl.providers.contour.route_format import HttpProxyFormat
+from ingressctl.providers.contour.route_format import EndpointProbeFormat, HttpProxyFormat
 
 
 def _select_series(namespace: str, name: str) -> request_metrics.Series:
@@ -57,7 +57,9 @@ class Contour(Extensions):
 
     name = lowering.PROVIDER
     kinds: tuple[Kind, ...] = (HTTP_PROXY, SERVICE)
-    route_formats = MappingProxyType({HTTP_PROXY: HttpProxyFormat()})
+    route_formats = MappingProxyType(
+        {HTTP_PROXY: HttpProxyFormat(), KNATIVE_INGRESS: EndpointProbeFormat()}
+    )
     traits = Traits(
         route_api="HTTPProxy",
         forwards_to_hop=True,

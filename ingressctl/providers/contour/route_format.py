@@ -1,4 +1,4 @@
-"""Read a stored HTTPProxy. It has one host, so no host is ever removed from it."""
+"""Read a stored HTTPProxy, or the child KIngress that preloads its backends."""
 
 from __future__ import annotations
 
@@ -7,6 +7,7 @@ from datetime import datetime
 from itertools import filterfalse
 
 from ingressctl.api.formats.mappings import get_mapping, list_items
+from ingressctl.api.knative import ingresses
 from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.api.switches import Switch
 from ingressctl.core import naming, waits
@@ -19,7 +20,7 @@ from ingressctl.providers.contour.http_proxy import read_headers
 
 
 class HttpProxyFormat(RouteFormat):
-    """The format of Contour's HTTPProxy."""
+    """The format of Contour's HTTPProxy. It has one host, so no host is ever removed from it."""
 
     def list_hosts(self, obj: Raw) -> tuple[str, ...]:
         """Return the host of a root proxy."""
@@ -60,6 +61,14 @@ class HttpProxyFormat(RouteFormat):
             is_loading = waits.compute_load(stored, self.is_status_current(stored), now)
             return warming.stage(desired, stored, is_loaded=not is_loading)
         return Stage(desired)
+
+
+class EndpointProbeFormat(RouteFormat):
+    """The format of the child KIngress that `knative.endpoint_probe` builds."""
+
+    def is_exposed(self, obj: Raw, cluster_domain: str) -> bool:
+        """Return whether any rule is public. A probe host has the same name at either gateway."""
+        return not ingresses.has_only_local_rules(obj)
 
 
 def _iter_active(obj: Raw, field: str) -> Iterator[Raw]:

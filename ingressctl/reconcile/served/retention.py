@@ -32,11 +32,9 @@ def merge(
     if is_paused(obj):
         outcome = replace(outcome, keep=replace(outcome.keep, everything=True, frozen=True))
     source, keep = registry.find_source(obj), outcome.keep
-    kinds = (
-        outcome.route_kinds
-        if policy.translates_routes
-        else provider_registry.list_routing_kinds(reader.providers)
-    )
+    kinds = outcome.route_kinds
+    if not policy.translates_routes:
+        kinds += provider_registry.list_routing_kinds(reader.providers)
     provider = reader.providers.get(outcome.provider)
     is_proxied = policy.translates_routes or (provider is not None and not provider.kinds)
     served = Served(obj, source, outcome, kinds)

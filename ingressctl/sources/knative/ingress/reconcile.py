@@ -51,6 +51,20 @@ def reconcile_with(obj: Raw, gateways: Gateways, *, reader: Reader, now: datetim
     return _Reconciler(obj, provider, gateways, reader, now).run()
 
 
+def extend_fallback(obj: Raw, outcome: Outcome) -> Outcome:
+    """Let the outcome after a crash withdraw the public routes of a private KIngress.
+
+    These include a child KIngress, whose probe hosts lead to the same backends.
+    """
+    keep = _apply_visibility(obj, outcome.keep)
+    return replace(outcome, objects=(), route_kinds=(ingresses.KIND,), keep=keep)
+
+
+def _apply_visibility(obj: Raw, keep: PrunePolicy) -> PrunePolicy:
+    """Exclude public routes from retention if all the rules are cluster-local."""
+    return replace(keep, remove_public=True) if ingresses.has_only_local_rules(obj) else keep
+
+
 class _Reconciler:
     """One reconcile of one KIngress."""
 
@@ -65,15 +79,13 @@ class _Reconciler:
             provider=provider,
             objects=(),
             route_kinds=self._adapter.access.owned,
-            keep=FREEZE,
+            keep=_apply_visibility(obj, FREEZE),
             ready_condition=status.LOAD_BALANCER_READY,
             report_rejection=None if self._is_detailed else partial(status.build_write_failed, obj),
         )
 
     def run(self) -> Outcome:
         is_deleted = is_terminating(self._obj)
-        if ingresses.has_only_local_rules(self._obj):
-            self._base = replace(self._base, keep=replace(self._base.keep, remove_public=True))
         if not is_deleted and (exceeded := limits.find_violation(self._obj)):
             return self._reject([problems.report_invalid(self._ref, *exceeded)])
         try:

@@ -42,6 +42,7 @@ def _trim_secret(obj: Raw) -> Raw:
 INGRESS = Source(
     resource=_RESOURCE,
     reconcile=reconcile.reconcile,
+    extend_fallback=reconcile.extend_fallback,
     write_policy=write_policy.TRANSLATED,
     permissions=(
         *permissions.allow_reconcile(_RESOURCE, KINGRESS),

@@ -5,13 +5,15 @@ from __future__ import annotations
 from typing import Literal
 
 from ingressctl.api.formats.selectors import EVERYTHING, Selector
-from ingressctl.api.records import Record
+from ingressctl.api.records import Record, replace
 from ingressctl.api.refs import Raw, Ref, controller_ref, ref_of
-from ingressctl.core.compat.differences import BETTER, Compat
+from ingressctl.core.compat.differences import BETTER, KSERVE, Compat
 
 Assume = Literal["ready", "observed"]
 Part = Literal["routes", "workloads", "serving"]
 """The objects that a controller can manage. "serving" is those of Knative Serving."""
+Setup = Literal["kserve", "beside", "ingressctl"]
+"""Who runs a cluster: KServe alone, ingressctl beside KServe, or ingressctl alone."""
 
 
 class Settings(Record):
@@ -59,6 +61,32 @@ class Settings(Record):
     """Whether other gateways forward to `gateway_service`; see `core.second_hop.envoy_hop`."""
     has_llm_services: bool = False
     """Whether the controller watches LLMInferenceServices, to publish them at the model host."""
+    kserve_alone: bool = False
+    """Whether the CLI predicts KServe's controller, because the cluster runs no ingressctl."""
+
+    @property
+    def setup(self) -> Setup:
+        """Who runs the cluster."""
+        if self.kserve_alone:
+            return "kserve"
+        return "beside" if self.beside_kserve else "ingressctl"
+
+    @property
+    def has_kserve(self) -> bool:
+        """Whether KServe's controller is known to write the workloads."""
+        return self.kserve_alone or self.beside_kserve
+
+    def with_setup(self, setup: Setup) -> Settings:
+        """Return the settings of a set-up. KServe alone has none of ingressctl's features."""
+        settings = replace(self, kserve_alone=setup == "kserve", beside_kserve=setup == "beside")
+        if setup == "ingressctl":
+            return replace(settings, write=self.write | {"workloads"})
+        settings = replace(settings, write=self.write - {"workloads"})
+        if setup == "beside":
+            return settings
+        return replace(
+            settings, compat=KSERVE, provider="", has_second_hop=False, has_llm_services=False
+        )
 
     @property
     def replaces_serving(self) -> bool:

@@ -13,14 +13,12 @@ from __future__ import annotations
 from collections.abc import Iterator
 from functools import cached_property
 
-from ingressctl.api.formats.mappings import list_items
 from ingressctl.api.refs import Kind, Raw, is_terminating, owner_of, ref_of
 from ingressctl.api.switches import Switch
-from ingressctl.core import naming
 from ingressctl.core.control_annotations import is_paused
 from ingressctl.core.kinds import KNATIVE_SERVICE
 from ingressctl.core.route_format import Backend
-from ingressctl.core.routing import knative_hosts
+from ingressctl.core.routing import removed_tags
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.status import route_record, stored_routes
 from ingressctl.reconcile.diff import sync_and_prune
@@ -57,23 +55,9 @@ class Usage:
         """Return a Knative Service with the removed tags whose hosts are in use, at 0%."""
         if ref_of(desired).group_kind != KNATIVE_SERVICE or not self._protects_backends:
             return desired
-        traffic = list_items(desired["spec"], "traffic")
-        tags = {None, *(target.get("tag") for target in traffic)}
-        kept = [
-            {**target, "percent": 0}
-            for target in list_items(stored.get("spec"), "traffic")
-            if target.get("tag") not in tags and self._is_tag_in_use(desired, target["tag"])
-        ]
-        if not (kept and traffic):
-            return desired
-        return {**desired, "spec": {**desired["spec"], "traffic": [*traffic, *kept]}}
-
-    def _is_tag_in_use(self, service: Raw, tag: str) -> bool:
-        try:
-            name = knative_hosts.render_tagged_name(ref_of(service).name, tag, reader=self._reader)
-        except naming.InvalidNameError:  # Knative cannot serve this tag either
-            return False
-        return self.is_in_use(name) or self._is_recorded(name)
+        removed = removed_tags.find(desired, stored, self._reader)
+        used = (name for name in removed if self.is_in_use(name) or self._is_recorded(name))
+        return removed_tags.keep(desired, (removed[name] for name in used))
 
     def _is_recorded(self, name: str) -> bool:
         """Return whether the xDS routes in the stored status refer to the name.

@@ -38,6 +38,8 @@ class StatusDraft:
     former: str = ""
     weight_limits: Mapping[str, int] = field(default_factory=dict)
     """The canaries that get less than their percentage until their update has finished."""
+    is_alias_used: bool = False
+    """Whether a caller still needs the alias of an in-cluster split that was removed."""
 
     @classmethod
     def of(cls, service: InferenceService, reader: Reader) -> StatusDraft:

@@ -4,11 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ingressctl.api.refs import Raw, Ref
 from ingressctl.core import naming
 from ingressctl.core.model import ANY, MESH, GatewayRef, Host, HostGroup, Match, Route, Rule
 from ingressctl.core.provider import InClusterSplit
-from ingressctl.core.route_format import has_service_reference
 from ingressctl.core.second_hop import envoy_hop, hop_usage
 from ingressctl.core.status.conditions import Status
 from ingressctl.core.values import replace
@@ -111,27 +109,11 @@ def _check_readiness(route: Route, context: RoutingContext) -> float | None:
 
 
 def _should_keep_alias(context: RoutingContext) -> bool:
-    """Keep an existing alias until the annotation is removed and the transformer has moved."""
+    """Keep an existing alias until the annotation is removed and its callers have moved."""
     service, reader = context.service, context.reader
-    is_annotated = in_cluster.ANNOTATION in service.annotations
-    if not is_annotated and service.spec.transformer is None:
+    if in_cluster.ANNOTATION not in service.annotations and not context.draft.is_alias_used:
         return False
     if context.traits.in_cluster_split != "gateway":
         return False
-    alias = in_cluster.get_alias_ref(service)
-    if reader.get(alias) is None or in_cluster.find_obstacle(service, reader):
-        return False
-    transformer = Ref("apps", "Deployment", service.namespace, service.object_name("transformer"))
-    return is_annotated or _may_call(reader.get(transformer), alias.name)
-
-
-def _may_call(deployment: Raw | None, name: str) -> bool:
-    """Return whether the Deployment refers to the Service, or has old pods that might."""
-    if deployment is None:
-        return False
-    status = deployment.get("status") or {}
-    return (
-        has_service_reference(deployment.get("spec"), name)
-        or (status.get("observedGeneration") or 0) < (deployment["metadata"].get("generation") or 0)
-        or (status.get("replicas") or 0) > (status.get("updatedReplicas") or 0)
-    )
+    alias = reader.get(in_cluster.get_alias_ref(service))
+    return alias is not None and not in_cluster.find_obstacle(service, reader)

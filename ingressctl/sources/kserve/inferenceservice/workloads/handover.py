@@ -45,7 +45,13 @@ def find_former_predictor(scope: ServiceScope, result: ComponentsResult, now: da
 
 
 def reconcile(scope: ServiceScope, result: ComponentsResult, now: datetime) -> None:
-    """Record which stale workloads still serve. Call after building all components."""
+    """Record which stale workloads and hosts still serve. Call after building all components."""
+    if scope.is_standard:
+        scope.draft.is_alias_used = used_backends.is_alias_used(scope, now)
+    elif is_graceful(scope):
+        result.children = [
+            used_backends.keep_called_tags(scope, child, now) for child in result.children
+        ]
     if not (result.deletes or scope.service.knows_canaries) or not is_graceful(scope):
         return
     if scope.is_standard:

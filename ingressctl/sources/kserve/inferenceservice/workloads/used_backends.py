@@ -1,4 +1,4 @@
-"""Keep a stale backend while a caller may still send requests to it.
+"""Keep a stale backend, tag or alias while a caller may still send requests to it.
 
 A caller uses the Services that its stored objects name. While an earlier version of it is serving,
 it may also use any address that it was given before. The planner adds the service's own routes to
@@ -8,7 +8,7 @@ this rule, in `reconcile.writes.usage`.
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Mapping
 from datetime import datetime
 from typing import NamedTuple
 
@@ -21,9 +21,13 @@ from ingressctl.api.refs import Raw, annotations_of, kind_of, labels_of, owner_o
 from ingressctl.core import waits
 from ingressctl.core.drift import managed_fields
 from ingressctl.core.kinds import CONFIG_MAP, DEPLOYMENT, KNATIVE_SERVICE
+from ingressctl.core.results.outcome import Child
 from ingressctl.core.route_format import parse_service
+from ingressctl.core.routing import removed_tags
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.status import conditions, stored_routes, workload_progress
+from ingressctl.core.values import replace
+from ingressctl.sources.kserve.inferenceservice import in_cluster
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
 from ingressctl.sources.kserve.inferenceservice.workload import COMPONENT_LABEL
 from ingressctl.sources.kserve.inferenceservice.workloads import callers
@@ -33,11 +37,21 @@ _URL_HOST = re.compile(r"https?://([\w.-]+)")
 """Finds `iris.ml` in a graph's ``"serviceUrl": "http://iris.ml:8080/v1"``."""
 
 
+class _Address(NamedTuple):
+    """A Service that the spec no longer needs."""
+
+    component: str | None
+    is_default: bool
+    """Whether the controller gives it to callers, unlike the address of a canary or a tag."""
+
+
 class _RunningCaller(NamedTuple):
     """The Services that a caller's newest version calls, and whether an earlier one may serve."""
 
     services: set[str]
     is_updating: bool
+    objects: list[Raw]
+    """Its stored objects, whose timestamps show when the update last made progress."""
     former_components: tuple[str, ...] = ("predictor", "transformer")
     """The components whose addresses an earlier version may have had."""
     is_known: bool = True
@@ -46,32 +60,77 @@ class _RunningCaller(NamedTuple):
 
 def list_used(scope: ServiceScope, stale: Iterable[Raw], now: datetime) -> set[str]:
     """Return the names of the stale objects that a caller or the published address still needs."""
-    components = {ref_of(obj).name: labels_of(obj).get(COMPONENT_LABEL) for obj in stale}
-    if not components:
+    addresses: dict[str, _Address] = {}
+    tag_owners: dict[str, str] = {}
+    for obj in stale:
+        name, component = ref_of(obj).name, labels_of(obj).get(COMPONENT_LABEL)
+        addresses[name] = _Address(component, is_default=not _is_canary(name, scope))
+        for tag_name in removed_tags.find({}, obj, scope.reader):
+            addresses[tag_name] = _Address(component, is_default=False)
+            tag_owners[tag_name] = name
+    if not addresses:
         return set()
-    # Unknown clients use the published address.
-    address = get_mapping(scope.service.status, "address").get("url")
-    used = _parse_services([urls.get_host(str(address or ""))], scope)
-    canaries = {name for name in components if _is_canary(name, scope)}
-    # A caller uses its current targets, and during its update also those that it may have had.
-    for caller in _list_running_callers(scope, components, now):
-        used |= caller.services
-        if not caller.is_updating:
-            continue
-        former = {name for name in components if components[name] in caller.former_components}
-        # A canary was an address only if it was once the predictor. That is too unlikely to wait
-        # for without a limit, as is a call from an unrelated graph.
-        if not has_timed_out(scope, now):
-            used |= former
-        elif caller.is_known:
-            used |= former - canaries
-    return used.intersection(components)
+    used = _select_used(scope, addresses, now, is_handover=not has_timed_out(scope, now))
+    return {tag_owners.get(name, name) for name in used}
+
+
+def keep_called_tags(scope: ServiceScope, child: Child, now: datetime) -> Child:
+    """Return a desired Knative Service with the removed tags whose hosts a caller still needs."""
+    stored = scope.reader.get(child.ref) if child.ref.group_kind == KNATIVE_SERVICE else None
+    if stored is None:
+        return child
+    removed = removed_tags.find(child.body, stored, scope.reader)
+    address = _Address(labels_of(stored).get(COMPONENT_LABEL), is_default=False)
+    used = _select_used(scope, dict.fromkeys(removed, address), now)
+    targets = (target for name, target in removed.items() if name in used)
+    return replace(child, body=removed_tags.keep(child.body, targets))
+
+
+def is_alias_used(scope: ServiceScope, now: datetime) -> bool:
+    """Return whether a caller still needs the alias of an in-cluster split that was removed."""
+    alias = in_cluster.get_alias_ref(scope.service)
+    if in_cluster.ANNOTATION in scope.service.annotations or not scope.reader.exists(alias):
+        return False
+    return bool(_select_used(scope, {alias.name: _Address("predictor", is_default=True)}, now))
 
 
 def has_timed_out(scope: ServiceScope, now: datetime) -> bool:
     """Return whether stale objects have been waiting for longer than a handover may take."""
     since = conditions.get_unsettled_since(scope.service.status)
     return since is not None and not waits.wait(waits.HANDOVER_SECONDS, since, scope.reader, now)
+
+
+def _select_used(
+    scope: ServiceScope, stale: Mapping[str, _Address], now: datetime, *, is_handover: bool = False
+) -> set[str]:
+    """Return the names of the stale Services to which a request may still be sent."""
+    if not stale:
+        return set()
+    # Unknown clients use the published address.
+    published = get_mapping(scope.service.status, "address").get("url")
+    used = _parse_services([urls.get_host(str(published or ""))], scope)
+    # A caller uses its current targets, and during its update also those that it may have had.
+    for caller in _list_running_callers(scope, stale, now):
+        used |= caller.services
+        if not caller.is_updating:
+            continue
+        former = {name for name in stale if stale[name].component in caller.former_components}
+        # An update may never end. Only a known caller's default addresses wait without a limit.
+        if is_handover or _is_progressing(caller, scope.reader, now):
+            used |= former
+        elif caller.is_known:
+            used |= {name for name in former if stale[name].is_default}
+    return used.intersection(stale)
+
+
+def _is_progressing(caller: _RunningCaller, reader: Reader, now: datetime) -> bool:
+    """Return whether a caller has changed within the time that a handover may take."""
+    times = (
+        *map(managed_fields.get_last_write_time, caller.objects),
+        *map(workload_progress.get_finish_time, caller.objects),
+    )
+    latest = max(filter(None, times), default=None)
+    return bool(waits.wait(waits.HANDOVER_SECONDS, latest, reader, now))
 
 
 def _is_canary(name: str, scope: ServiceScope) -> bool:
@@ -87,7 +146,8 @@ def _list_running_callers(
         if labels_of(workload).get(COMPONENT_LABEL) in ("transformer", "explainer"):
             hosts = map(callers.read_predictor_host, _list_containers(workload))
             is_updating = _is_updating(workload, reader, now)
-            yield _RunningCaller(_parse_services(hosts, scope), is_updating, ("predictor",))
+            services = _parse_services(hosts, scope)
+            yield _RunningCaller(services, is_updating, [workload], ("predictor",))
     # Any other graph that is being updated may have called the service before its edit.
     names = (service.object_name(service.entry), *stale)
     known = {caller.ref for name in names for caller in callers.list_callers(service, name, reader)}
@@ -99,7 +159,8 @@ def _list_running_callers(
     for ingress in callers.list_mapping_ingresses(service.namespace, reader):
         is_updating = _is_reloading(ingress, reader, now)
         is_known = ref_of(ingress).name in known_names
-        yield _RunningCaller(callers.list_backend_names(ingress), is_updating, is_known=is_known)
+        services = callers.list_backend_names(ingress)
+        yield _RunningCaller(services, is_updating, [ingress], is_known=is_known)
 
 
 def _read_router(graph: Raw, scope: ServiceScope, now: datetime) -> _RunningCaller:
@@ -116,7 +177,8 @@ def _read_router(graph: Raw, scope: ServiceScope, now: datetime) -> _RunningCall
         or not checksums <= {annotations_of(_get_template(router)).get(GRAPH_CHECKSUM)}
         for router in routers
     )
-    return _RunningCaller(_parse_services(_URL_HOST.findall(" ".join(texts)), scope), is_updating)
+    services = _parse_services(_URL_HOST.findall(" ".join(texts)), scope)
+    return _RunningCaller(services, is_updating, [*routers, *config_maps])
 
 
 def _is_settled(graph: Raw, reader: Reader, now: datetime) -> bool:

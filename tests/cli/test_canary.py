@@ -129,7 +129,7 @@ ERRORS = [
     (annotate(STANDARD, PLAN), "set green=60", "more than 100"),
     (annotate(STANDARD, EXTERNAL), "set blue=5", "managed externally"),
     (KNATIVE, "set 5 --component explainer", "no explainer"),
-    (KNATIVE.replace(PERCENT, "").replace("-00001", "-00002"), "abort", "set latest=0"),
+    (KNATIVE.replace(PERCENT, "").replace("-00001", "-00002"), "abort", "put it in the spec"),
 ]
 
 
@@ -318,3 +318,21 @@ def test_status_names_the_istio_default_that_envoy_cannot_use(path):
     setting = f"inferenceservice-config.ingress.localGatewayService={default}"
     done = canary(path, "status --provider envoy", "--set", setting)
     assert f"from Istio's {default}" in done.err
+
+
+def test_a_promotion_beside_kserve_takes_two_edits(path):
+    assert "takes two edits" in canary(path, "promote blue --beside kserve").err
+    assert path.read_text() == STANDARD.replace("iris/1", "iris/2")
+    assert "has the same model as blue" in canary(path, "abort blue --dry-run").err
+    assert "second of two edits" in canary(path, "promote blue --beside kserve").err
+    assert path.read_text() == PROMOTED
+
+
+def test_a_promotion_does_not_copy_the_container_name(path):
+    path.write_text(STANDARD.replace('"gs://iris/2"', '"gs://iris/2", name: blue'))
+    assert canary(path, "promote blue").code == 0
+    assert path.read_text() == PROMOTED
+
+
+def test_abort_names_the_stable_model(path):
+    assert "traffic returns to iris-predictor (gs://iris/1)" in canary(path, "abort").out

@@ -10,6 +10,7 @@ import sys
 import pytest
 
 from ingressctl.api.kserve.rollouts import PLAN_ANNOTATION
+from ingressctl.cli.canary import promotion
 from ingressctl.cluster.client.rest import RestClient
 from tests.apiserver import fake_controllers
 from tests.apiserver.replica import TIMEOUT_SECONDS, running_replica
@@ -134,3 +135,20 @@ async def test_watch_prints_changes_until_interrupted(kubeconfig, cli):
         process.terminate()
         await process.communicate()
     assert process.returncode == -signal.SIGTERM
+
+
+@pytest.mark.slow
+async def test_beside_kserve_a_canary_stays_until_the_predictor_has_its_model(
+    server, kubeconfig, cli, monkeypatch
+):
+    monkeypatch.setattr(promotion, "PROPAGATION_SECONDS", 0)
+    async with running_replica(kubeconfig):
+        assert (await cli(f"{WAIT} 30s")).code == 0
+    stalled = await cli("canary m promote --beside kserve --timeout 3s")
+    assert (stalled.code, get_weight(server)) == (3, 10)
+    assert server.get(SERVICE, "m")["spec"]["predictor"]["model"]["storageUri"] == "s3://2"
+    async with running_replica(kubeconfig):
+        done = await cli("canary m promote --beside kserve")
+    assert done.code == 0, done.err
+    assert "waiting for the traffic to leave" in done.err
+    assert "canary" not in server.get(SERVICE, "m")["spec"]

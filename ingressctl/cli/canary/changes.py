@@ -31,7 +31,7 @@ def prepare(target: Target, request: Request, printer: Printer, *, on_cluster: b
     """Compute and validate the edit, and print its warnings. Raises CommandError."""
     if request.action == "promote":  # malformed predictors cannot be merged
         _refuse(validation.predict(target.obj, target).rejections, target, "is invalid")
-    edit = _compute(target.obj, target, request)
+    edit = compute(target.obj, target, request)
     after = validation.predict(edit.obj, target)
     warnings = list(edit.warnings)
     if request.action == "abort":  # an unrelated mistake must not block a rollback
@@ -83,14 +83,20 @@ def _read_live_weights(target: Target) -> dict[str, int]:
     }
 
 
-def _compute(obj: Raw, target: Target, request: Request) -> Edit:
+def compute(obj: Raw, target: Target, request: Request) -> Edit:
+    """Return the edit of one version of the target. Raises CommandError."""
     context = target.context
     reader = Reader(context.overlay.snapshot, context.settings, providers=context.providers)
     edit_canaries = registry.BY_KIND[target.ref.group_kind].edit_canaries
     assert edit_canaries is not None
     before = next((item.before for item in context.overlay.inputs if item.ref == target.ref), None)
     deployed = before if before and overlay.is_live(before) else None
-    request = replace(request, live_weights=_read_live_weights(target), deployed=deployed)
+    request = replace(
+        request,
+        live_weights=_read_live_weights(target),
+        deployed=deployed,
+        find_model=target.find_model,
+    )
     try:
         return edit_canaries(obj, request, stored=target.obj, reader=reader)
     except CanaryError as error:
@@ -157,25 +163,38 @@ def preview(target: Target, edit: Edit, output_format: str, printer: Printer) ->
         objects = [redaction.redact(obj, everything=False) for obj in result.desired]
         printer.print_objects(objects, output_format)
     printer.info(f"{target.ref}: {edit.summary} (dry run)")
+    for line in _format_returns(edit):
+        printer.info(line)
 
 
 def save(target: Target, request: Request, cluster: options.BaselineFlags | None) -> None:
     """Write the edit to the cluster, or without one to the file. Raises CommandError."""
     if cluster is None:
         storage.save_to_file(
-            target.ref, lambda obj: _compute(obj, target, request).obj, target.context
+            target.ref, lambda obj: compute(obj, target, request).obj, target.context
         )
-        return
+    else:
+        save_to_cluster(target, request, cluster)
+
+
+def save_to_cluster(target: Target, request: Request, cluster: options.BaselineFlags) -> Raw:
+    """Write the edit to the cluster, and return the stored service. Raises CommandError."""
 
     def transform(current: Raw) -> Raw:
-        if request.action != "abort" and _get_intent(current) != _get_intent(target.obj):
-            raise CommandError.of(
-                f"{target.ref} was edited by another client, so it was not changed",
-                "review its status and run the command again",
-            )
-        return _compute(current, replace(target, obj=current), request).obj
+        if request.action != "abort":
+            require_unchanged(target, current)
+        return compute(current, replace(target, obj=current), request).obj
 
-    storage.save_to_cluster(target.ref, transform, cluster)
+    return storage.save_to_cluster(target.ref, transform, cluster)
+
+
+def require_unchanged(target: Target, current: Raw) -> None:
+    """Raise CommandError if another client has edited the service."""
+    if _get_intent(current) != _get_intent(target.obj):
+        raise CommandError.of(
+            f"{target.ref} was edited by another client, so the command stopped",
+            "review its status and run the command again",
+        )
 
 
 def _get_intent(obj: Raw) -> tuple[object, ...]:
@@ -188,7 +207,14 @@ def report(target: Target, edit: Edit, output_format: str, printer: Printer) -> 
     changed = edit.obj != target.obj
     if output_format == "text":
         printer.print_lines([f"{target.ref}: {edit.summary}{'' if changed else ' (unchanged)'}"])
+        printer.print_lines(_format_returns(edit))
         return
     ref = describe_format.ref_to_json(target.ref)
     value = {"object": ref, "changed": changed, "summary": edit.summary}
+    if edit.returns_to:
+        value["returnsTo"] = list(edit.returns_to)
     printer.print_objects([value], output_format)
+
+
+def _format_returns(edit: Edit) -> list[str]:
+    return [f"traffic returns to {backend}" for backend in edit.returns_to]

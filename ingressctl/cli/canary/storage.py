@@ -81,8 +81,8 @@ def _replace_file(path: Path, before: bytes, after: bytes) -> None:
         Path(temporary).unlink(missing_ok=True)
 
 
-def save_to_cluster(ref: Ref, transform: Callable[[Raw], Raw], base: options.BaselineFlags) -> None:
-    """Apply `transform` to the object's current version. Raises CommandError."""
+def save_to_cluster(ref: Ref, transform: Callable[[Raw], Raw], base: options.BaselineFlags) -> Raw:
+    """Apply `transform` to the stored object and return the result. Raises CommandError."""
     from ingressctl.cluster.client import api_errors, connection, object_patch, rest
 
     resource = kind_names.BY_IDENTITY[ref.group_kind]
@@ -93,12 +93,12 @@ def save_to_cluster(ref: Ref, transform: Callable[[Raw], Raw], base: options.Bas
     def transform_live(live: Raw) -> Raw:
         return last_applied.record_edit(live, transform(live))
 
-    async def save() -> None:
+    async def save() -> Raw:
         async with rest.RestClient(selection, seconds=seconds) as client:
-            await object_patch.patch(client, path, transform_live, manager=FIELD_MANAGER)
+            return await object_patch.patch(client, path, transform_live, manager=FIELD_MANAGER)
 
     try:
-        asyncio.run(save())
+        return asyncio.run(save())
     except api_errors.ApiStatusError as error:
         remedy = "fix the cause and run the command again"
         if error.status == api_errors.FORBIDDEN:

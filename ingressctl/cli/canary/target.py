@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from ingressctl.api.formats.mappings import get_mapping, get_text
 from ingressctl.api.kserve import inferenceservices
 from ingressctl.api.records import Record, replace
 from ingressctl.api.refs import Raw, Ref, ref_of
@@ -12,13 +13,15 @@ from ingressctl.cli.inputs import command_context
 from ingressctl.cli.inputs.command_context import CommandContext
 from ingressctl.cli.output.console import Printer
 from ingressctl.core import findings
+from ingressctl.core.model import Service, WeightedBackend
 from ingressctl.core.serving.resources import REVISION
-from ingressctl.core.snapshot import Snapshot
+from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.core.table import Table
 from ingressctl.plan.describe import inspector
 from ingressctl.plan.describe.inspector import Description
 from ingressctl.plan.installation import controllers
 from ingressctl.plan.routing import effective_state
+from ingressctl.plan.traffic.served_models import ServedModels
 from ingressctl.sources import registry
 
 
@@ -37,6 +40,13 @@ class Target(Record):
     def is_inference_service(self) -> bool:
         """Whether KServe's canary fields and annotations apply."""
         return self.ref.group_kind == inferenceservices.KIND
+
+    def find_model(self, backend: str) -> str:
+        """Return the model of one of the service's Services or Revisions, or "" if unknown."""
+        context = self.context
+        reader = Reader(context.overlay.snapshot, context.settings, providers=context.providers)
+        service = Service(self.ref.namespace, backend)
+        return ServedModels(reader).find(WeightedBackend(service, port=80))
 
     def reconcile(self, printer: Printer) -> Description:
         """Reconcile the inputs, print warnings and describe the service. Raises CommandError."""
@@ -106,8 +116,10 @@ def with_controller_settings(target: Target) -> Target:
 
 
 def with_revisions(target: Target, base: options.BaselineFlags, printer: Printer) -> Target:
-    """Add the Revisions of a Knative Service's namespace in a cluster. Raises CommandError."""
-    missing = () if target.is_inference_service else (REVISION,)
+    """Add the Revisions of the service's namespace in a cluster. Raises CommandError."""
+    components = get_mapping(target.obj, "status", "components").values()
+    has_revisions = any(get_text(status, "latestCreatedRevision") for status in components)
+    missing = (REVISION,) if has_revisions or not target.is_inference_service else ()
     context = command_context.add_cluster_objects(
         target.context, missing, target.ref.namespace, base, printer
     )

@@ -13,11 +13,11 @@ import typer
 from ingressctl.api.kserve.inferenceservices import TAG_ANNOTATION
 from ingressctl.api.records import replace
 from ingressctl.cli import diagnostics, name_completion, options
-from ingressctl.cli.canary import changes, status, target
+from ingressctl.cli.canary import changes, promotion, status, target
 from ingressctl.cli.canary.metrics import MetricsFlags
 from ingressctl.cli.canary.target import Target
 from ingressctl.cli.exit_status import CommandError
-from ingressctl.cli.inputs import command_context
+from ingressctl.cli.inputs import cluster_reader, command_context
 from ingressctl.cli.output import describe_format
 from ingressctl.cli.output.console import Printer
 from ingressctl.core.source.canary_edits import Request
@@ -46,6 +46,18 @@ class CanaryFlags:
     output_format: Annotated[
         Literal["text", "yaml", "json"], typer.Option("-o", "--output", help="Output format.")
     ] = "text"
+    timeout: Annotated[
+        str,
+        typer.Option(
+            "--timeout",
+            metavar="DURATION",
+            help="Maximum wait for new pods, if promote needs several edits [default: 10m].",
+        ),
+    ] = ""
+
+    def get_timeout(self, default: float) -> float:
+        """Return --timeout in seconds. Raises CommandError."""
+        return cluster_reader.parse_duration(self.timeout or "0", "--timeout") or default
 
 
 @options.command
@@ -146,10 +158,15 @@ def _edit(
 ) -> None:
     """Preview a change of weights, or save it to the cluster or, without one, to the file."""
     edit = changes.prepare(service, request, printer, on_cluster=cluster is not None)
+    if edit.staged_canary and cluster is None:
+        request, edit = promotion.select_file_edit(service, request, edit, printer)
     if flags.dry_run:
         changes.preview(service, edit, flags.output_format, printer)
         return
-    if edit.obj != service.obj:
+    if edit.staged_canary and cluster is not None:
+        staged = promotion.ClusterPromotion(service, request, cluster, printer)
+        staged.run(edit.staged_canary, flags.get_timeout(promotion.DEFAULT_TIMEOUT_SECONDS))
+    elif edit.obj != service.obj:
         changes.save(service, request, cluster)
     changes.report(service, edit, flags.output_format, printer)
     if request.action == "abort":

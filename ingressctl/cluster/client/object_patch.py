@@ -26,16 +26,17 @@ def _is_conflict(error: BaseException) -> bool:
 )
 async def patch(
     client: RestClient, path: str, transform: Callable[[Raw], Raw], *, manager: str
-) -> None:
+) -> Raw:
     """Read, transform and patch an object, starting over if another client writes in between.
 
-    Raises ApiStatusError or TransportError.
+    Returns the stored object. Raises ApiStatusError or TransportError.
     """
     current = await client.get(path)
     body = _build_merge_patch(current, transform(current))
-    if body:
-        body.setdefault("metadata", {})["resourceVersion"] = current["metadata"]["resourceVersion"]
-        await client.send("PATCH", path, {"fieldManager": manager}, body, MERGE_PATCH)
+    if not body:
+        return current
+    body.setdefault("metadata", {})["resourceVersion"] = current["metadata"]["resourceVersion"]
+    return await client.send("PATCH", path, {"fieldManager": manager}, body, MERGE_PATCH)
 
 
 def _build_merge_patch(old: Raw, new: Raw) -> dict[str, Any]:

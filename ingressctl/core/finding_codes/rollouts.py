@@ -160,8 +160,8 @@ ABANDONED_REVISION_GAINS_TRAFFIC = define(
     "abandoned revision gains traffic",
     "revision {revision} was never rolled out, but gets {percent}% of the traffic until the "
     "new revision is ready",
-    "set canaryTrafficPercent to 0 until the new revision is ready, or let ingressctl manage "
-    "the workloads with --compat better",
+    "change the model with canaryTrafficPercent: 0, wait until the new revision is ready, and "
+    "raise or remove the field in a second change",
 )
 """Cause: The change raises `canaryTrafficPercent` and also creates a new revision. Until that one
 is ready, Knative gives the higher share to the previous canary, which was never rolled out.

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
 from typing import Literal, Protocol
 
@@ -31,6 +31,10 @@ class Request:
     """The weights that another controller has set on the routes, by canary."""
     deployed: Raw | None = None
     """The version in the cluster, if the edit is to a manifest that would replace it."""
+    find_model: Callable[[str], str] = lambda _backend: ""
+    """Returns the model of a Service or Revision by its name, or "" if that is unknown."""
+    stage: Literal["copy", "drain", "remove"] = "remove"
+    """How far a promotion goes: copy the canary's model, also set it to 0%, or also remove it."""
 
 
 class Edit(Record):
@@ -39,6 +43,10 @@ class Edit(Record):
     obj: Raw
     summary: str
     warnings: tuple[str, ...] = ()
+    returns_to: tuple[str, ...] = ()
+    """The backends that get the traffic after a rollback, each with its model."""
+    staged_canary: str = ""
+    """The promoted canary, if its share would fall to the old model without the earlier stages."""
 
 
 def format_split(weights: Mapping[str, int]) -> str:

@@ -15,7 +15,7 @@ def apply(obj: Raw, request: Request, *, stored: Raw, reader: Reader) -> Edit:
     """Return an edited copy of an InferenceService. Raises CanaryError."""
     service = InferenceService(stored)
     if service.canaries:
-        return standard_mode.apply(obj, service, request)
+        return standard_mode.apply(obj, service, request, reader)
     try:
         mode = deployment_modes.resolve(service, configuration.load(reader), reader)
     except configmaps.ConfigError as error:

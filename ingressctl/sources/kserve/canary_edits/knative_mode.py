@@ -7,15 +7,21 @@ from collections.abc import Sequence
 from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.kserve import rollouts
 from ingressctl.api.kserve.inferenceservices import PREVIOUS_TAG, InferenceService
-from ingressctl.api.refs import Raw
+from ingressctl.api.records import replace
+from ingressctl.api.refs import Raw, uid_of
 from ingressctl.api.traffic import FULL_PERCENT
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source import canary_weights
 from ingressctl.core.source.canary_edits import CanaryError, Edit, Request
-from ingressctl.sources.kserve.canary_edits import overrides
+from ingressctl.sources.kserve.canary_edits import overrides, rollback_target
+from ingressctl.sources.kserve.inferenceservice.status.revisions import get_percent, holds_traffic
 from ingressctl.sources.kserve.inferenceservice.workloads.knative_traffic import LATEST
 
 _FIELD = "canaryTrafficPercent"
+_NO_REVISION = "the {} has no earlier revision, so the latest one gets all traffic even at 0%"
+_RESTORE_MODEL = (
+    f"make sure that the spec has the good model and no {_FIELD}, and wait until it is ready"
+)
 
 
 def apply(obj: Raw, service: InferenceService, request: Request, reader: Reader) -> Edit:
@@ -31,7 +37,10 @@ def apply(obj: Raw, service: InferenceService, request: Request, reader: Reader)
     ]
     if request.action == "set":
         names = active or [request.component or "predictor"]
-        return _warn_about_lag(_set(obj, service, request, names, reader), service, names)
+        edit = _set(obj, service, request, names, reader)
+        if edit.obj["spec"][names[0]][_FIELD] == 0:
+            return _add_rollback_target(edit, service, names[0], request, reader)
+        return _check_lag(edit, service, names, reader)
     for word in request.words:
         canary_weights.resolve_name(word, (LATEST,))
     if request.action == "abort":
@@ -43,13 +52,11 @@ def apply(obj: Raw, service: InferenceService, request: Request, reader: Reader)
             and _is_updating(service, name)
         )
     if not active:
-        raise CanaryError(
-            f"there is no canary: {_FIELD} is not set",
-            f"to return to the previous revision, run: {request.command} latest=0",
-        )
+        remedy = _suggest_rollback(service, request, reader)
+        raise CanaryError(f"there is no canary: {_FIELD} is not set", remedy)
     if request.action == "abort":
-        return overrides.remove_plan(_with_percent(obj, active, 0), service, active)
-    edit = _warn_about_lag(_with_percent(obj, active, None), service, active)
+        return _abort(obj, service, active, request, reader)
+    edit = _check_lag(_with_percent(obj, active, None), service, active, reader)
     progress = rollouts.read_progress(service.raw)
     if progress and (progress.phase, progress.weight) == ("Succeeded", FULL_PERCENT):
         return edit  # the plan can be reused for the next revision
@@ -57,6 +64,62 @@ def apply(obj: Raw, service: InferenceService, request: Request, reader: Reader)
         warning = f"canary {LATEST} ({progress.canary}) was rolled back: {progress.message}"
         edit = Edit(edit.obj, edit.summary, (warning, *edit.warnings))
     return overrides.remove_plan(edit, service, active)
+
+
+def _abort(
+    obj: Raw, service: InferenceService, names: Sequence[str], request: Request, reader: Reader
+) -> Edit:
+    """Set the components to 0%, unless the unwanted model would keep or gain traffic."""
+    targets = {
+        name: rollback_target.find(service, name, request.find_model, reader) for name in names
+    }
+    for target in targets.values():
+        if target.is_abandoned:
+            raise CanaryError(
+                f"abort would give all traffic to the abandoned revision {target}",
+                f"{_RESTORE_MODEL}; to use {target.revision} anyway, run: "
+                f"{request.command} latest=0",
+            )
+    if _is_deployed(service) and not any(target.revision for target in targets.values()):
+        raise CanaryError(_NO_REVISION.format(" or ".join(names)), _RESTORE_MODEL)
+    edit = overrides.remove_plan(_with_percent(obj, names, 0), service, names)
+    for name in names:
+        edit = _add_rollback_target(edit, service, name, request, reader)
+    return edit
+
+
+def _add_rollback_target(
+    edit: Edit, service: InferenceService, component: str, request: Request, reader: Reader
+) -> Edit:
+    """Name the revision that gets a component's traffic at 0%, and warn if it may be wrong."""
+    target = rollback_target.find(service, component, request.find_model, reader)
+    if target.revision:
+        edit = replace(edit, returns_to=(*edit.returns_to, str(target)))
+    if target.is_abandoned:
+        warning = f"the abandoned revision {target} gets all traffic"
+    elif target.revision:
+        return edit
+    elif _is_deployed(service):
+        warning = _NO_REVISION.format(component)
+    else:
+        warning = (
+            f"a manifest does not show whether the {component} has an earlier revision, or its "
+            "model; add --against cluster to check"
+        )
+    return replace(edit, warnings=(*edit.warnings, warning))
+
+
+def _suggest_rollback(service: InferenceService, request: Request, reader: Reader) -> str:
+    component = request.component or "predictor"
+    target = rollback_target.find(service, component, request.find_model, reader)
+    if target.is_abandoned or (_is_deployed(service) and not target.revision):
+        return "to return to an earlier model, put it in the spec"
+    previous = target if target.revision else "the previous revision"
+    return f"to return to {previous}, run: {request.command} latest=0"
+
+
+def _is_deployed(service: InferenceService) -> bool:
+    return bool(service.status or uid_of(service.raw))
 
 
 def _is_updating(service: InferenceService, component: str) -> bool:
@@ -74,8 +137,7 @@ def _set(
     # Stored progress shows that the controller runs the plan, whatever flags this command has.
     if "workloads" in reader.settings.write or rollouts.read_progress(service.raw):
         overrides.require_manual_weights(service, names)
-    percent = dict(service.components)[names[0]].canaryTrafficPercent
-    current = {LATEST: FULL_PERCENT if percent is None else percent}
+    current = {LATEST: get_percent(service.raw, names[0])}
     changed = canary_weights.resolve(request.words, current, PREVIOUS_TAG, request.command)
     edit = _with_percent(obj, names, (current | changed)[LATEST])
     if not overrides.is_planned(service, names):
@@ -86,15 +148,23 @@ def _set(
     return Edit(edit.obj, edit.summary, (warning,))
 
 
-def _warn_about_lag(edit: Edit, service: InferenceService, names: Sequence[str]) -> Edit:
-    """Add a warning if the newest revision must become ready before it gets its traffic."""
+def _check_lag(edit: Edit, service: InferenceService, names: Sequence[str], reader: Reader) -> Edit:
+    """Warn if the newest revision is unready. Refuse if an old canary would get its traffic."""
     warnings = list(edit.warnings)
     for name in names:
-        status = (service.status.get("components") or {}).get(name) or {}
+        status = get_mapping(service.status, "components", name)
         newest, ready = status.get("latestCreatedRevision"), status.get("latestReadyRevision")
-        if ready and newest and newest != ready and edit.obj["spec"][name].get(_FIELD) != 0:
-            warnings.append(f"the newest revision {newest} is not ready, and has no traffic yet")
-    return Edit(edit.obj, edit.summary, tuple(warnings))
+        if not (ready and newest) or newest == ready:
+            continue
+        is_old_canary = ready != status.get("latestRolledoutRevision")
+        is_raised = get_percent(edit.obj, name) > get_percent(service.raw, name)
+        if is_old_canary and is_raised and not holds_traffic(reader):
+            raise CanaryError(
+                f"{newest} is not ready, so the abandoned revision {ready} would get its traffic",
+                f"run ingressctl wait isvc/{service.name} --for rollout first",
+            )
+        warnings.append(f"the newest revision {newest} is not ready, and has no traffic yet")
+    return replace(edit, warnings=tuple(warnings))
 
 
 def _with_percent(obj: Raw, names: Sequence[str], percent: int | None) -> Edit:

@@ -25,6 +25,11 @@ def is_planned(service: InferenceService, names: Collection[str]) -> bool:
     return planned in names if planned else bool(service.canaries) or "predictor" in names
 
 
+def is_overridden(service: InferenceService, name: str) -> bool:
+    """Return whether a canary's weight comes from a plan or another controller."""
+    return is_external(service.raw) or is_planned(service, (name,))
+
+
 def _inspect_plan(service: InferenceService) -> tuple[str, str]:
     """Return the plan's canary and its syntax error. Either can be empty."""
     text, progress = service.annotations[PLAN_ANNOTATION], read_progress(service.raw)

@@ -2,11 +2,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Collection, Iterator, Mapping
 
 from ingressctl.api.kserve import rollouts
 from ingressctl.api.kserve.inferenceservices import FRAMEWORKS, InferenceService
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw
+from ingressctl.api.switches import Switch
+from ingressctl.core.snapshot import Reader
 from ingressctl.core.source import canary_weights
 from ingressctl.core.source.canary_edits import CanaryError, Edit, Request, format_split
 from ingressctl.sources.kserve.canary_edits import overrides
@@ -14,13 +17,20 @@ from ingressctl.sources.kserve.inferenceservice.podspec import predictor_pod
 from ingressctl.sources.kserve.pods import strategic_merge
 
 
-def apply(obj: Raw, service: InferenceService, request: Request) -> Edit:
+def apply(obj: Raw, service: InferenceService, request: Request, reader: Reader) -> Edit:
     """Return the edit for a service that has canaries. Raises CanaryError."""
     if request.component not in ("", "predictor"):
         raise CanaryError("only the predictor has canaries in Standard mode", "omit --component")
     current = {item.predictor.name or "": item.trafficPercent for item in service.canaries}
     if request.action == "promote":
-        return _promote(obj, service, canary_weights.resolve_name("".join(request.words), current))
+        name = canary_weights.resolve_name("".join(request.words), current)
+        if request.stage != "remove":
+            return _prepare_promotion(obj, service, name, request)
+        edit = _promote(obj, service, name)
+        may_have_traffic = current[name] > 0 or overrides.is_overridden(service, name)
+        if may_have_traffic and _deletes_canary_at_once(reader):
+            return replace(edit, staged_canary=name)
+        return edit
     if request.action == "abort":
         names = [canary_weights.resolve_name(word, current) for word in request.words] or list(
             current
@@ -31,7 +41,7 @@ def apply(obj: Raw, service: InferenceService, request: Request) -> Edit:
         }
         edit = _set_weights(obj, current, capped | dict.fromkeys(names, 0))
         edit = overrides.remove_mirrors(overrides.remove_plan(edit, service, names), names)
-        return overrides.remove_external_weights(edit)
+        return _name_stable_model(overrides.remove_external_weights(edit), service, names, request)
     if "stable" in current:
         raise CanaryError('a canary is named "stable", like the predictor', "rename the canary")
     changed = canary_weights.resolve(request.words, current, "stable", request.command)
@@ -50,6 +60,37 @@ def _set_weights(obj: Raw, current: Mapping[str, int], changed: Mapping[str, int
     ]
     summary = format_split({**current, **changed})
     return Edit({**obj, "spec": {**obj["spec"], "canary": canaries}}, summary)
+
+
+def _name_stable_model(
+    edit: Edit, service: InferenceService, aborted: Collection[str], request: Request
+) -> Edit:
+    """Add the model that gets the traffic. During a promotion, it is already the canary's."""
+    stable = service.object_name("predictor")
+    model = request.find_model(stable)
+    warnings = list(edit.warnings)
+    for canary in service.canaries:
+        name = canary.predictor.name or ""
+        if model and name in aborted and model == request.find_model(service.canary_name(canary)):
+            warnings.append(
+                f"spec.predictor has the same model as {name}; to withdraw {model}, "
+                "restore the earlier model there"
+            )
+    returns_to = (f"{stable} ({model or 'model unknown'})",)
+    return replace(edit, warnings=tuple(warnings), returns_to=returns_to)
+
+
+def _deletes_canary_at_once(reader: Reader) -> bool:
+    return reader.settings.has_kserve or not reader.is_enabled(Switch.GRACEFUL_PROMOTION)
+
+
+def _prepare_promotion(obj: Raw, service: InferenceService, name: str, request: Request) -> Edit:
+    """Copy a canary's model to the predictor, but keep the canary."""
+    predictor = _promote(obj, service, name).obj["spec"]["predictor"]
+    obj = {**obj, "spec": {**obj["spec"], "predictor": predictor}}
+    if request.stage == "drain" and not overrides.is_overridden(service, name):
+        obj = _set_weights(obj, {}, {name: 0}).obj
+    return Edit(obj, f"copied the model of {name} to the predictor (edit 1 of 2)")
 
 
 def _promote(obj: Raw, service: InferenceService, name: str) -> Edit:
@@ -89,6 +130,9 @@ def _merge_predictors(stable: Raw, canary: Raw) -> Raw:
         for key, value in canary.items()
         if key not in ("name", "minReplicas", "maxReplicas", "scaleTarget")
     }
+    for key in ("model", *FRAMEWORKS):
+        if patch.get(key):  # admission accepts a container name only on a canary
+            patch[key] = {field: value for field, value in patch[key].items() if field != "name"}
     return strategic_merge.overlay(base, patch)
 
 

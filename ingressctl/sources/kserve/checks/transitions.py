@@ -7,9 +7,8 @@ from typing import NamedTuple
 
 from ingressctl.api.formats.mappings import get_mapping, list_items
 from ingressctl.api.kserve.inferenceservices import FieldTypeError, InferenceService
-from ingressctl.api.refs import Raw, Ref
+from ingressctl.api.refs import Raw, Ref, uid_of
 from ingressctl.api.switches import Switch
-from ingressctl.api.traffic import FULL_PERCENT
 from ingressctl.core.drift import workloads
 from ingressctl.core.finding_codes import codes
 from ingressctl.core.kinds import DEPLOYMENT, KNATIVE_SERVICE, SERVICE
@@ -48,13 +47,8 @@ def check(context: KServeContext) -> Iterator[Finding]:
         if context.get_mode(service) == "Standard":
             yield from _check_grace_periods(before, service, context)
             yield from _check_ports(service, context)
-        elif not _holds_traffic(context):
+        elif not revisions.holds_traffic(context.reader):
             yield from _check_revisions(before, service, context)
-
-
-def _holds_traffic(context: KServeContext) -> bool:
-    is_enabled = context.reader.is_enabled(Switch.SKIP_ROLLED_BACK_REVISION)
-    return is_enabled and not context.settings.beside_kserve
 
 
 def _check_grace_periods(
@@ -130,25 +124,63 @@ def _check_revisions(
 ) -> Iterator[Finding]:
     """Report a revision that Knative would give more traffic while the new one starts."""
     for component, _ in before.components:
-        ref = Ref(*KNATIVE_SERVICE, before.namespace, before.object_name(component))
-        status = get_mapping(before.status.get("components"), component)
-        stable, newest = status.get("latestRolledoutRevision"), status.get("latestCreatedRevision")
-        old, new = context.base.get(ref), _find_desired(ref, before, context)
-        if not (old and new and stable and newest != stable):
+        percent = revisions.get_percent(after.raw, component)
+        is_raised = percent > _get_served_percent(before, component, context)
+        if not is_raised or component not in dict(after.components):
             continue
-        spec = get_mapping(after.raw["spec"], component)
-        percent = spec.get("canaryTrafficPercent")
-        percent = percent if isinstance(percent, int) else FULL_PERCENT
-        is_raised = percent > revisions.get_latest_percent(old)
-        if is_raised and not workloads.has_desired_template(old, new):
+        if revision := _find_abandoned(component, before, after, context):
             yield Finding.of(
                 codes.ABANDONED_REVISION_GAINS_TRAFFIC,
                 before.ref,
                 path=f"spec.{component}",
                 difference=Switch.SKIP_ROLLED_BACK_REVISION,
-                revision=newest,
+                revision=revision,
                 percent=percent,
             )
+
+
+def _get_served_percent(service: InferenceService, component: str, context: KServeContext) -> int:
+    """Prefer the share in the Knative Service, which a rollout plan may have set."""
+    ref = Ref(*KNATIVE_SERVICE, service.namespace, service.object_name(component))
+    stored = context.base.get(ref)
+    if stored and uid_of(service.raw):
+        return revisions.get_latest_percent(stored)
+    return revisions.get_percent(service.raw, component)
+
+
+def _find_abandoned(
+    component: str, before: InferenceService, after: InferenceService, context: KServeContext
+) -> str:
+    """Return the canary that stays the latest ready revision until a newer one is ready, or ""."""
+    status = get_mapping(before.status, "components", component)
+    stable, ready = status.get("latestRolledoutRevision"), status.get("latestReadyRevision")
+    newest = status.get("latestCreatedRevision")
+    if stable and ready not in (None, stable, newest):
+        return str(ready)  # an earlier change has already replaced it
+    if not _creates_revision(component, before, after, context):
+        return ""
+    if stable and newest != stable:
+        return str(newest)
+    # A manifest has no revisions, but its percentage shows that the latest one is a canary.
+    return "" if uid_of(before.raw) else f'"latest" of the {component}'
+
+
+def _creates_revision(
+    component: str, before: InferenceService, after: InferenceService, context: KServeContext
+) -> bool:
+    ref = Ref(*KNATIVE_SERVICE, before.namespace, before.object_name(component))
+    old, new = context.base.get(ref), _find_desired(ref, before, context)
+    if old and new and uid_of(before.raw):
+        return not workloads.has_desired_template(old, new)
+    # The baseline may or may not have the webhook's defaults, so either form counts as unchanged.
+    versions = (after.raw, context.base.get(after.ref) or after.raw)
+    inputs = [_get_template_inputs(version, component) for version in versions]
+    return _get_template_inputs(before.raw, component) not in inputs
+
+
+def _get_template_inputs(service: Raw, component: str) -> Raw:
+    spec = get_mapping(service, "spec", component)
+    return {field: value for field, value in spec.items() if field != "canaryTrafficPercent"}
 
 
 def _find_desired(ref: Ref, service: InferenceService, context: KServeContext) -> Raw | None:

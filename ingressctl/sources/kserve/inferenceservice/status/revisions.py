@@ -9,9 +9,11 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from typing import Any
 
-from ingressctl.api.formats.mappings import list_items
+from ingressctl.api.formats.mappings import get_mapping, list_items
 from ingressctl.api.refs import Raw
+from ingressctl.api.switches import Switch
 from ingressctl.api.traffic import FULL_PERCENT
+from ingressctl.core.snapshot import Reader
 from ingressctl.core.status import conditions
 
 REVISION_FIELDS = (
@@ -78,6 +80,17 @@ def _is_rollback(target: Raw, knative: Status, traffic: Iterable[Raw]) -> bool:
 
 def _is_ready(knative: Status) -> bool:
     return conditions.get_status(knative, "Ready") == "True"
+
+
+def holds_traffic(reader: Reader) -> bool:
+    """Return whether the controller keeps traffic off an old canary while a revision starts."""
+    return reader.is_enabled(Switch.SKIP_ROLLED_BACK_REVISION) and not reader.settings.has_kserve
+
+
+def get_percent(service: Raw, component: str) -> int:
+    """Return the share that an InferenceService's spec gives to a component's newest revision."""
+    percent = get_mapping(service, "spec", component).get("canaryTrafficPercent")
+    return percent if isinstance(percent, int) else FULL_PERCENT
 
 
 def get_latest_percent(knative_service: Raw) -> int:

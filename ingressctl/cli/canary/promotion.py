@@ -1,0 +1,141 @@
+"""Promote a Standard-mode canary in several edits, where KServe runs the workloads.
+
+KServe deletes a canary as soon as the spec drops it. After a single edit, the old model would
+therefore get the canary's share until the predictor's new pods are ready.
+"""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Callable
+
+import typer
+
+from ingressctl.api.formats.mappings import get_mapping
+from ingressctl.api.kserve.inferenceservices import InferenceService
+from ingressctl.api.records import replace
+from ingressctl.api.refs import Ref
+from ingressctl.cli import exit_status, options
+from ingressctl.cli.canary import changes
+from ingressctl.cli.canary.target import Target
+from ingressctl.cli.exit_status import Problem
+from ingressctl.cli.inputs import cluster_watch
+from ingressctl.cli.output.console import Printer
+from ingressctl.core.kinds import DEPLOYMENT
+from ingressctl.core.snapshot import Snapshot
+from ingressctl.core.source.canary_edits import Edit, Request
+from ingressctl.plan.describe.inspector import Description
+
+DEFAULT_TIMEOUT_SECONDS = 600.0
+REACTION_SECONDS = 15.0
+"""The longest wait for a write by a controller, which not every edit causes."""
+PROPAGATION_SECONDS = 3.0
+"""The time that gateways get to apply a stored route."""
+
+
+def select_file_edit(
+    target: Target, request: Request, edit: Edit, printer: Printer
+) -> tuple[Request, Edit]:
+    """Return the next of the two edits that promote a canary in a manifest, and explain both."""
+    first_request = replace(request, stage="copy")
+    first = changes.compute(target.obj, target, first_request)
+    if first.obj == target.obj:
+        printer.warn(
+            "This is the second of two edits. Deploy it only after the predictor's pods have the "
+            "canary's model."
+        )
+        return request, edit
+    printer.warn(
+        "KServe deletes a canary at once, so a promotion takes two edits. The first copies the "
+        "model to spec.predictor. Deploy it, and run "
+        f"ingressctl wait isvc/{target.ref.name} -n {target.ref.namespace} --for rollout. "
+        "Then run promote again, which removes the canary."
+    )
+    return first_request, first
+
+
+class ClusterPromotion:
+    """Saves each edit once the previous one has taken effect. A new run continues an old one."""
+
+    def __init__(
+        self, target: Target, request: Request, cluster: options.BaselineFlags, printer: Printer
+    ) -> None:
+        self._target, self._request = target, request
+        self._cluster, self._printer = cluster, printer
+        name = InferenceService(target.obj).object_name("predictor")
+        self._predictor = Ref(*DEPLOYMENT, target.ref.namespace, name)
+
+    def run(self, canary: str, seconds: float) -> None:
+        """Promote the canary. Raises CommandError, or exits if new pods take over `seconds`."""
+        # 1. Give the predictor the canary's model, while the canary keeps its share.
+        generation = self._get_generation(self._target.context.overlay.snapshot)
+        is_copied = self._save(replace(self._request, stage="copy"))
+        self._printer.info(f"waiting for {self._predictor} to run the model of {canary}")
+        if is_copied:
+            self._wait(
+                lambda state: self._get_generation(state.snapshot) != generation,
+                min(seconds, REACTION_SECONDS),
+            )
+        if not self._wait(self._has_new_pods, seconds):
+            self._report_timeout(canary, seconds)
+            raise typer.Exit(exit_status.NOT_READY)
+        # 2. Take the canary out of the routes, because KServe deletes its Service before that.
+        if self._save(replace(self._request, stage="drain")):
+            self._printer.info(f"waiting for the traffic to leave {canary}")
+            self._wait(lambda state: not _has_traffic(canary, state), REACTION_SECONDS)
+            time.sleep(PROPAGATION_SECONDS)
+        # 3. Remove it.
+        self._save(self._request)
+
+    def _save(self, request: Request) -> bool:
+        """Save one edit, and return whether it changed the spec."""
+        before = self._target.obj
+        stored = changes.save_to_cluster(self._target, request, self._cluster)
+        self._target = replace(self._target, obj=stored)
+        return stored.get("spec") != before.get("spec")
+
+    def _wait(self, is_done: Callable[[Description], bool], seconds: float) -> bool:
+        """Return whether the condition was met in time. Another client's edit ends the wait."""
+        target, is_met = self._target, False
+
+        def handle(snapshot: Snapshot) -> bool:
+            nonlocal is_met
+            state = target.describe(snapshot)
+            changes.require_unchanged(target, state.obj)
+            is_met = is_done(state)
+            return is_met
+
+        cluster_watch.watch(
+            target.ref, target.context, self._cluster, self._printer, handle, seconds=seconds
+        )
+        return is_met
+
+    def _get_generation(self, snapshot: Snapshot) -> object:
+        return get_mapping(snapshot.get(self._predictor), "metadata").get("generation")
+
+    def _has_new_pods(self, state: Description) -> bool:
+        """Return whether the predictor has all its pods, and none with an earlier template."""
+        deployment = state.snapshot.get(self._predictor)
+        status = get_mapping(deployment, "status")
+        if self._predictor in state.pending_workloads:
+            return False
+        if status.get("observedGeneration") != self._get_generation(state.snapshot):
+            return False
+        if status.get("replicas", 0) > status.get("updatedReplicas", 0):
+            return False
+        replicas = get_mapping(deployment, "spec").get("replicas", 1)
+        return bool(status.get("availableReplicas", 0) >= replicas)
+
+    def _report_timeout(self, canary: str, seconds: float) -> None:
+        ref = self._target.ref
+        cause = (
+            f"{ref} is not promoted yet: {self._predictor} has not replaced its pods after "
+            f"{seconds:g}s. spec.predictor has the new model, and {canary} keeps its share"
+        )
+        remedy = f"see ingressctl describe isvc/{ref.name} -n {ref.namespace}, then promote again"
+        self._printer.print_error(Problem(cause, remedy))
+
+
+def _has_traffic(canary: str, state: Description) -> bool:
+    shares = (share for split in state.splits for share in split.shares)
+    return any(share.served for share in shares if share.variant == canary)

@@ -73,6 +73,12 @@ def list_enabled_adapters(reader: Reader) -> dict[str, Adapter]:
     }
 
 
+def find_class_translator(ingress_class: str, reader: Reader) -> str:
+    """Return the provider that can predict a class's routes, whoever serves the class, or ""."""
+    adapters = list_adapters(reader.providers)
+    return next((name for name in adapters if adapters[name].ingress_class == ingress_class), "")
+
+
 def find_class_provider(ingress_class: str, reader: Reader) -> str:
     """Return the name of the provider that serves an ingress class, or "" if none does."""
     for name, adapter in list_enabled_adapters(reader).items():

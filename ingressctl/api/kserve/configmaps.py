@@ -160,6 +160,12 @@ class IngressConfig(ConfigModel):
         """The public Istio gateways."""
         return self.ingressGateways or ((self.ingressGateway,) if self.ingressGateway else ())
 
+    def without_extensions(self) -> IngressConfig:
+        """Return the settings that KServe reads."""
+        names, defaults = list(IngressConfig.model_fields), IngressConfig()
+        extensions = names[names.index("ingressGateways") :]
+        return self.model_copy(update={name: getattr(defaults, name) for name in extensions})
+
 
 class _GatewayConfig(ConfigModel):
     kserveIngressGateway: StrictStr = ""

@@ -32,7 +32,7 @@ def find_provider(source: Ref, reader: Reader, followed: Container[Ref] | None =
     """
     ref = Ref(*KNATIVE_INGRESS, source.namespace, source.name)
     obj = reader.get(ref) if followed is None or ref in followed else None
-    return "" if obj is None else extensions.find_class_provider(ingresses.get_class(obj), reader)
+    return "" if obj is None else extensions.find_class_translator(ingresses.get_class(obj), reader)
 
 
 def emit_proxy_routes(
@@ -60,7 +60,7 @@ def index_childless(reader: Reader) -> dict[str, list[Raw]]:
     by_host: dict[str, list[Raw]] = {}
     for obj in reader.list(KNATIVE_INGRESS):
         is_served = ingresses.is_ready(obj) or not overlay.is_live(obj)
-        name = extensions.find_class_provider(ingresses.get_class(obj), reader)
+        name = extensions.find_class_translator(ingresses.get_class(obj), reader)
         if is_served and name and reader.providers[name].kinds and not reader.owned(owner_of(obj)):
             for host in {host for rule in ingresses.parse_rules(obj) for host in rule.hosts}:
                 by_host.setdefault(host, []).append(obj)
@@ -134,8 +134,11 @@ def _with_class(obj: Raw, ingress_class: str) -> Raw:
 
 
 def emit(obj: Raw, reader: Reader) -> ProviderOutput:
-    """Return what a KIngress's provider generates for it."""
+    """Return what a KIngress's provider generates for it, whoever serves its class."""
+    settings = reader.settings
+    if not extensions.find_class_provider(ingresses.get_class(obj), reader):
+        settings = replace(settings, ingress_classes=None)
     reconcile = pipeline.SOURCES[KNATIVE_INGRESS]
     return pipeline.reconcile_one(
-        obj, reconcile, reader.snapshot, reader.settings, now=_ANY_TIME, providers=reader.providers
+        obj, reconcile, reader.snapshot, settings, now=_ANY_TIME, providers=reader.providers
     ).output

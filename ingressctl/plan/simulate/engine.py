@@ -32,7 +32,7 @@ from ingressctl.core.snapshot import Claim, Kind, Lookup, Reader, Snapshot
 from ingressctl.core.source.interface import Reconcile
 from ingressctl.core.status import conditions, route_status
 from ingressctl.core.values import replace
-from ingressctl.plan.simulate import restores, serving_storage, worklist
+from ingressctl.plan.simulate import kserve_controller, restores, serving_storage, worklist
 from ingressctl.reconcile.pipeline import (
     CLAIMANTS,
     SERVING,
@@ -294,7 +294,8 @@ def _run_pass(
     for obj in pending:
         ref = ref_of(obj)
         reconcile = SIMULATED.get(ref.group_kind) or sources[ref.group_kind]
-        step = reconcile_one(obj, reconcile, snapshot, settings, now=now, providers=providers)
+        seen, reconcile = kserve_controller.adapt(obj, reconcile, settings)
+        step = reconcile_one(seen, reconcile, snapshot, settings, now=now, providers=providers)
         steps[ref] = _record_shared_writes(step, steps.get(ref))
         if not step.shared.is_empty:
             written.update(

@@ -15,7 +15,7 @@ from ingressctl.api.knative.admission import defaulting
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, controller_ref, labels_of, ref_of
 from ingressctl.core.drift import workloads
-from ingressctl.core.kinds import DEPLOYMENT, KNATIVE_SERVICE
+from ingressctl.core.kinds import KNATIVE_SERVICE
 from ingressctl.core.provider import Provider
 from ingressctl.core.results.outcome import Outcome
 from ingressctl.core.settings import Settings
@@ -23,7 +23,13 @@ from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.core.source.checks import get_spec
 from ingressctl.plan.manifests import overlay
 from ingressctl.plan.manifests.overlay import Overlay
-from ingressctl.plan.simulate import base_reuse, engine, ready_workloads, serving_storage
+from ingressctl.plan.simulate import (
+    base_reuse,
+    engine,
+    kserve_controller,
+    ready_workloads,
+    serving_storage,
+)
 from ingressctl.plan.simulate.engine import Simulation
 from ingressctl.reconcile import pipeline
 from ingressctl.reconcile.pipeline import ReconcileResult
@@ -50,14 +56,16 @@ def run(
         return result
     cluster = _Cluster(overlaid, settings, now, providers)
     for _ in range(MAX_ROUNDS):
-        if not (updated := list(cluster.iter_updates(result))):
+        updated = list(cluster.iter_updates(result))
+        deleted = cluster.list_deletions(result)
+        if not (updated or deleted):
             break
-        changes = engine.ChangeSet(map(ref_of, updated))
+        changes = engine.ChangeSet((*map(ref_of, updated), *deleted))
         steps = {step.ref: step for step in result.steps}
         owners = {ref for ref, step in steps.items() if _is_affected(step, changes)}
         callers = {ref for ref in steps if _refers_to_sources(ref)}
         later = engine.run(
-            result.snapshot.overlay(updated),
+            result.snapshot.overlay(updated, without=deleted),
             replace(settings, fresh=settings.fresh | cluster.left_to_serving),
             now=now,
             providers=providers,
@@ -93,6 +101,7 @@ class _Cluster:
         self.left_to_serving: set[Ref] = set()
         self._base = Reader(overlaid.base, settings, providers=providers)
         self._now = now
+        self._outdated = overlaid.outdated
         self._inputs = [item for item in overlaid.inputs if item.obj != item.before]
         self._edits = engine.ChangeSet((*(item.ref for item in self._inputs), *overlaid.deleted))
         self._pod_edits = engine.ChangeSet(
@@ -104,6 +113,7 @@ class _Cluster:
         self._pod_edits.sources = False  # host claims do not affect pods
         self._previous: dict[Ref, Raw] = {}
         """The version of each workload that the cluster last acted on, if not the stored one."""
+        self._outcomes: dict[tuple[Ref, Snapshot], Outcome] = {}
 
     def iter_updates(self, simulation: Simulation) -> Iterator[Raw]:
         """Yield the workloads that the cluster has yet to act on, as they would end up."""
@@ -124,8 +134,59 @@ class _Cluster:
                 edited = self._apply(desired, stored, has_new_pods) if is_edited else stored
                 yield from self._run_knative(edited, reader, is_edited, has_new_pods)
             elif has_new_pods:
-                yield ready_workloads.start_deployment(stored)
+                yield ready_workloads.start_deployment(self._apply(desired, stored, has_new_pods))
         yield from self._iter_continued(reader)
+        yield from self._iter_kserve_writes(simulation)
+        yield from self._iter_leftovers(simulation)
+
+    def list_deletions(self, simulation: Simulation) -> list[Ref]:
+        """Return the objects that KServe and the garbage collector have yet to delete."""
+        snapshot = simulation.snapshot
+        deleted = list(serving_storage.list_orphaned_routes(self._base.snapshot, snapshot))
+        for owner in self._list_kserve_owners(simulation):
+            deleted += filter(snapshot.get, self._reconcile(owner, snapshot).deletes)
+        return deleted
+
+    def _list_kserve_owners(self, simulation: Simulation) -> list[Ref]:
+        """Return the existing objects whose workloads KServe reconciles because of the change."""
+        return [
+            step.ref
+            for step in simulation.steps
+            if kserve_controller.is_reconciled(self._base.get(step.ref) or {}, self._base.settings)
+            and _is_affected(step, self._pod_edits)
+            and not self._is_left_stale(step.ref, simulation)
+        ]
+
+    def _is_left_stale(self, owner: Ref, simulation: Simulation) -> bool:
+        base = self._base
+        return kserve_controller.is_left_stale(
+            owner, base.snapshot, simulation.start, base.settings
+        )
+
+    def _iter_kserve_writes(self, simulation: Simulation) -> Iterator[Raw]:
+        """Yield the Services and statuses that KServe updates for running objects."""
+        snapshot = simulation.snapshot
+        for owner in self._list_kserve_owners(simulation):
+            if self._base.assumes_ready(owner):
+                continue
+            old, new = self._reconcile(owner, self._base.snapshot), self._reconcile(owner, snapshot)
+            yield from kserve_controller.iter_service_updates(old, new, snapshot)
+            obj = snapshot.get(owner) or {}
+            updated = engine.with_status(obj, kserve_controller.build_status(obj, new))
+            # With KServe alone, the engine has written its status already.
+            if updated and self._base.settings.beside_kserve:
+                yield updated
+
+    def _iter_leftovers(self, simulation: Simulation) -> Iterator[Raw]:
+        """Restore, once, the workloads of a baseline of files that were not generated again.
+
+        They stay unless KServe deletes them in the next round.
+        """
+        owners = set(self._list_kserve_owners(simulation))
+        outdated, self._outdated = self._outdated, frozenset()
+        for obj in filter(None, map(self._base.get, sorted(outdated) if owners else ())):
+            if controller_ref(obj) in owners and simulation.snapshot.get(ref_of(obj)) is None:
+                yield obj
 
     def _iter_continued(self, reader: Reader) -> Iterator[Raw]:
         """Yield the Knative Services whose revisions must follow those of a baseline of manifests.
@@ -157,15 +218,17 @@ class _Cluster:
             is_running = is_running and self._base.exists(step.ref)
             if not is_running or step.errors or not _is_affected(step, self._edits):
                 continue
+            if self._is_left_stale(step.ref, simulation):
+                continue
             if "workloads" in self._base.settings.write:
-                yield from _list_workloads(step.outcome)
+                yield from kserve_controller.list_workloads(step.outcome)
             elif _is_affected(step, self._pod_edits):
                 # KServe's workloads differ from ingressctl's, so only desired ones are comparable.
                 for obj in self._build_workloads(step.ref, self._base.snapshot):
                     self._previous.setdefault(ref_of(obj), obj)
                 yield from self._build_workloads(step.ref, simulation.snapshot)
             else:  # only their URLs can change
-                refs = map(ref_of, _list_workloads(step.outcome))
+                refs = map(ref_of, kserve_controller.list_workloads(step.outcome))
                 yield from filter(None, map(self._base.get, refs))
 
     def _iter_inputs(self) -> Iterator[Raw]:
@@ -179,16 +242,18 @@ class _Cluster:
 
     def _build_workloads(self, owner: Ref, snapshot: Snapshot) -> list[Raw]:
         """Return an owner's desired workloads, which a reconcile for routes alone omits."""
+        return kserve_controller.list_workloads(self._reconcile(owner, snapshot))
+
+    def _reconcile(self, owner: Ref, snapshot: Snapshot) -> Outcome:
         if (obj := snapshot.get(owner)) is None:
-            return []
-        settings = replace(self._base.settings, write=self._base.settings.write | {"workloads"})
-        reader = Reader(snapshot, settings, providers=self._base.providers)
-        return _list_workloads(
-            pipeline.SOURCES[owner.group_kind](obj, reader=reader, now=self._now)
-        )
+            return Outcome()
+        if (owner, snapshot) not in self._outcomes:
+            reader = Reader(snapshot, self._base.settings, providers=self._base.providers)
+            self._outcomes[owner, snapshot] = kserve_controller.reconcile(obj, reader, self._now)
+        return self._outcomes[owner, snapshot]
 
     def _apply(self, desired: Raw, stored: Raw, has_new_pods: bool) -> Raw:
-        """Update a generated Knative Service as KServe would, unless the simulation has."""
+        """Update a generated workload as KServe would, unless the simulation has."""
         if "workloads" in self._base.settings.write or not controller_ref(stored):
             return stored
         kept = {} if has_new_pods else {"template": get_spec(stored).get("template")}
@@ -218,14 +283,6 @@ def may_affect_pods(old: Raw | None, new: Raw | None) -> bool:
     if old and new and new.get("kind") == "ConfigMap":
         old, new = ({**(obj.get("data") or {}), "ingress": ""} for obj in (old, new))
     return old != new
-
-
-def _list_workloads(outcome: Outcome) -> list[Raw]:
-    return [
-        item.body
-        for item in outcome.children
-        if item.ref.group_kind in (DEPLOYMENT, KNATIVE_SERVICE)
-    ]
 
 
 def _has_new_pods(desired: Raw, previous: Raw | None) -> bool:

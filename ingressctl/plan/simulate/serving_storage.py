@@ -9,7 +9,9 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping
 
 from ingressctl.api.formats.merge_patch import apply_merge_patch
-from ingressctl.api.refs import Raw, Ref, kind_of, owner_of, ref_of
+from ingressctl.api.knative import keys
+from ingressctl.api.refs import Raw, Ref, controller_ref, kind_of, owner_of, ref_of
+from ingressctl.core.kinds import KNATIVE_INGRESS, KNATIVE_ROUTE, KNATIVE_SERVICE, SERVICE
 from ingressctl.core.results.outcome import Patch
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Snapshot
@@ -62,6 +64,25 @@ def has_new_spec(obj: Raw, snapshot: Snapshot) -> bool:
         return False
     old = snapshot.get(ref_of(obj))
     return old is None or old.get("spec") != obj.get("spec")
+
+
+def list_orphaned_routes(before: Snapshot, after: Snapshot) -> Iterator[Ref]:
+    """Yield what is left of the routes of deleted Knative Services.
+
+    A Route has the name of its Service. Most snapshots lack it, which breaks the chain of owners.
+    """
+    for ref in map(ref_of, before.list(KNATIVE_SERVICE)):
+        if after.get(ref) is not None:
+            continue
+        route = Ref(*KNATIVE_ROUTE, ref.namespace, ref.name)
+        children = [
+            ref_of(obj)
+            for kind in (KNATIVE_INGRESS, SERVICE)
+            for obj in after.list(kind, ref.namespace, {keys.ROUTE: ref.name})
+            if controller_ref(obj) == route
+        ]
+        yield from filter(after.get, (route, *children))
+        yield from list_descendants(children, after)
 
 
 def list_descendants(refs: Iterable[Ref], snapshot: Snapshot) -> Iterator[Ref]:

@@ -11,7 +11,7 @@ from ingressctl.api.refs import Raw, Ref, controller_ref, ref_of, uid_of
 from ingressctl.core.drift import workloads
 from ingressctl.core.kinds import DEPLOYMENT, KNATIVE_SERVICE, LLM_INFERENCE_SERVICE
 from ingressctl.core.snapshot import Reader, Snapshot
-from ingressctl.plan.simulate import engine, rollout
+from ingressctl.plan.simulate import engine, kserve_controller, rollout
 from ingressctl.plan.simulate.engine import Simulation
 from ingressctl.plan.traffic.model import TrafficChange
 from ingressctl.reconcile import pipeline
@@ -35,7 +35,11 @@ def iter_restarts(
         if new and _is_replaced(old, new)
     }
     for ref, owner in found.items():
-        yield TrafficChange("restart", owner or ref, str(ref), _DETAILS[ref.group_kind])
+        subject = owner or ref
+        if not kserve_controller.is_left_stale(
+            subject, before.snapshot, after.start, reader.settings
+        ):
+            yield TrafficChange("restart", subject, str(ref), _DETAILS[ref.group_kind])
     yield from _iter_replaced_language_models(before.snapshot, after.snapshot)
 
 
@@ -51,14 +55,14 @@ def _iter_desired(
     before: Simulation, after: Simulation, reader: Reader, now: datetime
 ) -> Iterator[tuple[Raw, Raw | None]]:
     """Yield the old and new desired workloads, even if KServe is the one that writes them."""
-    settings = replace(reader.settings, write=frozenset(("routes", "workloads")))
+    settings = replace(reader.settings, write=frozenset(("routes",)))
 
     def build(ref: Ref, snapshot: Snapshot) -> dict[Ref, Raw]:
+        if (obj := snapshot.get(ref)) is None:
+            return {}
         scoped = Reader(snapshot, settings, providers=reader.providers)
-        outcome = pipeline.SOURCES[ref.group_kind](snapshot.get(ref) or {}, reader=scoped, now=now)
-        return {
-            child.ref: child.body for child in outcome.children if child.ref.group_kind in _DETAILS
-        }
+        outcome = kserve_controller.reconcile(obj, scoped, now)
+        return {ref_of(item): item for item in kserve_controller.list_workloads(outcome)}
 
     # A result that both states share cannot have other workloads.
     previous = {step.ref: step for step in before.steps}

@@ -13,6 +13,7 @@ from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, annotations_of, controller_ref, labels_of, ref_of
 from ingressctl.core.kinds import KNATIVE_INGRESS, KNATIVE_SERVICE
 from ingressctl.core.snapshot import Reader, Snapshot
+from ingressctl.core.source.checks import get_spec
 from ingressctl.core.table import Table
 from ingressctl.plan.manifests import overlay
 from ingressctl.plan.preview.builder import Preview
@@ -145,7 +146,10 @@ def apply_knative_changes(
         if ref in old and ref in new and old[ref] != new[ref]:
             desired = {"labels": labels_of(new[ref]), "annotations": annotations_of(new[ref])}
             metadata = {**obj["metadata"], **desired}
-            obj = {**obj, "metadata": metadata, "spec": new[ref]["spec"]}
+            spec = new[ref]["spec"]
+            if spec.get("template") == old[ref]["spec"].get("template"):
+                spec = {**spec, "template": get_spec(stored).get("template")}
+            obj = {**obj, "metadata": metadata, "spec": spec}
         # Knative then replaces the traffic in the status, so the spec must be used instead.
         if _get_traffic(previous) != _get_traffic(obj):
             obj = {**obj, "status": {**(obj.get("status") or {}), "traffic": []}}

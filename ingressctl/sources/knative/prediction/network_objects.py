@@ -71,7 +71,7 @@ def find_provider(source: Raw, reader: Reader) -> str:
     except configmaps.ConfigError:
         configured = ""
     name = configured or classes.select_default(ingresses.get_class(stored), None)
-    return extensions.find_class_provider(name, reader)
+    return extensions.find_class_translator(name, reader)
 
 
 def get_ingress_ref(source: Raw) -> Ref:
@@ -135,8 +135,8 @@ def _translate(source: Raw, outcome: Outcome, related: Sequence[Raw], reader: Re
         return Prediction(failure=failure, findings=outcome.findings)
     ingress = _continue_stored(ingress, source, reader)
     name = ingresses.get_class(ingress)
-    provider = extensions.find_class_provider(name, reader)
-    adapter = extensions.list_enabled_adapters(reader).get(provider)
+    provider = extensions.find_class_translator(name, reader)
+    adapter = extensions.list_adapters(reader.providers).get(provider)
     if adapter is None:
         return Prediction(unknown=f"ingress class {name} is not evaluated")
     missing = [obj for obj in related if not reader.exists(ref_of(obj))]

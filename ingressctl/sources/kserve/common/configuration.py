@@ -74,7 +74,7 @@ def load_ingress(reader: Reader) -> configmaps.IngressConfig:
     key = (
         "ingress",
         settings.config_namespace,
-        settings.beside_kserve,
+        settings.setup,
         settings.cluster_domain,
         reader.is_enabled(Switch.OPTIONAL_INGRESS_GATEWAY),
     )
@@ -90,6 +90,8 @@ def _parse_ingress(reader: Reader) -> configmaps.IngressConfig:
         config = configmaps.parse_ingress_alongside_kserve(text, gateway_optional=optional)
     else:
         config = configmaps.parse_ingress(text, gateway_optional=optional)
+    if reader.settings.kserve_alone:
+        config = config.without_extensions()
     domain = reader.settings.cluster_domain
     if domain == dns.DEFAULT_CLUSTER_DOMAIN or not reader.is_enabled(Switch.CUSTOM_CLUSTER_DOMAIN):
         return config

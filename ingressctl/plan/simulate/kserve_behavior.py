@@ -1,0 +1,85 @@
+"""Predict what KServe's own controller does with an InferenceService or an InferenceGraph.
+
+The reconcilers under `--compat kserve` are the model of KServe. They differ from it in two ways
+that no switch covers, and which this module undoes: they act on ingressctl's annotations instead of
+copying them to the pods, and a stop deletes the leftovers of removed components.
+"""
+
+from __future__ import annotations
+
+from datetime import datetime
+
+from ingressctl.api import deployer_metadata
+from ingressctl.api.annotations import keys
+from ingressctl.api.formats.mappings import get_mapping
+from ingressctl.api.kserve import inferenceservices
+from ingressctl.api.records import replace
+from ingressctl.api.refs import Raw, annotations_of, kind_of, labels_of, owner_of, ref_of
+from ingressctl.core.results.outcome import Outcome
+from ingressctl.core.snapshot import Reader
+from ingressctl.core.source.interface import Reconcile
+from ingressctl.sources.kserve.common import configuration
+
+_OPTIONAL_COMPONENTS = ("transformer", "explainer")
+
+
+def hide_annotations(obj: Raw) -> Raw:
+    """Return an object without ingressctl's annotations, which mean nothing to KServe."""
+    annotations = annotations_of(obj)
+    known = {key: text for key, text in annotations.items() if not key.startswith(keys.PREFIX)}
+    if len(known) == len(annotations):
+        return obj
+    return {**obj, "metadata": {**obj["metadata"], "annotations": known}}
+
+
+def predict(
+    reconcile: Reconcile, obj: Raw, *, reader: Reader, now: datetime, with_workloads: bool = False
+) -> Outcome:
+    """Return KServe's outcome. Deployments and deletions are only built `with_workloads`."""
+    if reader.settings.kserve_alone and not with_workloads:
+        outcome = reconcile(hide_annotations(obj), reader=reader, now=now)
+    else:
+        settings = reader.settings.with_setup("kserve")
+        if with_workloads:
+            settings = replace(settings, write=settings.write | {"workloads"})
+        own = Reader(reader.snapshot, settings, providers=reader.providers)
+        outcome = reconcile(hide_annotations(obj), reader=own, now=now)
+        reader.lookups.update(own.lookups)
+    if not outcome.deletes:
+        return outcome
+    leftovers = {ref_of(item).name for item in list_leftovers(obj, reader)}
+    return replace(
+        outcome,
+        deletes=tuple(ref for ref in outcome.deletes if ref.name not in leftovers),
+        keep=replace(outcome.keep, names=outcome.keep.names | leftovers),
+    )
+
+
+def list_leftovers(obj: Raw, reader: Reader) -> list[Raw]:
+    """Return the workloads of a removed transformer or explainer. KServe never deletes those."""
+    spec = get_mapping(obj, "spec")
+    removed = [name for name in _OPTIONAL_COMPONENTS if spec.get(name) is None]
+    owned = reader.owned(owner_of(obj)) if kind_of(obj) == inferenceservices.KIND else ()
+    return [item for item in owned if labels_of(item).get("component") in removed]
+
+
+def copy_metadata(workload: Raw, owner: Raw, reader: Reader) -> Raw:
+    """Give a pod template the owner's metadata that only ingressctl keeps away from the pods."""
+    config = configuration.load(reader)
+    is_filtered = kind_of(owner) == inferenceservices.KIND
+    disallowed = config.disallowed_annotations if is_filtered else frozenset()
+    template = workload["spec"]["template"]
+    metadata = dict(get_mapping(template, "metadata"))
+    for field in ("labels", "annotations"):
+        built, inherited = get_mapping(metadata, field), get_mapping(owner, "metadata", field)
+        values = {key: text for key, text in built.items() if not _is_withheld(key)}
+        for key in filter(_is_withheld, inherited.keys() - disallowed):
+            values[key] = inherited[key]
+        if values != built:
+            metadata[field] = values
+    spec = {**workload["spec"], "template": {**template, "metadata": metadata}}
+    return {**workload, "spec": spec}
+
+
+def _is_withheld(key: str) -> bool:
+    return key.startswith(keys.PREFIX) or deployer_metadata.is_deployer_key(key)

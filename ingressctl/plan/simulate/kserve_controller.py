@@ -1,0 +1,121 @@
+"""Play KServe's controller in a simulation of a cluster that runs it.
+
+KServe's stored workloads may come from another release, or from runtimes that the input lacks. A
+prediction is therefore compared with the prediction before the change, never with what is stored.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from datetime import datetime
+from functools import partial
+
+from ingressctl.api.formats.mappings import get_mapping
+from ingressctl.api.kserve import inferencegraphs
+from ingressctl.api.records import replace
+from ingressctl.api.refs import Raw, Ref, annotations_of, kind_of, labels_of
+from ingressctl.core.kinds import DEPLOYMENT, KNATIVE_SERVICE, SERVICE
+from ingressctl.core.results.outcome import Outcome
+from ingressctl.core.settings import Settings
+from ingressctl.core.snapshot import Reader, Snapshot
+from ingressctl.core.source.interface import Reconcile
+from ingressctl.core.status import route_status
+from ingressctl.plan.simulate import kserve_behavior
+from ingressctl.reconcile import pipeline
+
+WORKLOADS = (DEPLOYMENT, KNATIVE_SERVICE)
+
+
+def is_reconciled(obj: Raw, settings: Settings) -> bool:
+    """Return whether KServe reconciles an object."""
+    return settings.has_kserve and route_status.is_kserve_kind(obj)
+
+
+def adapt(obj: Raw, reconcile: Reconcile, settings: Settings) -> tuple[Raw, Reconcile]:
+    """Return the object and the reconciler that predict all controllers of the cluster."""
+    if not is_reconciled(obj, settings):
+        return obj, reconcile
+    if settings.kserve_alone:
+        return kserve_behavior.hide_annotations(obj), partial(kserve_behavior.predict, reconcile)
+    return obj, partial(_reconcile_beside, reconcile)
+
+
+def _reconcile_beside(reconcile: Reconcile, obj: Raw, *, reader: Reader, now: datetime) -> Outcome:
+    """Combine ingressctl's routes with KServe's workloads, and with its failure to build them."""
+    outcome = reconcile(obj, reader=reader, now=now)
+    if outcome.errors or not outcome.children:
+        return outcome
+    predicted = kserve_behavior.predict(reconcile, obj, reader=reader, now=now)
+    children = (
+        *(child for child in outcome.children if child.part != "workloads"),
+        *(child for child in predicted.children if child.part == "workloads"),
+    )
+    errors = tuple(error for error in predicted.errors if error.where == "components")
+    if not (predicted.children or errors):  # only ingressctl accepts the input's configuration
+        return outcome
+    return replace(outcome, children=children, errors=errors)
+
+
+def reconcile(obj: Raw, reader: Reader, now: datetime) -> Outcome:
+    """Return an owner's outcome with its workloads, from the controller that writes those."""
+    source, settings = pipeline.SOURCES[kind_of(obj)], reader.settings
+    if not is_reconciled(obj, settings):
+        settings = replace(settings, write=settings.write | {"workloads"})
+        own = Reader(reader.snapshot, settings, providers=reader.providers)
+        return source(obj, reader=own, now=now)
+    outcome = kserve_behavior.predict(source, obj, reader=reader, now=now, with_workloads=True)
+    children = []
+    for child in outcome.children:
+        if child.ref.group_kind in WORKLOADS:
+            body = kserve_behavior.copy_metadata(child.body, obj, reader)
+            children.append(replace(child, body=body))
+        else:
+            children.append(child)
+    return replace(outcome, children=tuple(children))
+
+
+def list_workloads(outcome: Outcome) -> list[Raw]:
+    """Return an outcome's Deployments and Knative Services."""
+    return [child.body for child in outcome.children if child.ref.group_kind in WORKLOADS]
+
+
+def is_left_stale(ref: Ref, before: Snapshot, after: Snapshot, settings: Settings) -> bool:
+    """Return whether an object is a running graph for which a change starts no reconcile.
+
+    KServe does not watch a graph's services. Beside it, ingressctl's status writes make up for it.
+    """
+    if not settings.kserve_alone or ref.group_kind != inferencegraphs.KIND:
+        return False
+    old, new = before.get(ref), after.get(ref)
+    if old is None or new is None:
+        return False
+    has_router = any(before.get(Ref(*kind, ref.namespace, ref.name)) for kind in WORKLOADS)
+    return has_router and _get_manifest(old) == _get_manifest(new)
+
+
+def _get_manifest(obj: Raw) -> tuple[object, ...]:
+    return obj.get("spec"), labels_of(obj), annotations_of(obj)
+
+
+def iter_service_updates(before: Outcome, after: Outcome, snapshot: Snapshot) -> Iterator[Raw]:
+    """Yield the stored Services whose ports KServe has yet to change."""
+    old = {child.ref: child.body for child in before.children}
+    for child in after.children:
+        stored = snapshot.get(child.ref)
+        if child.ref.group_kind != SERVICE or stored is None:
+            continue
+        ports = _get_ports(child.body)
+        if ports not in (_get_ports(stored), _get_ports(old.get(child.ref))):
+            yield {**stored, "spec": {**get_mapping(stored, "spec"), "ports": ports}}
+
+
+def _get_ports(service: Raw | None) -> object:
+    return get_mapping(service, "spec").get("ports")
+
+
+def build_status(obj: Raw, outcome: Outcome) -> Raw | None:
+    """Return the status that KServe writes. It keeps ingressctl's annotations in it."""
+    annotations = get_mapping(obj, "status", "annotations")
+    if outcome.status is None or not annotations:
+        return outcome.status
+    return {**outcome.status, "annotations": annotations}

@@ -20,6 +20,7 @@ from typer.models import OptionInfo
 Level = Literal["info", "warning", "error"]
 PREFIX = "INGRESSCTL_"
 G = TypeVar("G")
+_GIVEN = "given"
 
 LogFormat = Annotated[Literal["json", "text"], typer.Option("--log-format", help="Log format.")]
 LogLevel = Annotated[
@@ -177,6 +178,18 @@ class SimulationFlags(ReconcileFlags):
 
     TITLE: ClassVar[str] = "Overrides"
 
+    given: frozenset[str] = field(default=frozenset(), kw_only=True)
+    """Not a flag: the fields of any group that the command line or the environment sets."""
+    setup: Annotated[
+        str,
+        typer.Option(
+            "--setup",
+            metavar="kserve|beside|ingressctl",
+            autocompletion=complete_from("kserve", "beside", "ingressctl"),
+            help="Who runs the cluster: KServe alone, ingressctl beside it, or ingressctl alone "
+            "[default: from the other flags, .ingressctl.yaml or the cluster].",
+        ),
+    ] = field(default="", kw_only=True)
     assume: Annotated[
         str,
         typer.Option(
@@ -272,7 +285,7 @@ class BaselineFlags(ConnectionFlags):
         str,
         typer.Option(
             "--against",
-            metavar="cluster|none|DIR|git:REF",
+            metavar="cluster|none|PATH|git:REF",
             autocompletion=complete_from("cluster", "none"),
             help="State to compare with [default: cluster if there is a kubeconfig, else none].",
         ),
@@ -355,9 +368,10 @@ def command(function: Callable[..., Any]) -> Callable[..., Any]:
     groups = {name: hint for name, hint in hints.items() if is_group(hint)}
     defaults = inspect.signature(function).parameters
 
-    def run(**values: Any) -> Any:
+    def run(invocation: typer.Context, **values: Any) -> Any:
+        given = frozenset(name for name in values if _is_given(name, invocation))
         for name, group in groups.items():
-            values[name] = _collect_group(group, values)
+            values[name] = _collect_group(group, values, given)
         return function(**values)
 
     parameters = [
@@ -369,11 +383,18 @@ def command(function: Callable[..., Any]) -> Callable[..., Any]:
             else (_build_parameter(name, hint, defaults[name].default),)
         )
     ]
+    parameters.append(_build_parameter("invocation", typer.Context, None))
     run.__name__ = function.__name__
     run.__doc__ = inspect.cleandoc(function.__doc__ or "").replace("Examples:", "\b\nExamples:")
     run.__signature__ = inspect.Signature(parameters)  # type: ignore[attr-defined]
     run.__annotations__ = {parameter.name: parameter.annotation for parameter in parameters}
     return run
+
+
+def _is_given(name: str, invocation: typer.Context) -> bool:
+    """Return whether a flag is on the command line or in the environment."""
+    source = invocation.get_parameter_source(name)
+    return source is not None and source.name != "DEFAULT"
 
 
 def is_group(hint: Any) -> TypeGuard[type]:
@@ -384,6 +405,8 @@ def is_group(hint: Any) -> TypeGuard[type]:
 def _expand_group(group: type) -> Iterator[inspect.Parameter]:
     hints = get_type_hints(group, include_extras=True)
     for item in dataclasses.fields(group):
+        if item.name == _GIVEN:
+            continue
         factory = item.default_factory
         default = item.default if factory is dataclasses.MISSING else factory()
         yield _build_parameter(item.name, hints[item.name], default, _find_title(group, item.name))
@@ -428,6 +451,6 @@ def to_envvar(flag: str) -> str:
     return PREFIX + flag.split("/", maxsplit=1)[0].lstrip("-").upper().replace("-", "_")
 
 
-def _collect_group(group: type[G], values: dict[str, Any]) -> G:
+def _collect_group(group: type[G], values: dict[str, Any], given: frozenset[str]) -> G:
     names = [item.name for item in dataclasses.fields(group)]  # type: ignore[arg-type]
-    return group(**{name: values.pop(name) for name in names})
+    return group(**{name: given if name == _GIVEN else values.pop(name) for name in names})

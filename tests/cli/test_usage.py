@@ -58,8 +58,7 @@ def test_another_tools_command_is_translated(word, meant):
         ("origin/main", "write --against git:origin/main"),
         ("trunk", "write --against git:trunk"),
         ("clustr", "did you mean --against cluster?"),
-        ("model.yaml", "put the file in a directory"),
-        ("dump/", "set --against to cluster, none, git:REF or a directory"),
+        ("dump/", "set --against to cluster, none, git:REF, a file or a directory"),
     ],
 )
 def test_a_mistaken_baseline_gets_its_fix(value, advice, tmp_path, monkeypatch):

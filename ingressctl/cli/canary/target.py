@@ -19,7 +19,6 @@ from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.core.table import Table
 from ingressctl.plan.describe import inspector
 from ingressctl.plan.describe.inspector import Description
-from ingressctl.plan.installation import controllers
 from ingressctl.plan.routing import effective_state
 from ingressctl.plan.traffic.served_models import ServedModels
 from ingressctl.sources import registry
@@ -105,14 +104,6 @@ def find(name: str, context: CommandContext, namespace: str) -> Target:
     except inferenceservices.FieldTypeError as error:
         raise CommandError.of(str(error), "correct the field's type") from None
     return target
-
-
-def with_controller_settings(target: Target) -> Target:
-    """Default --provider, --write and --beside to those of the controller in the cluster."""
-    context = target.context
-    installed = controllers.find(context.overlay.base) if context.on_cluster else ()
-    settings = controllers.adopt_settings(context.settings, installed, context.providers)
-    return replace(target, context=replace(context, settings=settings))
 
 
 def with_revisions(target: Target, base: options.BaselineFlags, printer: Printer) -> Target:

@@ -127,7 +127,7 @@ def command(
             reconciles_base=flags.dry_run,
             as_written=True,
         )
-        found = target.with_controller_settings(target.find(name, context, input_flags.namespace))
+        found = target.find(name, context, input_flags.namespace)
         return found if action == "status" else target.with_revisions(found, baseline, printer)
 
     with diagnostics.handle_errors(output_flags) as printer:

@@ -23,7 +23,6 @@ from ingressctl.core.source.installation import Installation
 from ingressctl.plan.checks import finding_report, runner, unreadable
 from ingressctl.plan.checks.finding_report import Comparison
 from ingressctl.plan.describe import cluster_state
-from ingressctl.plan.installation import controllers
 from ingressctl.plan.preview import builder
 from ingressctl.plan.simulate import dry_run, engine, rollout
 from ingressctl.plan.traffic import report
@@ -34,7 +33,6 @@ from ingressctl.reconcile.resources import kinds
 @options.command
 def command(
     *,
-    invocation: typer.Context,
     input_flags: options.InputFlags,
     output_format: Annotated[
         results.OutputFormat,
@@ -72,7 +70,7 @@ def command(
     repository with an .ingressctl.yaml, no flags are needed to compare with the default branch.
 
     On a cluster, the installation is checked too: CRDs, gateways, webhooks, and the controller's
-    availability and permissions. --provider, --write and --beside default to the controller's.
+    availability and permissions.
 
     Exits with 1 if a finding, including an admission rejection, reaches the --fail-on level, and
     with 2 if the input is missing or unreadable.
@@ -86,7 +84,7 @@ def command(
     with diagnostics.handle_errors(output_flags) as printer:
         with printer.defer_notices():
             given = Flags(input_flags, reconcile_flags, provider_flags, base, exit_flags, prune)
-            flags = project_flags.apply(given, invocation, printer)
+            flags = project_flags.apply(given, printer)
             tokens = acceptance.parse_tokens(accept or ())
             # Only a simulation yields the old findings, which JSON always lists.
             may_skip = not (show_all or output_format == "json")
@@ -114,6 +112,7 @@ def _check_each(
         flags.provider,
         flags.base,
         printer,
+        project=flags.project,
         need_files=flags.prune,
         whole=True,
         reconciles_base=True,
@@ -148,11 +147,6 @@ def _check(
     printer: console.Printer,
 ) -> Comparison:
     installed = _read_installation(context, base, printer)
-    if installed:
-        settings = controllers.adopt_settings(
-            context.settings, installed.controllers, context.providers
-        )
-        context = replace(context, settings=settings)
     before = (*context.base_findings, *_check_base(context, installed))
     if _should_compare(context):
         preview = builder.build_preview(

@@ -38,7 +38,6 @@ _ROUTE_DIFFS = ("diff", "human")
 @options.command
 def command(
     *,
-    invocation: typer.Context,
     input_flags: options.InputFlags,
     output_format: Annotated[
         OutputFormat | None,
@@ -86,7 +85,7 @@ def command(
     is_brief = output_format in _ROUTE_DIFFS and not show_all
     with diagnostics.handle_errors(output_flags) as printer:
         given = Flags(input_flags, reconcile_flags, provider_flags, base, exit_flags, prune)
-        flags = project_flags.apply(given, invocation, printer)
+        flags = project_flags.apply(given, printer)
         with (
             printer.join_assumptions() if is_brief else nullcontext(),
             Progress("Reading manifests", quiet=printer.quiet),
@@ -225,6 +224,7 @@ def _load(
         flags.provider,
         flags.base,
         printer,
+        project=flags.project,
         need_files=flags.prune or not flags.reconcile.set,
         whole=flags.prune,
         use_all=use_all,

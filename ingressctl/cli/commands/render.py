@@ -64,6 +64,8 @@ def command(
       ingressctl render -f model.yaml --compare istio,gateway_api
     """
     with diagnostics.handle_errors(output_flags) as printer:
+        # The output is ingressctl's, even where KServe runs alone. An empty --setup asks for that.
+        reconcile_flags = replace(reconcile_flags, given=reconcile_flags.given | {"setup"})
         context = command_context.build(input_flags, reconcile_flags, provider_flags, base, printer)
         if compare:
             _compare(compare, output_format, context, exit_flags, printer)

@@ -23,7 +23,7 @@ from ingressctl.cli import (
 )
 from ingressctl.cli.controller_selection import DEFAULT_PROVIDERS as DEFAULT_PROVIDERS  # noqa: PLC0414 - re-export
 from ingressctl.cli.exit_status import CommandError
-from ingressctl.cli.inputs import cluster_domain, cluster_reader, command_context
+from ingressctl.cli.inputs import cluster_domain, cluster_reader, flag_settings
 from ingressctl.cli.run_options import ProcessFlags as ProcessFlags  # noqa: PLC0414 - re-export
 from ingressctl.cli.run_options import ScopeFlags as ScopeFlags  # noqa: PLC0414 - re-export
 
@@ -79,7 +79,7 @@ def _build_config(
     from ingressctl.cluster.controller.mass_change_guard import GuardOptions
     from ingressctl.cluster.controller.reconcile_loop import ControllerOptions
 
-    settings, installed = command_context.resolve_settings(reconcile_flags, provider_flags)
+    settings, installed = flag_settings.resolve_settings(reconcile_flags, provider_flags)
     if not reconcile_flags.cluster_domain:
         settings = replace(settings, cluster_domain=cluster_domain.detect_in_pod())
     classes = ingress_classes.resolve(

@@ -136,6 +136,22 @@ def _add_installation(
     return replace(result, objects=(*result.objects, *deployments), refused=refused)
 
 
+def read_more(
+    baseline: BaseSnapshot,
+    old: Settings,
+    new: Settings,
+    base: options.BaselineFlags,
+    printer: Printer,
+) -> BaseSnapshot:
+    """Add the objects that are read under the new settings only. Raises CommandError."""
+    queries = set(build_queries(new)) - set(build_queries(old))
+    if not queries:
+        return baseline
+    result = list_objects(sorted(queries, key=str), base, baseline.namespace)
+    # The user did not ask for these kinds, and no route depends on them.
+    return extend(baseline, replace(result, refused=()), printer)
+
+
 def extend(baseline: BaseSnapshot, result: ListResult, printer: Printer) -> BaseSnapshot:
     """Add the result of further queries to a snapshot."""
     objects = skip_malformed(zip(result.objects, repeat(Origin("cluster"))), printer)

@@ -16,32 +16,35 @@ import msgspec
 
 from ingressctl.api.records import Record, replace
 from ingressctl.api.refs import Ref, ref_of
-from ingressctl.cli import options, plugins, suggestions, templates
+from ingressctl.cli import options, templates
 from ingressctl.cli.exit_status import CommandError
 from ingressctl.cli.inputs import (
     cluster_domain,
     cluster_reader,
     config_location,
+    controller_setup,
     denials,
     git_base,
     input_files,
     installation_reader,
     knative_serving,
     manifest_files,
+    project_lookup,
     release_selection,
     tls_secrets,
 )
 from ingressctl.cli.inputs.cluster_reader import BaseSnapshot
+from ingressctl.cli.inputs.controller_setup import Layer, ResolvedSetup
 from ingressctl.cli.inputs.loaded_manifests import LoadedManifests
+from ingressctl.cli.inputs.project_file import Project
 from ingressctl.cli.output.console import Printer
 from ingressctl.cluster.client.kubeconfig.paths import list_search_paths
-from ingressctl.core.compat.differences import Compat, UnknownSwitchError
 from ingressctl.core.kinds import CONFIG_MAP, Resource
 from ingressctl.core.provider import Provider
 from ingressctl.core.results.outcome import Finding, Origin
-from ingressctl.core.settings import Assume, Part, Settings
+from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Kind, Snapshot
-from ingressctl.plan.installation import controllers, releases
+from ingressctl.plan.installation import controllers, releases, setup_detection
 from ingressctl.plan.manifests import knative_operator, overlay, partial_config
 from ingressctl.plan.manifests.loader import Diagnostic, Document
 from ingressctl.plan.manifests.overlay import Overlay
@@ -49,8 +52,6 @@ from ingressctl.plan.repository.source_files import ChangedFiles
 from ingressctl.plan.routing import knative_ingresses
 from ingressctl.plan.simulate import config_overrides, directory_base
 from ingressctl.reconcile.resources import kinds
-
-DEFAULT_CONFIG_NAMESPACE = "kserve"
 
 
 class CommandContext(Record):
@@ -110,11 +111,20 @@ def build(
     the command simulates a cluster's objects even if there are no inputs. A command that edits
     files needs them `as_written`, with no kustomization applied.
     """
+    project = project_lookup.load(
+        project_lookup.find_directory(input_flags, base.against),
+        base.against,
+        printer,
+        has_input=bool(input_flags.filename or input_flags.kustomize),
+        has_templates=bool(provider_flags.templates),
+    )
+    input_flags = project_lookup.fill_inputs(input_flags, project)
     flags = (input_flags, reconcile_flags, provider_flags, base)
     return next(
         build_each(
             *flags,
             printer,
+            project=project,
             need_files=need_files,
             whole=whole,
             with_descendants=with_descendants,
@@ -137,6 +147,7 @@ def build_each(
     with_descendants: bool = False,
     reconciles_base: bool = False,
     as_written: bool = False,
+    project: Project,
     use_all: bool = True,
     may_skip: bool = False,
 ) -> Iterator[CommandContext]:
@@ -144,11 +155,9 @@ def build_each(
 
     With `may_skip`, yield none if the change from a commit cannot affect routing.
     """
-    settings, providers = resolve_settings(
-        reconcile_flags, provider_flags, assume=reconcile_flags.assume
-    )
-    if reconcile_flags.knative_serving:
-        settings = knative_serving.enable(settings)
+    from_flags = controller_setup.read_flags(reconcile_flags, provider_flags)
+    from_project = project_lookup.to_layer(project)
+    setup = controller_setup.resolve(reconcile_flags, from_flags, from_project)
     cluster_reader.parse_duration(base.request_timeout)  # validate it even when offline
     files = input_files.read(
         input_flags,
@@ -168,18 +177,19 @@ def build_each(
     if names[1:]:
         printer.skip_repeated_notices()
     for name in names:
-        loader = _Loader(input_flags, reconcile_flags, base, printer, settings, providers)
+        loader = _Loader(input_flags, base, printer, setup, setup.settings)
         loader.read(
             files.select(name, with_notices=name == names[0]), with_descendants=with_descendants
         )
         parts = loader.split_by_release(use_all=use_all)
         for part in parts:
+            part.resolve_setup(from_flags, from_project)
             part.adopt_installation(reconciles_base=reconciles_base)
             label = part.release.name if part.release else name
             is_one_of_several = len(names) * len(parts) > 1
             context = part.build_context(whole=whole)
             context = replace(context, environment=label if is_one_of_several else "")
-            _report_context(context, reconcile_flags, provider_flags, printer)
+            _report_context(context, part.setup, printer)
             yield context
 
 
@@ -188,16 +198,23 @@ class _Loader:
     """Reads the inputs and the base, refining `settings` with what they contain."""
 
     input_flags: options.InputFlags
-    reconcile_flags: options.SimulationFlags
     base: options.BaselineFlags
     printer: Printer
+    setup: ResolvedSetup
     settings: Settings
-    providers: Mapping[str, Provider]
     now: datetime = field(default_factory=lambda: datetime.now(UTC))
     sources: manifest_files.LoadedManifests = field(init=False)
     baseline: BaseSnapshot = field(init=False)
     release: releases.Release | None = None
     base_sources: LoadedManifests | None = None
+
+    @property
+    def reconcile_flags(self) -> options.SimulationFlags:
+        return self.setup.reconcile_flags
+
+    @property
+    def providers(self) -> Mapping[str, Provider]:
+        return self.setup.providers
 
     @property
     def on_commit(self) -> bool:
@@ -251,8 +268,25 @@ class _Loader:
             part.release, part.sources = release, replace(self.sources, documents=documents)
         return parts or [self]
 
+    def resolve_setup(self, flags: Layer, project: Layer) -> None:
+        """Take the settings that the flags and the project leave open from a cluster or a dump."""
+        self._hide_other_releases()
+        evidence = setup_detection.detect(self.baseline.snapshot)
+        if evidence is None:
+            return
+        cluster = controller_setup.read_cluster(evidence, self.providers, self.printer)
+        controller_setup.warn_of_contradictions(project, cluster, self.printer)
+        self.setup = controller_setup.resolve(self.reconcile_flags, flags, project, cluster)
+        declared, self.settings = self.settings, self.setup.settings
+        if evidence.controller and not self.settings.kserve_alone:
+            self.settings = controllers.adopt_gateway(self.settings, evidence.controller)
+        if self.on_cluster:
+            self.baseline = cluster_reader.read_more(
+                self.baseline, declared, self.settings, self.base, self.printer
+            )
+
     def adopt_installation(self, *, reconciles_base: bool) -> None:
-        """Take over the settings of the installed controller, or those that the files imply."""
+        """Find the installed controller's configuration, and decide on simulating Serving."""
         if self.on_cluster:
             self._hide_other_releases()
             self._adopt_controller()
@@ -270,7 +304,8 @@ class _Loader:
         installed = controllers.find(self.baseline.snapshot)
         self.settings = controllers.adopt_activator(self.settings, installed)
         if not self.reconcile_flags.cluster_domain:
-            domain = cluster_domain.detect_in_objects(self.baseline.snapshot)
+            configured = next(filter(None, (item.cluster_domain for item in installed)), "")
+            domain = configured or cluster_domain.detect_in_objects(self.baseline.snapshot)
             self.settings = replace(self.settings, cluster_domain=domain)
         has_config = config_location.has_config(self.sources.documents)
         if not (self.reconcile_flags.config_namespace or has_config):
@@ -403,14 +438,12 @@ def add_cluster_objects(
     )
 
 
-def _report_context(
-    context: CommandContext,
-    reconcile_flags: options.SimulationFlags,
-    provider_flags: options.ProviderFlags,
-    printer: Printer,
-) -> None:
-    """Print what the command assumes about configuration and readiness. Raises CommandError."""
+def _report_context(context: CommandContext, setup: ResolvedSetup, printer: Printer) -> None:
+    """Print the set-up, and what is assumed of configuration and readiness. Raises CommandError."""
     overlaid, settings = context.overlay, context.settings
+    reconcile_flags, provider_flags = setup.reconcile_flags, setup.provider_flags
+    if context.on_cluster or any(map(overlaid.snapshot.has_any, setup_detection.KSERVE_KINDS)):
+        controller_setup.report(setup, printer, is_offline=not context.on_cluster)
     if not context.uses_defaults:
         is_forbidden = CONFIG_MAP in context.forbidden
         check_config_map(overlaid, settings, reconcile_flags, printer, is_forbidden=is_forbidden)
@@ -447,41 +480,6 @@ def add_base_routes(
     return directory_base.deploy_base(overlaid, settings, now=now, providers=providers, whole=whole)
 
 
-def resolve_settings(
-    reconcile_flags: options.ReconcileFlags,
-    provider_flags: options.ProviderFlags,
-    *,
-    assume: str = "",
-) -> tuple[Settings, Mapping[str, Provider]]:
-    """Return the settings and providers that the flags select. Raises CommandError."""
-    try:
-        compat = Compat.parse(reconcile_flags.compat)
-        providers = plugins.load_providers(
-            Path(provider_flags.templates) if provider_flags.templates else None
-        )
-    except UnknownSwitchError as error:
-        raise CommandError.of(str(error), "see ingressctl version --differences") from None
-    except ValueError as error:
-        raise CommandError.of(f"--templates: {error}", "fix the template directory") from None
-    if provider_flags.provider and provider_flags.provider not in providers:
-        searched = _describe_templates(provider_flags.templates)
-        raise CommandError.of(
-            f"unknown provider {provider_flags.provider!r}{searched}",
-            suggestions.format_choices(provider_flags.provider, providers),
-        )
-    write = _parse_write(reconcile_flags.write)
-    settings = Settings(
-        compat=compat,
-        config_namespace=resolve_config_namespace(reconcile_flags),
-        cluster_domain=cluster_domain.parse(reconcile_flags.cluster_domain),
-        provider=provider_flags.provider,
-        assume=_parse_assume(assume),
-        write=write,
-        beside_kserve=_parse_beside(reconcile_flags.beside, write),
-    )
-    return settings, providers
-
-
 def report_unused_templates(
     overlaid: Overlay, settings: Settings, provider_flags: options.ProviderFlags, printer: Printer
 ) -> None:
@@ -497,56 +495,6 @@ def report_unused_templates(
             f"notice: --templates {provider_flags.templates} is not used: nothing selects {found} "
             f"(pass --provider {names[0]}, or set provider in the ingress configuration)"
         )
-
-
-def _describe_templates(folder: str) -> str:
-    """List the providers in --templates, whose names may differ from their directories."""
-    if not folder:
-        return ""
-    read = (
-        f"{name} (directory {path.name})"
-        for name, path in templates.map_names(Path(folder)).items()
-    )
-    return f"; --templates {folder} contains {', '.join(read)}"
-
-
-def resolve_config_namespace(reconcile_flags: options.ReconcileFlags) -> str:
-    """Return the ConfigMap's namespace: the flag, else POD_NAMESPACE, else "kserve"."""
-    return (
-        reconcile_flags.config_namespace
-        or os.environ.get("POD_NAMESPACE")
-        or DEFAULT_CONFIG_NAMESPACE
-    )
-
-
-def _parse_assume(text: str) -> Assume:
-    if text in ("", "observed"):
-        return "observed"
-    if text == "ready":
-        return "ready"
-    raise CommandError.of(f"invalid --assume value {text!r}", "use --assume ready or observed")
-
-
-def _parse_write(text: str) -> frozenset[Part]:
-    known: tuple[Part, ...] = ("routes", "workloads")
-    names = [part.strip() for part in text.split(",")]
-    unknown = [part for part in names if part not in known]
-    if unknown:
-        raise CommandError.of(
-            f"invalid --write value {unknown[0]!r}", f"use {' or '.join(known)}, or both"
-        )
-    return frozenset(part for part in known if part in names)
-
-
-def _parse_beside(text: str, write: frozenset[Part]) -> bool:
-    if text not in ("", "kserve"):
-        raise CommandError.of(f"invalid --beside value {text!r}", "use --beside kserve")
-    if text and "workloads" in write:
-        raise CommandError.of(
-            "--beside kserve conflicts with --write workloads: KServe manages the workloads",
-            "remove one of them",
-        )
-    return bool(text)
 
 
 def load_base(

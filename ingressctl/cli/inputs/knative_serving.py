@@ -174,9 +174,6 @@ def detect_in_cluster(
     if not found:
         return baseline, settings
     serving = enable(settings)
-    # A new revision of an InferenceService starts with an update of its Knative Service.
-    if permissions.WORKLOADS in found[0].features and not settings.beside_kserve:
-        serving = replace(serving, write=serving.write | {"workloads"})
     queries = set(cluster_reader.build_queries(serving)) - set(
         cluster_reader.build_queries(settings)
     )

@@ -133,21 +133,19 @@ def _open(
 def read_base_directory(
     name: str, *, settings: ReadSettings = DEFAULT_SETTINGS, keep_problems: bool = False
 ) -> LoadedManifests:
-    """Recursively read the directory passed to --against."""
-    if not Path(name).is_dir():
-        raise CommandError.of(f"{name!r} is not a directory", _suggest_baseline(name))
+    """Read the file, or recursively the directory, passed to --against."""
+    if not Path(name).exists():
+        raise CommandError.of(f"{name!r} is not a file or directory", _suggest_baseline(name))
     return read([name], recursive=True, settings=settings, keep_problems=keep_problems)
 
 
 def _suggest_baseline(name: str) -> str:
-    """Return the fix for a value of --against that is no directory."""
-    if Path(name).is_file():
-        return "put the file in a directory, and pass that directory to --against"
+    """Return the fix for a value of --against that does not exist."""
     if git_repository.is_revision(name, Path.cwd()):
         return f"to compare with a Git revision, write --against {shlex.quote(f'git:{name}')}"
     if similar := suggestions.find_similar(name, ("cluster", "none")):
         return f"did you mean --against {similar[0]}?"
-    return "set --against to cluster, none, git:REF or a directory"
+    return "set --against to cluster, none, git:REF, a file or a directory"
 
 
 def _read_one(name: str, loaded: LoadedManifests) -> None:

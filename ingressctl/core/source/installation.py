@@ -46,6 +46,12 @@ class InstalledController(Record):
     """The value of --self-signed-secret."""
     has_prometheus: bool = False
     """Whether --prometheus-url is set, or may be set through the environment."""
+    compat: str = "better"
+    cluster_domain: str = ""
+    ingress_classes: frozenset[str] = frozenset()
+    """The full names of the Knative ingress classes that it serves."""
+    gateway_service: str = ""
+    gateway_internal_service: str = ""
 
     def is_enabled(self, controller: str) -> bool:
         """Return whether --controllers leaves a controller on."""

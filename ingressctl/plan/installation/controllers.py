@@ -3,10 +3,11 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Container, Iterable, Iterator, Sequence
+from collections.abc import Iterable, Iterator
 from typing import get_args
 
 from ingressctl.api.formats.mappings import get_list, get_mapping
+from ingressctl.api.knative import ingresses
 from ingressctl.api.records import replace
 from ingressctl.api.refs import MAPPINGS, Raw, annotations_of, kind_of, labels_of, ref_of
 from ingressctl.core.kinds import DEPLOYMENT
@@ -68,20 +69,16 @@ def find(snapshot: Snapshot) -> tuple[InstalledController, ...]:
     return tuple(parse(obj) for obj in deployments)
 
 
-def adopt_settings(
-    settings: Settings, found: Sequence[InstalledController], providers: Container[str]
-) -> Settings:
-    """Return settings that simulate the only controller, except where the user set a flag."""
-    if len(found) != 1:
-        return settings
-    (controller,) = found
-    if not settings.provider and controller.provider in providers:
-        settings = replace(settings, provider=controller.provider)
-    if settings.beside_kserve or "workloads" in settings.write:
-        return settings
-    if "workloads" in controller.features:
-        return replace(settings, write=settings.write | {"workloads"})
-    return replace(settings, beside_kserve=controller.beside_kserve)
+def adopt_gateway(settings: Settings, controller: InstalledController) -> Settings:
+    """Return settings with what only `run` has flags for: the controller's own gateway."""
+    return replace(
+        settings,
+        has_second_hop=rbac.SECOND_HOP in controller.features,
+        installed_classes=controller.ingress_classes,
+        gateway_service=controller.gateway_service or settings.gateway_service,
+        gateway_internal_service=controller.gateway_internal_service
+        or settings.gateway_internal_service,
+    )
 
 
 def adopt_activator(settings: Settings, found: Iterable[InstalledController]) -> Settings:
@@ -113,6 +110,13 @@ def parse(deployment: Raw) -> InstalledController:
         reads_cluster_scoped=not (flags.has("namespace") and flags.has("no-cluster-scoped")),
         beside_kserve=bool(flags.get("beside")),
         controllers=tuple(map(str.lower, flags.split("controllers"))),
+        compat=flags.get("compat", "better"),
+        cluster_domain=flags.get("cluster-domain"),
+        ingress_classes=frozenset(
+            map(ingresses.expand_class, flags.split("knative-ingress-class"))
+        ),
+        gateway_service=flags.get("gateway-service"),
+        gateway_internal_service=flags.get("gateway-internal-service"),
         has_guard=flags.has("mass-change-guard"),
         activator_service=flags.get("activator-service"),
         self_signed_secret=flags.get("self-signed-secret"),

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ingressctl.api.kserve import configmaps
+from ingressctl.api.kserve import configmaps, kserve_controller
 from ingressctl.api.kserve.inferenceservices import InferenceService
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, ref_of
@@ -26,8 +26,6 @@ from ingressctl.sources.kserve.checks.context import KServeContext
 from ingressctl.sources.kserve.common import configuration, deployment_modes, gateways, models
 from ingressctl.sources.kserve.pods.names import SERVICE_LABEL
 
-KSERVE_MANAGER = {"control-plane": "kserve-controller-manager"}
-
 
 def check(context: KServeContext) -> Iterator[Finding]:
     """Report what keeps services from working in this cluster. Does nothing without a cluster."""
@@ -47,7 +45,7 @@ def check(context: KServeContext) -> Iterator[Finding]:
 
 def _check_kserve(controller: InstalledController, context: KServeContext) -> Iterator[Finding]:
     """Report workloads that no controller manages, and workloads or routes that two do."""
-    managers = context.base.list(DEPLOYMENT, None, KSERVE_MANAGER)
+    managers = context.base.list(DEPLOYMENT, None, kserve_controller.LABELS)
     running = [ref_of(obj) for obj in managers if get_spec(obj).get("replicas") != 0]
     if running and {WORKLOADS, WRITES} <= controller.features:
         yield Finding.of(codes.KSERVE_MANAGES_WORKLOADS, controller.ref, *running)

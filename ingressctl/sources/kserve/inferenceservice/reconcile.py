@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from datetime import datetime
 
-from ingressctl.api.kserve import config_checks, configmaps
+from ingressctl.api.kserve import config_checks, configmaps, kserve_controller
 from ingressctl.api.kserve.inferenceservices import FieldTypeError, InferenceService
 from ingressctl.api.refs import Raw, Ref, is_terminating, uid_of
 from ingressctl.api.switches import Switch
@@ -51,8 +51,6 @@ from ingressctl.sources.kserve.inferenceservice.routes import knative_mode, stan
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
 from ingressctl.sources.kserve.inferenceservice.status import restored_revisions
 
-KSERVE_FINALIZER = "inferenceservice.finalizers"
-"""Blocks the deletion of a service that KServe has seen. ingressctl never adds it."""
 DISABLE_AUTO_UPDATE = "serving.kserve.io/disable-auto-update"
 
 
@@ -61,7 +59,7 @@ def reconcile(obj: Raw, *, reader: Reader, now: datetime) -> Outcome:
     outcome = _record_generation(obj, _reconcile(obj, reader, now), reader)
     replaces_kserve = "workloads" in reader.settings.write and not reader.settings.beside_kserve
     if replaces_kserve and is_terminating(obj):
-        return replace(outcome, finalizers=Finalizers(remove=(KSERVE_FINALIZER,)))
+        return replace(outcome, finalizers=Finalizers(remove=(kserve_controller.FINALIZER,)))
     return outcome
 
 

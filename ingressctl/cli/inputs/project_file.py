@@ -1,4 +1,4 @@
-"""Parse ``.ingressctl.yaml``, which holds the flags that every check of a repository needs."""
+"""Parse ``.ingressctl.yaml``, which holds the flags that every command in a repository needs."""
 
 from __future__ import annotations
 
@@ -25,6 +25,7 @@ _TYPES: Mapping[str, Any] = {
         "config-namespace": str,
         "knative-serving": bool,
         "provider": str,
+        "setup": str,
         "templates": str,
         "write": str,
     },

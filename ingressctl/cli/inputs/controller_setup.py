@@ -1,0 +1,210 @@
+"""Decide who runs the cluster, and with which settings, for every command.
+
+Each source of settings is a `Layer` of flag values. The command line overrides the project file,
+which overrides what the cluster shows, which overrides the defaults.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Container, Iterator, Mapping
+from dataclasses import fields
+from typing import Any, TypeVar
+
+from ingressctl.api.records import Record, replace
+from ingressctl.cli import options, suggestions
+from ingressctl.cli.exit_status import CommandError
+from ingressctl.cli.inputs import flag_settings, knative_serving
+from ingressctl.cli.output.console import Printer
+from ingressctl.core.compat.differences import Compat, UnknownSwitchError
+from ingressctl.core.provider import Provider
+from ingressctl.core.settings import Settings
+from ingressctl.plan.installation.setup_detection import Evidence
+
+G = TypeVar("G", options.SimulationFlags, options.ProviderFlags)
+
+_FLAGS = "the flags"
+_ROUTES_ONLY = "ingressctl's routes"
+"""The default role: ingressctl writes the routes, and who writes the workloads is left open."""
+_FLAGS_BY_SETUP = {
+    "kserve": {
+        "beside": "",
+        "write": "routes",
+        "compat": "kserve",
+        "provider": "",
+        "templates": "",
+    },
+    "beside": {"beside": "kserve", "write": "routes"},
+    "ingressctl": {"beside": "", "write": "routes,workloads"},
+}
+"""The flags that each value of --setup stands for."""
+_INGRESSCTL_FLAGS = frozenset(_FLAGS_BY_SETUP["kserve"])
+"""The flags that only ingressctl has. Setting one asks what ingressctl would do."""
+_FIELDS = _INGRESSCTL_FLAGS | {"setup", "cluster_domain", "config_namespace", "knative_serving"}
+
+
+class Layer(Record):
+    """The flag values that one source sets, by the names of their fields."""
+
+    source: str
+    values: Mapping[str, Any]
+
+    @property
+    def describes_controller(self) -> bool:
+        """Whether it says anything about who writes the routes, or how."""
+        return "setup" in self.values or not _INGRESSCTL_FLAGS.isdisjoint(self.values)
+
+
+class ResolvedSetup(Record):
+    """The flags after all layers are applied, and the settings that they select."""
+
+    reconcile_flags: options.SimulationFlags
+    provider_flags: options.ProviderFlags
+    settings: Settings
+    providers: Mapping[str, Provider]
+    sources: tuple[str, ...]
+    """The layers that decided, in order of precedence."""
+
+    @property
+    def role(self) -> str:
+        """Who runs the cluster, in words."""
+        if self.settings.kserve_alone:
+            return "KServe alone"
+        if self.settings.beside_kserve:
+            return "ingressctl beside KServe"
+        return "ingressctl alone" if "workloads" in self.settings.write else _ROUTES_ONLY
+
+
+def read_flags(reconcile: options.SimulationFlags, provider: options.ProviderFlags) -> Layer:
+    """Return the layer of the command line and the environment."""
+    values = {}
+    for group in (reconcile, provider):
+        for item in fields(group):
+            value = getattr(group, item.name)
+            if item.name in _FIELDS and (item.name in reconcile.given or value != item.default):
+                values[item.name] = value
+    return Layer(_FLAGS, values)
+
+
+def read_cluster(evidence: Evidence, providers: Container[str], printer: Printer) -> Layer:
+    """Return the layer of a cluster, without the values that this CLI does not know."""
+    values = {"beside": "", "write": "routes"}
+    if evidence.setup:
+        values = {"setup": evidence.setup}
+    controller = evidence.controller
+    if controller is None or evidence.setup == "kserve":
+        return Layer(evidence.source, values)
+    try:
+        Compat.parse(controller.compat)
+        values["compat"] = controller.compat
+    except UnknownSwitchError as error:
+        printer.warn(f"warning: ignoring --compat of {controller.ref}: {error}")
+    if controller.provider in providers:
+        values["provider"] = controller.provider
+    elif controller.provider:
+        printer.warn(
+            f"warning: {controller.ref} uses the unknown provider {controller.provider}; "
+            "pass its --templates to predict its routes"
+        )
+    return Layer(evidence.source, values)
+
+
+def resolve(flags: options.SimulationFlags, *layers: Layer) -> ResolvedSetup:
+    """Apply the layers, of which earlier ones take precedence. Raises CommandError."""
+    values: dict[str, Any] = {}
+    sources: dict[str, str] = {}
+    for layer in reversed(layers):
+        for name in _list_overruled(values, layer):
+            values.pop(name, None)
+        expanded = _expand_setup(layer)
+        values.update(expanded)
+        sources.update(dict.fromkeys(expanded, layer.source))
+    deciding = {sources[name] for name in values if name in _INGRESSCTL_FLAGS}
+
+    reconcile, provider = _fill(flags, values), _fill(options.ProviderFlags(), values)
+    settings, providers = flag_settings.resolve_settings(reconcile, provider, assume=flags.assume)
+    if reconcile.knative_serving:
+        settings = knative_serving.enable(settings)
+    if values.get("setup") == "kserve":
+        settings = settings.with_setup("kserve")
+    names = tuple(layer.source for layer in layers if layer.source in deciding)
+    return ResolvedSetup(reconcile, provider, settings, providers, names)
+
+
+def _list_overruled(lower: Mapping[str, Any], layer: Layer) -> tuple[str, ...]:
+    """Return the fields of the lower layers that cannot be combined with a layer's own."""
+    asks_for_ingressctl = layer.describes_controller or layer.values.get("knative_serving")
+    if lower.get("setup") == "kserve" and asks_for_ingressctl:
+        return ("setup", *_INGRESSCTL_FLAGS)
+    if layer.values.get("beside"):
+        return ("write",)
+    if "workloads" in layer.values.get("write", ""):
+        return ("beside",)
+    return ()
+
+
+def _expand_setup(layer: Layer) -> dict[str, Any]:
+    """Return a layer's values with the flags that its --setup stands for. Raises CommandError."""
+    if not (setup := layer.values.get("setup")):
+        return dict(layer.values)
+    if setup not in _FLAGS_BY_SETUP:
+        choices = suggestions.format_choices(setup, _FLAGS_BY_SETUP)
+        raise CommandError.of(f"invalid --setup value {setup!r}", choices)
+    for name, implied in _FLAGS_BY_SETUP[setup].items():
+        value = layer.values.get(name, implied)
+        if set(value.split(",")) != set(implied.split(",")):
+            raise CommandError.of(
+                f"--setup {setup} conflicts with --{name} {value!r}", "remove one of them"
+            )
+    return {**layer.values, **_FLAGS_BY_SETUP[setup]}
+
+
+def _fill(group: G, values: Mapping[str, Any]) -> G:
+    names = {item.name for item in fields(group)}
+    return replace(group, **{name: value for name, value in values.items() if name in names})
+
+
+def report(setup: ResolvedSetup, printer: Printer, *, is_offline: bool) -> None:
+    """Print the set-up and its source in one line. `is_offline` means that no cluster is read."""
+    parts = [setup.role]
+    if setup.settings.provider:
+        parts.append(f"provider {setup.settings.provider}")
+    if setup.reconcile_flags.compat != "better" and not setup.settings.kserve_alone:
+        parts.append(f"compat {setup.reconcile_flags.compat}")
+    source = f"from {' and '.join(setup.sources)}" if setup.sources else "the default; see --setup"
+    line = f"set-up: {', '.join(parts)} ({source})"
+    # A brief preview joins its assumptions in one line, and the default role is one of them.
+    is_default_role = setup.role == _ROUTES_ONLY and set(setup.sources) <= {_FLAGS}
+    if is_offline and is_default_role:
+        printer.assume("ingressctl", line)
+    else:
+        printer.info(f"notice: {line}")
+
+
+def warn_of_contradictions(project: Layer, cluster: Layer, printer: Printer) -> None:
+    """Warn if the project file describes another controller than the cluster has."""
+    for declared, found in _iter_contradictions(project, cluster):
+        printer.warn(
+            f"warning: {project.source} declares {declared}, but the cluster has {found} "
+            f"(from {cluster.source}); correct the file, or check the context"
+        )
+
+
+def _iter_contradictions(project: Layer, cluster: Layer) -> Iterator[tuple[str, str]]:
+    if not project.describes_controller:
+        return
+    # The providers are compared by name, because one from --templates cannot be loaded here.
+    layers = [_omit_provider(layer) for layer in (project, cluster)]
+    declared = resolve(options.SimulationFlags(), *layers)
+    found = resolve(options.SimulationFlags(), layers[1])
+    if declared.role != found.role:
+        yield declared.role, found.role
+        return
+    if "compat" in cluster.values and declared.settings.compat != found.settings.compat:
+        yield f"compat {project.values['compat']}", f"compat {cluster.values['compat']}"
+    in_file, installed = project.values.get("provider"), cluster.values.get("provider")
+    if in_file and installed and in_file != installed:
+        yield f"provider {in_file}", f"provider {installed}"
+
+
+def _omit_provider(layer: Layer) -> Layer:
+    return replace(layer, values={**layer.values, "provider": "", "templates": ""})

@@ -1,0 +1,136 @@
+"""Find out from a cluster's objects whether KServe, ingressctl or both run it.
+
+The controllers' Deployments are the best evidence. A tenant may not see them, and the dump of a
+namespace lacks them, so what the controllers have written to the services counts next.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable, Sequence
+from itertools import islice
+
+from ingressctl.api.formats.mappings import get_list, get_text
+from ingressctl.api.kserve import configmaps, inferencegraphs, inferenceservices, kserve_controller
+from ingressctl.api.records import Record
+from ingressctl.api.refs import Raw, kind_of, owner_of, ref_of
+from ingressctl.core.drift import managed_fields
+from ingressctl.core.kinds import CONFIG_MAP, DEPLOYMENT, KNATIVE_SERVICE
+from ingressctl.core.settings import Setup
+from ingressctl.core.snapshot import Snapshot
+from ingressctl.core.source.checks import get_spec
+from ingressctl.core.source.installation import InstalledController
+from ingressctl.core.source.permissions import WORKLOADS, WRITES
+from ingressctl.core.status import route_status
+from ingressctl.plan.installation import controllers
+from ingressctl.plan.manifests import overlay
+
+KSERVE_KINDS = (inferenceservices.KIND, inferencegraphs.KIND)
+MAX_SAMPLES = 50
+"""The most services whose field managers are read."""
+
+_ROUTING_DISABLED = re.compile(r'"disable(IngressCreation|IstioVirtualHost)"\s*:\s*true')
+_OWN_MANAGERS = frozenset(managed_fields.get_manager_name(kind) for _, kind in KSERVE_KINDS)
+
+
+class Evidence(Record):
+    """What a cluster shows about its controllers."""
+
+    setup: Setup | None
+    """None for an ingressctl that writes only routes, and does not expect KServe."""
+    source: str
+    controller: InstalledController | None = None
+
+
+def detect(snapshot: Snapshot) -> Evidence | None:
+    """Return who runs the cluster, or None if nothing shows it. Manifests show nothing."""
+    installed = [
+        controller
+        for controller in controllers.find(snapshot)
+        if overlay.is_live(snapshot.get(controller.ref) or {})
+    ]
+    routing = [controller for controller in installed if _routes_services(controller)]
+    if len(routing) == 1:
+        return _describe_controller(routing[0])
+
+    # A dry run, or a controller that serves only Knative, leaves the services to KServe.
+    only = installed[0] if len(installed) == 1 else None
+    services = (obj for kind in KSERVE_KINDS for obj in snapshot.list(kind))
+    samples = list(islice(filter(overlay.is_live, services), MAX_SAMPLES))
+    traces = _read_traces(samples, snapshot)
+    if not routing and (kserve := _find_kserve(snapshot)):
+        # ingressctl may run outside the cluster. Its annotations also outlive a rollback.
+        is_beside = traces is not None and traces.setup == "beside"
+        if only or not (is_beside and _has_routing_disabled(snapshot)):
+            return Evidence("kserve", str(ref_of(kserve)), only)
+    if only is None:
+        return traces
+    if traces and traces.setup == "kserve":
+        return Evidence("kserve", traces.source, only)
+    return _describe_controller(only)
+
+
+def _routes_services(controller: InstalledController) -> bool:
+    return WRITES in controller.features and controller.is_enabled("inferenceservice")
+
+
+def _describe_controller(controller: InstalledController) -> Evidence:
+    setup: Setup | None = None
+    if WORKLOADS in controller.features:
+        setup = "ingressctl"
+    elif controller.beside_kserve:
+        setup = "beside"
+    return Evidence(setup, str(controller.ref), controller)
+
+
+def _find_kserve(snapshot: Snapshot) -> Raw | None:
+    """Return KServe's Deployment, unless it is scaled to zero."""
+    for obj in snapshot.list(DEPLOYMENT, None, kserve_controller.LABELS):
+        if overlay.is_live(obj) and get_spec(obj).get("replicas") != 0:
+            return obj
+    return None
+
+
+def _has_routing_disabled(snapshot: Snapshot) -> bool:
+    """Return whether KServe is configured to leave the routes of either mode to ingressctl."""
+    for obj in snapshot.list(CONFIG_MAP):
+        is_config = ref_of(obj).name == configmaps.NAME
+        if is_config and _ROUTING_DISABLED.search(get_text(obj, "data", "ingress")):
+            return True
+    return False
+
+
+def _read_traces(services: Sequence[Raw], snapshot: Snapshot) -> Evidence | None:
+    """Return the set-up that has written these services and their children."""
+    if published := next(filter(route_status.is_published, services), None):
+        return Evidence("beside", f"the status of {ref_of(published)}")
+
+    children = [child for obj in services for child in snapshot.owned(owner_of(obj))]
+    source = "the services' field managers"
+    last_writer = _find_last_writer((*services, *children))
+    if last_writer in managed_fields.KSERVE_MANAGERS:
+        return Evidence("kserve", source)
+    if last_writer:
+        workloads = (obj for obj in children if kind_of(obj) in (DEPLOYMENT, KNATIVE_SERVICE))
+        writes_workloads = _find_last_writer(workloads) in _OWN_MANAGERS
+        return Evidence("ingressctl" if writes_workloads else None, source)
+
+    # kubectl omits the field managers from a dump, unless it is asked for them.
+    finalizers = [
+        get_list(obj["metadata"], "finalizers")
+        for obj in services
+        if kind_of(obj) == inferenceservices.KIND
+    ]
+    if finalizers and all(kserve_controller.FINALIZER in names for names in finalizers):
+        return Evidence("kserve", "the services' finalizers")
+    return None
+
+
+def _find_last_writer(objects: Iterable[Raw]) -> str:
+    """Return the field manager of the controller that wrote last, or "" if neither has."""
+    known = _OWN_MANAGERS | managed_fields.KSERVE_MANAGERS
+    entries = (entry for obj in objects for entry in managed_fields.list_entries(obj))
+    writes = [entry for entry in entries if entry.get("manager") in known]
+    # Times are whole seconds. Within one, ingressctl is taken to have followed KServe.
+    writes.sort(key=lambda entry: (entry.get("time") or "", entry["manager"] in _OWN_MANAGERS))
+    return str(writes[-1]["manager"]) if writes else ""

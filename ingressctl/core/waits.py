@@ -8,6 +8,7 @@ time, which the client measures, so the clock of the controller's own node does 
 | A route reaches the gateway | Its last write or the gateway's report | The settle time |
 | A step of a staged write is loaded | The same | `LOAD_SECONDS` |
 | A replaced host or caller is no longer used | The status that says so | The settle time |
+| KServe has finished acting on an edit | The last write to the service | The settle time |
 | The second hop knows new pods | The Deployment's status | `WARMUP_SECONDS` |
 | No gateway forwards to the second hop | The last write of a route | `LINGER_SECONDS` |
 | DNS caches drop a previous ingress class | The KIngress's Ready condition | `DNS_SECONDS` |

@@ -158,6 +158,12 @@ def get_last_status_time(obj: Raw) -> datetime | None:
     return datetime.fromisoformat(max(times)) if times else None
 
 
+def get_last_foreign_time(obj: Raw) -> datetime | None:
+    """Return when another field manager last changed the object or its status, to the second."""
+    times = [item.time for item in _read_entries(obj) if item.time and not item.is_ingressctl]
+    return datetime.fromisoformat(max(times)) if times else None
+
+
 def list_other_managers(obj: Raw, subresource: str = "") -> tuple[str, ...]:
     """Return the other field managers of an object or subresource, most recent first."""
     entries = [

@@ -32,6 +32,7 @@ from ingressctl.sources.kserve.inferenceservice.podspec import (
     storage_uris,
     transformer_explainer,
 )
+from ingressctl.sources.kserve.inferenceservice.routes import kserve_backends
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
 from ingressctl.sources.kserve.inferenceservice.status import (
     model_status,
@@ -88,7 +89,10 @@ def _reconcile_components(scope: ServiceScope, result: ComponentsResult, now: da
             return
     else:
         _reconcile_predictor(scope, result, now)
-        scope.draft.former = handover.find_former_predictor(scope, result, now)
+        if kserve_backends.is_enabled(scope):
+            scope.draft.former = kserve_backends.find_former_predictor(scope)
+        else:
+            scope.draft.former = handover.find_former_predictor(scope, result, now)
         if scope.draft.former:  # if it is a canary now, it must not change while it has all traffic
             result.keep_stored(scope.draft.former, scope.reader)
     for name, typed in scope.service.components[1:]:
@@ -123,6 +127,8 @@ def _reconcile_predictor(scope: ServiceScope, result: ComponentsResult, now: dat
         workload_status.update_canary_statuses(scope, ready)
         if ready and scope.reader.snapshot.is_live and handover.is_graceful(scope):
             canary_updates.order(scope, result, now)
+        elif ready and kserve_backends.is_enabled(scope):
+            kserve_backends.limit_weights(scope, built, now)
         model_status.update_canaries(scope, built)
     serving = canary_updates.apply_limits(ready, scope.draft.weight_limits)
     replicas = canaries.compute_stable_replicas(scope.service, serving, reader=scope.reader)

@@ -51,6 +51,11 @@ class ServiceScope(Value, frozen=True):
         """Whether workloads without a status count as ready."""
         return self.reader.assumes_ready(self.service.ref)
 
+    @property
+    def is_following_kserve(self) -> bool:
+        """Whether this is a controller that watches the workloads while KServe writes them."""
+        return self.reader.settings.beside_kserve and self.reader.snapshot.is_live
+
     def has_observed_condition(self, kind: str) -> bool:
         """Return whether the stored status has this condition from an observed workload."""
         return not self.is_fresh and any(

@@ -21,6 +21,7 @@ from ingressctl.sources.kserve.inferenceservice.reconcile_state import RoutingCo
 from ingressctl.sources.kserve.inferenceservice.routes import (
     component_hosts,
     knative_routes,
+    knative_tags,
     variant_options,
     variant_rules,
 )
@@ -45,13 +46,18 @@ def reconcile_routes(context: RoutingContext) -> RoutingResult:
     )
     exposure = knative_routes.Exposure(host, _is_local(context, host), path)
     _publish(context, exposure, waiting)
-    if not host or (waiting and not _update_visibility(context, exposure)):
+    if not host or (waiting and not _must_rebuild(context, exposure)):
         return RoutingResult((knative_routes.build_alias(context),), KEEP_ALL)
     options = variant_options.parse(service, context.reader)
     unsupported = tuple(variant_rules.report_unsupported(options, context)) if options.tags else ()
     route = knative_routes.build_route(context, exposure)
     requeue_after = None if waiting else _check_route(context, route)
     return RoutingResult((route,), findings=unsupported, requeue_after=requeue_after)
+
+
+def _must_rebuild(context: RoutingContext, exposure: knative_routes.Exposure) -> bool:
+    """Return whether an unready service cannot keep its stored route."""
+    return _update_visibility(context, exposure) or knative_tags.has_withdrawn_tag(context)
 
 
 def _check_route(context: RoutingContext, route: Route) -> float | None:

@@ -1,8 +1,8 @@
 """Derive component status from observed or assumed workloads.
 
 With `--assume ready`, a workload that is missing or has no status counts as ready, unless the
-service's stored status already reports on it. When KServe manages the workloads, a missing one
-leaves the status unchanged.
+service's stored status already reports on it. A missing workload that another controller manages
+leaves the status unchanged, except in the controller beside KServe, which knows that it is absent.
 """
 
 from __future__ import annotations
@@ -59,7 +59,7 @@ def update_standard_status(scope: ServiceScope, component: str, workload: Worklo
         _copy_observed_generation(scope, deployments[0])
     elif scope.assumes_ready:
         ready = _get_stored_readiness(scope, component) or ASSUMED
-    elif "workloads" in scope.reader.settings.write:
+    elif _knows_deployments(scope):
         ready = deployment_status.compute_readiness(deployments)
     else:
         return
@@ -67,6 +67,11 @@ def update_standard_status(scope: ServiceScope, component: str, workload: Worklo
     _update(scope, component, {})
     if ready.status == "True":
         _set_standard_url(scope, component, workload)
+
+
+def _knows_deployments(scope: ServiceScope) -> bool:
+    """Return whether a missing Deployment has no pods, whatever the stored status reports."""
+    return "workloads" in scope.reader.settings.write or scope.is_following_kserve
 
 
 def _get_deployments(scope: ServiceScope, name: str) -> list[Raw]:
@@ -321,7 +326,7 @@ def is_canary_ready(scope: ServiceScope, canary: Canary, unbuilt: Container[str]
     stored = scope.stored_canaries.get(canary.predictor.name or "")
     if scope.assumes_ready:
         return name not in unbuilt if stored is None or scope.is_fresh else stored
-    return bool(stored) and "workloads" not in scope.reader.settings.write
+    return bool(stored) and not _knows_deployments(scope)
 
 
 def update_canary_statuses(scope: ServiceScope, ready: tuple[Canary, ...]) -> None:

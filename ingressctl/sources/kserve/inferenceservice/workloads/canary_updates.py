@@ -32,7 +32,7 @@ def order(scope: ServiceScope, result: ComponentsResult, now: datetime) -> None:
         if is_written and workload_progress.is_rolled_out(stored):
             continue
         # Until the update has finished, the canary gets the lower of its two weights.
-        current = _get_current_weight(scope, canary)
+        current = get_current_weight(scope, canary)
         limits[str(canary.predictor.name)] = min(current, canary.trafficPercent)
         # The pods keep their template until the gateways serve that weight.
         is_weight_falling = current > canary.trafficPercent
@@ -53,7 +53,7 @@ def apply_limits(canaries: Iterable[Canary], limits: Mapping[str, int]) -> list[
     return limited
 
 
-def _get_current_weight(scope: ServiceScope, canary: Canary) -> int:
+def get_current_weight(scope: ServiceScope, canary: Canary) -> int:
     """Return the weight in the stored routes. If they cannot be read, the status has it."""
     service, name = scope.service, scope.service.canary_name(canary)
     if backends := list(stored_routes.iter_backends(service.raw, scope.reader)):

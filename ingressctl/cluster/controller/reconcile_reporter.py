@@ -141,12 +141,14 @@ class ReconcileReporter:
 
     def _is_repeated(self, ref: Ref, plan: WritePlan) -> bool:
         """A dry run never applies a plan, so every requeue would log the same writes again."""
-        summary = {
+        summary: dict[str, object] = {
             "apply": [apply.body for stage in plan.stages for apply in stage],
             "patch": [(str(patch.ref), patch.body) for patch in plan.patches],
             "delete": [str(delete.ref) for delete in plan.deletes],
-            "status": plan.status is not None,
         }
+        if not any(summary.values()):
+            # Beside other writes, the status comes and goes while it waits for them to take effect.
+            summary["status"] = plan.status is not None
         before, now = self._dry_run_plans.get(ref), digest(summary)
         self._dry_run_plans[ref] = now
         return before == now

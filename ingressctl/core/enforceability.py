@@ -3,9 +3,10 @@
 from __future__ import annotations
 
 from ingressctl.api.kserve import configmaps
-from ingressctl.api.refs import Ref
+from ingressctl.api.refs import Raw, Ref
 from ingressctl.core import extensions
 from ingressctl.core.finding_codes import codes
+from ingressctl.core.kingress import classes
 from ingressctl.core.model import Access
 from ingressctl.core.passes import tenancy
 from ingressctl.core.provider import get_traits
@@ -21,6 +22,21 @@ def is_authentication_required(namespace: str, reader: Reader) -> bool:
     except configmaps.ConfigError:  # no route is written then
         return False
     return tenant is not None and tenant.requireAuthentication
+
+
+def has_foreign_hosts(obj: Raw, reader: Reader) -> bool:
+    """Return whether KServe writes an object's Knative Services and another layer routes them.
+
+    ingressctl can then neither close nor protect their hosts. Raises ConfigError.
+    """
+    settings = reader.settings
+    if not settings.beside_kserve:
+        return False
+    if settings.ingress_classes is None:  # no controller is known, so assume the chart's defaults
+        return not settings.replaces_serving
+    served = settings.ingress_classes if settings.replaces_serving else None
+    ingress_class = classes.find_configured(obj, reader) or classes.select_default("", served)
+    return ingress_class not in settings.ingress_classes
 
 
 def find_obstacle(

@@ -43,6 +43,7 @@ NOT_DENIED = {
     "it is about an LLMInferenceService, which the webhook does not intercept": "IC8201 IC8221",
     "it is denied only where ingressctl manages the workloads": "IC8006",
     "only the webhook reports it, for an update; `check` reports IC8004": "IC8052",
+    "only the webhook reports it, beside KServe; `check` reports IC8007": "IC8053",
     "only the controller reports it, after a write": "IC7104",
 }
 KINGRESS = objects.obj(

@@ -5,6 +5,10 @@ from __future__ import annotations
 from ingressctl.core.finding_codes.definition import define
 
 _ADD_HOP = "; set the chart value gateway.secondHop.enabled, or use {resources} instead"
+_CLOSE_KNATIVE_HOSTS = (
+    "use Standard mode, make ingressctl Knative's networking layer with the chart value "
+    "knative.ingressClasses, or set the label networking.knative.dev/visibility=cluster-local"
+)
 _HOP_NEEDS = "see docs/gateways/second-hop.md for the other settings that the hop needs"
 
 INVALID_ACCESS_SETTING = define(
@@ -187,8 +191,7 @@ KNATIVE_HOST_UNPROTECTED = define(
     "error",
     "Knative publishes an unprotected host",
     "{service} is public, and Knative's networking layer serves it to anonymous callers",
-    "label it networking.knative.dev/visibility=cluster-local, or use ingressctl's ingress "
-    "class kourier",
+    _CLOSE_KNATIVE_HOSTS,
 )
 """Cause: The service must not be reachable anonymously, but Knative's own networking layer
 publishes its component's host without authentication. ingressctl cannot remove that route, because
@@ -197,8 +200,9 @@ it writes neither the Knative Service nor its routes.
 Example: Beside KServe and net-istio, `iris` has API keys. `iris-predictor.demo.example.com` still
 answers without one.
 
-Fix: Label the component `networking.knative.dev/visibility: cluster-local`, or let ingressctl be
-Knative's networking layer with the ingress class `kourier`.
+Fix: Deploy the service in Standard mode, or let ingressctl be Knative's networking layer; see
+docs/install/from-knative.md. To close all its public hosts instead, label it
+`networking.knative.dev/visibility: cluster-local`.
 """
 
 GRAPH_CALLS_PROTECTED_SERVICE = define(
@@ -426,4 +430,22 @@ Example: With the `istio` provider and no second hop, you run
 
 Fix: Set the chart value `gateway.secondHop.enabled` first; see docs/gateways/second-hop.md. To take
 the service off the public gateway on purpose, label it `cluster-local`.
+"""
+
+PROTECTION_BYPASSED_BY_KNATIVE = define(
+    "IC8053",
+    "error",
+    "authentication would leave Knative's hosts open",
+    "beside KServe, Knative's networking layer serves the component and tag hosts to anonymous "
+    "callers, with or without the second hop",
+    _CLOSE_KNATIVE_HOSTS,
+)
+"""Cause: The request gives API keys or a JWT to an object in Knative mode. KServe writes its
+Knative Services and another controller routes them, so ingressctl cannot protect their hosts. The
+webhook denies the request. For an object that is already stored, `check` reports IC8007.
+
+Example: Beside KServe and net-istio, you create `iris` with `ingressctl.dev/api-keys`.
+
+Fix: Deploy the service in Standard mode, or let ingressctl be Knative's networking layer; see
+docs/install/from-knative.md.
 """

@@ -187,3 +187,23 @@ spec:
 
 Fix: Correct the URL, or use `serviceName`, which follows the service's address and protocol.
 """
+
+GRAPH_NOT_PUBLISHED = define(
+    "IC6010",
+    "warning",
+    "graph from KServe stays unpublished",
+    "the graph gets no public route, because KServe gave it none and it calls {target}, which is "
+    "private or protected",
+    "label the graph networking.kserve.io/visibility=exposed to publish it, or cluster-local to "
+    "keep it private",
+)
+"""Cause: KServe creates no route for a graph in Standard mode. ingressctl does, but this route
+would let anyone call a service that is private or needs credentials. This applies beside KServe and
+to graphs that were taken over from it. A graph that ingressctl already routes keeps its route.
+
+Example: On a KServe cluster, the graph `pipeline` has no visibility label and calls `iris`, which
+is `cluster-local`. You then install ingressctl.
+
+Fix: Set the graph's label `networking.kserve.io/visibility` to `cluster-local`, or to `exposed` if
+it should be public. Giving the graph its own API keys or JWT publishes it too.
+"""

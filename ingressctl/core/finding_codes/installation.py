@@ -317,8 +317,8 @@ HANDOVER_RESTARTS_ROUTER = define(
     "to avoid both restarts, replace KServe in one step instead of running beside it",
 )
 """Cause: KServe writes the addresses of a graph's services into its router's arguments.
-`disableIstioVirtualHost` changes those addresses, so KServe restarts the router. It restarts again
-when KServe is removed.
+`disableIstioVirtualHost` changes those addresses, so KServe restarts the router when it next
+reconciles the graph. It restarts again when KServe is removed.
 
 Example: A graph calls `iris`, whose address changes from `iris.demo.svc.cluster.local` to
 `iris-predictor.demo.svc.cluster.local`.

@@ -188,7 +188,8 @@ VISIBILITY_LABEL_FOR_OTHER_MODE = define(
     "set the label {right}: cluster-local",
 )
 """Cause: The object has the visibility label of the other deployment mode, which is not read here,
-so the object stays public. For an InferenceService, this happens only under `--compat kserve`.
+so the object stays public. For an InferenceService, this happens under `--compat kserve`, and in
+Knative mode while KServe writes the Knative Services and ingressctl is not their networking layer.
 
 Example: A graph in Knative mode has Standard mode's label.
 

@@ -24,6 +24,10 @@ from ingressctl.core.status import conditions, route_record
 READY_ANNOTATION = "ingressctl.dev/route-ready"
 URL_ANNOTATION = "ingressctl.dev/url"
 STATUS_ANNOTATION = "ingressctl.dev/route-status"
+ROUTER_ANNOTATION = "ingressctl.dev/router-update"
+"""Changes whenever KServe has to update the router of a graph."""
+UNPUBLISHED_ANNOTATION = "ingressctl.dev/unpublished"
+"""Marks a graph that KServe left without a route, until ingressctl gives it one."""
 _ANNOTATIONS = (READY_ANNOTATION, URL_ANNOTATION, STATUS_ANNOTATION)
 _URL_FIELDS = ("url", "address")
 
@@ -86,6 +90,7 @@ def encode(obj: Raw, desired: Status) -> Status:
     stored, types = obj.get("status") or {}, _TYPES[obj["kind"]]
     stored = rollouts.with_progress(stored, rollouts.read_progress({"status": desired}))
     stored = route_record.with_text(stored, route_record.get_text({"status": desired}))
+    stored = _copy_graph_annotations(stored, desired)
     ready = conditions.get_status(desired, types.route)
     if not ready:
         return _with_annotations(stored, {})
@@ -96,6 +101,38 @@ def encode(obj: Raw, desired: Status) -> Status:
     ):
         annotations[URL_ANNOTATION] = desired["url"]
     return _with_annotations(stored, annotations)
+
+
+def annotate(status: Status, key: str, value: str) -> dict[str, Any]:
+    """Return the status with an annotation set, or removed if the value is empty."""
+    annotations = {**get_mapping(status, "annotations"), key: value}
+    if not value:
+        del annotations[key]
+    rest = {name: field for name, field in status.items() if name != "annotations"}
+    return {**rest, "annotations": annotations} if annotations else rest
+
+
+def _copy_graph_annotations(stored: Status, desired: Status) -> Status:
+    annotations = get_mapping(desired, "annotations")
+    if request := annotations.get(ROUTER_ANNOTATION):  # removing it would only cost another write
+        stored = annotate(stored, ROUTER_ANNOTATION, request)
+    return annotate(stored, UNPUBLISHED_ANNOTATION, annotations.get(UNPUBLISHED_ANNOTATION, ""))
+
+
+def is_progress(obj: Raw, desired: Status) -> bool:
+    """Return whether writing `desired` would only tell why the routes are still not ready."""
+    old = get_mapping(obj, "status", "annotations")
+    new = get_mapping(encode(obj, desired), "annotations")
+    if "True" in (old.get(READY_ANNOTATION), new.get(READY_ANNOTATION)):
+        return False
+    changed = {key for key in (*old, *new) if old.get(key) != new.get(key)}
+    if changed - {READY_ANNOTATION, STATUS_ANNOTATION, UNPUBLISHED_ANNOTATION}:
+        return False
+    if not is_published(obj):
+        return not obj.get("status")  # otherwise KServe's status would pass for that of the routes
+    # The time of this condition starts the wait for a deletion.
+    settled = conditions.get_condition(desired, conditions.TRAFFIC_SETTLED)
+    return settled == conditions.get_condition(_parse(obj), conditions.TRAFFIC_SETTLED)
 
 
 def mark_pending(obj: Raw, desired: Status) -> Raw:

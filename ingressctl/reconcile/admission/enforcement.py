@@ -5,17 +5,26 @@ from __future__ import annotations
 from contextlib import suppress
 
 from ingressctl.api.access import settings
-from ingressctl.api.annotations.registry import ROUTED
+from ingressctl.api.annotations.registry import KSERVE, ROUTED
 from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.kserve.configmaps import ConfigError
+from ingressctl.api.kserve.inferenceservices import FieldTypeError
 from ingressctl.api.records import replace
-from ingressctl.api.refs import Raw, annotations_of, format_annotation_path, ref_of
+from ingressctl.api.refs import (
+    Raw,
+    annotations_of,
+    format_annotation_path,
+    kind_of,
+    labels_of,
+    ref_of,
+)
 from ingressctl.core import enforceability
 from ingressctl.core.access import policy
 from ingressctl.core.finding_codes import codes
 from ingressctl.core.kingress import classes
 from ingressctl.core.model import Access
 from ingressctl.core.results.outcome import Finding
+from ingressctl.core.routing import knative_hosts
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.cluster_local import is_marked_private
 from ingressctl.core.source.interface import Gateways
@@ -26,18 +35,40 @@ from ingressctl.sources import registry
 def review(
     obj: Raw, old: Raw | None, reader: Reader
 ) -> tuple[tuple[Finding, ...], tuple[Finding, ...]]:
-    """Return the errors and the warnings. Only an update that withdraws a route is denied."""
+    """Return the errors and the warnings.
+
+    A request is denied if it withdraws a served route, or if it leaves hosts open that it protects.
+    """
     access = policy.read_declared(obj)
     if access is None or access.error or is_marked_private(obj):
         return (), ()
-    finding = _find_limitation(obj, access, reader)
+    stays_open = _has_open_hosts(obj, reader)
+    if stays_open:
+        finding: Finding | None = Finding.of(codes.PROTECTION_BYPASSED_BY_KNATIVE, ref_of(obj))
+    else:
+        finding = _find_limitation(obj, access, reader)
     if finding is None:
         return (), ()
     key = next(key for key in settings.ANNOTATIONS if key in annotations_of(obj))
     finding = replace(finding, path=format_annotation_path(key))
+    if stays_open and not (old and _has_open_hosts(old, reader)):
+        return (finding,), ()
     if not (access.requires_credentials and old and _is_served_openly(old, reader)):
         return (), (finding,)
     return (replace(finding, code=codes.ANNOTATION_WITHDRAWS_ROUTE),), ()
+
+
+def _has_open_hosts(obj: Raw, reader: Reader) -> bool:
+    """Return whether an object needs credentials, but Knative would serve it without them."""
+    access, source = policy.read_declared(obj), registry.find_source(obj)
+    if not (access and access.requires_credentials and source and source.select_gateways):
+        return False
+    with suppress(ConfigError, FieldTypeError):
+        if not enforceability.has_foreign_hosts(obj, reader) or kind_of(obj) not in KSERVE:
+            return False
+        is_knative = source.select_gateways(obj, reader).has_ingress_class
+        return is_knative and not knative_hosts.is_local(labels_of(obj), reader=reader)
+    return False
 
 
 def _find_limitation(obj: Raw, access: Access, reader: Reader) -> Finding | None:

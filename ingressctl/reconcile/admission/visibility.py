@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
+from ingressctl.api.annotations.registry import KSERVE
 from ingressctl.api.refs import Raw
 from ingressctl.api.switches import Switch
 from ingressctl.core import findings
+from ingressctl.core.finding_codes import codes
 from ingressctl.core.results.outcome import Event, Finding
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Reader, Snapshot
@@ -21,10 +23,12 @@ def find_mistakes(obj: Raw, reader: Reader) -> tuple[Finding, ...]:
 
 def is_denied(mistake: Finding, reader: Reader) -> bool:
     """Return whether the webhook denies a request for a mistake, instead of warning about it."""
-    is_strict = (
-        reader.is_enabled(Switch.REJECT_IGNORED_VISIBILITY) and not reader.settings.beside_kserve
-    )
-    return is_strict and findings.get_level(mistake) == "error"
+    if not reader.is_enabled(Switch.REJECT_IGNORED_VISIBILITY):
+        return False
+    if reader.settings.beside_kserve:  # this label would close some hosts, and so seem to work
+        is_other_label = mistake.code == codes.VISIBILITY_LABEL_FOR_OTHER_MODE
+        return is_other_label and mistake.refs[0].group_kind in KSERVE
+    return findings.get_level(mistake) == "error"
 
 
 def build_events(obj: Raw, snapshot: Snapshot, settings: Settings) -> tuple[Event, ...]:

@@ -96,6 +96,10 @@ def _check_public_hosts(
     """Return the obstacle, and the findings for it if the owner has anything public to lose."""
     obj, outcome = served.obj, served.outcome
     for service in list_public_knative_services(obj, outcome, reader):
+        is_guarded = access is not None and access.requires_credentials
+        if is_guarded and enforceability.has_foreign_hosts(service, reader):
+            finding = _report_open_host(obj, service)
+            return served, obstacle or finding, [finding]
         if obstacle := obstacle or _check_ingress_class(service, access, ref_of(obj), reader):
             outcome, finding = _hide_service(obj, service, outcome, obstacle, reader)
             return replace(served, outcome=outcome), obstacle, [finding]
@@ -121,9 +125,11 @@ def _hide_service(
         _find_class(service, reader), reader
     ):  # the KIngress drops them
         return outcome, obstacle
-    return outcome, Finding.of(
-        codes.KNATIVE_HOST_UNPROTECTED, ref_of(obj), service=str(ref_of(service))
-    )
+    return outcome, _report_open_host(obj, service)
+
+
+def _report_open_host(obj: Raw, service: Raw) -> Finding:
+    return Finding.of(codes.KNATIVE_HOST_UNPROTECTED, ref_of(obj), service=str(ref_of(service)))
 
 
 def _has_local_domain(service: Raw, reader: Reader) -> bool:

@@ -30,6 +30,7 @@ from ingressctl.reconcile.writes import (
     propagation,
     safe_pruning,
     scale_downs,
+    shared_status,
     shared_writes,
     status_writes,
 )
@@ -193,13 +194,14 @@ def _plan_beside_kserve(
     if status is not None and route_status.encode(obj, status) == (obj.get("status") or {}):
         status = None
     warnings = (event for event in step.outcome.events if event.topic != "Ready")  # KServe's topic
-    return replace(
+    plan = replace(
         result,
         status=status,
         events=(*warnings, *event_selection.build_warning_events(decoded, step, status)),
         is_transient=result.is_transient and status is not None,
         beside_kserve=True,
     )
+    return shared_status.defer_progress(plan, obj, step, snapshot, now)
 
 
 def _plan(

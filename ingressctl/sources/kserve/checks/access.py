@@ -7,18 +7,18 @@ from itertools import islice
 
 from ingressctl.api import limits
 from ingressctl.api.access import settings
-from ingressctl.api.admission.graphs import locations
-from ingressctl.api.formats import urls
-from ingressctl.api.kserve import inferencegraphs, inferenceservices
+from ingressctl.api.formats.mappings import get_mapping
+from ingressctl.api.kserve import inferencegraphs
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, annotations_of, format_annotation_path, ref_of
 from ingressctl.core.access import policy
 from ingressctl.core.finding_codes import codes
-from ingressctl.core.kinds import KNATIVE_SERVICE
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.cluster_local import is_marked_private
+from ingressctl.core.status import route_status
 from ingressctl.sources.kserve.checks.context import KServeContext
+from ingressctl.sources.kserve.inferencegraph import callees, publication
 
 _ENABLE_AUTH = "security.opendatahub.io/enable-auth"
 _MAX_CALLERS = 100
@@ -63,32 +63,21 @@ def _requires_credentials(obj: Raw | None) -> bool:
 
 def _check_graph(graph: Raw, reader: Reader) -> Iterator[Finding]:
     """A router calls its steps inside the cluster, where they need no credentials."""
-    spec, ref = inferencegraphs.parse_lenient(graph), ref_of(graph)
-    if spec is None or is_marked_private(graph) or _requires_credentials(graph):
+    if is_marked_private(graph) or _requires_credentials(graph) or _is_unpublished(graph, reader):
         return
-    for path, target in locations.iter_targets(spec):
-        name, _, domain = urls.get_host(target.serviceUrl).partition(".")
-        namespace = domain.partition(".")[0] or ref.namespace
-        owner, _, suffix = name.rpartition("-")
-        candidates = (
-            Ref(*inferenceservices.KIND, ref.namespace, target.serviceName),
-            Ref(*inferencegraphs.KIND, ref.namespace, target.graphName),
-            Ref(*inferenceservices.KIND, namespace, owner if suffix in _COMPONENTS else name),
-            Ref(*inferencegraphs.KIND, namespace, name),
-            Ref(*KNATIVE_SERVICE, namespace, name),
-        )
-        if found := next(
-            (candidate for candidate in candidates if _requires_credentials(reader.get(candidate))),
-            None,
-        ):
-            yield Finding.of(
-                codes.GRAPH_CALLS_PROTECTED_SERVICE,
-                ref,
-                found,
-                path=path,
-                graph=str(ref),
-                target=str(found),
-            )
+    ref, protected = ref_of(graph), dict[str, Ref]()
+    for path, called in callees.iter_called(graph, reader):
+        if _requires_credentials(called):
+            protected.setdefault(path, ref_of(called))
+    for path, target in protected.items():
+        code = codes.GRAPH_CALLS_PROTECTED_SERVICE
+        yield Finding.of(code, ref, target, path=path, graph=str(ref), target=str(target))
+
+
+def _is_unpublished(graph: Raw, reader: Reader) -> bool:
+    annotations = get_mapping(graph, "status", "annotations")
+    is_marked = route_status.UNPUBLISHED_ANNOTATION in annotations
+    return is_marked and publication.find_obstacle(graph, reader) is not None
 
 
 def _check_in_cluster(obj: Raw, context: KServeContext) -> Iterator[Finding]:

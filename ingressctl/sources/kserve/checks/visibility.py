@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from contextlib import suppress
 
 from ingressctl.api.kserve import configmaps, inferencegraphs
 from ingressctl.api.kserve.inferenceservices import (
@@ -14,6 +15,7 @@ from ingressctl.api.kserve.inferenceservices import (
 )
 from ingressctl.api.refs import Raw
 from ingressctl.api.switches import Switch
+from ingressctl.core import enforceability
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source import visibility_mistakes
@@ -64,8 +66,9 @@ def check_graph(obj: Raw, reader: Reader) -> Iterator[Finding]:
         return  # reported by the reconciler
     yield from access.check_ignored_annotations(obj, reader)
     is_managed = mode == "Standard" or "workloads" in reader.settings.write
+    is_managed = is_managed or reader.settings.beside_kserve
     if mode != "Standard" or reader.is_enabled(Switch.GRAPH_CREATE_ROUTE):
-        both = is_managed and reader.is_enabled(Switch.BOTH_VISIBILITY_LABELS)
+        both = is_managed and _honors_both_labels(obj, mode, reader)
         yield from visibility_mistakes.find(LabeledObject(obj, _select_key(mode), both), reader)
 
 
@@ -77,9 +80,16 @@ def _check_labels(service: InferenceService, mode: str, reader: Reader) -> Itera
         if mode != "Knative" or (component.labels or {}).get(KNATIVE_VISIBILITY) != CLUSTER_LOCAL
     )
     canaries = (f"spec.canary[{index}].predictor" for index in range(len(service.canaries)))
-    both = reader.is_enabled(Switch.BOTH_VISIBILITY_LABELS)
+    both = _honors_both_labels(service.raw, mode, reader)
     subject = LabeledObject(service.raw, _select_key(mode), both, (*components, *canaries))
     return visibility_mistakes.find(subject, reader)
+
+
+def _honors_both_labels(obj: Raw, mode: str, reader: Reader) -> bool:
+    with suppress(configmaps.ConfigError):  # reported by the reconciler
+        if mode == "Knative" and enforceability.has_foreign_hosts(obj, reader):
+            return False
+    return reader.is_enabled(Switch.BOTH_VISIBILITY_LABELS)
 
 
 def _select_key(mode: str) -> str:

@@ -28,6 +28,7 @@ from ingressctl.core.results.outcome import (
 )
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source import cluster_local
+from ingressctl.core.status import route_status
 from ingressctl.core.status.conditions import Conditions
 from ingressctl.core.values import replace
 from ingressctl.sources.kserve.common import (
@@ -35,12 +36,15 @@ from ingressctl.sources.kserve.common import (
     configuration,
     deployment_modes,
     initial_scale,
+    knative_exposure,
     visibility,
 )
 from ingressctl.sources.kserve.inferencegraph import (
     autoscalers,
     compat_status,
     knative_workload,
+    kserve_router,
+    publication,
     route_builder,
     route_phase,
     router_objects,
@@ -60,6 +64,11 @@ from ingressctl.sources.kserve.inferencegraph.view import GraphView
 
 def reconcile(obj: Raw, *, reader: Reader, now: datetime) -> Outcome:
     """Return the desired objects, route and status of an InferenceGraph."""
+    outcome = publication.record_origin(obj, _reconcile(obj, reader), reader)
+    return knative_exposure.report(obj, outcome, reader)
+
+
+def _reconcile(obj: Raw, reader: Reader) -> Outcome:
     try:
         graph = view.get_view(obj, reader.snapshot)
     except FieldTypeError as error:
@@ -131,10 +140,15 @@ def _reconcile_running(scope: GraphScope) -> Outcome:
         autoscalers.check_triggers(scope) if scope.is_standard and scope.writes_workloads else ()
     )
     new_status: dict[str, Any] | None = None
+    update = kserve_router.check(scope)
     if detailed_status:
-        new_status = status.build_status(scope, PhaseResults(VALID, VALID, router, route_result))
+        results = PhaseResults(VALID, update.resolved, router, route_result)
+        new_status = status.build_status(scope, results)
     elif not scaler_errors:  # KServe fails before it writes the status
         new_status = compat_status.build_status(scope, route_result)
+    if new_status is not None and update.request:
+        key = route_status.ROUTER_ANNOTATION
+        new_status = route_status.annotate(new_status, key, update.request)
     return _build_outcome(scope, children, route_result, new_status, errors=scaler_errors)
 
 
@@ -210,6 +224,8 @@ def _get_write_failure_condition(scope: GraphScope, routing: GraphRoutingResult)
     """Return the condition to set to False if one of the objects cannot be written."""
     if not scope.reader.is_enabled(Switch.GRAPH_CONDITIONS):
         return "Ready"
+    if scope.reader.settings.beside_kserve:
+        return status.ROUTE  # the router's condition is KServe's to report
     return status.ROUTE if scope.is_standard or routing.replaces_knative else status.ROUTER
 
 

@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 from ingressctl.api.kserve.configmaps import ConfigError
-from ingressctl.core import naming, passes
+from ingressctl.api.refs import Ref
+from ingressctl.core import findings, naming, passes
 from ingressctl.core.finding_codes import codes
 from ingressctl.core.model import Route
 from ingressctl.core.results.outcome import (
@@ -17,7 +18,7 @@ from ingressctl.core.second_hop import hop_usage
 from ingressctl.core.status.conditions import Status
 from ingressctl.core.values import Value, replace
 from ingressctl.sources.kserve.common import deployment_modes, gateway_choice
-from ingressctl.sources.kserve.inferencegraph import knative_workload, route_builder
+from ingressctl.sources.kserve.inferencegraph import knative_workload, publication, route_builder
 from ingressctl.sources.kserve.inferencegraph.router_status import ConditionState
 from ingressctl.sources.kserve.inferencegraph.scope import GraphScope
 
@@ -81,6 +82,8 @@ def reconcile(scope: GraphScope, router: ConditionState) -> GraphRoutingResult:
             url=route_builder.format_internal_url(scope),
             keep=PRUNE_PUBLIC,
         )
+    if scope.is_standard and (called := publication.find_obstacle(scope.graph.raw, scope.reader)):
+        return _withhold_route(scope, called)
     provider = deployment_modes.select_provider(scope.mode, ingress, scope.reader)
     if problem := deployment_modes.check_provider_enabled(provider, scope.reader):
         condition = ConditionState("False", "ProviderNotFollowed", problem)
@@ -113,6 +116,16 @@ def reconcile(scope: GraphScope, router: ConditionState) -> GraphRoutingResult:
     status: Status = "Unknown" if verdict.ready is None else "False"
     condition = ConditionState(status, verdict.reason, verdict.message)
     return replace(result, said=condition, url="", requeue_after=verdict.requeue_after)
+
+
+def _withhold_route(scope: GraphScope, called: Ref) -> GraphRoutingResult:
+    finding = Finding.of(codes.GRAPH_NOT_PUBLISHED, scope.graph.ref, called, target=str(called))
+    message = f"{findings.format_message(finding)}; {findings.format_help(finding)}"
+    return GraphRoutingResult(
+        ConditionState("True", publication.REASON, message),
+        url=route_builder.format_internal_url(scope),
+        findings=(finding,),
+    )
 
 
 def _fail_invalid_host(scope: GraphScope, text: str) -> GraphRoutingResult:

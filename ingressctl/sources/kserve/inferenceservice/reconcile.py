@@ -29,6 +29,7 @@ from ingressctl.sources.kserve.common import (
     configuration,
     deployment_modes,
     initial_scale,
+    knative_exposure,
     visibility,
 )
 from ingressctl.sources.kserve.inferenceservice import (
@@ -57,6 +58,7 @@ DISABLE_AUTO_UPDATE = "serving.kserve.io/disable-auto-update"
 def reconcile(obj: Raw, *, reader: Reader, now: datetime) -> Outcome:
     """Return the desired workloads, routes and status of an InferenceService."""
     outcome = _record_generation(obj, _reconcile(obj, reader, now), reader)
+    outcome = knative_exposure.report(obj, outcome, reader)
     replaces_kserve = "workloads" in reader.settings.write and not reader.settings.beside_kserve
     if replaces_kserve and is_terminating(obj):
         return replace(outcome, finalizers=Finalizers(remove=(kserve_controller.FINALIZER,)))

@@ -1,0 +1,88 @@
+"""Keep a takeover from publishing a private or protected model through a graph.
+
+KServe creates no route for a Standard-mode graph, so its owner had no reason to label it private.
+If such a graph calls a restricted service, it gets a route only once its owner asks for one.
+"""
+
+from __future__ import annotations
+
+from ingressctl.api import limits
+from ingressctl.api.formats import urls
+from ingressctl.api.formats.mappings import get_mapping
+from ingressctl.api.kserve import inferencegraphs
+from ingressctl.api.kserve.inferenceservices import KSERVE_VISIBILITY
+from ingressctl.api.refs import Raw, Ref, kind_of, labels_of, owner_of, ref_of
+from ingressctl.api.schemas import statuses
+from ingressctl.api.switches import Switch
+from ingressctl.core.access import policy
+from ingressctl.core.results.outcome import Outcome
+from ingressctl.core.snapshot import Reader
+from ingressctl.core.source import cluster_local
+from ingressctl.core.status import conditions, route_record, route_status, stored_routes
+from ingressctl.core.values import replace
+from ingressctl.sources.kserve.inferencegraph import callees
+
+EXPOSED = "exposed"
+"""The value of the visibility label with which the owner asks for a route."""
+REASON = "NotPublished"
+
+
+def find_obstacle(graph: Raw, reader: Reader) -> Ref | None:
+    """Return the restricted object for whose sake a Standard-mode graph gets no route, or None."""
+    is_requested = labels_of(graph).get(KSERVE_VISIBILITY) == EXPOSED
+    if is_requested or _requires_credentials(graph) or not _is_left_unrouted(graph, reader):
+        return None
+    seen, pending = {ref_of(graph)}, [graph]
+    while pending:
+        for _, called in callees.iter_called(pending.pop(), reader):
+            if ref_of(called) in seen:
+                continue
+            seen.add(ref_of(called))
+            if _is_restricted(called, reader):
+                return ref_of(called)
+            if kind_of(called) == inferencegraphs.KIND and not limits.find_violation(called):
+                pending.append(called)
+    return None
+
+
+def record_origin(graph: Raw, outcome: Outcome, reader: Reader) -> Outcome:
+    """Mark a graph from KServe until it has a route, because this status replaces KServe's."""
+    if outcome.status is None or outcome.routes or not reader.is_enabled(Switch.GRAPH_CREATE_ROUTE):
+        return outcome
+    if outcome.status.get("deploymentMode") == "Knative" or not _is_left_unrouted(graph, reader):
+        return outcome
+    marked = route_status.annotate(outcome.status, route_status.UNPUBLISHED_ANNOTATION, "true")
+    return replace(outcome, status=marked)
+
+
+def _is_left_unrouted(graph: Raw, reader: Reader) -> bool:
+    """Return whether KServe runs or ran the graph, and ingressctl does not route it yet."""
+    status = get_mapping(statuses.sanitize(graph), "status")
+    is_marked = route_status.UNPUBLISHED_ANNOTATION in get_mapping(status, "annotations")
+    if not (reader.settings.beside_kserve or is_marked or _is_written_by_kserve(status)):
+        return False
+    route = conditions.get_condition(status, "RouteReady")
+    if route.get("status") == "True" and not route.get("reason"):
+        return False  # it is routed, even if its route has just been deleted by mistake
+    return not (route_record.read(graph) or stored_routes.list_objects(owner_of(graph), reader))
+
+
+def _is_written_by_kserve(status: Raw) -> bool:
+    types = {condition.get("type") for condition in status.get("conditions") or ()}
+    has_run = "url" in status or "Stopped" in types
+    return has_run and "address" not in status and types.isdisjoint(("GraphValid", "RouterReady"))
+
+
+def _is_restricted(obj: Raw, reader: Reader) -> bool:
+    if cluster_local.is_marked_private(obj) or _requires_credentials(obj):
+        return True
+    # In Knative mode, a component's label or the domain can make a service private too.
+    status = get_mapping(obj, "status")
+    components = (get_mapping(status, "components", name) for name in get_mapping(obj, "spec"))
+    hosts = (urls.get_host(str(part.get("url") or "")) for part in (status, *components))
+    return any(host.endswith(f".svc.{reader.settings.cluster_domain}") for host in hosts)
+
+
+def _requires_credentials(obj: Raw) -> bool:
+    access = policy.read_declared(obj)
+    return access is not None and access.requires_credentials

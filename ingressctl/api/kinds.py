@@ -32,6 +32,7 @@ ISTIO_GATEWAY = ("networking.istio.io", "Gateway")
 PEER_AUTHENTICATION = ("security.istio.io", "PeerAuthentication")
 REQUEST_AUTHENTICATION = ("security.istio.io", "RequestAuthentication")
 VIRTUAL_SERVICE = ("networking.istio.io", "VirtualService")
+TRAFFIC_EXTENSION = ("extensions.istio.io", "TrafficExtension")
 WASM_PLUGIN = ("extensions.istio.io", "WasmPlugin")
 
 CLUSTER_DOMAIN_CLAIM = ("networking.internal.knative.dev", "ClusterDomainClaim")

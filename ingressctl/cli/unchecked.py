@@ -78,15 +78,17 @@ def _name_changed_files(gap: Gap, context: CommandContext) -> Gap:
 def _list_failing(
     context: CommandContext, result: Snapshot, steps: Sequence[ReconcileResult]
 ) -> set[Ref]:
-    """Return the objects that fail, or whose descendants do, in the baseline and in the input."""
+    """Return the objects that fail in the baseline, or whose descendants do, and are not fixed."""
     base = context.overlay.base_simulation
     if base is None:
         return set()
     old = _list_failed_owners(base.steps, base.end)
+    # An object that admission rejects was never served, so its deletion loses nothing.
+    deleted = old & context.overlay.deleted
     old.update(ref for ref, review in base.reviews.items() if review.rejections)
     new = _list_failed_owners(steps, result)
     new.update(item.ref for item in context.overlay.inputs if _is_rejected(item.obj, old, context))
-    return old & new
+    return (old & new) | deleted
 
 
 def _is_rejected(obj: Raw, candidates: set[Ref], context: CommandContext) -> bool:

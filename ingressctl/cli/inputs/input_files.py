@@ -136,7 +136,7 @@ def _add_chart_settings(loaded: LoadedManifests) -> None:
             release = kserve_chart.read_release(item.obj, [other.obj for other in nearest])
             loaded.add_releases(filter(None, [release]), item)
         elif kind_of(item.obj) == ARGO_APPLICATION and not item.is_in_repository:
-            loaded.add_releases(deployers.list_releases(item.obj, lambda _: None), item)
+            loaded.add_releases(deployers.list_releases(item.obj, lambda _: []), item)
 
 
 def read_inputs(

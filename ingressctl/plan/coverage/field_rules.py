@@ -271,11 +271,20 @@ _INERT_KEYS = re.compile(
     r"|documentation|maintainer|notes?|owners?|runbook|team|ticket)"
 )
 """Those that only describe an object, such as ``helm.sh/chart`` or ``example.com/owner``."""
-_TRAFFIC_KEYS = re.compile(
+_TRAFFIC_WORDS = re.compile(
     r"auth(?!or\b)|cilium|contour|dns|envoy|gateway|ingress|istio|knative|kong|linkerd"
     r"|load-?balancer|mesh|metallb|network|proxy|rout(?:e|ing)|tailscale|timeout|tls|traefik"
 )
-"""On kinds other than routes and gateways, only such labels and annotations can matter."""
+"""On kinds other than routes and gateways, only a key with one of these words can matter."""
+_PLATFORM_PREFIX = re.compile(
+    r"(?:^|\.)(?:amazonaws|aws|azure|cncf|f5|gke|google|haproxy|hashicorp|k8s|kubeflow|kubernetes"
+    r"|kuadrant|kuma|maistra|nginx|opendatahub|openshift|ovn|projectcalico|redhat|solo)(?:\.|$)"
+)
+_SETTING_VALUE = re.compile(r"true|false|on|off|(?:en|dis)abled|required|none|\d+m?s?", re.I)
+_DEPLOYMENT_KEYS = re.compile(
+    r"(?:helm\.sh|argocd\.argoproj\.io)/hook(?:-delete-policy)?|config\.kubernetes\.io/local-config"
+)
+"""These make a deployer skip an object, or delete it after a while."""
 _OPENSHIFT_ROUTE_LABEL = ("networking.kserve.io/visibility", "exposed")
 """OpenShift AI creates a Route for it, which no file shows."""
 
@@ -329,7 +338,7 @@ def get_metadata_key(leaf: Leaf) -> str:
 
 def _classify_key(key: str, value: str, *, is_route_annotation: bool) -> Treatment:
     """Return how a change of a label or annotation is treated."""
-    if (key, value) == _OPENSHIFT_ROUTE_LABEL:
+    if (key, value) == _OPENSHIFT_ROUTE_LABEL or _DEPLOYMENT_KEYS.fullmatch(key):
         return "unchecked"
     if _READ_KEYS.fullmatch(key):
         return "evaluated"
@@ -338,9 +347,19 @@ def _classify_key(key: str, value: str, *, is_route_annotation: bool) -> Treatme
     if _INERT_KEYS.fullmatch(key):
         return "inert"
     # A gateway may read any annotation of a route. Elsewhere, the key must suggest traffic.
-    if is_route_annotation or _TRAFFIC_KEYS.search(key.lower()):
+    if is_route_annotation or _may_configure_traffic(key, value):
         return "unchecked"
     return "inert"
+
+
+def _may_configure_traffic(key: str, value: str) -> bool:
+    """Distinguish a controller's setting from a team's note, such as ``acme.org/network: lab``."""
+    prefix, _, name = key.lower().rpartition("/")
+    if _TRAFFIC_WORDS.search(prefix):
+        return True
+    if not _TRAFFIC_WORDS.search(name):
+        return False
+    return bool(_PLATFORM_PREFIX.search(prefix) or _SETTING_VALUE.fullmatch(value))
 
 
 def _covers(patterns: str, leaf: Leaf) -> bool:

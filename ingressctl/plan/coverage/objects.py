@@ -114,7 +114,7 @@ class Accounting:
     is_picker_rule: Callable[[Raw, Snapshot], bool] = lambda *_: False
     """Returns whether a DestinationRule is that of an endpoint picker in a snapshot."""
     failing: Container[Ref] = ()
-    """The objects that fail to reconcile both before and after the change."""
+    """The objects that fail to reconcile before the change, and that it does not repair."""
 
     @cached_property
     def related(self) -> RelatedObjects:
@@ -157,7 +157,10 @@ class Accounting:
             yield Gap(change.ref, SHADOWED, origins, (str(change.ref),))
 
     def _list_failing(self, change: ObjectChange) -> list[str]:
-        """Name the object if it fails to reconcile, and its edit may change routes."""
+        """Name the object if it fails to reconcile, and its edit or deletion may change routes."""
+        if change.after is None:
+            is_unreported = change.ref in self.failing and change.ref not in self.lost
+            return [str(change.ref)] if is_unreported else []
         is_edit = bool(change.before and change.after) and change.ref in self.failing
         return [str(change.ref)] if is_edit and _may_change_routes(change) else []
 

@@ -35,6 +35,10 @@ CAUSES: Mapping[Form, Cause] = {
         "ingressctl does not read the targetRevision of Application {details}",
         "check out the new revision, and compare it with --against git:OLD",
     ),
+    "Setting": Cause(
+        "ingressctl does not evaluate a setting of {details}",
+        "review the effect on requests yourself, then accept the change",
+    ),
     "Template": Cause(
         "ingressctl reads no objects from templates or encrypted files",
         "render both versions, and compare those",
@@ -93,11 +97,11 @@ def find_changes(
 
     # Group the items by form and name, and cancel out those with equal content. Of several equal
     # items, those in untouched files are the ones that stay.
-    groups: dict[Ref, _Unmatched] = defaultdict(lambda: _Unmatched(old=[], new=[]))
+    groups: dict[tuple[Ref, bool], _Unmatched] = defaultdict(lambda: _Unmatched(old=[], new=[]))
     for item in sorted(before, key=is_touched):
-        groups[get_ref(item)].old.append(item)
+        groups[get_ref(item), item.is_edit_only].old.append(item)
     for item in sorted(after, key=is_touched):
-        group, contents = groups[get_ref(item)], item.get_contents()
+        group, contents = groups[get_ref(item), item.is_edit_only], item.get_contents()
         if same := next((old for old in group.old if old.get_contents() == contents), None):
             group.old.remove(same)
         else:

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import json
 import re
-from collections.abc import Callable, Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
@@ -15,9 +15,11 @@ from ingressctl.api.formats.mappings import get_list, get_mapping, get_text
 from ingressctl.api.kserve import configmaps
 from ingressctl.api.refs import Raw, ref_of
 from ingressctl.core.kinds import FLUX_HELM_RELEASE, K3S_HELM_CHART
-from ingressctl.plan.manifests import partial_config, values
+from ingressctl.plan.manifests import flux_values, partial_config, values
 
 FileReader = Callable[[str], bytes | None]
+PatternReader = Callable[[str], list[bytes]]
+"""Returns the content of each file that a name or a pattern stands for."""
 
 UNKNOWN_VALUES = "some of KServe's settings are unknown, because chart values cannot be read"
 
@@ -54,11 +56,13 @@ class Release:
     """The chart's repository, name and version."""
     is_local: bool = False
     """Whether the chart is in this repository."""
+    settings: dict[str, Any] = field(default_factory=dict)
+    """Anything else that decides the objects."""
 
     def add(self, more: Any) -> None:
         """Add values, as a mapping or as YAML, that override the earlier ones."""
         parsed = values.parse_mapping(more.encode()) if isinstance(more, str) else more
-        self.values = values.merge(self.values, get_mapping(parsed))
+        self.values = values.override(self.values, get_mapping(parsed))
 
     def add_file(self, name: str, data: bytes | None) -> None:
         """Add a values file, or note that it is not available."""
@@ -115,7 +119,7 @@ class Release:
         return partial_config.build(partial_config.NAME, self.namespace, texts)
 
 
-def read_release(obj: Raw, neighbors: Iterable[Raw]) -> Release | None:
+def read_release(obj: Raw, neighbors: Sequence[Raw]) -> Release | None:
     """Read a HelmRelease or a HelmChart. `neighbors` has the ConfigMaps that it may refer to."""
     ref, spec = ref_of(obj), get_mapping(obj, "spec")
     namespace = get_text(spec, "targetNamespace") or ref.namespace
@@ -134,49 +138,62 @@ def read_release(obj: Raw, neighbors: Iterable[Raw]) -> Release | None:
     release = Release(chart, namespace)
     names = (get_text(repository, "name"), chart, get_text(template, "version"))
     release.source = " ".join((*names, *map(str, get_list(template, "valuesFiles"))))
-    for holder in get_list(spec, "valuesFrom"):
-        kind, name = get_text(holder, "kind"), get_text(holder, "name")
-        holders = (item for item in neighbors if ref_of(item)[1::2] == (kind, name))
-        key = get_text(holder, "valuesKey") or "values.yaml"
-        text = next((get_text(item, "data", key) for item in holders), None)
-        if text is None or kind != "ConfigMap":
-            release.unknown.append(f"{kind} {name}")
-        elif path := get_text(holder, "targetPath"):
-            release.set(path, text)
-        else:
-            release.add(text)
+    references = flux_values.read_references(obj, neighbors)
+    release.unknown += (item.holder for item in references if item.text is None)
+    for reference in references:
+        if not reference.target_path:
+            release.add(reference.text)
     release.add(spec.get("values"))
+    for reference in references:
+        if reference.target_path and reference.text is not None:
+            release.set(reference.target_path, reference.text)
     if partial_config.NAME in str(spec.get("postRenderers")):
         release.unknown.append("postRenderers")
     return release
 
 
-def read_sources(sources: Sequence[Raw], namespace: str, read: FileReader) -> Iterator[Release]:
-    """Read the charts of an Application. `read` takes a path from the root of the repository."""
-    for source in sources:
-        helm, path = get_mapping(source, "helm"), get_text(source, "path")
-        is_local = bool(path) and read(f"{path}/Chart.yaml") is not None
-        is_registry = get_text(source, "repoURL").startswith("oci://")
-        if not (helm or is_local or is_registry or source.get("chart")):
-            continue
-        chart = get_text(source, "chart") or (get_text(source, "repoURL") if is_registry else path)
-        release = Release("" if is_local else chart, namespace, is_local=is_local)
-        release.source = _describe_source(source, "repoURL", "chart", "path", "targetRevision")
-        release.source += f" {get_text(helm, 'releaseName')}"
-        release.add(values.parse_mapping(read(f"{path}/values.yaml")) if is_local else None)
-        for name in map(str, get_list(helm, "valueFiles")):
-            if name.startswith("$"):  # a file of another source
-                data = read(name.partition("/")[2])
-            else:
-                data = (
-                    read(name if name.startswith("/") else f"{path}/{name}") if is_local else None
-                )
-            if data is not None or not helm.get("ignoreMissingValueFiles"):
-                release.add_file(name, data)
-        release.add(helm.get("valuesObject") or helm.get("values"))
-        for item in get_list(helm, "parameters"):
-            release.set(get_text(item, "name"), get_text(item, "value"))
-        yield release
+def read_source(source: Raw, namespace: str, read: PatternReader) -> Release | None:
+    """Read an Application's source, if it is a chart. `read` takes paths from the root."""
+    helm, path = get_mapping(source, "helm"), get_text(source, "path")
+    is_local = bool(path and read(f"{path}/Chart.yaml"))
+    is_registry = get_text(source, "repoURL").startswith("oci://")
+    if not (helm or is_local or is_registry or source.get("chart")):
+        return None
+
+    def read_named(name: str) -> list[bytes]:
+        if name.startswith("$"):  # a file of another source
+            return read(name.partition("/")[2])
+        if not is_local:
+            return []
+        return read(name if name.startswith("/") else f"{path}/{name}")
+
+    chart = get_text(source, "chart") or (get_text(source, "repoURL") if is_registry else path)
+    release = Release("" if is_local else chart, namespace, is_local=is_local)
+    release.source = _describe_source(source, "repoURL", "chart", "path", "targetRevision")
+    release.source += f" {get_text(helm, 'releaseName')}"
+    _add_helm_settings(release, helm, read_named)
+    return release
+
+
+def _add_helm_settings(release: Release, helm: Raw, read: PatternReader) -> None:
+    """Add the values of an Application's source, weakest first."""
+    release.settings = {key: helm.get(key) for key in ("apiVersions", "kubeVersion", "namespace")}
+    for data in read("values.yaml"):
+        release.add(values.parse_mapping(data))
+    for name in map(str, get_list(helm, "valueFiles")):
+        contents = list(map(values.parse_mapping, read(name)))
+        for content in contents:
+            release.add(content)
+        if len(contents) != 1:  # the merged values do not show every edit of this entry
+            release.settings[name] = contents
+        if not contents and not helm.get("ignoreMissingValueFiles"):
+            release.unknown.append(name)
+    release.add(helm.get("valuesObject") or helm.get("values"))
+    for item in get_list(helm, "parameters"):
+        release.set(get_text(item, "name"), get_text(item, "value"))
+    for item in get_list(helm, "fileParameters"):
+        name = get_text(item, "path")
+        release.settings[get_text(item, "name")] = read(name) or name
 
 
 def read_kustomize_chart(chart: Raw, read: FileReader) -> Release:

@@ -13,11 +13,18 @@ from ingressctl.plan.manifests import encoding, yaml_parser
 
 
 def merge(base: Any, patch: Any) -> Any:
-    """Apply a JSON merge patch. Helm combines values in the same way."""
+    """Apply a JSON merge patch."""
     if not isinstance(patch, dict):
         return patch
     merged = {key: merge(get_mapping(base).get(key), item) for key, item in patch.items()}
     return {key: item for key, item in {**get_mapping(base), **merged}.items() if item is not None}
+
+
+def override(base: Any, values: Any) -> Any:
+    """Combine Helm values. A null stays, because it later removes the chart's default."""
+    if not (isinstance(base, dict) and isinstance(values, dict)):
+        return values
+    return base | {key: override(base.get(key), item) for key, item in values.items()}
 
 
 @lru_cache(maxsize=4096)

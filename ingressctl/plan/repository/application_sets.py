@@ -19,7 +19,7 @@ from ingressctl.api.formats.mappings import get_list, get_mapping, get_text
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw
 from ingressctl.plan.manifests import values
-from ingressctl.plan.repository import deployers, path_patterns
+from ingressctl.plan.repository import deployer_fields, deployers, path_patterns
 from ingressctl.plan.repository.deployers import UNRESOLVED, Deployer
 from ingressctl.plan.repository.tree import Tree
 
@@ -44,20 +44,31 @@ _FUNCTIONS: dict[str, Callable[[str], str]] = {
 
 
 class Generated(NamedTuple):
-    """An Application. `unsupported` names a setting that may change or remove it."""
+    """An Application, with the settings of its ApplicationSet that a `Deployer` records."""
 
     application: Raw
-    unsupported: str
+    parameters: dict[str, str]
+    unsupported: dict[str, Any]
+    unread: dict[str, Any]
 
     def list_deployers(self) -> Iterator[Deployer]:
         """Yield what the Application deploys. A path or namespace can still have placeholders."""
         for item in deployers.read(self.application):
             directory = get_mapping(item.argo_source, "directory")
-            parameters = get_list(get_mapping(item.argo_source, "helm"), "parameters")
-            settings = (item.overlay, item.components, directory, parameters)
-            found = _PLACEHOLDER.search(json.dumps(settings))
-            unsupported = self.unsupported or item.unsupported or (found[0] if found else "")
-            yield replace(item, unsupported=unsupported)
+            helm = get_mapping(item.argo_source, "helm")
+            settings = [item.overlay, item.components, directory, helm.get("parameters")]
+            placeholders = dict.fromkeys(_list_placeholders(settings), self.parameters)
+            in_values = _list_placeholders([helm.get("values"), helm.get("valuesObject")])
+            yield replace(
+                item,
+                unsupported={**self.unsupported, **item.unsupported, **placeholders},
+                unresolved=(*item.unresolved, *in_values),
+                unread={**item.unread, **self.unread},
+            )
+
+
+def _list_placeholders(settings: Any) -> list[str]:
+    return [found[0] for found in _PLACEHOLDER.finditer(json.dumps(settings, default=str))]
 
 
 @dataclass(slots=True)
@@ -77,22 +88,40 @@ class Generator:
     def generate(self) -> Iterator[Generated]:
         """Yield an Application for each set of parameters."""
         spec = get_mapping(self.obj, "spec")
-        is_patched = bool(_OBJECT_FIELDS.search(get_text(spec, "templatePatch")))
         for generator in map(get_mapping, get_list(spec, "generators")):
             template = get_mapping(spec, "template")
             for settings in generator.values():
                 template = values.merge(template, _drop_empty(get_mapping(settings, "template")))
-            unsupported = "templatePatch" if is_patched else _find_filter(generator)
+            unsupported = _find_unsupported(spec, generator)
+            external = list(self._iter_external(generator, depth=0))
             for parameters in self._run(generator, depth=0):
                 rendered = self._render(template, parameters)
                 identity = {"apiVersion": self.obj["apiVersion"], "kind": "Application"}
                 metadata = {"name": get_text(rendered, "metadata", "name")}
-                yield Generated({**rendered, **identity, "metadata": metadata}, unsupported)
+                application = {**rendered, **identity, "metadata": metadata}
+                unread: dict[str, Any] = {"the generator": external}
+                # Whatever is not evaluated may read any parameter.
+                if unsupported or _list_placeholders(rendered.get("spec")):
+                    unread["the generator's parameters"] = parameters
+                yield Generated(application, parameters, unsupported, unread)
+
+    def _iter_external(self, generator: Raw, *, depth: int) -> Iterator[Any]:
+        """Yield the settings that select something outside these files, such as clusters."""
+        git, parts = get_mapping(generator, "git"), get_list(generator.get("matrix"), "generators")
+        if _is_plain_list(generator):
+            return
+        if git and self.is_own_repository(get_text(git, "repoURL")):
+            yield git.get("revision")
+        elif len(parts) == 2 and depth < 2:
+            for part in map(get_mapping, parts):
+                yield from self._iter_external(part, depth=depth + 1)
+        else:
+            yield generator
 
     def _run(self, generator: Raw, *, depth: int) -> Iterator[dict[str, str]]:
         elements, git = get_list(generator.get("list"), "elements"), get_mapping(generator, "git")
         parts = get_list(generator.get("matrix"), "generators")
-        if "list" in generator and not get_text(generator, "list", "elementsYaml"):
+        if _is_plain_list(generator):
             yield from map(_flatten, elements)
         elif git and self.is_own_repository(get_text(git, "repoURL")):
             for parameters in (*self._list_directories(git), *self._list_files(git)):
@@ -115,9 +144,12 @@ class Generator:
 
     def _list_files(self, git: Raw) -> Iterator[dict[str, str]]:
         for root, name, is_kept in self._select(get_list(git, "files"), _list_matching_files):
+            if not is_kept:
+                continue
             documents = values.parse_documents(self.tree.read(os.path.join(root, name)) or b"")
             content = documents[0] if documents else {}
-            for element in (content if isinstance(content, list) else [content]) * is_kept:
+            elements = content if isinstance(content, list) else [content]
+            for element in elements:
                 yield _flatten(element) | self._describe_path(git, *os.path.split(name))
 
     def _select(
@@ -222,10 +254,25 @@ def _iter_scalars(value: Any, prefix: str) -> Iterator[tuple[str, str]]:
         yield prefix[:-1], get_text({"": value}, "")
 
 
-def _find_filter(generator: Raw) -> str:
-    """Return the name of a setting that drops some of a generator's results, or ""."""
-    parts = map(get_mapping, get_list(generator.get("matrix"), "generators"))
-    return "selector" if any(item.get("selector") for item in (generator, *parts)) else ""
+def _is_plain_list(generator: Raw) -> bool:
+    return "list" in generator and not get_text(generator, "list", "elementsYaml")
+
+
+def _find_unsupported(spec: Raw, generator: Raw) -> dict[str, Any]:
+    """Return the settings that may change or drop a generator's Applications."""
+    found = deployer_fields.find_unknown(spec, deployer_fields.APPLICATION_SET)
+    if _OBJECT_FIELDS.search(get_text(spec, "templatePatch")):
+        found["templatePatch"] = spec["templatePatch"]
+    if selectors := list(_iter_selectors(generator)):
+        found["selector"] = selectors
+    return found
+
+
+def _iter_selectors(generator: Raw) -> Iterator[Any]:
+    if selector := generator.get("selector"):
+        yield selector
+    for part in get_list(generator.get("matrix"), "generators"):
+        yield from _iter_selectors(get_mapping(part))
 
 
 def _drop_empty(template: Raw) -> Raw:

@@ -9,13 +9,14 @@ from __future__ import annotations
 import json
 import os.path
 import re
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, field
 from typing import Any, NamedTuple
 
 from ingressctl.api.formats.mappings import get_list, get_mapping, get_text
 from ingressctl.api.refs import Raw
-from ingressctl.plan.manifests import values
+from ingressctl.plan.manifests import flux_values, values
+from ingressctl.plan.repository import argo_sources, deployer_fields
 from ingressctl.plan.repository.deployers import Deployer
 from ingressctl.plan.repository.tree import Tree
 
@@ -51,11 +52,15 @@ class Chart:
     values: list[bytes] = field(default_factory=list)
     """The values that override the chart's own, weakest first."""
     value_files: list[str] = field(default_factory=list)
+    value_names: list[str] = field(default_factory=list)
+    """The values files as an Application lists them, including URLs and patterns."""
     options: list[str] = field(default_factory=list)
     """Further flags for Helm, each in the form ``--name=value``."""
     remote: list[RemoteDependency] = field(default_factory=list)
     error: str = ""
     """Why the chart cannot be rendered."""
+    unresolved: list[str] = field(default_factory=list)
+    """The settings that may make the deployed objects differ from the rendered ones."""
     uses_defaults: bool = False
     """Whether no release names the chart, so that its real values may differ."""
 
@@ -87,14 +92,27 @@ class Chart:
         """Return the chart's values with the overrides applied."""
         merged: Raw = {}
         for data in (self.files.get("values.yaml"), *self.values):
-            merged = values.merge(merged, values.parse_mapping(data))
+            merged = values.override(merged, values.parse_mapping(data))
         return merged
 
     def add_values(self, content: Any) -> None:
         """Add values, given as a mapping or as YAML."""
         if content:
-            text = content if isinstance(content, str) else json.dumps(content, default=str)
-            self.values.append(text.encode(errors="replace"))
+            is_text = isinstance(content, str)
+            self.values.append(content.encode(errors="replace") if is_text else _encode(content))
+
+    def add_flux_values(
+        self, references: Sequence[flux_values.ValuesReference], inline: Raw
+    ) -> None:
+        """Add the values of a HelmRelease, each source on its own so that Helm merges them."""
+        for reference in references:
+            if not reference.target_path:
+                self.add_values(reference.text)
+            elif reference.text is not None:
+                self.options.append(reference.format_flag())
+        self.add_values(inline)
+        contested = flux_values.iter_contested_paths(references, inline)
+        self.unresolved += (f"the precedence of the targetPath {path}" for path in contested)
 
     def add_value_file(self, path: str, tree: Tree, *, is_optional: bool = False) -> None:
         """Add a values file. One that is missing keeps the chart from being rendered."""
@@ -130,7 +148,7 @@ class Chart:
                     kept.append({**get_mapping(entry), "repository": ""})
                 elif dependency not in missing:
                     kept.append(entry)
-            files[name] = json.dumps({**content, "dependencies": kept}).encode()
+            files[name] = _encode({**content, "dependencies": kept})
         return files
 
 
@@ -168,12 +186,12 @@ def collect_for_argo(deployer: Deployer, root: str, directory: str, tree: Tree) 
     release = get_text(helm, "releaseName") or deployer.name
     namespace = get_text(helm, "namespace") or deployer.default_namespace
     chart = collect(directory, tree, release=release, namespace=namespace)
-    is_optional = helm.get("ignoreMissingValueFiles") is True
-    for name in map(str, get_list(helm, "valueFiles")):
-        chart.add_value_file(_locate_for_argo(name, directory, root), tree, is_optional=is_optional)
+    _add_argo_value_files(chart, helm, root, tree)
     chart.add_values(helm.get("valuesObject") or helm.get("values"))
     for item in get_list(helm, "fileParameters"):
-        path = os.path.normpath(_locate_for_argo(get_text(item, "path"), directory, root))
+        path = argo_sources.locate(get_text(item, "path"), directory, root)
+        if tree.read(path) is None:
+            chart.error = f"the file {os.path.basename(path)} is not in the repository"
         text = (tree.read(path) or b"").decode(errors="replace")
         chart.options.append(f"--set-literal={get_text(item, 'name')}={text}")
         chart.value_files.append(path)
@@ -218,14 +236,32 @@ def collect_for_kustomize(entry: Raw, home: str, directory: str, tree: Tree) -> 
     for file in get_list(entry, "additionalValuesFiles"):
         chart.add_value_file(f"{directory}/{file}", tree)
     chart.add_capabilities(entry)
+    unknown = deployer_fields.find_unknown(entry, deployer_fields.KUSTOMIZE_CHART)
+    chart.unresolved += (f"helmCharts.{key}={found[0]}" for key, found in unknown.items())
     return chart
 
 
-def _locate_for_argo(name: str, directory: str, root: str) -> str:
-    """Return the path of a values file, written as ``$source/a``, ``/a`` or ``a``."""
-    if name.startswith("$"):  # a file of another source
-        return f"{root}/{name.partition('/')[2]}"
-    return root + name if name.startswith("/") else f"{directory}/{name}"
+def _encode(content: Any) -> bytes:
+    """Helm reads JSON as YAML, which has no escapes for the two halves of an emoji."""
+    return json.dumps(content, default=str, ensure_ascii=False).encode(errors="replace")
+
+
+def _add_argo_value_files(chart: Chart, helm: Raw, root: str, tree: Tree) -> None:
+    """Add each file once. One that is listed by name takes that position, not a pattern's."""
+    names = map(str, get_list(helm, "valueFiles"))
+    listed = {argo_sources.locate(name, chart.directory, root): name for name in names}
+    is_optional = helm.get("ignoreMissingValueFiles") is True
+    for path, name in listed.items():
+        matches = argo_sources.list_matches(path, root, tree)
+        if not matches:
+            chart.add_value_file(path, tree, is_optional=is_optional and "://" not in name)
+        elif argo_sources.is_undetermined(name):
+            chart.error = f"it is unknown which files {name} stands for"
+        for file in matches:
+            is_placed_elsewhere = file in listed and file != path
+            if not is_placed_elsewhere and file not in chart.value_files:
+                chart.add_value_file(file, tree)
+    chart.value_names = list(listed.values())
 
 
 def _format_parameter(parameter: Any) -> str:

@@ -1,6 +1,6 @@
 """Read the objects that deploy a path of a repository: Kustomization, HelmRelease, Application.
 
-Every setting is applied, is known to leave the objects alone, or makes them unknown.
+Every setting is applied, is known to leave the objects alone, or keeps a change from being checked.
 """
 
 from __future__ import annotations
@@ -14,9 +14,10 @@ import msgspec
 
 from ingressctl.api.formats.mappings import get_list, get_mapping, get_text
 from ingressctl.api.records import Record, replace
-from ingressctl.api.refs import Raw, ref_of
+from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.core.kinds import ARGO_APPLICATION, FLUX_HELM_RELEASE, FLUX_KUSTOMIZATION
 from ingressctl.plan.manifests import kserve_chart, values
+from ingressctl.plan.repository import argo_sources, deployer_fields
 
 MENTION = re.compile(rb"kustomize\.toolkit\.fluxcd\.io/v1|kind[\"']?: *[\"']?Application(?:Set)?\b")
 IN_CLUSTER = "in-cluster"
@@ -25,28 +26,6 @@ UNRESOLVED = "{{"
 
 _SUBSTITUTE_KEY = "kustomize.toolkit.fluxcd.io/substitute"
 _SHARED_FIELDS = ("namePrefix", "nameSuffix", "patches")
-_COMPONENT_FIELDS = ("components", "ignoreMissingComponents")
-_FLUX_FIELDS = (
-    *(*_SHARED_FIELDS, *_COMPONENT_FIELDS, "commonMetadata", "images", "kubeConfig", "path"),
-    *("postBuild", "sourceRef", "targetNamespace"),
-    # These decide when and how the objects are applied.
-    *("buildMetadata", "decryption", "deletionPolicy", "dependsOn", "force", "healthCheckExprs"),
-    *("healthChecks", "ignore", "interval", "prune", "retryInterval", "serviceAccountName"),
-    *("suspend", "timeout", "validation", "wait"),
-)
-_POST_BUILD_FIELDS = ("substitute", "substituteFrom", "substituteStrategy")
-_SOURCE_FIELDS = (
-    *("chart", "directory", "helm", "kustomize", "name", "path", "ref", "repoURL"),
-    "targetRevision",
-)
-_DIRECTORY_FIELDS = ("exclude", "include", "jsonnet", "recurse")
-_KUSTOMIZE_FIELDS = (
-    *(*_SHARED_FIELDS, *_COMPONENT_FIELDS, "commonAnnotations", "commonLabels", "images"),
-    *("labelIncludeTemplates", "labelWithoutSelector", "namespace"),
-    # These change no route.
-    *("apiVersions", "forceCommonAnnotations", "forceCommonLabels", "kubeVersion", "replicas"),
-    "version",
-)
 _CHART_FIELD = re.compile(rb"""\bchart["']?: *["']?([\w./$-][^\s"',]*)""")
 _IMAGE = re.compile(r"(?:([^=]+)=)?([^@]+?)(?::([^:/@]+))?(?:@(.+))?")
 
@@ -77,9 +56,14 @@ class Deployer(Record):
     """The labels and annotations that Flux adds to every object."""
     variables: Variables | None = None
     argo_source: Raw | None = None
+    argo_environment: Mapping[str, str] = msgspec.field(default_factory=dict)
     helm_release: Raw | None = None
-    unsupported: str = ""
-    """A setting whose effect on the objects is unknown."""
+    unsupported: Mapping[str, Any] = msgspec.field(default_factory=dict)
+    """The settings that make the objects unknown, with their values."""
+    unresolved: tuple[str, ...] = ()
+    """The variables without which the objects are built. No change of the objects is checked."""
+    unread: Mapping[str, Any] = msgspec.field(default_factory=dict)
+    """The settings that the build does not need. Only an edit of them is not checked."""
 
 
 @lru_cache(maxsize=8192)
@@ -105,14 +89,7 @@ def read(obj: Raw) -> Iterator[Deployer]:
     elif ref.group_kind == ARGO_APPLICATION:
         for source in list_sources(obj):
             if source.get("path") and not source.get("chart"):
-                deployer = Deployer(
-                    get_text(obj, "metadata", "name"),
-                    get_text(source, "repoURL"),
-                    get_text(source, "path"),
-                    default_namespace=get_text(spec, "destination", "namespace"),
-                    cluster=get_cluster(obj),
-                )
-                yield _apply_source(deployer, source)
+                yield _read_application(obj, source)
 
 
 def list_sources(application: Raw) -> list[Raw]:
@@ -123,12 +100,18 @@ def list_sources(application: Raw) -> list[Raw]:
 
 
 def list_releases(
-    application: Raw, read: kserve_chart.FileReader
+    application: Raw, read: kserve_chart.PatternReader
 ) -> Iterator[kserve_chart.Release]:
     """Yield the charts of an Application. `read` takes a path from the root of the repository."""
     namespace = get_text(application, "spec", "destination", "namespace")
     known = "" if UNRESOLVED in namespace else namespace
-    return kserve_chart.read_sources(list_sources(application), known, read)
+    for written in list_sources(application):
+        environment = argo_sources.build_environment(application, written)
+        source, _ = argo_sources.substitute(argo_sources.drop_defaults(written), environment)
+        if release := kserve_chart.read_source(source, known, read):
+            release.settings |= deployer_fields.find_unknown(source, deployer_fields.ARGO_SOURCE)
+            release.settings |= _describe_value_sources(application)
+            yield release
 
 
 def get_cluster(application: Raw) -> str:
@@ -143,7 +126,22 @@ def get_cluster(application: Raw) -> str:
 
 def override(deployer: Deployer, overrides: Raw) -> Deployer:
     """Apply an ``.argocd-source.yaml``."""
+    overrides, unknown = argo_sources.substitute(overrides, deployer.argo_environment)
+    deployer = replace(deployer, unresolved=(*deployer.unresolved, *unknown))
     return _apply_source(deployer, values.merge(deployer.argo_source, overrides))
+
+
+def resolve_chart_reference(release: Raw, neighbors: Iterable[Raw]) -> Raw:
+    """Return a HelmRelease with the HelmChart that its `chartRef` names written into it."""
+    spec = get_mapping(release, "spec")
+    if get_text(spec, "chartRef", "kind") != "HelmChart":
+        return release
+    namespace = get_text(spec, "chartRef", "namespace") or ref_of(release).namespace
+    name = get_text(spec, "chartRef", "name")
+    for obj in neighbors:
+        if ref_of(obj) == Ref("source.toolkit.fluxcd.io", "HelmChart", namespace, name):
+            return {**release, "spec": {**spec, "chart": {"spec": obj.get("spec")}}}
+    return release
 
 
 def is_substituted(obj: Raw) -> bool:
@@ -178,13 +176,13 @@ def _read_flux(name: str, spec: Raw) -> Deployer:
         cluster=_get_flux_cluster(spec),
         metadata=get_mapping(spec, "commonMetadata"),
         variables=variables if post_build else None,
-        unsupported=_find_other_field(spec, _FLUX_FIELDS, "")
-        or _find_other_field(post_build, _POST_BUILD_FIELDS, "postBuild."),
+        unsupported=deployer_fields.find_unknown(spec, deployer_fields.FLUX_KUSTOMIZATION),
     )
 
 
 def _read_helm_release(obj: Raw, spec: Raw) -> Iterator[Deployer]:
     template = get_mapping(spec, "chart", "spec")
+    preserves_values = get_mapping(spec, "upgrade").get("preserveValues") is True
     if get_text(template, "sourceRef", "kind") == "GitRepository":
         yield Deployer(
             get_text(obj, "metadata", "name"),
@@ -192,8 +190,45 @@ def _read_helm_release(obj: Raw, spec: Raw) -> Iterator[Deployer]:
             get_text(template, "chart") or ".",
             default_namespace=get_text(spec, "targetNamespace") or ref_of(obj).namespace,
             cluster=_get_flux_cluster(spec),
+            metadata=get_mapping(spec, "commonMetadata"),
             helm_release=obj,
+            unsupported=deployer_fields.find_unknown(spec, deployer_fields.HELM_RELEASE),
+            unresolved=("upgrade.preserveValues",) if preserves_values else (),
+            # Flux uninstalls a release whose storage moves.
+            unread={"storageNamespace": spec.get("storageNamespace")},
         )
+
+
+def _read_application(application: Raw, written: Raw) -> Deployer:
+    spec = get_mapping(application, "spec")
+    environment = argo_sources.build_environment(application, written)
+    source, unknown = argo_sources.substitute(argo_sources.drop_defaults(written), environment)
+    namespace_metadata = get_mapping(spec, "syncPolicy", "managedNamespaceMetadata")
+    deployer = Deployer(
+        get_text(application, "metadata", "name"),
+        get_text(source, "repoURL"),
+        get_text(source, "path"),
+        default_namespace=get_text(spec, "destination", "namespace"),
+        cluster=get_cluster(application),
+        argo_environment=environment,
+        unsupported=deployer_fields.find_unknown(spec, deployer_fields.APPLICATION),
+        unresolved=tuple(unknown),
+        unread={
+            "managedNamespaceMetadata": namespace_metadata,
+            "syncSource": get_mapping(spec, "sourceHydrator", "syncSource"),
+            **_describe_value_sources(application),
+        },
+    )
+    return _apply_source(deployer, source)
+
+
+def _describe_value_sources(application: Raw) -> dict[str, Any]:
+    """Return the repository and the revision of each source that supplies values files."""
+    return {
+        f"the source ${source['ref']}": [source.get("repoURL"), source.get("targetRevision")]
+        for source in list_sources(application)
+        if source.get("ref")
+    }
 
 
 def _get_flux_cluster(spec: Raw) -> str:
@@ -202,26 +237,30 @@ def _get_flux_cluster(spec: Raw) -> str:
 
 
 def _apply_source(deployer: Deployer, source: Raw) -> Deployer:
-    kustomize, directory = get_mapping(source, "kustomize"), get_mapping(source, "directory")
+    kustomize = get_mapping(source, "kustomize")
     fields = (*_SHARED_FIELDS, "namespace", "commonLabels", "commonAnnotations")
     overlay = {key: kustomize.get(key) for key in fields}
     overlay["images"] = list(_parse_images(get_list(kustomize, "images")))
     if kustomize.get("labelWithoutSelector") and (labels := overlay.pop("commonLabels")):
         in_templates = kustomize.get("labelIncludeTemplates") is True
         overlay["labels"] = [{"pairs": labels, "includeTemplates": in_templates}]
-    unsupported = (
-        "plugin" * ("plugin" in source)
-        or _find_other_field(source, _SOURCE_FIELDS, "")
-        or _find_other_field(directory, _DIRECTORY_FIELDS, "directory.")
-        or _find_other_field(kustomize, _KUSTOMIZE_FIELDS, "kustomize.")
-    )
+    unsupported = deployer_fields.find_unknown(source, deployer_fields.ARGO_SOURCE)
+    if "plugin" in source:  # even without settings, Argo CD then looks for a plugin
+        unsupported["plugin"] = source["plugin"]
+    replicas = get_list(kustomize, "replicas")
+    unread = {
+        "kustomize.apiVersions": kustomize.get("apiVersions"),
+        "kustomize.kubeVersion": kustomize.get("kubeVersion"),
+        "kustomize.replicas": [entry for entry in replicas if get_text(entry, "count") == "0"],
+    }
     return replace(
         deployer,
         overlay={key: value for key, value in overlay.items() if value},
         components=tuple(map(str, get_list(kustomize, "components"))),
         skips_missing_components=kustomize.get("ignoreMissingComponents") is True,
         argo_source=source,
-        unsupported=deployer.unsupported or unsupported,
+        unsupported={**deployer.unsupported, **unsupported},
+        unread={**deployer.unread, **unread},
     )
 
 
@@ -232,8 +271,3 @@ def _parse_images(entries: Iterable[Any]) -> Iterator[dict[str, str]]:
             old, name, tag, digest = found.groups()
             image = {"name": old or name, "newName": old and name, "newTag": tag, "digest": digest}
             yield {key: text for key, text in image.items() if text}
-
-
-def _find_other_field(settings: Raw, known: Iterable[str], prefix: str) -> str:
-    others = sorted(key for key in settings.keys() - known if settings[key])
-    return prefix + others[0] if others else ""

@@ -348,7 +348,9 @@ class _Collector:
             self.build.plugins.append("an inline plugin" if is_inline else entry)
             return
         for item in configs:
-            yield self._add_inline(json.dumps(self._rewrite(item, directory)), directory)
+            yield self._add_inline(
+                json.dumps(self._rewrite(item, directory), ensure_ascii=False), directory
+            )
 
     def _add_charts(
         self, content: dict[str, Any], staged: dict[str, Any], directory: str

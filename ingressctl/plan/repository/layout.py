@@ -77,6 +77,7 @@ class Unit:
         files = [*build.files.values(), *(item.data for item in build.resources)]
         for chart in build.local_charts.values():
             settings += (chart.release, chart.namespace, chart.options, list(chart.files))
+            settings += chart.unresolved
             files += (*chart.files.values(), *chart.values)
         return hashlib.sha256(b"\0".join((repr(settings).encode(), *files))).digest()
 

@@ -61,7 +61,12 @@ def may_hide_routing(build: Build) -> bool:
 
 def has_models(build: Build) -> bool:
     """Return whether a build's files mention KServe's or Knative's objects."""
-    return any(map(_SERVING.search, build.list_contents()))
+    return mentions_models(build.list_contents())
+
+
+def mentions_models(contents: Iterable[bytes]) -> bool:
+    """Return whether one of the texts mentions KServe's or Knative's objects."""
+    return any(map(_SERVING.search, contents))
 
 
 def list_model_files(build: Build) -> list[bytes]:

@@ -9,17 +9,18 @@ from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from typing import Any, Literal, NamedTuple
 
 from ingressctl.api.formats.mappings import get_mapping, get_text
-from ingressctl.api.records import Record
+from ingressctl.api.records import Record, replace
 from ingressctl.api.refs import Raw, ref_of
 from ingressctl.core.results.outcome import Origin
 from ingressctl.plan.manifests import folder_filter, kserve_chart, values
 from ingressctl.plan.manifests.loader import Document
-from ingressctl.plan.repository import charts, patches, relevance
+from ingressctl.plan.repository import capabilities, charts, deployer_fields, patches, relevance
+from ingressctl.plan.repository.capabilities import Variant
 from ingressctl.plan.repository.charts import Chart, RemoteDependency
 from ingressctl.plan.repository.deployers import Deployer
 from ingressctl.plan.repository.layout import Unit
 
-Form = Literal["Chart", "Release", "Remote", "Revision", "Template", "Unit", "Values"]
+Form = Literal["Chart", "Release", "Remote", "Revision", "Setting", "Template", "Unit", "Values"]
 Locator = Callable[[str], Origin]
 """Returns the origin for a path of the repository."""
 
@@ -34,7 +35,10 @@ _ROUTING_VALUES = re.compile(
 )
 """Keys that only the charts of KServe and ingressctl have."""
 _CHART_FOLDERS = ("charts", "ci", "crds", "files", "templates", "tests")
-_INSTALLER_FIELDS = ("destination", "postRenderers", "releaseName", "targetNamespace")
+_INSTALLER_FIELDS = (
+    *("commonMetadata", "destination", "kubeConfig", "postRenderers", "releaseName"),
+    *("storageNamespace", "targetNamespace"),
+)
 
 
 class Part(NamedTuple):
@@ -54,7 +58,7 @@ class Unrendered(Record):
     source: str = ""
     """The names and URLs of what it installs from elsewhere."""
     reason: str = ""
-    """Why a chart could not be rendered."""
+    """Why a chart could not be rendered, or which settings are not evaluated."""
     has_models: bool = False
     is_edit_only: bool = False
     """Whether adding or removing it is evaluated, and only an edit is not."""
@@ -108,7 +112,8 @@ def from_chart(chart: Chart, reason: str, locate: Locator, installer: Origin) ->
     if charts.MANIFEST in parts:
         parts[charts.MANIFEST] = _to_part(fields, parts[charts.MANIFEST].origin)
     parts |= {f"values {index}": Part(installer, data) for index, data in enumerate(chart.values)}
-    parts["settings"] = _to_part([chart.release, chart.namespace, chart.options], installer)
+    settings = [chart.release, chart.namespace, chart.options, chart.value_names]
+    parts["settings"] = _to_part(settings, installer)
     source = " ".join(_describe_dependency(item) for _, item in chart.remote)
     return Unrendered("Chart", chart.name, parts, source, reason)
 
@@ -148,6 +153,44 @@ def from_unit(unit: Unit, origin: Origin) -> Unrendered:
     return Unrendered("Unit", unit.key[-2], parts, has_models=relevance.has_models(unit.build))
 
 
+def from_unresolved(unit: Unit, names: Sequence[str], output: bytes, origin: Origin) -> Unrendered:
+    """Describe a unit that was built without knowing some variables or facts of the cluster."""
+    item = from_unit(unit, origin)
+    parts = {**item.parts, "output": Part(origin, output)}
+    return replace(item, form="Setting", parts=parts, reason=", ".join(dict.fromkeys(names)))
+
+
+def from_variant(
+    chart: Chart, variant: Variant, assumed: bytes, other: bytes, origin: Origin
+) -> Iterator[Unrendered]:
+    """Describe how a chart's output for another cluster differs from the one that is checked."""
+    checked, possible = list(values.iter_objects(assumed)), list(values.iter_objects(other))
+    differing = [obj for obj in possible if obj not in checked]
+    # It is no loss that an object is left out of a cluster which lacks its API.
+    if variant.api_versions >= capabilities.list_assumed_apis():
+        differing += ({"absent": obj} for obj in checked if obj not in possible)
+    for obj in differing:
+        parts = {"object": _to_part(obj, origin)}
+        yield Unrendered("Setting", chart.name, parts, reason=variant.question)
+
+
+def from_unread_settings(deployer: Deployer, origin: Origin) -> Unrendered:
+    """Describe the settings of a deployer of models that its build does not read."""
+    parts = {name: _to_part(value, origin) for name, value in deployer.unread.items() if value}
+    return Unrendered(
+        "Setting", deployer.name, parts, reason=", ".join(parts), has_models=True, is_edit_only=True
+    )
+
+
+def from_jsonnet(deployer: Deployer, programs: Sequence[bytes], origin: Origin) -> Unrendered:
+    """Describe the Jsonnet of an Application together with the arguments that it is run with."""
+    settings = [get_mapping(deployer.argo_source, "directory"), deployer.default_namespace]
+    parts = {"settings": _to_part(settings, origin)}
+    return Unrendered(
+        "Template", deployer.name, parts, has_models=relevance.mentions_models(programs)
+    )
+
+
 def from_patches(unit: Unit, origin: Origin) -> Unrendered:
     """Describe the kustomizations and patches of a unit of which only the resources were read."""
     build = unit.build
@@ -170,7 +213,9 @@ def from_revision(deployer: Deployer, origin: Origin) -> Unrendered:
 def from_release(release: kserve_chart.Release, installer: Document) -> Unrendered:
     """Describe a Helm release by its chart and the values that ingressctl does not read."""
     spec = get_mapping(installer.obj, "spec")
-    settings = {key: spec.get(key) for key in _INSTALLER_FIELDS}
+    settings = {key: spec.get(key) for key in _INSTALLER_FIELDS} | release.settings
+    if installer.obj.get("kind") == "HelmRelease":
+        settings |= deployer_fields.find_unknown(spec, deployer_fields.HELM_RELEASE)
     parts = {
         "values": _to_part(release.collect_unread_values(), installer.origin),
         "settings": _to_part([release.source, release.unknown, settings], installer.origin),
@@ -181,9 +226,9 @@ def from_release(release: kserve_chart.Release, installer: Document) -> Unrender
     )
 
 
-def from_unknown_values(deployer: Deployer, names: list[str], origin: Origin) -> Unrendered:
+def from_unknown_values(deployer: Deployer, definitions: Raw, origin: Origin) -> Unrendered:
     """Describe the Secrets and ConfigMaps whose values a chart with models was rendered without."""
-    parts = {"settings": _to_part(names, origin)}
+    parts = {"settings": _to_part(definitions, origin)}
     return Unrendered("Release", deployer.name, parts, has_models=True)
 
 
@@ -197,7 +242,15 @@ def from_deployer(deployer: Deployer, origin: Origin) -> Unrendered:
     revision = get_text(deployer.argo_source, "targetRevision")
     variables = deployer.variables and deployer.variables.inline
     settings = [source, revision, overlay, deployer.default_namespace, variables]
-    parts = {"settings": _to_part(settings, origin)}
+    directory = get_mapping(deployer.argo_source, "directory")
+    others = [
+        deployer.components,
+        deployer.metadata,
+        directory,
+        deployer.unsupported,
+        deployer.unread,
+    ]
+    parts = {"settings": _to_part([settings, others], origin)}
     return Unrendered("Remote", deployer.name, parts, source=source)
 
 

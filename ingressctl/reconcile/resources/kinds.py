@@ -31,6 +31,7 @@ MESH_POLICIES = (
     Resource("security.istio.io", "PeerAuthentication", "peerauthentications", _GATEWAY),
     Resource("security.istio.io", "RequestAuthentication", "requestauthentications", _GATEWAY),
     Resource("networking.istio.io", "EnvoyFilter", "envoyfilters", ("v1alpha3",)),
+    Resource("extensions.istio.io", "TrafficExtension", "trafficextensions", ("v1alpha1",)),
     Resource("extensions.istio.io", "WasmPlugin", "wasmplugins", ("v1alpha1",)),
     Resource("networking.k8s.io", "NetworkPolicy", "networkpolicies", ("v1",)),
 )

@@ -103,6 +103,8 @@ def test_other_applications_stay_silent():
         ("HTTPRoute/api", "labels", "example.org/tier", True),
         ("HTTPRoute/shop", "annotations", "konghq.com/plugins", True),
         ("InferenceService/elm", "annotations", "security.opendatahub.io/enable-auth", False),
+        ("InferenceService/elm", "annotations", "argocd.argoproj.io/hook", False),
+        ("InferenceService/elm", "annotations", "k8s.v1.cni.cncf.io/networks", False),
         ("InferenceService/elm", "annotations", "prometheus.io/port", True),
         ("Namespace/lab", "labels", "istio.io/use-waypoint", False),
     ],

@@ -51,6 +51,7 @@ SHAPES: Mapping[tuple[str, str], type[ObjectShape]] = {
     kinds.CLUSTER_DOMAIN_CLAIM: knative.DomainClaim,
     kinds.KNATIVE_INGRESS: knative.KIngress,
     ("networking.internal.knative.dev", "ServerlessService"): knative.ServerlessService,
+    kinds.TRAFFIC_EXTENSION: istio.ProxyExtension,
     kinds.WASM_PLUGIN: istio.ProxyExtension,
     kinds.DESTINATION_RULE: istio.DestinationRule,
     kinds.ENVOY_FILTER: istio.ProxyExtension,

@@ -289,6 +289,6 @@ class ProxyExtensionSpec(Shape):
 
 
 class ProxyExtension(ObjectShape):
-    """A RequestAuthentication, EnvoyFilter or WasmPlugin."""
+    """A RequestAuthentication, EnvoyFilter, TrafficExtension or WasmPlugin."""
 
     spec: ProxyExtensionSpec | None = None

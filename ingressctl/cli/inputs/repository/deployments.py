@@ -8,7 +8,7 @@ from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass, field
 from functools import cached_property
 from pathlib import Path
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
 from ingressctl.api.formats.mappings import get_list, get_mapping, get_text
 from ingressctl.api.records import replace
@@ -21,16 +21,16 @@ from ingressctl.core.finding_codes import codes
 from ingressctl.core.kinds import (
     ARGO_APPLICATION,
     ARGO_APPLICATION_SET,
-    CONFIG_MAP,
     FLUX_KUSTOMIZATION,
 )
 from ingressctl.core.results.outcome import Finding, Origin
-from ingressctl.plan.manifests import folder_filter, kserve_chart
+from ingressctl.plan.manifests import flux_values, folder_filter, variables
 from ingressctl.plan.manifests.loader import Diagnostic, Document
 from ingressctl.plan.manifests.values import iter_objects
 from ingressctl.plan.manifests.variables import Substitution
 from ingressctl.plan.repository import (
     application_sets,
+    argo_sources,
     deployed_paths,
     deployers,
     relevance,
@@ -41,6 +41,7 @@ from ingressctl.plan.repository.application_sets import Generated
 from ingressctl.plan.repository.deployed_paths import DeployedPath
 from ingressctl.plan.repository.deployers import Deployer
 from ingressctl.plan.repository.layout import Unit
+from ingressctl.plan.repository.value_holders import Referrer, ValueHolders
 
 MAX_DEPLOYERS = 10_000
 MAX_PROCESSES = 8
@@ -55,13 +56,6 @@ class OwnPath(NamedTuple):
 
     deployer: str
     directory: str
-
-
-class _ConfigMapFile(NamedTuple):
-    """The data of a ConfigMap, and the components of the path that defines it."""
-
-    location: list[str]
-    data: Mapping[str, str]
 
 
 @dataclass
@@ -84,7 +78,6 @@ class Deployments:
     _children: dict[Unit, list[Unit]] = field(default_factory=dict)
     _own_paths: dict[Unit, list[OwnPath]] = field(default_factory=dict)
     _unfollowed: set[Unit] = field(default_factory=set)
-    _config_maps: dict[str, list[_ConfigMapFile]] = field(default_factory=dict)
     _followed: int = 0
 
     def render(self, unit: Unit) -> LoadedManifests:
@@ -207,7 +200,7 @@ class Deployments:
                     for item in self._expand_path(deployer, unit, document):
                         yield from self._follow(item, path, unit, document)
                 elif deployer.helm_release is None:
-                    yield from self._follow_patches(deployer, path, unit)
+                    yield from self._follow_patches(deployer, path, unit, document)
 
     def _iter_deployers(self, document: Document, unit: Unit) -> Iterator[Deployer]:
         kind = kind_of(document.obj)
@@ -220,7 +213,8 @@ class Deployments:
                 self.excluded,
             ).generate()
         else:
-            yield from deployers.read(document.obj)
+            neighbors = (item.obj for item in self.render(unit).documents)
+            yield from deployers.read(deployers.resolve_chart_reference(document.obj, neighbors))
         if kind == ARGO_APPLICATION:
             self._add_releases(document, unit)
         for generated in applications:
@@ -237,9 +231,13 @@ class Deployments:
     def _add_releases(self, application: Document, unit: Unit) -> None:
         tree = self.renderer.tree
 
-        def read(name: str) -> bytes | None:
-            paths = (os.path.normpath(f"{root}/{name}") for root in tree.list_roots())
-            return next((data for data in map(tree.read, paths) if data is not None), None)
+        def read(name: str) -> list[bytes]:
+            for root in tree.list_roots():
+                if paths := argo_sources.list_matches(
+                    os.path.normpath(f"{root}/{name}"), root, tree
+                ):
+                    return [tree.read(path) or b"" for path in paths]
+            return []
 
         installer = replace(application, cluster=deployers.get_cluster(application.obj))
         self.render(unit).add_releases(deployers.list_releases(application.obj, read), installer)
@@ -265,7 +263,7 @@ class Deployments:
         self, deployer: Deployer, path: str, parent: Unit, document: Document
     ) -> Iterator[Unit]:
         """Yield the unit that a deployer deploys. `path` is the file that defines the deployer."""
-        tree, notices = self.renderer.tree, self.render(parent).notices
+        tree = self.renderer.tree
         # Find the deployed directory in the tree.
         located = deployed_paths.locate(deployer, tree)
         if located is None:
@@ -275,7 +273,7 @@ class Deployments:
                 )
                 self.render(parent).findings.append(replace(finding, origin=document.origin))
             if deployer.helm_release is None:
-                yield from self._follow_patches(deployer, path, parent)
+                yield from self._follow_patches(deployer, path, parent, document)
             return
         self.paths.add(deployer.path)
         root, directory = located
@@ -283,19 +281,22 @@ class Deployments:
         if root == directory and self.files.get(path) == here and not self._repositories.is_remote:
             root = directory = here  # the enclosing Git repository may be an unrelated one
         is_argo = deployer.argo_source is not None
-        if is_argo and any(name.endswith(".jsonnet") for name in tree.list_files(directory)):
-            text = "Jsonnet is not rendered, so its objects are unknown"
-            notice = Diagnostic(text, "", document.origin, detail=deployer.path, is_routine=True)
-            notices.append(notice)
+        if is_argo:
+            self._report_jsonnet(deployer, directory, parent, document.origin)
         # Read it with the deployer's settings, variables and values.
         ignore = self._repositories.ignore_rules.get(deployer.repository, "")
         found = deployed_paths.follow(
             deployer, root, directory, tree, ignore=ignore, enable_helm=self.renderer.enable_helm
         )
         deployer, location = found.deployer, (*found.location, *parent.location)
-        substitution = self._find_variables(deployer, parent, location)
+        substitution = None
+        if deployer.variables is not None:
+            referrer = self._locate(document, parent, found.location)
+            substitution = self._find_variables(deployer, referrer)
+            unread = self._find_unread_variables(deployer.variables, found, referrer)
+            deployer = replace(deployer, unread=unread)
         if deployer.helm_release is not None:
-            self._add_release_values(found, parent, location, document)
+            self._add_release_values(found, parent, document)
         # Other deployers usually read the subdirectories of the root.
         is_root = root == directory and is_argo
         excluded = {name for name in found.excluded if not is_root or os.path.dirname(name) == root}
@@ -311,6 +312,19 @@ class Deployments:
         yield Unit(
             path, found.build, location, deployer, cluster, substitution, frozenset(excluded)
         )
+
+    def _report_jsonnet(
+        self, deployer: Deployer, directory: str, parent: Unit, origin: Origin
+    ) -> None:
+        tree, loaded = self.renderer.tree, self.render(parent)
+        paths = tree.list_files(directory)
+        if any(path.endswith(".jsonnet") for path in paths):
+            text = "Jsonnet is not rendered, so its objects are unknown"
+            loaded.notices.append(
+                Diagnostic(text, "", origin, detail=deployer.path, is_routine=True)
+            )
+            programs = [tree.read(path) or b"" for path in paths if path.endswith("sonnet")]
+            loaded.unrendered.append(unrendered.from_jsonnet(deployer, programs, origin))
 
     def _is_missing(self, deployer: Deployer) -> bool:
         """Return whether a path that the tree lacks is certainly meant to be in it."""
@@ -330,34 +344,34 @@ class Deployments:
         is_equal = referenced <= covered and not (found.build.errors or found.build.local_charts)
         return tops if is_equal else None
 
-    def _add_release_values(
-        self, found: DeployedPath, parent: Unit, location: tuple[str, ...], document: Document
-    ) -> None:
+    def _add_release_values(self, found: DeployedPath, parent: Unit, document: Document) -> None:
         """Give the chart of a HelmRelease the values in the release and in its ConfigMaps."""
         loaded, obj = self.render(parent), document.obj
         loaded.local_releases.add((document.origin, ref_of(obj).name))
-        neighbors = [item.obj for item in loaded.documents]
-        for source in get_list(obj.get("spec"), "valuesFrom"):
-            name = get_text(source, "name")
-            if data := self._find_config_map(name, parent, location):
-                metadata = {"name": name}
-                neighbors.append(
-                    {"apiVersion": "v1", "kind": "ConfigMap", "metadata": metadata, "data": data}
-                )
+        referrer = self._locate(document, parent, found.location)
+        names = (get_text(entry, "name") for entry in get_list(obj.get("spec"), "valuesFrom"))
+        config_maps = (self._holders.find_config_map(name, referrer) for name in names)
+        references = flux_values.read_references(obj, list(filter(None, config_maps)))
         (chart,) = found.build.local_charts.values()
-        if release := kserve_chart.read_release(obj, neighbors):
-            chart.add_values(release.values)
-            if release.unknown and relevance.has_models(found.build):
-                text = "the chart is rendered without the values that are not in the repository"
-                detail = ", ".join(release.unknown)
-                loaded.notices.append(Diagnostic(text, "", document.origin, detail=detail))
-                loaded.unrendered.append(
-                    unrendered.from_unknown_values(found.deployer, release.unknown, document.origin)
+        chart.add_flux_values(references, get_mapping(obj, "spec", "values"))
+        unknown = [item for item in references if item.text is None]
+        if unknown and relevance.has_models(found.build):
+            text = "the chart is rendered without the values that are not in the repository"
+            detail = ", ".join(item.holder for item in unknown)
+            loaded.notices.append(Diagnostic(text, "", document.origin, detail=detail))
+            definitions = {
+                repr(item): self._holders.list_unread(
+                    item.kind, item.name, [item.key], referrer.namespace
                 )
-        # The merged values lack the nulls with which a release removes the chart's defaults.
-        chart.add_values(get_mapping(obj, "spec", "values"))
+                for item in unknown
+            }
+            loaded.unrendered.append(
+                unrendered.from_unknown_values(found.deployer, definitions, document.origin)
+            )
 
-    def _follow_patches(self, deployer: Deployer, path: str, parent: Unit) -> Iterator[Unit]:
+    def _follow_patches(
+        self, deployer: Deployer, path: str, parent: Unit, document: Document
+    ) -> Iterator[Unit]:
         """Record a path in another repository, and read its patches for routing ConfigMaps."""
         origin = Origin(self.renderer.tree.format_path(path))
         self.render(parent).unrendered.append(unrendered.from_deployer(deployer, origin))
@@ -365,7 +379,7 @@ class Deployments:
             build = deployed_paths.collect_patches(
                 deployer, os.path.dirname(path), self.renderer.tree
             )
-            substitution = self._find_variables(deployer, parent, parent.location)
+            substitution = self._find_variables(deployer, self._locate(document, parent, ()))
             cluster = deployer.cluster or parent.cluster
             yield Unit(path, build, parent.location, deployer, cluster, substitution)
 
@@ -379,15 +393,21 @@ class Deployments:
             (obj for data in contents for obj in iter_objects(data)), tree
         )
 
-    def _find_variables(
-        self, deployer: Deployer, parent: Unit, location: tuple[str, ...]
-    ) -> Substitution | None:
+    @cached_property
+    def _holders(self) -> ValueHolders:
+        return ValueHolders(self.files, self.tops, self.renderer.tree)
+
+    def _locate(self, document: Document, parent: Unit, location: tuple[str, ...]) -> Referrer:
+        neighbors = [item.obj for item in self.render(parent).documents]
+        return Referrer(ref_of(document.obj).namespace, (*location, *parent.location), neighbors)
+
+    def _find_variables(self, deployer: Deployer, referrer: Referrer) -> Substitution | None:
         if deployer.variables is None:
             return None
         values: dict[str, str] = {}
         is_partial = False
         for kind, name in deployer.variables.sources:
-            if kind == "ConfigMap" and (data := self._find_config_map(name, parent, location)):
+            if data := self._read_variables(kind, name, referrer):
                 values |= {key: get_text(data, key) for key in data}
             else:
                 is_partial = True
@@ -395,33 +415,29 @@ class Deployments:
         is_applied = values or is_partial or deployer.variables.is_always_applied
         return Substitution(values, is_partial) if is_applied else None
 
-    def _find_config_map(
-        self, name: str, parent: Unit, location: tuple[str, ...]
-    ) -> Mapping[str, str]:
-        """Return the data of a ConfigMap beside a deployer, or else of the nearest one."""
-        for item in self.render(parent).documents:
-            ref = ref_of(item.obj)
-            if ref.kind == "ConfigMap" and ref.name == name:
-                return get_mapping(item.obj, "data")
-        # Each cluster tends to have its own ConfigMap of that name.
-        candidates = self._list_config_maps(name)
-        nearest = max(
-            candidates, key=lambda item: len(set(item.location) & set(location)), default=None
-        )
-        return nearest.data if nearest else {}
+    def _read_variables(self, kind: str, name: str, referrer: Referrer) -> Mapping[str, Any]:
+        if kind != "ConfigMap":
+            return {}
+        return get_mapping(self._holders.find_config_map(name, referrer), "data")
 
-    def _list_config_maps(self, name: str) -> list[_ConfigMapFile]:
-        """Return the ConfigMaps of this name in all files."""
-        if name not in self._config_maps:
-            contents = ((path, self.renderer.tree.read(path) or b"") for path in self.files)
-            self._config_maps[name] = [
-                _ConfigMapFile(path.split(os.sep), get_mapping(obj, "data"))
-                for path, data in contents
-                if name.encode() in data and b"ConfigMap" in data
-                for obj in iter_objects(data)
-                if kind_of(obj) == CONFIG_MAP and get_text(obj, "metadata", "name") == name
+    def _find_unread_variables(
+        self, settings: deployers.Variables, found: DeployedPath, referrer: Referrer
+    ) -> dict[str, Any]:
+        """Return the unread sources that may define a variable in the files of a path's models."""
+        text = b"\n".join(relevance.list_model_files(found.build)).decode(errors="replace")
+        used = {
+            match["name"] for match in variables.VARIABLE.finditer(text)
+        } - settings.inline.keys()
+        if not used:
+            return {}
+        return {
+            f"the variables of {kind} {name}": [
+                name,
+                self._holders.list_unread(kind, name, used, referrer.namespace),
             ]
-        return self._config_maps[name]
+            for kind, name in settings.sources
+            if not self._read_variables(kind, name, referrer)
+        }
 
 
 def _identify(unit: Unit) -> tuple[str, str, str]:

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import os.path
-import re
 import shutil
 import tempfile
 from collections.abc import Iterator
@@ -13,15 +12,13 @@ from pathlib import Path
 from typing import NamedTuple
 
 from ingressctl.cli.inputs.repository import programs
+from ingressctl.plan.repository import capabilities
 from ingressctl.plan.repository.charts import Chart
-from ingressctl.reconcile.resources import kinds
 
 SECONDS = 30
 DOWNLOAD_SECONDS = 120
 NOT_INSTALLED = "helm is not on the PATH"
 
-_ROUTING_GROUP = re.compile(r".*\.(?:kserve\.io|knative\.dev|istio\.io|networking\.k8s\.io)")
-"""Matches ``serving.kserve.io`` and ``gateway.networking.k8s.io``."""
 _WRAPPER = """#!/bin/sh
 if [ "$1" = version ]; then echo v3.0.0; else exec helm "$@"; fi
 """
@@ -35,8 +32,10 @@ class Rendered(NamedTuple):
     error: str = ""
 
 
-def render(chart: Chart, *, may_download: bool) -> Rendered:
-    """Return the output of ``helm template``."""
+def render(
+    chart: Chart, *, may_download: bool, variant: capabilities.Variant | None = None
+) -> Rendered:
+    """Return the output of ``helm template``, for the assumed cluster or a variant of it."""
     if chart.error:
         return Rendered(error=chart.error)
     if not (program := shutil.which("helm")):
@@ -46,13 +45,15 @@ def render(chart: Chart, *, may_download: bool) -> Rendered:
     content = chart.stage(may_download=may_download)
     files = {f"chart/{name}": data for name, data in content.items()}
     value_files = {f"values-{index}.yaml": data for index, data in enumerate(chart.values)}
+    api_versions = variant.api_versions if variant else capabilities.list_assumed_apis()
     arguments = (
         "--skip-tests",
         "--skip-schema-validation",  # a schema can refer to any URL or local file
         f"--namespace={chart.namespace or 'default'}",
-        f"--api-versions={','.join(_list_api_versions())}",
+        f"--api-versions={','.join(sorted(api_versions))}",
         *(f"--values={name}" for name in value_files),
         *chart.options,
+        *(variant.options if variant else ()),
         *("--", chart.release, "./chart"),
     )
     return _render_copy(program, tuple((files | value_files).items()), arguments, downloads)
@@ -66,13 +67,6 @@ def provide_wrapper() -> Iterator[str]:
         path.write_text(_WRAPPER)
         path.chmod(0o700)
         yield str(path)
-
-
-def _list_api_versions() -> list[str]:
-    """Return the routing APIs, because charts often write a route only if its API is installed."""
-    found = (item for item in kinds.RESOURCES if _ROUTING_GROUP.fullmatch(item.group))
-    versions = {(f"{item.group}/{name}", item.kind) for item in found for name in item.versions}
-    return sorted({name for version, kind in versions for name in (version, f"{version}/{kind}")})
 
 
 @lru_cache(maxsize=1024)

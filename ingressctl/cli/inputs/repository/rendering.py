@@ -26,7 +26,7 @@ from ingressctl.plan.manifests import (
     yaml_size,
 )
 from ingressctl.plan.manifests.loader import Diagnostic, Document
-from ingressctl.plan.repository import charts, deployers, relevance, unrendered
+from ingressctl.plan.repository import capabilities, charts, deployers, relevance, unrendered
 from ingressctl.plan.repository.charts import Chart
 from ingressctl.plan.repository.kustomization import Build, Resource
 from ingressctl.plan.repository.layout import Unit
@@ -60,9 +60,10 @@ class Renderer:
         loaded.unrendered += unrendered.from_build(unit, origin)
         if unit.deployer and relevance.has_models(unit.build):
             loaded.unrendered.append(unrendered.from_revision(unit.deployer, origin))
+            loaded.unrendered.append(unrendered.from_unread_settings(unit.deployer, origin))
         if unit.deployer and unit.deployer.unsupported:
             text = "the objects are unknown, because a setting is not supported"
-            detail = f"{unit.deployer.unsupported} of {unit.deployer.name}"
+            detail = f"{', '.join(unit.deployer.unsupported)} of {unit.deployer.name}"
             remedy = "pass the rendered manifests with -f"
             loaded.notices.append(Diagnostic(text, remedy, origin, detail=detail))
             self.mark_unknown(unit, loaded)
@@ -80,6 +81,9 @@ class Renderer:
                 loaded.notices.append(Diagnostic(text, "", origin, detail=problem.cause))
                 loaded.units.skipped[unit.key] = problem
         # Report the variables and parameters whose values are unknown.
+        if names := list(_iter_unresolved(unit)):
+            output = repr([item.obj for item in loaded.documents]).encode()
+            loaded.unrendered.append(unrendered.from_unresolved(unit, names, output, origin))
         if unit.substitution and unit.substitution.assumed:
             pairs = ", ".join(f"{key}={text}" for key, text in unit.substitution.assumed.items())
             text = f"the values of some variables are not in the repository; assuming {pairs}"
@@ -162,11 +166,19 @@ class Renderer:
         rendered = helm.render(chart, may_download=self.enable_helm)
         if rendered.error:
             self._mark_unrendered(chart, rendered.error, unit, loaded)
-        elif missing := chart.list_missing(may_download=self.enable_helm):
+            return rendered
+        origin = self._to_origin(unit.path)
+        for variant in capabilities.iter_variants(chart):
+            other = helm.render(chart, may_download=self.enable_helm, variant=variant)
+            if not other.error:  # a chart that refuses a cluster changes nothing in it
+                loaded.unrendered += unrendered.from_variant(
+                    chart, variant, rendered.output, other.output, origin
+                )
+        if missing := chart.list_missing(may_download=self.enable_helm):
             left_out = list(unrendered.from_dependencies(chart, missing, self._to_origin))
             loaded.unrendered += left_out
             text = "remote dependencies are not fetched, so their objects are unknown"
-            origin, names = self._to_origin(unit.path), ", ".join(item.name for item in left_out)
+            names = ", ".join(item.name for item in left_out)
             loaded.notices.append(Diagnostic(text, kustomize.HELM_REMEDY, origin, detail=names))
         return rendered
 
@@ -253,6 +265,15 @@ class Renderer:
         )
         loaded.texts[self.tree.format_path(path)] = data
         return Origin(self.tree.format_path(path), lines.get((kind, built)) or next(renamed, 1))
+
+
+def _iter_unresolved(unit: Unit) -> Iterator[str]:
+    """Yield the variables and the questions about the cluster that a unit is built without."""
+    if unit.deployer:
+        yield from unit.deployer.unresolved
+    for chart in unit.build.local_charts.values():
+        yield from chart.unresolved
+        yield from capabilities.list_open_questions(chart)
 
 
 def _is_built(unit: Unit) -> bool:

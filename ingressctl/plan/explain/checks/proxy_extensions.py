@@ -6,7 +6,12 @@ from collections.abc import Iterator
 
 from ingressctl.api.refs import Raw, labels_of, ref_of
 from ingressctl.core.finding_codes import codes
-from ingressctl.core.kinds import ENVOY_FILTER, REQUEST_AUTHENTICATION, WASM_PLUGIN
+from ingressctl.core.kinds import (
+    ENVOY_FILTER,
+    REQUEST_AUTHENTICATION,
+    TRAFFIC_EXTENSION,
+    WASM_PLUGIN,
+)
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.checks import get_spec
@@ -14,7 +19,7 @@ from ingressctl.core.table import Request
 from ingressctl.plan.explain.checks import authorization
 from ingressctl.providers.istio.workloads import Workload
 
-KINDS = (REQUEST_AUTHENTICATION, ENVOY_FILTER, WASM_PLUGIN)
+KINDS = (REQUEST_AUTHENTICATION, ENVOY_FILTER, TRAFFIC_EXTENSION, WASM_PLUGIN)
 
 
 def check(pods: Workload, request: Request, reader: Reader, gateway: str = "") -> Iterator[Finding]:

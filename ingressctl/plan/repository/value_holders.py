@@ -1,0 +1,83 @@
+"""Find the ConfigMaps and Secrets from which Flux takes variables and chart values."""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Collection, Iterator, Sequence
+from dataclasses import dataclass, field
+from typing import Any, NamedTuple
+
+from ingressctl.api.formats.mappings import get_list, get_mapping, get_text
+from ingressctl.api.refs import Raw
+from ingressctl.plan.manifests import flux_values, values
+from ingressctl.plan.repository.layout import Unit
+from ingressctl.plan.repository.tree import Tree
+
+_GENERATOR_FIELDS = {"ConfigMap": "configMapGenerator", "Secret": "secretGenerator"}
+
+
+class Referrer(NamedTuple):
+    """Where a Kustomization or a HelmRelease is. `neighbors` are the built objects of its unit."""
+
+    namespace: str
+    location: tuple[str, ...]
+    neighbors: Sequence[Raw]
+
+
+@dataclass(slots=True)
+class ValueHolders:
+    """Searches the files of one tree."""
+
+    files: Collection[str]
+    tops: Sequence[Unit]
+    tree: Tree
+    _mentions: dict[tuple[str, str], list[str]] = field(default_factory=dict)
+
+    def find_config_map(self, name: str, referrer: Referrer) -> Raw | None:
+        """Return the ConfigMap that is built with the referrer, or else the nearest one."""
+        namespace = referrer.namespace
+        if built := flux_values.select_holders(referrer.neighbors, "ConfigMap", name, namespace):
+            return built[0]
+        # Each cluster tends to have its own ConfigMap of that name.
+        candidates = dict(self._iter_written("ConfigMap", name, namespace))
+        location = set(referrer.location)
+        nearest = max(
+            candidates, key=lambda path: len(location & set(path.split(os.sep))), default=""
+        )
+        return candidates.get(nearest)
+
+    def list_unread(self, kind: str, name: str, keys: Collection[str], namespace: str) -> list[Any]:
+        """Return what defines some keys of a holder that is not read, so that an edit shows."""
+        found: list[Any] = []
+        for _, obj in self._iter_written(kind, name, namespace):
+            data = {**get_mapping(obj, "data"), **get_mapping(obj, "stringData")}
+            found += ([key, data[key]] for key in sorted(keys) if key in data)
+        return [*found, *self._iter_generated(kind, name)]
+
+    def _iter_written(self, kind: str, name: str, namespace: str) -> Iterator[tuple[str, Raw]]:
+        """Yield the definitions in all files, unpatched and each with its path."""
+        if (kind, name) not in self._mentions:
+            contents = ((path, self.tree.read(path) or b"") for path in self.files)
+            self._mentions[kind, name] = [
+                path for path, data in contents if name.encode() in data and kind.encode() in data
+            ]
+        for path in self._mentions[kind, name]:
+            objects = values.iter_objects(self.tree.read(path) or b"")
+            for obj in flux_values.select_holders(objects, kind, name, namespace):
+                yield path, obj
+
+    def _iter_generated(self, kind: str, name: str) -> Iterator[Any]:
+        """Yield the literals and the files from which a kustomization generates the holder."""
+        kustomizations = {
+            directory: content
+            for top in self.tops
+            for directory, content in top.build.kustomizations.items()
+        }
+        for directory, content in sorted(kustomizations.items()):
+            for entry in get_list(content, _GENERATOR_FIELDS.get(kind, "")):
+                if get_text(entry, "name") != name:
+                    continue
+                yield from get_list(entry, "literals")
+                for file in (*get_list(entry, "files"), *get_list(entry, "envs")):
+                    path = os.path.join(directory, file.rpartition("=")[2])
+                    yield self.tree.read(os.path.normpath(path))

@@ -24,6 +24,7 @@ PLAN = {
     "steps": [{"weight": 30, "pause": "12s"}, {"weight": 100, "pause": "12s"}],
     "gates": [
         {"metric": "error-rate", "max": 0.01},
+        {"metric": "client-error-rate", "max": 0.05},
         {"metric": "latency", "percentile": 50, "max": "1s"},
     ],
     "interval": "2s",
@@ -119,6 +120,22 @@ class Scenarios:
             assert "IC7203" not in {one["code"] for one in shell.check()}
         assert not [one for one in rollout.traffic.failures if '"broken"' not in one.text]
         chart.check_controllers(bed)
+
+    def test_a_mirrored_canary_that_rejects_requests_gets_no_share(
+        self, bed: Bed, shell: Terminal
+    ) -> None:
+        """The gates judge shadow traffic, and a good model passes them afterwards."""
+        rollout = Rollout(bed, shell, "mirrored", "Standard")
+        plan = {**PLAN, "steps": [{"weight": weight, "pause": "12s"} for weight in (0, 100)]}
+        with rollout.serve():
+            rollout.annotations[rollouts.PLAN_ANNOTATION] = yaml.safe_dump(plan)
+            rollout.annotations["ingressctl.dev/mirror"] = "next"
+            result = rollout.run("rejecting", STATUS="400")
+            assert (result.phase, result.step) == ("RolledBack", 1), result
+            assert "gate client-error-rate: " in result.message
+            result = rollout.run("good")
+            assert result.phase == "Succeeded", result
+        assert not rollout.traffic.failures
 
     @second_hop.each_mode
     def test_a_hanging_canary_is_rolled_back(self, bed: Bed, shell: Terminal, mode: str) -> None:

@@ -13,6 +13,7 @@ metadata:
         - {weight: 100, pause: 5m}
       gates:
         - {metric: error-rate, max: 0.01}
+        - {metric: client-error-rate, max: 0.05}
         - {metric: latency, percentile: 99, max: 2.5s}
 spec:
   predictor:

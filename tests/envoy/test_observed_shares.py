@@ -8,11 +8,13 @@ import json
 import shlex
 
 import aiohttp
+import pytest
 from aiohttp import test_utils, web
 
-from ingressctl.proxy.local import bootstrap
-from tests.cli.canary_manifests import STANDARD
+from ingressctl.proxy.local import backends, bootstrap
+from tests.cli.canary_manifests import STANDARD, annotate
 from tests.cli.cli_runner import run
+from tests.cli.compare_servers import serve
 from tests.envoy.local_proxy import PATIENCE, running
 from tests.prometheus import running_prometheus
 
@@ -23,7 +25,7 @@ async def send(command):
     headers = dict(header.split(": ") for header in flags[1::2])
     async with aiohttp.request("POST", url, headers=headers, data=body) as response:
         await response.read()
-        return response.headers["X-Ingressctl-Variant"]
+        return response.headers.get("X-Ingressctl-Variant")
 
 
 def serve_metrics(up, commands):
@@ -74,3 +76,37 @@ async def test_shares_are_observed_in_envoy_and_in_prometheus(tmp_path):
         done = await asyncio.to_thread(run, "canary", "iris", "-f", path, "--prometheus-url", url)
         titles, stable, _, idle = (line.split() for line in done.out.splitlines()[2:6])
         assert (stable[titles.index("ERRORS")], idle[titles.index("ERRORS")]) == ("0%", "-")
+
+
+@pytest.mark.slow
+async def test_rejected_and_hanging_shadow_requests_are_measured(tmp_path):
+    async def reject(_):
+        return web.Response(status=400)
+
+    async def hang(_):
+        await asyncio.Event().wait()
+
+    text = STANDARD.replace(": 20 ", ": 0 ").replace(": 10\n", ": 0\n")
+    text = text.replace("minReplicas: 3", "timeout: 1")
+    (path := tmp_path / "model.yaml").write_text(
+        annotate(text, "ingressctl.dev/mirror: blue,green")
+    )
+    async with contextlib.AsyncExitStack() as stack:
+        assigned = [
+            backends.parse(f"iris-{name}-predictor={await stack.enter_async_context(serve(model))}")
+            for name, model in (("blue", reject), ("green", hang))
+        ]
+        session = await stack.enter_async_context(running(path, backends=tuple(assigned)))
+        command = f"curl -i http://127.0.0.1:{session.port} -H 'Host: iris-demo.example.com' -d 1"
+        metrics = await stack.enter_async_context(serve_metrics(session.up, [command]))
+        url = stack.enter_context(running_prometheus(tmp_path, f"127.0.0.1:{metrics.port}"))
+        words = ("canary", "iris", "-f", path, "-o", "json", "--prometheus-url", url)
+        async with asyncio.timeout(PATIENCE):
+            while True:
+                done = await asyncio.to_thread(run, *words)
+                stable, blue, green = json.loads(done.out)["variants"]
+                if blue["clientErrorRate"] == 1 and green["p99Seconds"]:
+                    break
+                await asyncio.sleep(0.5)
+    assert (stable["clientErrorRate"], green["clientErrorRate"]) == (0, 0)
+    assert (green["errorRate"], green["p99Seconds"]) == (1, 3600)

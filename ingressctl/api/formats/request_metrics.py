@@ -14,7 +14,14 @@ from typing import Literal
 import msgspec
 
 _REGEX_SYNTAX = re.compile(r"[\\.+*?()|\[\]{}^$]")
-_Part = Literal["requests", "errors", "durations"]
+_Part = Literal["requests", "errors", "client_errors", "durations"]
+
+BASELINE_SECONDS = 3600
+"""How far back the stable version's requests are read if it gets none now."""
+_ABSENCE_SECONDS = 600
+"""A series is new if it had no sample for this long, so that a failed scrape does not renew it."""
+_LAST_BOUND_MS = 3_600_000
+"""The bound of the last finite bucket in Envoy and Istio."""
 
 
 class Attempts(msgspec.Struct, frozen=True):
@@ -35,6 +42,11 @@ class Series(msgspec.Struct, frozen=True):
     errors: str
     durations: str
     attempts: Attempts | None = None
+    client_errors: str = ""
+    timeouts: tuple[str, ...] = ()
+    """The requests that the route's timeout ended, which `durations` leaves out."""
+    counts_mirrors: bool = False
+    """Whether the gateway also reports the copies that it sends as shadow traffic."""
 
 
 def escape(text: str) -> str:
@@ -50,6 +62,9 @@ def select_envoy_clusters(pattern: str, infix: str = "") -> Series:
         f'{prefix}_xx{{{name},envoy_response_code_class="5"}}',
         f"{prefix}_time_bucket{{{name}}}",
         Attempts(*(f"{prefix}_{suffix}{{{name}}}" for suffix in ("total", "retry", "active"))),
+        client_errors=f'{prefix}_xx{{{name},envoy_response_code_class="4"}}',
+        timeouts=(f"{prefix}_timeout{{{name}}}", f"{prefix}_per_try_timeout{{{name}}}"),
+        counts_mirrors=True,
     )
 
 
@@ -66,14 +81,17 @@ def select_istio_service(namespace: str, name: str) -> Series:
     """Return the series of Istio's gateways, sidecars and waypoints as clients of a Service.
 
     The Service is selected by its host. The pod behind it may be Knative's activator. A request
-    whose client left before the response began has the code 0.
+    whose client left before the response began has the code 0, and one that timed out has the
+    flag UT.
     """
     host = json.dumps(escape(f"{name}.{namespace}.svc.") + ".*")
     labels = f'reporter=~"source|waypoint",destination_service=~{host}'
     return Series(
         f"istio_requests_total{{{labels}}}",
         f'istio_requests_total{{{labels},response_code=~"5..|0"}}',
-        f"istio_request_duration_milliseconds_bucket{{{labels}}}",
+        f'istio_request_duration_milliseconds_bucket{{{labels},response_flags!~".*UT.*"}}',
+        client_errors=f'istio_requests_total{{{labels},response_code=~"4.."}}',
+        timeouts=(f'istio_requests_total{{{labels},response_flags=~".*UT.*"}}',),
     )
 
 
@@ -91,6 +109,32 @@ def build_error_rate(series: Sequence[Series], seconds: float) -> str:
     return f"(sum({errors}) or vector(0)) / {build_count(series, seconds)}"
 
 
+def build_client_error_rate(series: Sequence[Series], seconds: float) -> str:
+    """Return a query for the fraction of requests that got a 4xx response."""
+    errors = _build_terms(series, "client_errors", seconds)
+    return f"(sum({errors}) or vector(0)) / {build_count(series, seconds)}"
+
+
+def build_client_error_excess(
+    canary: Sequence[Series], stable: Sequence[Series], seconds: float, *, default: float = 0
+) -> str:
+    """Return a query for how far the canary's 4xx rate exceeds the stable version's.
+
+    A stable version without traffic is judged by its earlier requests, or else has the `default`.
+    """
+    windows = (seconds, seconds + BASELINE_SECONDS) if stable else ()
+    # Without requests the rate is NaN, which the comparison drops.
+    rates = [f"({build_client_error_rate(stable, window)}) >= 0" for window in windows]
+    baseline = " or ".join((*rates, f"vector({default:g})"))
+    return f"clamp_min({build_client_error_rate(canary, seconds)} - ({baseline}), 0)"
+
+
+def build_open_requests(series: Sequence[Series]) -> str:
+    """Return a query for the requests in progress, or "" if a gateway does not report them."""
+    gauges = [selector.attempts.active for selector in series if selector.attempts]
+    return f"sum({_join(gauges)})" if gauges and len(gauges) == len(series) else ""
+
+
 def build_latency(series: Sequence[Series], seconds: float, percentile: float) -> str:
     """Return a query for a percentile of the response time, in seconds."""
     buckets = _build_terms(series, "durations", seconds)
@@ -98,16 +142,47 @@ def build_latency(series: Sequence[Series], seconds: float, percentile: float) -
 
 
 def _build_terms(series: Sequence[Series], part: _Part, seconds: float) -> str:
-    """Return the increase of each series, and the abandoned requests that they leave out."""
+    """Return the increase of each series, and the unanswered requests that they leave out."""
     window = max(1, math.floor(seconds))
-    terms = [f"increase({getattr(selector, part)}[{window}s])" for selector in series]
+    terms = []
     for selector in series:
-        if selector.attempts is None:
-            continue
-        abandoned = _build_abandoned(selector.attempts, selector.requests, window)
-        if part == "durations":  # a response that never came is slower than any other
-            abandoned = f'label_replace({abandoned}, "le", "+Inf", "", "")'
-        terms.append(abandoned)
+        terms.append(_build_increase(getattr(selector, part), selector, window))
+        if part == "durations":
+            terms += _list_unmeasured_buckets(selector, window)
+        elif selector.attempts and part != "client_errors":
+            terms.append(_build_abandoned(selector.attempts, selector.requests, window))
+    return _join(terms)
+
+
+def _build_increase(counter: str, series: Series, window: int) -> str:
+    """Return a counter's increase, including the events with which it first appeared.
+
+    `increase` starts at the first sample, so it would miss a first burst of errors.
+    """
+    new = (
+        f"max_over_time({counter}[{window}s])"
+        f" unless last_over_time({counter}[{_ABSENCE_SECONDS}s] offset {window}s)"
+        # If Prometheus has only just reached the gateway, its old series look new too.
+        f" unless on (job, instance) (up unless up offset {window}s == 1)"
+        # Until the second scrape the old series have no increase, so one error would be 100%.
+        f" and on () increase({series.requests}[{window}s])"
+    )
+    return f"(({new}) or increase({counter}[{window}s]))"
+
+
+def _list_unmeasured_buckets(series: Series, window: int) -> list[str]:
+    """Return buckets in which a response that never came is slower than any other."""
+    counts = [_build_increase(counter, series, window) for counter in series.timeouts]
+    if series.attempts:
+        counts.append(_build_abandoned(series.attempts, series.requests, window))
+    buckets = [f'label_replace({count}, "le", "+Inf", "", "")' for count in counts]
+    # If no request was answered there is no histogram, but a quantile needs a finite bucket.
+    sent = series.attempts.sent if series.attempts else series.requests
+    empty = f"0 * sum({sent}) unless on () {series.durations}"
+    return [*buckets, f'label_replace({empty}, "le", "{_LAST_BOUND_MS}", "", "")']
+
+
+def _join(terms: Sequence[str]) -> str:
     # Number the terms, because `or` drops series that differ only in the metric's name.
     return " or ".join(
         f'label_replace({term}, "term", "{index}", "", "")' for index, term in enumerate(terms)

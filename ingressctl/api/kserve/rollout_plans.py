@@ -53,7 +53,7 @@ class Gate(_Section, frozen=True):
     min: float = -math.inf
     max: float = math.inf
     """For the metric `latency`, in seconds."""
-    metric: Literal["error-rate", "latency"] | None = None
+    metric: Literal["error-rate", "client-error-rate", "latency"] | None = None
     percentile: Annotated[float, msgspec.Meta(gt=0, lt=100)] | None = None
     window: Duration | None = None
 
@@ -91,7 +91,7 @@ _REMEDIES = {
     "weight": "use a whole number from 0 to 100",
     "name": "use up to 63 letters, digits, spaces, dots and hyphens",
     "query": "write PromQL; the placeholders are " + ", ".join(f"${{{x}}}" for x in PLACEHOLDERS),
-    "metric": "use error-rate or latency",
+    "metric": "use error-rate or latency, or client-error-rate for 4xx responses",
     "percentile": "use a number between 0 and 100, such as 95",
     **dict.fromkeys(("min", "max"), "use a number"),
     **dict.fromkeys(
@@ -191,7 +191,7 @@ def _validate_gate(gate: Gate, field: str) -> None:
 def _validate_metric(gate: Gate, field: str) -> None:
     if gate.min != -math.inf:
         raise PlanError(f"{field}.min", "a built-in metric has no lower bound", "set only max")
-    if gate.metric == "error-rate" and not 0 <= gate.max < 1:
+    if gate.metric != "latency" and not 0 <= gate.max < 1:
         problem = "it must be a fraction of the requests, from 0 to below 1"
         raise PlanError(f"{field}.max", problem, "write 0.01 for 1%")
     if gate.metric == "latency" and not 0 < gate.max < math.inf:

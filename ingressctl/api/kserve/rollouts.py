@@ -59,6 +59,9 @@ class RolloutState(msgspec.Struct, frozen=True):
     """The reason the pause has not started, or "" if the canary is serving its weight."""
     series: tuple[Series, ...] = ()
     """The metrics of the canary's requests, for built-in gates."""
+    stable_series: tuple[Series, ...] = ()
+    request_timeout: float = 0
+    """The seconds after which a hanging request fails, and the built-in gates can count it."""
 
 
 def start_step(plan: Plan, step: int, canary: str, revision: str) -> Progress:

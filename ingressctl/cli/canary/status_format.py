@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from typing import Any
+from typing import Any, NamedTuple
 
 from ingressctl.api.kserve.inferenceservices import KIND as INFERENCE_SERVICE
 from ingressctl.api.kserve.inferenceservices import InferenceService
@@ -20,6 +20,14 @@ _TITLES = ("VARIANT", "BACKEND", "DESIRED", "CONFIGURED", "OBSERVED", "STATE")
 _STATES = {"True": "Ready", "False": "Failed", "Unknown": "Starting", "": "-"}
 
 
+class _Health(NamedTuple):
+    """A backend's rates of 5xx and 4xx responses, and its latency in seconds."""
+
+    errors: float | None = None
+    client_errors: float | None = None
+    latency: float | None = None
+
+
 def format_status(description: Description, observation: Observation | None) -> Iterator[str]:
     """Yield the readiness, a table of variants, notes and the tags."""
     yield from (describe_format.format_headline(description), "")
@@ -32,12 +40,12 @@ def format_status(description: Description, observation: Observation | None) -> 
     health = [
         _get_health(share, observation) for split in description.splits for share in split.shares
     ]
-    if any(errors is not None for errors, _ in health):
+    if any(values.errors is not None for values in health):
         rows = tuple(
-            (*row[:-1], *_format_health(*values), row[-1])
+            (*row[:-1], *_format_health(values), row[-1])
             for row, values in zip(rows, health, strict=True)
         )
-        table = TextTable((*_TITLES[:-1], "ERRORS", "P99", _TITLES[-1]), rows)
+        table = TextTable((*_TITLES[:-1], "ERRORS", "4XX", "P99", _TITLES[-1]), rows)
     yield from table_format.format_lines(table, titles=True)
     if notes := list(_format_notes(description, observation)):
         yield from ("", *notes)
@@ -55,17 +63,15 @@ def _format_row(share: Share, observed: float | None) -> tuple[str, ...]:
     return (share.variant, share.backend or "-", *percents, _STATES[share.state.status] + reason)
 
 
-def _get_health(share: Share, observation: Observation | None) -> tuple[float | None, float | None]:
-    """Return a backend's error rate and its latency in seconds."""
+def _get_health(share: Share, observation: Observation | None) -> _Health:
     usage = observation.usage.get(share.backend) if observation else None
-    return (usage.error_rate, usage.latency) if usage else (None, None)
+    return _Health(usage.error_rate, usage.client_error_rate, usage.latency) if usage else _Health()
 
 
-def _format_health(errors: float | None, latency: float | None) -> tuple[str, str]:
-    return (
-        "-" if errors is None else f"{round(100 * errors, 2):g}%",
-        "-" if latency is None else f"{1000 * latency:.0f}ms",
-    )
+def _format_health(health: _Health) -> Iterator[str]:
+    for rate in (health.errors, health.client_errors):
+        yield "-" if rate is None else f"{round(100 * rate, 2):g}%"
+    yield "-" if health.latency is None else f"{1000 * health.latency:.0f}ms"
 
 
 def _format_notes(description: Description, observation: Observation | None) -> Iterator[str]:
@@ -132,8 +138,9 @@ def status_to_json(description: Description, observation: Observation | None) ->
                 "desired": share.desired,
                 "configured": None if share.served is None else round(share.served, 4),
                 "observed": _compute_observed(share, split, observation),
-                "errorRate": _get_health(share, observation)[0],
-                "p99Seconds": _get_health(share, observation)[1],
+                "errorRate": _get_health(share, observation).errors,
+                "clientErrorRate": _get_health(share, observation).client_errors,
+                "p99Seconds": _get_health(share, observation).latency,
                 "ready": share.state.status or None,
                 "reason": share.state.reason,
             }

@@ -36,6 +36,7 @@ class Usage(NamedTuple):
     requests: float
     error_rate: float | None = None
     latency: float | None = None
+    client_error_rate: float | None = None
 
 
 async def query_usage(
@@ -53,6 +54,7 @@ async def _query_backend(url: str, series: Sequence[Series], seconds: float) -> 
         count,
         await _query_value(url, request_metrics.build_error_rate(series, seconds)),
         await _query_value(url, request_metrics.build_latency(series, seconds, PERCENTILE)),
+        await _query_value(url, request_metrics.build_client_error_rate(series, seconds)),
     )
 
 

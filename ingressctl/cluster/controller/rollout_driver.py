@@ -7,6 +7,7 @@ from collections.abc import Callable
 from datetime import datetime
 from typing import NamedTuple
 
+from ingressctl.api.formats import request_metrics
 from ingressctl.api.kserve.rollout_plans import Gate
 from ingressctl.api.kserve.rollouts import RolloutState
 from ingressctl.api.refs import Raw, Ref
@@ -90,11 +91,24 @@ class RolloutDriver(PerOwnerTask[_PendingCheck]):
         return self._owners.pop(ref).task.result() if pending.task.done() else None
 
     async def _check_gates(self, namespace: str, state: RolloutState, now: datetime) -> GateCheck:
+        # This comes first, so that the gates count every request that had ended by then.
+        is_idle = await self._is_idle(namespace, state)
         queries = (
             self._check_gate(namespace, gate, rollout_steps.build_query(gate, state, now))
             for gate in state.plan.gates
         )
-        return GateCheck(now, tuple(await asyncio.gather(*queries)))
+        return GateCheck(now, tuple(await asyncio.gather(*queries)), is_idle)
+
+    async def _is_idle(self, namespace: str, state: RolloutState) -> bool:
+        """Return whether the canary is known to have no request in progress."""
+        expression = request_metrics.build_open_requests(state.series)
+        if not expression:
+            return False
+        try:
+            samples = await self._query(namespace, expression)
+        except prometheus.PrometheusError:  # the gates report it
+            return False
+        return [sample.value for sample in samples] == [0]
 
     async def _check_gate(self, namespace: str, gate: Gate, expression: str) -> GateResult:
         try:

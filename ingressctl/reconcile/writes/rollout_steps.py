@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import math
 from collections.abc import Sequence
-from datetime import datetime
+from datetime import datetime, timedelta
 from typing import Literal, NamedTuple
 
 from ingressctl.api.formats import promql, request_metrics
@@ -12,7 +12,11 @@ from ingressctl.api.formats.timestamps import format_timestamp
 from ingressctl.api.kserve import rollouts
 from ingressctl.api.kserve.rollout_plans import DEFAULT_PERCENTILE, DEFAULT_WINDOW, Gate, Plan
 from ingressctl.api.kserve.rollouts import Progress, RolloutState
+from ingressctl.api.traffic import FULL_PERCENT
 from ingressctl.core.values import replace
+
+SCRAPE_DELAY = timedelta(minutes=1)
+"""The time until a counted request is in Prometheus, which is its default scrape interval."""
 
 
 class GateResult(NamedTuple):
@@ -29,6 +33,8 @@ class GateCheck(NamedTuple):
 
     time: datetime
     results: tuple[GateResult, ...]
+    is_idle: bool = False
+    """Whether the gateway reports that no request to the canary is in progress."""
 
 
 class Decision(NamedTuple):
@@ -51,8 +57,19 @@ def build_query(gate: Gate, state: RolloutState, now: datetime) -> str:
     seconds = min(gate.window or DEFAULT_WINDOW, served).total_seconds()
     if gate.metric == "error-rate":
         return request_metrics.build_error_rate(state.series, seconds)
+    if gate.metric == "client-error-rate":
+        # At 100% the stable version's series may be gone, so the earlier steps' verdict stands.
+        is_judged = state.progress.weight == FULL_PERCENT and _had_traffic(state)
+        return request_metrics.build_client_error_excess(
+            state.series, state.stable_series, seconds, default=1 if is_judged else 0
+        )
     percentile = gate.percentile or DEFAULT_PERCENTILE
     return request_metrics.build_latency(state.series, seconds, percentile)
+
+
+def _had_traffic(state: RolloutState) -> bool:
+    """Return whether an earlier step gave the canary a share."""
+    return any(step.weight for step in state.plan.steps[: state.progress.step - 1])
 
 
 def evaluate_gate(gate: Gate, values: Sequence[float]) -> GateResult:
@@ -91,7 +108,8 @@ def decide(state: RolloutState, check: GateCheck | None, now: datetime) -> Decis
     if not plan.gates:
         return Decision(_advance(plan, progress)) if now >= end else Decision(progress, end)
     if check is not None:
-        return Decision(_apply_check(plan, replace(progress, message=pausing), check, end))
+        checked = replace(state, progress=replace(progress, message=pausing))
+        return Decision(_apply_check(checked, check, end))
     last = max(since, progress.checked_at or since)
     due = min(last + plan.interval, end) if last < end else last + plan.interval
     return Decision(progress, needs_check=True) if now >= due else Decision(progress, due)
@@ -107,13 +125,13 @@ def _wait(state: RolloutState, now: datetime) -> Decision:
     return Decision(progress, since + timeout if timeout else None)
 
 
-def _apply_check(plan: Plan, progress: Progress, check: GateCheck, end: datetime) -> Progress:
+def _apply_check(state: RolloutState, check: GateCheck, end: datetime) -> Progress:
     """Count a check. Missing data is expected early in a step, so it counts only after `end`."""
     is_final = check.time >= end
-    progress = replace(progress, checked_at=check.time)
+    plan, progress = state.plan, replace(state.progress, checked_at=check.time)
     problems = [result for result in check.results if result.verdict != "passed"]
     if not problems:
-        return _advance(plan, progress) if is_final else progress
+        return _finish_step(replace(state, progress=progress), check) if is_final else progress
     message = "; ".join(result.message for result in problems)
     if any(result.verdict == "failed" for result in problems):
         progress = replace(progress, failures=progress.failures + 1)
@@ -123,6 +141,23 @@ def _apply_check(plan: Plan, progress: Progress, check: GateCheck, end: datetime
         message += f" (inconclusive check {progress.inconclusive} of {plan.inconclusive_limit})"
     if progress.failures >= plan.failure_limit or progress.inconclusive >= plan.inconclusive_limit:
         return _roll_back(progress, message)
+    return replace(progress, message=message)
+
+
+def _finish_step(state: RolloutState, check: GateCheck) -> Progress:
+    """Advance, unless requests may be hanging that the gates cannot have counted yet.
+
+    Only the first share and the last one wait for that, so that a plan of many steps stays short.
+    """
+    plan, progress = state.plan, state.progress
+    is_intermediate = _had_traffic(state) and progress.step < len(plan.steps)
+    if check.is_idle or is_intermediate or not state.request_timeout:
+        return _advance(plan, progress)
+    since = progress.serving_since or check.time
+    counted_at = since + timedelta(seconds=state.request_timeout) + SCRAPE_DELAY
+    if check.time >= counted_at:
+        return _advance(plan, progress)
+    message = f"pausing until {format_timestamp(counted_at)}, so that hanging requests are counted"
     return replace(progress, message=message)
 
 

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Sequence
 
-from ingressctl.api.formats.mappings import list_items
+from ingressctl.api.formats.mappings import get_mapping, list_items
 from ingressctl.api.refs import Raw, ref_of
 from ingressctl.core.model import Rule, Service
 from ingressctl.providers.gateway_api.inactive_rules import is_inactive
@@ -39,20 +39,22 @@ def list_clusters(
     """Return the clusters that serve a backend, or None if it shares one with another backend."""
     ref, clusters = ref_of(route), []
     for position, rule in enumerate(list_items(route.get("spec"), "rules")):
+        if is_probe(rule) or is_inactive(rule):
+            continue
+        name = f"httproute/{ref.namespace}/{ref.name}/rule/{position}"
+        for index, item in enumerate(list_items(rule, "filters")):
+            if _is_backend(
+                get_mapping(item, "requestMirror", "backendRef"), backend, ref.namespace
+            ):
+                clusters.append(f"{name}-mirror-{index}")
         active = {
             index: ref
             for index, ref in enumerate(list_items(rule, "backendRefs"))
             if ref.get("weight") != 0
         }
-        own = [
-            index
-            for index, backend_ref in active.items()
-            if Service(backend_ref.get("namespace") or ref.namespace, backend_ref.get("name") or "")
-            == backend
-        ]
-        if not own or is_probe(rule) or is_inactive(rule):
+        own = [index for index, item in active.items() if _is_backend(item, backend, ref.namespace)]
+        if not own:
             continue
-        name = f"httproute/{ref.namespace}/{ref.name}/rule/{position}"
         if any(backend_ref.get("filters") for backend_ref in active.values()):
             clusters += [f"{name}/backend/{index}" for index in own]
         elif len(own) == len(active):
@@ -60,3 +62,7 @@ def list_clusters(
         else:
             return None
     return clusters
+
+
+def _is_backend(reference: Raw, backend: Service, namespace: str) -> bool:
+    return Service(reference.get("namespace") or namespace, reference.get("name") or "") == backend

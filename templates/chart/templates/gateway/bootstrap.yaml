@@ -60,7 +60,7 @@ data:
           # Shared rate limits read the local cluster's membership_total.
           - safe_regex: {regex: 'cluster\.[^.]+\.membership_(healthy|total)'}
           - safe_regex: {regex: 'cluster\.[^.]+\.upstream_cx_(active|connect_fail)'}
-          - safe_regex: {regex: 'cluster\.[^.]+\.upstream_rq_([0-9]xx|active|(active|pending)_overflow|retry|time|timeout|total)'}
+          - safe_regex: {regex: 'cluster\.[^.]+\.upstream_rq_([0-9]xx|active|(active|pending)_overflow|retry|time|(per_try_)?timeout|total)'}
     {{- end }}
     {{- if has "kourier" .Values.knative.ingressClasses }}
     # Collect statistics only when scraped. With thousands of hosts, doing so every five seconds

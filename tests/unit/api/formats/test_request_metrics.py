@@ -112,3 +112,65 @@ def test_istio_reports_abandoned_requests_with_the_code_0(tmp_path):
     series = [one.replace("503", "0") for one in list_istio_series("a")]
     query = request_metrics.build_error_rate([request_metrics.select_istio_service("ns", "a")], 60)
     check(tmp_path, build_input(series, 1, 1, 1), {query: 500})
+
+
+def build_responses(cluster, **classes):
+    """Return a cluster's counters, given as ``c2="0+10x20"`` for the class 2xx."""
+    successes = list_envoy_series(cluster)[0]
+    return [
+        {"series": successes.replace('"2"', f'"{key[1]}"'), "values": values}
+        for key, values in classes.items()
+    ]
+
+
+@pytest.mark.parametrize(
+    ("errors", "scrapes", "rate"),
+    [
+        ("_x9 60x9", "1x20", 500),
+        ("_x12 60x8", "1x20", 500),
+        ("_x2 60x18", "1x20", 0),
+        ("60x4 stale _x2 60x9", "1x20", 0),
+        ("_x9 60x9", "_x9 1x9", 0),
+    ],
+    ids=["new", "one sample", "before the window", "gap", "newly scraped"],
+)
+def test_a_first_burst_of_errors_counts(tmp_path, errors, scrapes, rate):
+    inputs = [*build_responses("a", c2="0+10x20", c5=errors), {"series": "up", "values": scrapes}]
+    query = request_metrics.build_error_rate([request_metrics.select_envoy_cluster("a")], 60)
+    check(tmp_path, inputs, {query: rate})
+
+
+@pytest.mark.parametrize(
+    ("stable", "excess"),
+    [
+        ({"c2": "0+10x20"}, 300),
+        ({"c2": "0+80x20", "c4": "0+20x20"}, 100),
+        ({"c4": "0+10x20"}, 0),
+        ({"c2": "0+7x4 28x15", "c4": "0+3x4 12x15"}, 0),
+        ({}, 300),
+    ],
+    ids=["none", "fewer", "more", "as many until it lost its traffic", "no series"],
+)
+def test_client_errors_are_relative_to_the_stable_version(tmp_path, stable, excess):
+    inputs = [*build_responses("a", c2="0+7x20", c4="0+3x20"), *build_responses("b", **stable)]
+    new, old = ([request_metrics.select_envoy_cluster(name)] for name in "ab")
+    expected = {
+        request_metrics.build_client_error_excess(new, old, 60): excess,
+        request_metrics.build_error_rate(new, 60): 0,
+    }
+    check(tmp_path, inputs, expected)
+
+
+@pytest.mark.parametrize("counter", ["timeout", "per_try_timeout"])
+def test_timeouts_are_slow_even_if_nothing_was_answered(tmp_path, counter):
+    inputs = build_counters(total="0+10x20", **{counter: "0+10x20"})
+    query = request_metrics.build_latency([request_metrics.select_envoy_cluster("a")], 60, 50)
+    check(tmp_path, [*inputs, *build_responses("a", c5="0+10x20")], {query: 3_600_000})
+
+
+def test_a_short_istio_timeout_is_slow(tmp_path):
+    answered = list_istio_series("a")
+    timed_out = [name.replace("{", '{response_flags="UT",') for name in answered]
+    inputs = [*build_input(answered, 1, 0, fast=1), *build_input(timed_out, 0, 1, fast=1)]
+    query = request_metrics.build_latency([request_metrics.select_istio_service("ns", "a")], 60, 75)
+    check(tmp_path, inputs, {query: 500})

@@ -105,6 +105,31 @@ def test_step_without_traffic_skips_built_in_gates():
     assert reconcile(start("envoy", plan)).outcome.rollout.plan.gates == ()
 
 
+@pytest.mark.parametrize(
+    ("provider", "ingress", "selector"),
+    [
+        ("envoy", {}, "iris-c0"),
+        ("gateway_api", ENVOY_GATEWAY, "/rule/0-mirror-"),
+        ("istio", {}, ""),
+    ],
+)
+def test_shadow_traffic_is_judged_where_it_is_reported(provider, ingress, selector):
+    plan = "steps: [{weight: 0}, {weight: 100}]\n" + BUILT_IN.removeprefix(PLAN)
+    cluster = start(provider, plan, **ingress)
+    cluster.patch({"metadata": {"annotations": {"ingressctl.dev/mirror": "c0"}}})
+    assert bool(reconcile(cluster).outcome.rollout.plan.gates) == bool(selector)
+    assert selector in "".join(list_series(cluster))
+
+
+def test_gates_know_the_stable_version_and_the_timeout():
+    cluster = start("envoy")
+    state = reconcile(cluster).outcome.rollout
+    assert "team-a/iris-predictor" in state.stable_series[0].client_errors
+    assert state.request_timeout == 60
+    cluster.patch({"spec": {"predictor": {"timeout": 5}}})
+    assert reconcile(cluster).outcome.rollout.request_timeout == 5
+
+
 def test_series_of_a_revision():
     cluster = Simulation(service("Knative"))
     annotate(cluster, BUILT_IN)

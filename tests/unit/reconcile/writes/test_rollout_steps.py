@@ -14,17 +14,18 @@ STEPS = "steps: [{weight: 10, pause: 100s}, {weight: 100}]\n"
 GATED = STEPS + "gates: [{name: errors, query: up, max: 1e-3}]\n"
 
 
-def simulate(text, verdict=lambda _: "passed", unready=()):
+def simulate(text, verdict=lambda _: "passed", unready=(), timeout=0, idle=()):
     """Return the final phase and the second at which each weight was set."""
     plan = rollout_plans.parse(text)
     progress, weights = rollouts.start_step(plan, 1, "blue", "a"), {}
     for second in range(600):
         now = START + timedelta(seconds=second)
         state = rollouts.RolloutState(plan, progress, {}, True, "pods" * (second in unready))
+        state = replace(state, request_timeout=timeout)
         decision = decide(state, None, now)
         if decision.needs_check:
             results = (GateResult("passed"), GateResult(verdict(second)))
-            decision = decide(state, GateCheck(now, results), now)
+            decision = decide(state, GateCheck(now, results, second in idle), now)
         assert decision.due is None or decision.due > now
         progress = rollouts.read_progress({"status": rollouts.with_progress({}, decision.progress)})
         weights.setdefault(progress.weight, second)
@@ -51,6 +52,18 @@ def test_pause_counts_only_while_serving(text):
 )
 def test_gates(verdict, seconds, expected):
     assert simulate(GATED, lambda second: verdict if second in seconds else "passed") == expected
+
+
+def test_the_first_and_last_share_wait_until_a_hanging_request_is_counted():
+    plan = "steps: [{weight: 10}, {weight: 50}, {weight: 100}]\ngates: [{metric: latency, max: 1s}]"
+
+    def fail_from(start):
+        return lambda second: "failed" if second >= start else "passed"
+
+    assert simulate(plan, timeout=60) == ("Succeeded", {10: 0, 50: 120, 100: 151})
+    assert simulate(plan, fail_from(100), timeout=60) == ("RolledBack", {10: 0, 0: 180})
+    assert simulate(plan, fail_from(250), timeout=60)[0] == "RolledBack"
+    assert simulate(plan, timeout=60, idle=range(600))[1] == {10: 0, 50: 30, 100: 61}
 
 
 def test_ready_timeout():

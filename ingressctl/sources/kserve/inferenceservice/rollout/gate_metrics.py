@@ -5,20 +5,26 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
+from ingressctl.api.formats import durations
+from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.formats.request_metrics import Series
-from ingressctl.api.kserve.rollout_plans import Plan
+from ingressctl.api.kserve.rollout_plans import MAX_DURATION, Plan
 from ingressctl.api.kserve.rollouts import PLAN_PATH, RolloutState
 from ingressctl.api.refs import Ref
 from ingressctl.core import backend_metrics, backend_series
 from ingressctl.core.backend_metrics import Measurement
 from ingressctl.core.finding_codes import codes
-from ingressctl.core.kinds import KNATIVE_SERVICE
-from ingressctl.core.model import Service
+from ingressctl.core.kinds import KNATIVE_REVISION, KNATIVE_SERVICE
+from ingressctl.core.model import Rule, Service
 from ingressctl.core.results.outcome import Finding, Outcome
 from ingressctl.core.second_hop import envoy_hop
 from ingressctl.core.values import replace
 from ingressctl.sources.kserve.common import deployment_modes
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
+from ingressctl.sources.kserve.inferenceservice.workloads.grace_periods import DEFAULT_TIMEOUT
+
+_KNATIVE_TIMEOUT = 300
+"""Knative's default `timeoutSeconds`."""
 
 _OWN_CLUSTER = re.compile(r"""envoy_cluster_name\s*=~?\s*["']\$\{namespace\}/\$\{canary\}""")
 """Selects a cluster by the name that only ingressctl's Envoy gives it."""
@@ -62,7 +68,9 @@ def check(scope: ServiceScope, plan: Plan, component: str) -> tuple[tuple[Findin
     return tuple(_check_gates(scope, plan, found, _list_own_series(scope, stable))), obstacle
 
 
-def add_series(scope: ServiceScope, state: RolloutState, obstacle: str) -> RolloutState:
+def add_series(
+    scope: ServiceScope, state: RolloutState, outcome: Outcome, obstacle: str
+) -> RolloutState:
     """Return the state with the canary's series. A step with traffic waits until there are some."""
     if not state.plan.has_built_in_gates:
         return state
@@ -71,12 +79,43 @@ def add_series(scope: ServiceScope, state: RolloutState, obstacle: str) -> Rollo
         return replace(state, is_updated=False, waiting_for=waiting_for)
     if state.waiting_for:
         return state
-    if not state.progress.weight:
+    component = state.progress.canary
+    backend = Service(scope.service.namespace, state.names["canary"])
+    rules = [rule for route in outcome.routes for group in route.groups for rule in group.rules]
+    series = _locate(scope, component, backend.name).series
+    if not state.progress.weight and not _is_mirror_counted(backend, rules, series):
         gates = tuple(gate for gate in state.plan.gates if not gate.metric)
         return replace(state, plan=replace(state.plan, gates=gates))
-    series = _locate(scope, state.progress.canary, state.names["canary"]).series
-    waiting_for = "" if series else "a route whose metrics count the canary"
-    return replace(state, series=series, waiting_for=waiting_for)
+    if scope.is_standard:
+        timeout = _find_route_timeout(backend, rules)
+    else:
+        timeout = _find_revision_timeout(scope, component, backend)
+    return replace(
+        state,
+        series=series,
+        stable_series=_locate(scope, component, state.names["stable"]).series,
+        request_timeout=min(timeout, MAX_DURATION.total_seconds()),
+        waiting_for="" if series else "a route whose metrics count the canary",
+    )
+
+
+def _is_mirror_counted(backend: Service, rules: list[Rule], series: tuple[Series, ...]) -> bool:
+    mirrors = (mirror for rule in rules for mirror in rule.mirrors if mirror.weight != 0)
+    is_mirrored = any(mirror.target == backend for mirror in mirrors)
+    return is_mirrored and any(selector.counts_mirrors for selector in series)
+
+
+def _find_route_timeout(backend: Service, rules: list[Rule]) -> float:
+    """Return the longest timeout of a backend's rules, or the default if they have none."""
+    own = (rule for rule in rules if any(split.target == backend for split in rule.splits))
+    texts = (text for rule in own for text in (rule.timeout, rule.start_timeout))
+    return max(filter(None, map(durations.parse_seconds, texts)), default=DEFAULT_TIMEOUT)
+
+
+def _find_revision_timeout(scope: ServiceScope, component: str, backend: Service) -> float:
+    revision = scope.reader.get(Ref(*KNATIVE_REVISION, backend.namespace, backend.name))
+    stored = get_mapping(revision, "spec").get("timeoutSeconds")
+    return stored or dict(scope.service.components)[component].timeout or _KNATIVE_TIMEOUT
 
 
 def _list_own_series(scope: ServiceScope, name: str) -> tuple[Series, ...]:

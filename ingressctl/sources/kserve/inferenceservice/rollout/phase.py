@@ -57,7 +57,7 @@ def reconcile(scope: ServiceScope, build: Build) -> Outcome:
     if outcome.errors and (stored is None or stored.revision != progress.revision):
         return outcome  # a spec that cannot be built starts no rollout
     state = observation.observe(scope, plan, progress, outcome)
-    state = gate_metrics.add_series(scope, state, obstacle)
+    state = gate_metrics.add_series(scope, state, outcome, obstacle)
     outcome = progress_copy.add(scope, outcome, progress)
     return replace(_record(outcome, progress), rollout=state)
 

@@ -68,7 +68,7 @@ def check_provider(access: Access, owner: Ref, provider: str, reader: Reader) ->
 
 def check_class(access: Access, owner: Ref, ingress_class: str, reader: Reader) -> Finding | None:
     """Like `check_provider`, for a Knative ingress class, which another controller may serve."""
-    if provider := extensions.find_enforcing_provider(ingress_class, reader):
+    if provider := extensions.find_class_provider(ingress_class, reader):
         return check_provider(access, owner, provider, reader)
     installed = extensions.list_adapters(reader.providers).items()
     similar = next(

@@ -79,14 +79,6 @@ def find_class_translator(ingress_class: str, reader: Reader) -> str:
     return next((name for name in adapters if adapters[name].ingress_class == ingress_class), "")
 
 
-def find_enforcing_provider(ingress_class: str, reader: Reader) -> str:
-    """Like `find_class_provider`, but "" for a class that the CLI only predicts."""
-    installed = reader.settings.installed_classes
-    if installed is not None and ingress_class not in installed:
-        return ""
-    return find_class_provider(ingress_class, reader)
-
-
 def find_class_provider(ingress_class: str, reader: Reader) -> str:
     """Return the name of the provider that serves an ingress class, or "" if none does."""
     for name, adapter in list_enabled_adapters(reader).items():

@@ -63,16 +63,6 @@ class Settings(Record):
     """Whether the controller watches LLMInferenceServices, to publish them at the model host."""
     kserve_alone: bool = False
     """Whether the CLI predicts KServe's controller, because the cluster runs no ingressctl."""
-    installed_classes: frozenset[str] | None = None
-    """For the CLI, the ingress classes of the installed controller, if it is known.
-
-    The CLI predicts the routes of every class, but only these enforce an access policy.
-    """
-
-    @property
-    def own_classes(self) -> frozenset[str] | None:
-        """The ingress classes that ingressctl serves in the cluster, or None if that is unknown."""
-        return self.installed_classes if self.ingress_classes is None else self.ingress_classes
 
     @property
     def setup(self) -> Setup:

@@ -15,7 +15,7 @@ from pathlib import Path
 import msgspec
 
 from ingressctl.api.records import Record, replace
-from ingressctl.api.refs import Ref, ref_of
+from ingressctl.api.refs import Ref, kind_of, ref_of
 from ingressctl.cli import options, templates
 from ingressctl.cli.exit_status import CommandError
 from ingressctl.cli.inputs import (
@@ -39,11 +39,12 @@ from ingressctl.cli.inputs.loaded_manifests import LoadedManifests
 from ingressctl.cli.inputs.project_file import Project
 from ingressctl.cli.output.console import Printer
 from ingressctl.cluster.client.kubeconfig.paths import list_search_paths
-from ingressctl.core.kinds import CONFIG_MAP, Resource
+from ingressctl.core.kinds import CONFIG_MAP, KNATIVE_INGRESS, Resource
 from ingressctl.core.provider import Provider
 from ingressctl.core.results.outcome import Finding, Origin
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Kind, Snapshot
+from ingressctl.core.source.installation import InstalledController
 from ingressctl.plan.installation import controllers, releases, setup_detection
 from ingressctl.plan.manifests import knative_operator, overlay, partial_config
 from ingressctl.plan.manifests.loader import Diagnostic, Document
@@ -280,10 +281,21 @@ class _Loader:
         declared, self.settings = self.settings, self.setup.settings
         if evidence.controller and not self.settings.kserve_alone:
             self.settings = controllers.adopt_gateway(self.settings, evidence.controller)
+        if evidence.controller and not self._previews_network_layer(evidence.controller):
+            classes = evidence.controller.ingress_classes
+            self.settings = replace(self.settings, ingress_classes=classes)
         if self.on_cluster:
             self.baseline = cluster_reader.read_more(
                 self.baseline, declared, self.settings, self.base, self.printer
             )
+
+    def _previews_network_layer(self, controller: InstalledController) -> bool:
+        """Return whether the command asks how ingressctl would serve more Knative classes."""
+        if self.reconcile_flags.knative_serving and not controller.ingress_classes:
+            return True
+        if self.settings.provider not in ("", controller.provider):
+            return True
+        return any(kind_of(item.obj) == KNATIVE_INGRESS for item in self.sources.documents)
 
     def adopt_installation(self, *, reconciles_base: bool) -> None:
         """Find the installed controller's configuration, and decide on simulating Serving."""

@@ -74,7 +74,6 @@ def adopt_gateway(settings: Settings, controller: InstalledController) -> Settin
     return replace(
         settings,
         has_second_hop=rbac.SECOND_HOP in controller.features,
-        installed_classes=controller.ingress_classes,
         gateway_service=controller.gateway_service or settings.gateway_service,
         gateway_internal_service=controller.gateway_internal_service
         or settings.gateway_internal_service,

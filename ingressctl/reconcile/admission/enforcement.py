@@ -83,7 +83,7 @@ def _find_limitation(obj: Raw, access: Access, reader: Reader) -> Finding | None
         if found or not gateways.has_ingress_class:
             return found
         ingress_class = classes.find_configured(obj, reader) or classes.select_default(
-            "", reader.settings.own_classes if reader.settings.replaces_serving else None
+            "", reader.settings.ingress_classes if reader.settings.replaces_serving else None
         )
         return enforceability.check_class(access, ref, ingress_class, reader)
     return None

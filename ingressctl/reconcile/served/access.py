@@ -121,7 +121,7 @@ def _hide_service(
     """Take the public hosts from the owner's Knative Services, or report that they stay."""
     if "workloads" in reader.settings.write:
         return visibility.make_private(obj, outcome, reader), obstacle
-    if extensions.find_enforcing_provider(
+    if extensions.find_class_provider(
         _find_class(service, reader), reader
     ):  # the KIngress drops them
         return outcome, obstacle
@@ -149,7 +149,7 @@ def _check_ingress_class(
 def _check_gateway_of(service: Raw, access: Access, owner: Ref, reader: Reader) -> Finding | None:
     """Check a Service's gateway: by its class, or offline by the provider if that decides."""
     settings = reader.settings
-    is_offline = settings.own_classes is None
+    is_offline = settings.ingress_classes is None
     if is_offline and (settings.provider or not classes.find_configured(service, reader)):
         return enforceability.check_provider(access, owner, settings.provider, reader)
     return enforceability.check_class(access, owner, _find_class(service, reader), reader)
@@ -158,7 +158,7 @@ def _check_gateway_of(service: Raw, access: Access, owner: Ref, reader: Reader) 
 def _find_class(service: Raw, reader: Reader) -> str:
     ref, settings = ref_of(service), reader.settings
     stored = reader.get(Ref(*ingresses.KIND, ref.namespace, ref.name)) or {}
-    served = settings.own_classes if settings.replaces_serving else None
+    served = settings.ingress_classes if settings.replaces_serving else None
     return classes.find_configured(reader.get(ref) or service, reader) or classes.select_default(
         ingresses.get_class(stored), served
     )

@@ -24,6 +24,9 @@ from ingressctl.cluster.client.rest import RestClient, TransportError, sleep_unl
 RELEASE_TIMEOUT_SECONDS = 1.0
 """Maximum time spent releasing the Lease during shutdown."""
 
+_REQUEST_SHARE = 0.3
+"""The part of the renew deadline that one request may take. Two in a row may then hang."""
+
 LOG = logging.getLogger("ingressctl.lease")
 
 _LEASE = {"apiVersion": "coordination.k8s.io/v1", "kind": "Lease"}
@@ -108,7 +111,8 @@ class LeaderElector:
     async def _acquire_or_renew(self) -> None:
         started = time.monotonic()
         try:
-            lease = await self._client.get(f"{self._root}/{self._name}")
+            async with self._limit_request():
+                lease = await self._client.get(f"{self._root}/{self._name}")
         except ApiStatusError as error:
             if error.status != api_errors.NOT_FOUND:
                 raise
@@ -121,12 +125,17 @@ class LeaderElector:
         exists = "resourceVersion" in lease["metadata"]
         path = f"{self._root}/{self._name}" if exists else self._root
         try:
-            await self._client.send("PUT" if exists else "POST", path, None, body)
+            async with self._limit_request():
+                await self._client.send("PUT" if exists else "POST", path, None, body)
         except ApiStatusError as error:
             if error.status == api_errors.CONFLICT:
                 return  # another replica or an earlier attempt wrote first; retry
             raise
         self._set_deadline(started + self._timing.deadline)
+
+    def _limit_request(self) -> asyncio.Timeout:
+        """Give up on a leader's request while there is time to renew on another connection."""
+        return asyncio.timeout(self._timing.deadline * _REQUEST_SHARE if self.is_leader else None)
 
     def _set_deadline(self, deadline: float) -> None:
         """Set the time at which leadership expires.

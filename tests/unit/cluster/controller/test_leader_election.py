@@ -16,6 +16,8 @@ from ingressctl.cluster.controller.leader_election import LeaderElector, LeaseTi
 from tests.apiserver import statuses
 from tests.apiserver.replica import eventually
 from tests.apiserver.server import ApiServer
+from tests.simulator.api import Api, Client
+from tests.simulator.clock import VirtualLoop
 
 TERMS = LeaseTiming(duration=1.0, deadline=0.5, period=0.05)
 
@@ -117,6 +119,32 @@ async def test_a_server_that_is_silent_does_not_end_the_election(
         server.resume()
         await eventually("told again", lambda: one.told == [True, False, True])
         assert not one.task.done()
+
+
+@pytest.mark.parametrize("silent_method", ["GET", "PUT"])
+def test_two_silent_connections_do_not_cost_the_leadership(silent_method: str) -> None:
+    silent: list[str] = []
+
+    class SilentClient(Client):
+        async def _send(self, method: str, *args: Any) -> bytes:
+            if method in silent:
+                silent.remove(method)
+                await asyncio.Event().wait()
+            return await super()._send(method, *args)
+
+    async def lead() -> list[bool]:
+        api = Api(loop)
+        metadata = {"name": "lock", "namespace": "kserve"}
+        api.put({"apiVersion": "coordination.k8s.io/v1", "kind": "Lease", "metadata": metadata})
+        async with candidate(SilentClient(api, lambda: 0.01), "a", LeaseTiming()) as leader:
+            await leader.leads()
+            silent.extend([silent_method] * 2)
+            await asyncio.sleep(30)
+            return leader.told
+
+    with contextlib.closing(VirtualLoop()) as loop, loop.replace_clocks():
+        assert loop.run_until_complete(lead()) == [True]
+    assert not silent
 
 
 async def test_late_renewal_reports_lost_and_regained_leadership(

@@ -7,6 +7,7 @@ from pathlib import Path
 
 import pytest
 
+from tests.apiserver.server import too_many_requests
 from tests.apiserver.threaded import ThreadedApiServer
 from tests.cli.cli_runner import run
 from tests.cli.recorded_cluster import TAKEOVER, load
@@ -95,6 +96,25 @@ def test_transient_api_errors_are_retried(api: ThreadedApiServer, tmp_path: Path
     ]
     assert len(asked) >= 3
     assert api.transient_errors["inferenceservices"] == []
+
+
+def test_a_retry_waits_as_long_as_the_server_asks(api: ThreadedApiServer, tmp_path: Path) -> None:
+    load(api)
+    refusals = iter([too_many_requests(1)])
+    api.faults.append(lambda *_: next(refusals, None))
+    assert run("get", "isvc", "--kubeconfig", api.kubeconfig(tmp_path / "config")).code == 0
+    assert api.log[1].at - api.log[0].at >= 1
+
+
+@pytest.mark.parametrize("command", ["get isvc --request-timeout", "wait isvc/a --timeout"])
+def test_throttling_is_not_blamed_on_the_kubeconfig(
+    api: ThreadedApiServer, tmp_path: Path, command: str
+) -> None:
+    api.faults.append(lambda *_: too_many_requests(50))
+    done = run(*command.split(), "20s", "--kubeconfig", api.kubeconfig(tmp_path / "config"))
+    assert done.code == 2
+    assert "overloaded or unavailable; try again in 50 s" in done.err
+    assert "network" not in done.err
 
 
 def test_objects_without_namespace_get_that_of_the_context(

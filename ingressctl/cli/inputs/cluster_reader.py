@@ -182,7 +182,8 @@ def list_objects(
         )
     except connection.ClusterAccessError as error:
         raise CommandError.of(
-            str(error), "check the kubeconfig and network, or work offline with --against none"
+            str(error),
+            error.remedy or "check the kubeconfig and network, or work offline with --against none",
         ) from None
 
 

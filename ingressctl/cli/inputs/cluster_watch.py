@@ -79,4 +79,4 @@ def watch(
             queries, selection, handle_update, seconds=seconds, default_namespace=ref.namespace
         )
     except connection.ClusterAccessError as error:
-        raise CommandError.of(str(error), "check kubeconfig and network") from None
+        raise CommandError.of(str(error), error.remedy or "check kubeconfig and network") from None

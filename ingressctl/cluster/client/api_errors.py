@@ -58,6 +58,14 @@ def parse_response(
     )
 
 
+def suggest_waiting(error: ApiStatusError) -> str:
+    """Return the advice for an error that the client did not cause, or else ""."""
+    if not error.is_transient:
+        return ""
+    when = f"in {error.retry_after:g} s" if error.retry_after else "later"
+    return f"the API server is overloaded or unavailable; try again {when}"
+
+
 def describe_failure(error: BaseException) -> str:
     """Describe a connection failure, preferring the operating system's message."""
     if isinstance(error, aiohttp.ClientResponseError):  # Its URL may contain a proxy password.

@@ -19,7 +19,14 @@ from ingressctl.cluster.client.kubeconfig.loader import ResolvedContext, load_co
 
 
 class ClusterAccessError(Exception):
-    """The cluster cannot be accessed with this configuration. The message is user-facing."""
+    """The cluster cannot be accessed with this configuration. The message is user-facing.
+
+    `remedy` replaces a command's usual advice if the cause is neither kubeconfig nor network.
+    """
+
+    def __init__(self, *args: object, remedy: str = "") -> None:
+        super().__init__(*args)
+        self.remedy = remedy
 
 
 class KubeOptions(Record):

@@ -97,7 +97,7 @@ async def _list_with_timeout(
     connection = await connect(kube_options, seconds)
     try:
         async with asyncio.timeout(seconds):
-            return await _list_all(requests, kube_options, connection, default_namespace)
+            return await _list_all(requests, kube_options, connection, default_namespace, seconds)
     except TimeoutError:
         host = connection.configuration.host
         raise ClusterAccessError(
@@ -111,7 +111,8 @@ def build_access_error(error: Exception, connection: Connection) -> ClusterAcces
     """Convert a failed request into a user-facing error."""
     host = connection.configuration.host
     if isinstance(error, ApiStatusError):
-        return ClusterAccessError(f"the cluster at {host} returned {error.status}: {error.message}")
+        text = f"the cluster at {host} returned {error.status}: {error.message}"
+        return ClusterAccessError(text, remedy=api_errors.suggest_waiting(error))
     return ClusterAccessError(
         f"the cluster at {host} cannot be reached: {api_errors.describe_failure(error)}"
     )
@@ -122,10 +123,11 @@ async def _list_all(
     kube_options: KubeOptions,
     connection: Connection,
     default_namespace: str,
+    seconds: float | None,
 ) -> ListResult:
     default_namespace = default_namespace or connection.namespace or "default"
     async with ApiClient(configuration=connection.configuration) as client:
-        reader = ApiReader(client, kube_options)
+        reader = ApiReader(client, kube_options, seconds)
         served = await reader.discover_versions()
         limit = asyncio.Semaphore(MAX_CONCURRENT_LISTS)
 

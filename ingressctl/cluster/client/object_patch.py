@@ -3,11 +3,13 @@
 from __future__ import annotations
 
 from collections.abc import Callable
+from functools import partial
 from typing import Any
 
 import tenacity
 
 from ingressctl.api.refs import MAPPINGS, Raw
+from ingressctl.cluster.client import retries
 from ingressctl.cluster.client.api_errors import CONFLICT, ApiStatusError
 from ingressctl.cluster.client.rest import MERGE_PATCH, RestClient
 
@@ -31,12 +33,13 @@ async def patch(
 
     Returns the stored object. Raises ApiStatusError or TransportError.
     """
-    current = await client.get(path)
+    current = await retries.send(partial(client.get, path))
     body = _build_merge_patch(current, transform(current))
     if not body:
         return current
     body.setdefault("metadata", {})["resourceVersion"] = current["metadata"]["resourceVersion"]
-    return await client.send("PATCH", path, {"fieldManager": manager}, body, MERGE_PATCH)
+    query = {"fieldManager": manager}
+    return await retries.send(partial(client.send, "PATCH", path, query, body, MERGE_PATCH))
 
 
 def _build_merge_patch(old: Raw, new: Raw) -> dict[str, Any]:

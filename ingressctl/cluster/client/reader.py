@@ -2,18 +2,20 @@
 
 from __future__ import annotations
 
+import math
+import time
 from collections.abc import AsyncGenerator, AsyncIterator, Mapping
 from contextlib import asynccontextmanager
+from functools import partial
 from typing import Any
 from urllib.parse import urlencode
 
 import aiohttp
 import orjson
-import tenacity
 from kubernetes.aio.client.api_client import ApiClient
 
 from ingressctl.api.refs import Raw
-from ingressctl.cluster.client import api_errors, codec
+from ingressctl.cluster.client import api_errors, codec, retries
 from ingressctl.cluster.client.api_errors import FORBIDDEN, GONE, ApiStatusError
 from ingressctl.cluster.client.connection import (
     KubeOptions,
@@ -26,17 +28,18 @@ from ingressctl.core.kinds import Resource
 
 RETRY_STATUSES = frozenset({429, 502, 503, 504})
 """Statuses returned briefly while the server is overloaded, starting, or registering new CRDs."""
-ATTEMPTS = 6
-
-
-def _is_retryable(error: BaseException) -> bool:
-    return isinstance(error, ApiStatusError) and error.status in RETRY_STATUSES
 
 
 class ApiReader:
-    """Sends GET requests over the official client's session and decodes the responses."""
+    """Sends GET requests over the official client's session and decodes the responses.
 
-    def __init__(self, client: ApiClient, kube_options: KubeOptions) -> None:
+    `seconds` is the command's timeout, beyond which no retry waits.
+    """
+
+    def __init__(
+        self, client: ApiClient, kube_options: KubeOptions, seconds: float | None = None
+    ) -> None:
+        self._deadline = time.monotonic() + (seconds or math.inf)
         self._client = client
         self._default_headers = build_default_headers(client.configuration.context, kube_options)
         self._session = open_session(client)
@@ -103,14 +106,12 @@ class ApiReader:
                 return items, str(metadata.get("resourceVersion") or "")
             query["continue"] = metadata["continue"]
 
-    @tenacity.retry(
-        retry=tenacity.retry_if_exception(_is_retryable),
-        wait=tenacity.wait_exponential_jitter(multiplier=0.1, max=2, jitter=0.1),
-        stop=tenacity.stop_after_attempt(ATTEMPTS),
-        reraise=True,
-    )
     async def _get(self, path: str, query: Mapping[str, str]) -> dict[str, Any]:
         """Send a GET request, retrying transient errors."""
+        request = partial(self._get_once, path, query)
+        return await retries.send(request, RETRY_STATUSES, self._deadline)
+
+    async def _get_once(self, path: str, query: Mapping[str, str]) -> dict[str, Any]:
         async with self.open(path, query) as response:
             return _decode_object(await response.read())
 

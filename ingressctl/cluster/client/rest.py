@@ -14,7 +14,7 @@ import time
 from collections.abc import AsyncGenerator, AsyncIterator, Callable, Mapping
 from datetime import UTC, datetime, timedelta
 from email.utils import parsedate_to_datetime
-from functools import lru_cache
+from functools import lru_cache, partial
 from types import TracebackType
 from typing import Any, TypeVar
 from urllib.parse import quote, urlencode
@@ -24,7 +24,7 @@ import orjson
 from kubernetes.aio.client.api_client import ApiClient
 
 from ingressctl.api.refs import Raw
-from ingressctl.cluster.client import api_errors, codec
+from ingressctl.cluster.client import api_errors, codec, retries
 from ingressctl.cluster.client.api_errors import ApiStatusError
 from ingressctl.cluster.client.connection import (
     KubeOptions,
@@ -122,13 +122,16 @@ class RestClient:
     ) -> AsyncIterator[tuple[list[T], str]]:
         """Yield each page's items, decoded by `read`, and the list's resourceVersion."""
         params = {"limit": str(PAGE_SIZE), **(query or {})}
+        body = await self.send_raw("GET", path, params)
         while True:
-            page = decode_response(await self.send_raw("GET", path, params), codec.decode_page)
+            page = decode_response(body, codec.decode_page)
             items = [decode_response(bytes(text), read) for text in page.items or ()]
             yield items, page.metadata.resourceVersion or ""
             if not page.metadata.more:
                 return
             params["continue"] = page.metadata.more
+            # Starting over would only add to the load of a server that is throttling.
+            body = await retries.send(partial(self.send_raw, "GET", path, params))
 
     async def send(
         self,

@@ -85,7 +85,7 @@ async def _watch_until(
             ApiClient(configuration=connection.configuration) as client,
         ):
             watches = await _list_initial(
-                requests, ApiReader(client, kube_options), default_namespace
+                requests, ApiReader(client, kube_options, seconds), default_namespace
             )
             started = True
             return await _run_watches(watches, condition)

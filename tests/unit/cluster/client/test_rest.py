@@ -196,3 +196,23 @@ async def test_watch_disconnected_between_events_is_a_transport_error(
     await asyncio.sleep(0.05)
     with pytest.raises(TransportError):
         assert [line async for line in watch] == [], "no line comes any more"
+
+
+async def test_a_throttled_list_continues_at_its_page(
+    server: ApiServer, client: RestClient
+) -> None:
+    for name in "abc":
+        await client.send(
+            "POST",
+            SPACES,
+            None,
+            {"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": name}},
+        )
+    server.page = 1
+    expected = [items async for items, _ in client.list_pages(SPACES, bytes)]
+    server.log.clear()
+    responses = iter([None, servers.too_many_requests(1)])
+    server.faults.append(lambda *_: next(responses, None))
+    assert [items async for items, _ in client.list_pages(SPACES, bytes)] == expected
+    assert len(server.log) == len(expected) + 1
+    assert server.log[2].at - server.log[1].at >= 1

@@ -18,7 +18,7 @@ from yaml.composer import Composer
 
 from ingressctl.plan.manifests import yaml_size
 
-MAX_VALUES = 2_000_000
+MAX_VALUES = yaml_size.MAX_NODES
 """The maximum number of values in one document after aliases are expanded."""
 
 

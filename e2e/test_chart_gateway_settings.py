@@ -17,8 +17,9 @@ from e2e.bed import helm
 from e2e.chart_polling import until
 from e2e.gateway_pod import build_rig
 from ingressctl.cli import plugins
-from ingressctl.core.model import Service
+from ingressctl.core.model import Access, RateLimit, Service
 from tests.envoy.backends import HOST, TokenStream, infer, route_to, serve
+from tests.envoy.credentials import HOLDER, protect
 
 RELEASED_KEYS = ("enabled", "image", "address", "replicas", "resources", "service")
 
@@ -163,6 +164,17 @@ async def test_minimal_metrics_keep_what_the_chart_and_the_gates_read():
     assert set(re.findall(r"envoy_cluster_upstream\w+", "".join(queries))) <= set(kept)
     assert len(kept) <= 60
     assert any(line.startswith("envoy_http_downstream_rq_active") for line in lines)
+
+
+async def test_minimal_metrics_keep_those_of_rate_limits():
+    async with build_rig(minimalMetrics=True) as rig:
+        await rig.serve(protect(Access(HOLDER, limit=RateLimit(1, 3600))))
+        url = f"http://127.0.0.1:{rig.gateway.envoy.health_port}/stats/prometheus"
+        async with rig.client.get(url) as response:
+            assert set(re.findall("client_limit|service_limit", await response.text())) == {
+                "client_limit",
+                "service_limit",
+            }
 
 
 def test_only_the_configured_peers_may_read_the_metrics():

@@ -60,6 +60,9 @@ async def test_a_pod_admits_its_part_of_a_shared_limit(local_cluster):
         admitted = [await count_admitted(rig, f"{name}.org") for name in ("shared", "each", "tiny")]
         assert admitted == [4, 12, 1]
         assert [await count_admitted(rig, "m.org", key) for key in (ALICE, BOB)] == [2, 2]
+        for name, seconds in (("shared", "900"), ("each", "300"), ("tiny", "3600")):
+            async with rig.client.get(rig.base, headers={"Host": f"{name}.org"}) as response:
+                assert response.headers["Retry-After"] == seconds
         assert not rig.refusals
 
 

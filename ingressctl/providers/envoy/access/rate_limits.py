@@ -90,12 +90,14 @@ def set_limits(route: components.Route, access: Access, options: GatewayOptions)
         if declared is None:
             continue
         limit = _select_enforceable(declared, options.max_replicas)
+        # Each pod refills only its share. Only Envoy knows their number, so assume the highest.
+        pods = options.max_replicas if limit.is_shared else 1
         route.metadata.filter_metadata[shared_filter if limit.is_shared else pod_filter].update(
             {
                 "service": f"{holder.kind}/{holder.namespace}/{holder.name}",
                 "period": str(limit.seconds),
                 "price": str(_BUCKET_SIZE // limit.requests),
-                "wait": str(math.ceil(limit.seconds / limit.requests)),
+                "wait": str(math.ceil(pods * limit.seconds / limit.requests)),
             }
         )
 

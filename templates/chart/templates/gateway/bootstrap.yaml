@@ -55,7 +55,7 @@ data:
         inclusion_list:
           patterns:
           # Every name that does not start with `cluster.`
-          - safe_regex: {regex: '([^c]|c[^l]|cluster[^.]).*'}
+          - safe_regex: {regex: '([^c]|c[^l]|cl[^u]|clu[^s]|clus[^t]|clust[^e]|cluste[^r]|cluster[^.]).*'}
           - prefix: cluster.xds.
           # Shared rate limits read the local cluster's membership_total.
           - safe_regex: {regex: 'cluster\.[^.]+\.membership_(healthy|total)'}

@@ -42,6 +42,11 @@ def list_panels(objects, service=".+"):
     return {panel["title"]: panel for panel in json.loads(text)["panels"] if "targets" in panel}
 
 
+def find_request_alert(objects):
+    (group,) = charts.find_object(objects, "PrometheusRule", "ingressctl")["spec"]["groups"]
+    return next(rule for rule in group["rules"] if rule["alert"] == "IngressctlRequestsFailing")
+
+
 def evaluate(tmp_path, series, expected):
     """Assert each query's samples, given by labels, after five minutes of these series."""
     inputs = [{"series": name, "values": values} for name, values in series.items()]
@@ -63,8 +68,7 @@ def evaluate(tmp_path, series, expected):
 @pytest.mark.parametrize("setup", RESPONSES)
 def test_failing_requests_raise_an_alert_and_refused_ones_do_not(tmp_path, setup):
     objects = render(setup)
-    (group,) = charts.find_object(objects, "PrometheusRule", "ingressctl")["spec"]["groups"]
-    (alert,) = (one for one in group["rules"] if one["alert"] == "IngressctlRequestsFailing")
+    alert = find_request_alert(objects)
     responses = [
         ("iris", "200"),
         ("iris", "500"),
@@ -111,3 +115,35 @@ def test_the_table_of_unready_services_says_none_only_if_all_are_ready(tmp_path)
     evaluate(tmp_path, {SERVICE: "1x40"}, {target["expr"]: {'{name="None"}': 1}})
     unready = {'{exported_namespace="a",name="iris"}': 0}
     evaluate(tmp_path, {SERVICE: "0x40"}, {target["expr"]: unready})
+
+
+def test_envoy_gateways_abandoned_requests_raise_an_alert(tmp_path):
+    rates = {  # sent, answered and reset
+        "hanging": (10, 0, 10),
+        "half": (20, 10, 10),
+        "cancelled-streams": (10, 10, 10),
+        "slow": (20, 10, 0),
+    }
+    series = {SERVICE: "1x40"}
+    for name, (sent, answered, reset) in rates.items():
+        cluster = f'envoy_cluster_name="httproute/a/{name}-predictor/rule/0"'
+        series[f"envoy_cluster_upstream_rq_total{{{cluster}}}"] = f"0+{sent}x40"
+        series[f"envoy_cluster_upstream_rq_tx_reset{{{cluster}}}"] = f"0+{reset}x40"
+        if answered:
+            responses = f'envoy_cluster_upstream_rq{{{cluster},envoy_response_code="200"}}'
+            series[responses] = f"0+{answered}x40"
+    expected = {
+        '{exported_namespace="a",name="hanging-predictor"}': 1,
+        '{exported_namespace="a",name="half-predictor"}': 0.5,
+    }
+    evaluate(tmp_path, series, {find_request_alert(render("envoy-gateway"))["expr"]: expected})
+
+
+def test_a_service_without_endpoints_raises_an_alert_while_envoy_gateway_fails_requests(tmp_path):
+    query = find_request_alert(render("envoy-gateway"))["expr"]
+    series = {SERVICE: "0x40", SERVICE.replace("_ready", "_without_endpoints"): "1x40"}
+    labels = 'envoy_response_code_class="5",envoy_http_conn_manager_prefix="http-10080"'
+    failures = f"envoy_http_downstream_rq_xx{{{labels}}}"
+    evaluate(tmp_path, {**series, failures: "7x40"}, {query: {}})
+    expected = {'{exported_namespace="a",name="iris"}': 1}
+    evaluate(tmp_path, {**series, failures: "0+10x40"}, {query: expected})

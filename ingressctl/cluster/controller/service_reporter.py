@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
-from ingressctl.api.refs import Raw, Ref, controller_ref, labels_of
+from ingressctl.api.formats.mappings import list_items
+from ingressctl.api.refs import Raw, Ref, controller_ref, labels_of, owner_of
 from ingressctl.cluster.background_task import BackgroundTask
 from ingressctl.cluster.cache.cluster_cache import ClusterCache
 from ingressctl.cluster.telemetry.service_metrics import ServiceCollector, ServiceSample
-from ingressctl.core.kinds import KNATIVE_SERVICE
+from ingressctl.core.kinds import HTTP_ROUTE, KNATIVE_SERVICE
 from ingressctl.core.status import conditions, route_status
+from ingressctl.core.status.stored_routes import OtherKinds
 from ingressctl.plan.describe import canary_weights
 from ingressctl.reconcile.pipeline import ReconcileResult
 from ingressctl.reconcile.resources import kinds
@@ -38,11 +40,21 @@ class ServiceReporter(BackgroundTask):
         is_ready = all(conditions.get_status(status, kind) == "True" for kind in required)
         routes = (*result.outcome.routes, *result.served.proxied)
         weights = canary_weights.list_weights(obj, status, routes, self._cache.store)
-        self._samples[result.ref] = ServiceSample(is_ready, weights)
+        lacks_endpoints = not is_ready and self._lacks_endpoints(obj)
+        self._samples[result.ref] = ServiceSample(is_ready, weights, lacks_endpoints)
 
     def forget(self, ref: Ref, /) -> None:
         """Stop exporting a service."""
         self._samples.pop(ref, None)
+
+    def _lacks_endpoints(self, obj: Raw) -> bool:
+        """Return whether Envoy Gateway reports that it answers one of the routes with 503."""
+        routes = self._cache.store.owned(owner_of(obj), but=OtherKinds({HTTP_ROUTE}))
+        return any(
+            conditions.get_status(parent, "BackendsAvailable") == "False"
+            for route in routes
+            for parent in list_items(route.get("status"), "parents")
+        )
 
     def _is_service(self, obj: Raw, result: ReconcileResult) -> bool:
         """Return whether the object serves requests, and is no part of another that is exported."""

@@ -22,6 +22,7 @@ class ServiceSample(NamedTuple):
 
     is_ready: bool
     weights: tuple[Weight, ...]
+    lacks_endpoints: bool = False
 
 
 class ServiceCollector(Collector):
@@ -35,13 +36,18 @@ class ServiceCollector(Collector):
         ready = _build_family("ready", "1 if the service and its routes are ready.")
         desired = _build_family("desired_weight", "The percentage that is asked for.", "variant")
         served = _build_family("served_weight", "The percentage that is routed.", "variant")
+        without_endpoints = _build_family(
+            "without_endpoints", "1 while Envoy Gateway finds no pod for an unready service."
+        )
         for ref, sample in tuple(self.samples.items()):
             labels = (ref.namespace, ref.name, ref.kind)
             ready.add_metric(labels, sample.is_ready)
+            if sample.lacks_endpoints:
+                without_endpoints.add_metric(labels, 1)
             for variant, weight in _sum_by_variant(sample.weights).items():
                 desired.add_metric((*labels, variant), weight.desired)
                 served.add_metric((*labels, variant), weight.served)
-        return ready, desired, served
+        return ready, desired, served, without_endpoints
 
 
 def _sum_by_variant(weights: Iterable[Weight]) -> dict[str, Weight]:

@@ -17,8 +17,11 @@
   needs: [responses]
   severity: critical
   for: 2m
+  # For a backend without endpoints, Envoy Gateway sends a 503 that only its listener counts.
   expr: >-
     sum by (exported_namespace, name) (FAILURES) / sum by (exported_namespace, name) (RESPONSES) > 0.05
+    or (max by (exported_namespace, name) (ingressctl_service_without_endpoints{CONTROLLER}) == 1
+    and on () rate(envoy_http_downstream_rq_xx{envoy_response_code_class="5", envoy_http_conn_manager_prefix=~"https?-.+"}[2m]) > 0)
   summary: More than 5% of a service's requests get a 5xx response, or none.
   description: >-
     {{ $value | humanizePercentage }} of the requests to {{ $labels.exported_namespace }}/{{ $labels.name }}

@@ -72,11 +72,22 @@ destination_service_name=~"{{ .name }}", response_code=~"{{ .codes }}"}[{{ .wind
 "code", "$1", "response_code", "(.*)"))
 {{- end -}}
 
-{{/* A cluster is named httproute/NAMESPACE/ROUTE/rule/INDEX. */}}
+{{/*
+A cluster is named httproute/NAMESPACE/ROUTE/rule/INDEX.
+
+Envoy has no code for a request that its client abandons. Such a request is reset and has no response,
+so the code 0 gets the lower of those two rates. Resets alone would include streams that a client
+ends early, and missing responses alone the requests that are still running.
+*/}}
 {{- define "ingressctl.metrics.responses.envoy-gateway" -}}
+{{- $clusters := printf `envoy_cluster_name=~"httproute/(%s)/%s/rule/.*"` .namespaces .name -}}
+{{- $rate := "sum by (envoy_cluster_name) (rate(envoy_cluster_upstream_%s{%s}[%s]))" -}}
+{{- $sent := printf $rate "rq_total" $clusters .window -}}
+{{- $reset := printf $rate "rq_tx_reset" $clusters .window -}}
+{{- $unanswered := printf "%s - %s" $sent (printf $rate "rq" $clusters .window) -}}
 sum by (exported_namespace, name, code) (label_replace(label_replace(label_replace(
-rate(envoy_cluster_upstream_rq{envoy_cluster_name=~"httproute/({{ .namespaces }})/{{ .name }}/rule/.*",
-envoy_response_code=~"{{ .codes }}"}[{{ .window }}]),
+rate(envoy_cluster_upstream_rq{ {{- $clusters }}, envoy_response_code=~"{{ .codes }}"}[{{ .window }}])
+or label_replace(({{ $unanswered }} < {{ $reset }} or {{ $reset }}) > 0, "envoy_response_code", "0", "", ""),
 "exported_namespace", "$1", "envoy_cluster_name", "httproute/([^/]+)/.*"),
 "name", "$1", "envoy_cluster_name", "httproute/[^/]+/([^/]+)/.*"),
 "code", "$1", "envoy_response_code", "(.*)"))

@@ -259,6 +259,7 @@ BY_KEY: Mapping[str, Annotation] = {annotation.key: annotation for annotation in
 INTERNAL_KEYS = frozenset(
     keys.PREFIX + name
     for name in (
+        "autoscaled",
         "claimed-by",
         "components",
         "count-backends",
@@ -278,6 +279,7 @@ INTERNAL_KEYS = frozenset(
         "second-hop",
         "secret-namespaces",
         "served-routes",
+        "stable-revisions",
         "start-timeout",
         "steered-weights",
         "url",

@@ -8,14 +8,14 @@ metadata:
   namespace: {{ .Release.Namespace }}
   labels:
     {{- include "ingressctl.labels" $mine | nindent 4 }}
-spec:
-  {{- if not .Values.gateway.autoscaling.enabled }}
-  replicas: {{ .Values.gateway.replicas }}
-  {{- else }}
-  {{- /* Helm would reset a field that leaves the manifest, and so scale a running gateway to one pod. */}}
-  {{- with lookup "apps/v1" "Deployment" .Release.Namespace (printf "%s-gateway" (include "ingressctl.fullname" .)) }}
-  replicas: {{ .spec.replicas }}
+  {{- $replicas := include "ingressctl.gateway.replicas" . }}
+  {{- if not $replicas }}
+  annotations:
+    ingressctl.dev/autoscaled: "true"
   {{- end }}
+spec:
+  {{- with $replicas }}
+  replicas: {{ . }}
   {{- end }}
   selector:
     matchLabels:

@@ -150,11 +150,18 @@ def test_no_route_leads_to_a_predictor_that_has_never_been_ready() -> None:
     assert cluster.hold(V3, {}) == {V3: 80, V2: 20}
 
 
-def test_abort_waits_for_the_stable_to_scale_up_until_a_timeout() -> None:
+def test_a_removed_canary_does_not_wait_for_the_stable_to_scale_up() -> None:
     cluster, stable = Cluster(notes=FIXED), predictor("v1", minReplicas=10)
     cluster.apply(stable, v2=90)
     cluster.held[STABLE] = unavailable_status(1)
-    assert cluster.apply(stable) == {STABLE: 10, V2: 90}
+    assert cluster.apply(stable) == {STABLE: 100}
+
+
+def test_promotion_waits_for_the_stable_to_scale_up_until_a_timeout() -> None:
+    cluster, stable = Cluster(notes=FIXED), predictor("v1", minReplicas=10)
+    cluster.apply(stable, v2=90)
+    cluster.held[STABLE] = unavailable_status(1)
+    assert cluster.apply(predictor("v2", minReplicas=10)) == {STABLE: 10, V2: 90}
     assert cluster.plan.requeue_after
     cluster.now += timedelta(minutes=5)
     assert cluster.run() == {STABLE: 100}
@@ -242,7 +249,7 @@ def test_a_leaving_canary_keeps_no_more_than_its_route_gave_it(provider: str) ->
     cluster.refused = {"HTTPRoute", "VirtualService"}
     cluster.apply(v2=90)
     cluster.refused, cluster.held[STABLE] = set(), ROLLING
-    assert cluster.apply() == {STABLE: 90, V2: 10}
+    assert cluster.apply(predictor("v2")) == {STABLE: 90, V2: 10}
 
 
 @pytest.mark.parametrize(("canaries", "pods"), [({}, 0), ({"v2": 10}, 1)])
@@ -287,12 +294,11 @@ def test_predictor_scaled_to_zero_is_not_waited_for(notes: Raw) -> None:
     assert not cluster.get("Deployment", V2)
 
 
-def test_abort_times_out_if_the_predictor_update_is_rejected() -> None:
+def test_promotion_times_out_if_the_predictor_update_is_rejected() -> None:
     cluster = Cluster()
     cluster.apply(v2=50)
-    cluster.get("Deployment", STABLE)["spec"]["template"]["spec"]["containers"][0]["image"] = "m/v1"
     cluster.refused = {"Deployment"}
-    assert cluster.apply() == {STABLE: 50, V2: 50}
+    assert cluster.apply(predictor("v2")) == {STABLE: 50, V2: 50}
     cluster.now += timedelta(minutes=5)
     assert cluster.run() == {STABLE: 100}
 

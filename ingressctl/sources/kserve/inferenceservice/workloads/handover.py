@@ -1,10 +1,11 @@
-"""Keep traffic on a removed canary or renamed predictor until its successor is ready.
+"""Keep traffic on a promoted canary or renamed predictor until its successor is ready.
 
 A canary is promoted in place (the predictor gets its spec and rolls out) or by name (the predictor
 adopts its Deployment, which scales up while the former predictor serves). In both cases its
 percentage is no longer in the spec, so status.canaryStatuses keeps it across controller restarts.
 After the handover the canary is listed as not ready until its Deployment is deleted, so it neither
-regains traffic nor is mistaken for a former predictor.
+regains traffic nor is mistaken for a former predictor. A canary that is removed without a promotion
+enters that state at once.
 """
 
 from __future__ import annotations
@@ -27,7 +28,7 @@ from ingressctl.sources.kserve.inferenceservice.phase_result import ComponentsRe
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
 from ingressctl.sources.kserve.inferenceservice.status import workload_status
 from ingressctl.sources.kserve.inferenceservice.workload import COMPONENT_LABEL
-from ingressctl.sources.kserve.inferenceservice.workloads import used_backends
+from ingressctl.sources.kserve.inferenceservice.workloads import promotions, used_backends
 
 
 def find_former_predictor(scope: ServiceScope, result: ComponentsResult, now: datetime) -> str:
@@ -116,12 +117,20 @@ def _update_removed_canaries(scope: ServiceScope, result: ComponentsResult, now:
             must_wait
             and _was_ready(scope, canary)
             and _is_serving(scope, service.canary_name(canary))
+            and _is_promoted(scope, result, canary)
         )
         statuses.append(
             (canary if keeps_traffic else replace(canary, trafficPercent=0), keeps_traffic)
         )
     _add_canary_statuses(scope, statuses)
     draft.leaving = tuple(canary for canary, ready in statuses if ready)
+
+
+def _is_promoted(scope: ServiceScope, result: ComponentsResult, canary: Canary) -> bool:
+    service = scope.service
+    predictor = result.find_body(_build_deployment_ref(scope, service.object_name("predictor")))
+    stored = _get_deployment(scope, service.canary_name(canary))
+    return predictor is not None and promotions.is_promoted(stored, predictor)
 
 
 def _list_removed_canaries(scope: ServiceScope) -> list[Canary]:

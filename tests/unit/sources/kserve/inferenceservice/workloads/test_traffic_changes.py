@@ -32,12 +32,37 @@ def test_the_stable_predictor_gives_up_the_replicas_of_its_canary():
     assert InCluster("istio", predictor=PREDICTOR | {"minReplicas": 4}).replicas == 3
 
 
+def remove_canary(percent, status=(), **container):
+    """Reconcile a predictor without pods, and a removed canary with these changes to its model."""
+    model = {"containers": [PREDICTOR["containers"][0] | container], "nodeSelector": {"a": "b"}}
+    built = reconcile(service({"predictor": model | {"name": "blue"}}))
+    canary = builders.child(built, "apps/Deployment", "iris-blue-predictor")
+    return reconcile(
+        with_canary_status(service({"predictor": PREDICTOR}), percent),
+        {**canary, "status": AVAILABLE | dict(status)},
+        owned("Service", "iris-blue-predictor"),
+    )
+
+
 @pytest.mark.parametrize(("stored", "expected"), [(20, 20), (-5, 0)])
-def test_a_removed_canary_keeps_its_share_until_the_predictor_has_pods(stored, expected):
-    obj = with_canary_status(service({"predictor": PREDICTOR}), stored)
-    outcome = reconcile(obj, *list_running("iris-blue-predictor"))
+def test_a_promoted_canary_keeps_its_share_until_the_predictor_has_pods(stored, expected):
+    outcome = remove_canary(stored)
     assert "iris-blue-predictor" in outcome.serving
     assert get_canary_percent(outcome) == expected
+
+
+@pytest.mark.parametrize(
+    "difference",
+    [
+        {"image": "model:2"},
+        {"args": ["--quantize"]},
+        {"env": [{"name": "STORAGE_URI", "value": "gs://models/2"}]},
+        {"status": {"replicas": 2, "updatedReplicas": 1}},
+    ],
+)
+def test_a_removed_canary_that_runs_another_model_loses_its_share_at_once(difference):
+    outcome = remove_canary(20, **difference)
+    assert (outcome.serving, get_canary_percent(outcome)) == ((), 0)
 
 
 @pytest.mark.parametrize(("pods", "is_former_serving"), [(1, True), (4, False)])

@@ -15,6 +15,8 @@ from ingressctl.api import limits
 
 Status = Literal["True", "False", "Unknown"]
 
+HOST_NOT_ON_GATEWAY = "HostNotOnGateway"
+"""The reason of a route condition if the Gateway does not serve the published host."""
 TRAFFIC_SETTLED = "TrafficSettled"
 """Condition type that is False while a route change is still reaching the gateways."""
 

@@ -15,10 +15,11 @@ from ingressctl.core.kinds import GATEWAY
 from ingressctl.core.model import Route
 from ingressctl.core.provider import Readiness
 from ingressctl.core.snapshot import Reader
+from ingressctl.core.status.conditions import HOST_NOT_ON_GATEWAY
 from ingressctl.core.table import host_matches
 from ingressctl.providers.gateway_api import listeners
 
-REASON = "HostNotOnGateway"
+REASON = HOST_NOT_ON_GATEWAY
 _PUBLISHED = ("url", "template", "shared")
 
 

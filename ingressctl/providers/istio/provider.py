@@ -24,7 +24,7 @@ from ingressctl.core.provider import (
 from ingressctl.core.routing import alias_service
 from ingressctl.core.snapshot import Kind, Reader
 from ingressctl.core.table import Table
-from ingressctl.providers.istio import emit, read
+from ingressctl.providers.istio import emit, read, unbound_hosts
 from ingressctl.providers.istio.knative.adapter import IstioAdapter
 from ingressctl.providers.istio.route_format import VirtualServiceFormat
 
@@ -41,6 +41,7 @@ class Istio(Extensions):
         access_resources="Istio's RequestAuthentication and AuthorizationPolicy",
         unset_timeout="not set; Istio has no default timeout",
         check_routes=True,
+        extra_reads=(ISTIO_GATEWAY,),
         gateway_kinds=(ISTIO_GATEWAY,),
         in_cluster_split="mesh",
     )
@@ -67,5 +68,5 @@ class Istio(Extensions):
         return read.build_table(objects, reader=reads)
 
     def readiness(self, route: Route, *, reads: Reader) -> Readiness:
-        """Return ready, because VirtualServices report no acceptance status."""
-        return Readiness(True)
+        """Return whether the Gateway admits the host. VirtualServices report no status."""
+        return unbound_hosts.check_readiness(route, reads)

@@ -207,9 +207,12 @@ def keep_ready(status: Mapping[str, Any], result: ReconcileResult) -> Mapping[st
 
 def has_pending_host(obj: Raw, result: ReconcileResult, settings: Settings, delay: float) -> bool:
     """Return whether a URL or the address has a new host that gateways may not serve yet."""
-    if not delay or not settings.compat.is_enabled(Switch.WAIT_FOR_GATEWAY):
+    if not settings.compat.is_enabled(Switch.WAIT_FOR_GATEWAY):
         return False
     status = result.status or {}
+    reason = conditions.get_reason(status, result.outcome.ready_condition)
+    if not delay and reason != conditions.HOST_NOT_ON_GATEWAY:
+        return False
     return keep_old_urls(status, obj, result, settings) != status
 
 

@@ -14,7 +14,8 @@ from ingressctl.api.switches import Switch
 from ingressctl.core.kingress import lookups
 from ingressctl.core.kingress.adapter import Pending, Probe
 from ingressctl.core.snapshot import Reader
-from ingressctl.providers.istio import gateways
+from ingressctl.core.status.conditions import HOST_NOT_ON_GATEWAY
+from ingressctl.providers.istio import gateways, unbound_hosts
 from ingressctl.providers.istio.gateways import GatewayServer
 from ingressctl.providers.istio.knative import tls_gateways
 
@@ -52,16 +53,10 @@ def find_unbound_host(
         return None
     servers = [server for obj in created for server in gateways.list_servers(obj)]
     servers += (server for gateway in configured for server in _list_servers(gateway, reader))
-    # Gateways without any HTTPS server may be behind a load balancer that terminates TLS.
-    secure = [server for server in servers if server.scheme == "https"]
-    needs_https = bool(secure) and lookups.needs_gateway_certificate(reader)
-    title, candidates = ("HTTPS server", secure) if needs_https else ("server", servers)
-    for host in hosts:
-        if not any(server.can_bind(host, ingress.namespace) for server in candidates):
-            names = ", ".join(gateway.name for gateway in configured)
-            text = f"no {title} of Gateway {names} has the host {host}; add it to a server's hosts"
-            return Pending("HostNotOnGateway", text, is_failed=True)
-    return None
+    names = (gateway.name for gateway in configured)
+    is_https = lookups.needs_gateway_certificate(reader)
+    problem = unbound_hosts.describe(hosts, ingress.namespace, names, servers, is_https=is_https)
+    return Pending(HOST_NOT_ON_GATEWAY, problem, is_failed=True) if problem else None
 
 
 def _list_servers(gateway: ConfiguredGateway, reader: Reader) -> tuple[GatewayServer, ...]:

@@ -61,6 +61,8 @@ class Settings(Record):
     """Whether other gateways forward to `gateway_service`; see `core.second_hop.envoy_hop`."""
     has_llm_services: bool = False
     """Whether the controller watches LLMInferenceServices, to publish them at the model host."""
+    has_sleep_hooks: bool = True
+    """Whether the API server accepts a preStop hook that sleeps, as it does since 1.30."""
     kserve_alone: bool = False
     """Whether the CLI predicts KServe's controller, because the cluster runs no ingressctl."""
 

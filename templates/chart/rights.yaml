@@ -370,6 +370,12 @@ roles:
     - apiGroups: [serving.knative.dev]
       resources: [services]
       verbs: [create, patch, delete]
+  - when: [knative]
+    namespaced: true
+    rules:
+    - apiGroups: [serving.knative.dev]
+      resources: [revisions]
+      verbs: [get, list, watch]
   - when: []
     namespaced: true
     rules:
@@ -467,6 +473,9 @@ roles:
     rules:
     - apiGroups: [networking.istio.io]
       resources: [virtualservices]
+      verbs: [get, list, watch]
+    - apiGroups: [networking.istio.io]
+      resources: [gateways]
       verbs: [get, list, watch]
   - when: [writes, routes]
     namespaced: true

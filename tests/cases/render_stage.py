@@ -7,6 +7,7 @@ compared.
 from __future__ import annotations
 
 import base64
+import copy
 import json
 from collections.abc import Iterable, Iterator
 from dataclasses import replace
@@ -20,12 +21,13 @@ from ingressctl.core.source import scaling
 from ingressctl.core.source.pod_mutation import PodMutation
 from ingressctl.sources.kserve.pods import mutator
 from tests.cases import comparison, select_stage, server_defaults
-from tests.cases.case_loader import CaseRun
+from tests.cases.case_loader import DEFAULT_COMPAT, CaseRun
 from tests.cases.results import Result
 
 DEPLOYMENT = ("apps", "Deployment")
 KINDS = (DEPLOYMENT, SERVICE, KNATIVE_SERVICE, COLLECTOR, CONFIG_MAP, *scaling.KINDS)
 REVISION_FIELDS = ("containerConcurrency", "timeoutSeconds", "responseStartTimeoutSeconds")
+INJECTED_CONTAINERS = ("agent", "modelcar")
 
 RECORDED_CONFIG = {
     "autoscaler": {
@@ -110,12 +112,33 @@ def evaluate(run: CaseRun, result: Result) -> list[str]:
     """Return a message for each object or pod that differs from the expected one."""
     failures = []
     if "expected" in run.expect:
-        expected = comparison.parse_documents(run.expect["expected"])
+        expected = _parse_expected(run, "expected")
         failures += comparison.compare_objects(_prepare(result.objects or ()), _prepare(expected))
     if "pod" in run.expect:
-        expected = comparison.parse_documents(run.expect["pod"])
+        expected = _parse_expected(run, "pod")
         failures += comparison.compare_objects(_name_pods(result.pods), _name_pods(expected))
     return failures
+
+
+def _parse_expected(run: CaseRun, key: str) -> list[Raw]:
+    """Return the expected objects, under `better` with the shutdown defaults that KServe lacks."""
+    objects = copy.deepcopy(comparison.parse_documents(run.expect[key]))
+    if not run.compat.startswith(DEFAULT_COMPAT):
+        return objects
+    for obj in objects:
+        if obj["kind"] == "Deployment":
+            _add_shutdown_defaults(obj["spec"]["template"]["spec"])
+        elif obj["kind"] == "Pod" and "app" in obj["metadata"]["labels"]:  # in Standard mode
+            _add_shutdown_defaults(obj["spec"])
+    return objects
+
+
+def _add_shutdown_defaults(pod: Raw) -> None:
+    if pod.get("terminationGracePeriodSeconds", 30) == 30:
+        pod["terminationGracePeriodSeconds"] = 65
+    for container in pod["containers"]:
+        if not container["name"].startswith(INJECTED_CONTAINERS):
+            container.setdefault("lifecycle", {}).setdefault("preStop", {"sleep": {"seconds": 5}})
 
 
 def _prepare(objects: Iterable[Raw]) -> Iterator[Raw]:

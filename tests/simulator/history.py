@@ -122,7 +122,7 @@ class Run:
     def finish(self):
         """Replace the versions that never start, wait, and check the final state."""
         self._writes_until_crash = None
-        self._apply(self._replace_broken(self.states[-1]))
+        self._apply(replace(self._replace_broken(self.states[-1]), is_stopped=False))
         self._settle()
         final_state.check(self.cluster, self.states[-1], self.invariants)
 

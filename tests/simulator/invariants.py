@@ -39,6 +39,7 @@ class Invariants:
         self._recent = [desired]
         self._quiet_shares = Counter()
         self._rolled_out, self._ever_rolled_out = {}, set()
+        self._ever_stable = {desired.stable.version}
         self._edited = {}
         self._is_closed = False
         self._must_stay_ready = False
@@ -64,6 +65,7 @@ class Invariants:
         self._is_closed &= desired.has_keys
         self._desired = desired
         self._recent.append(desired)
+        self._ever_stable.add(desired.stable.version)
         self._edited = dict.fromkeys((SERVICE, GRAPH, MAPPING), float("inf"))
 
     def _is_renamed(self, desired):
@@ -96,6 +98,7 @@ class Invariants:
             if self._is_idle():
                 self._may_miss_port, self._left_updating = False, set()
             self._forget_idle_versions()
+            self._check_withdrawn()
             self._check_capacity()
             self._check_gateways()
         self.check()
@@ -191,6 +194,15 @@ class Invariants:
         self._rolled_out = serving or self._rolled_out
         self._quiet_shares = Counter({v: n for v, n in shares.items() if v not in serving})
 
+    def _check_withdrawn(self):
+        """A canary that was removed, not promoted, gets nothing, even while the stable updates."""
+        if self._desired.canary:
+            return
+        for call in (call for call in self._calls if call.is_split):
+            for version in self.count_shares(call):
+                if version not in self._ever_stable | self._ever_rolled_out:
+                    raise ViolationError("share", f"the withdrawn {version} still answers {call}")
+
     def _check_capacity(self):
         """A predictor that gets all of a caller's requests is not scaled down for its canary."""
         desired, pods = self._desired, self._cluster.pods
@@ -254,7 +266,7 @@ class Invariants:
 
     def _list_published(self, ref):
         """Return the requests for the status's URLs, except those that an edit has withdrawn."""
-        if any(desired.is_deleted for desired in self._recent):
+        if not all(desired.is_running for desired in self._recent):
             return []
         status = self._cluster.api.objects[ref]["status"]
         hosts = dict.fromkeys(_iter_hosts(status))

@@ -5,7 +5,7 @@ from dataclasses import dataclass
 from typing import NamedTuple
 
 from ingressctl.api.access.settings import API_KEYS
-from ingressctl.api.kserve.inferenceservices import MODE_ANNOTATION, TAG_ANNOTATION
+from ingressctl.api.kserve.inferenceservices import MODE_ANNOTATION, STOP_ANNOTATION, TAG_ANNOTATION
 from ingressctl.api.kserve.rollouts import PLAN_ANNOTATION
 from ingressctl.api.refs import Ref
 from tests.access import builders
@@ -75,6 +75,7 @@ class Desired:
     has_keys: bool = False
     is_private: bool = False
     is_deleted: bool = False
+    is_stopped: bool = False
     domain: str = "example.com"
     gateways: tuple[str, ...] = ()
     """The gateways that the service and the graph select."""
@@ -83,6 +84,10 @@ class Desired:
     def max_percent(self):
         """The largest share that the canary may get."""
         return PLAN_WEIGHTS[-1] if self.has_plan else self.percent
+
+    @property
+    def is_running(self):
+        return not (self.is_deleted or self.is_stopped)
 
     @property
     def ports(self):
@@ -106,7 +111,7 @@ class Desired:
 
     def list_calls(self):
         """Return the requests that must be answered once everything is ready."""
-        if self.is_deleted:
+        if not self.is_running:
             return []
         calls = [] if self.is_private else self.list_own_calls()
         calls += self._send_to_gateways(self.list_graph_calls())
@@ -153,6 +158,7 @@ class Desired:
         annotations = {MODE_ANNOTATION: self.mode, **self._select_gateways()}
         annotations |= {TAG_ANNOTATION: "true"} if self.has_tags else {}
         annotations |= {API_KEYS: "keys"} if self.has_keys else {}
+        annotations |= {STOP_ANNOTATION: "true"} if self.is_stopped else {}
         if self.has_plan:
             steps = [{"weight": weight, "pause": "5s"} for weight in PLAN_WEIGHTS]
             annotations[PLAN_ANNOTATION] = json.dumps({"steps": steps})

@@ -117,6 +117,7 @@ EDITS = {
     "domain": _change_domain,
     GATEWAYS: _select_gateways,
     "delete": partial(_toggle, "is_deleted"),
+    "stop": partial(_toggle, "is_stopped"),
 }
 """Functions from the desired state, the step and a new version's name to the next state."""
 
@@ -134,6 +135,7 @@ _WEIGHTS = dict.fromkeys((*EDITS, *FAULTS), 2) | {
     "visibility": 1,
     "domain": 1,
     "delete": 0.5,
+    "stop": 0.5,
     GATEWAYS: 0,  # it needs a provider with several gateways, so test_gateway_moves.py adds it
 }
 

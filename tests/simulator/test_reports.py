@@ -6,10 +6,19 @@ from dataclasses import replace
 import pytest
 import yaml
 
+from ingressctl.api.kserve.inferenceservices import STOP_ANNOTATION
 from ingressctl.api.refs import Ref
 from ingressctl.cluster.client.api_errors import ApiStatusError
-from ingressctl.core.kinds import DEPLOYMENT, GATEWAY, HTTP_ROUTE, KNATIVE_SERVICE, VIRTUAL_SERVICE
+from ingressctl.core.kinds import (
+    DEPLOYMENT,
+    GATEWAY,
+    HTTP_ROUTE,
+    ISTIO_GATEWAY,
+    KNATIVE_SERVICE,
+    VIRTUAL_SERVICE,
+)
 from ingressctl.core.status import conditions
+from ingressctl.sources.kserve.inferenceservice.status import saved_revisions
 from ingressctl.sources.kserve.inferenceservice.workloads.grace_periods import FIELD
 from tests.cli.cli_runner import run
 from tests.simulator import installations
@@ -18,8 +27,6 @@ from tests.simulator.manifests import GRAPH, MAPPING, PREREQUISITES, SERVICE, De
 from tests.simulator.pods import NEVER
 
 STANDARD, KNATIVE = Desired("Standard", "Standard"), Desired("Knative", "Knative")
-PREDICTOR = Ref(*DEPLOYMENT, SERVICE.namespace, "m-predictor")
-HOOK = {"lifecycle": {"preStop": {"sleep": {"seconds": 5}}}}
 
 
 @pytest.fixture
@@ -73,7 +80,12 @@ def test_a_revert_is_a_warning_only_with_upstreams_behavior(cluster, preview):
 
 @pytest.mark.parametrize(
     ("fields", "is_reported"),
-    [({"timeout": 300}, True), ({"timeout": 300, FIELD: 310}, False), ({}, False)],
+    [
+        ({"timeout": 300, FIELD: 30}, True),
+        ({"timeout": 300, FIELD: 310}, False),
+        ({"timeout": 300}, False),
+        ({}, False),
+    ],
 )
 def test_replacing_pods_warns_of_a_short_grace_period(cluster, preview, fields, is_reported):
     deploy(cluster, build(STANDARD, **fields))
@@ -86,7 +98,8 @@ def test_replacing_pods_warns_of_a_short_grace_period(cluster, preview, fields, 
 @pytest.mark.parametrize(("version", "is_reported"), [("v1", False), ("v2", True)])
 def test_files_get_the_warning_only_if_the_pods_change(tmp_path, write, version, is_reported):
     for name, model, replicas in (("old", "v1", 2), ("new", version, 3)):
-        manifest = build(replace(STANDARD, stable=Model(model)), timeout=300, minReplicas=replicas)
+        fields = {"timeout": 300, FIELD: 30, "minReplicas": replicas}
+        manifest = build(replace(STANDARD, stable=Model(model)), **fields)
         (tmp_path / name).mkdir()
         (tmp_path / name / "all.yaml").write_text(yaml.safe_dump_all([*PREREQUISITES, manifest]))
     command = ("check", "-f", tmp_path / "new", "--write", write, "--against")
@@ -94,17 +107,42 @@ def test_files_get_the_warning_only_if_the_pods_change(tmp_path, write, version,
     assert "IC7291" not in run(*command, "none").out
 
 
-def test_a_pod_with_a_hook_gets_the_time_to_finish_a_request(cluster):
-    deploy(cluster, build(STANDARD, HOOK))
-    assert cluster.api.objects[PREDICTOR]["spec"]["template"]["spec"][FIELD] == 65
+def test_preview_and_status_say_that_a_recreated_canary_gets_everything(cluster, preview):
+    aborted = build(replace(KNATIVE, canary=Model("v2"), percent=0))
+    deploy(cluster, build(KNATIVE), aborted)
+    assert not conditions.get_status(cluster.api.objects[SERVICE]["status"], "CanaryIgnored")
+    cluster.api.remove(SERVICE)
+    cluster.settle()
+    assert "the first revision receives all traffic" in preview(aborted)["IC3221"]
+    deploy(cluster, aborted)
+    ignored = conditions.get_condition(cluster.api.objects[SERVICE]["status"], "CanaryIgnored")
+    assert "gets 100% of the traffic instead of 0%" in ignored["message"]
+    deploy(cluster, build(KNATIVE))
+    assert not conditions.get_status(cluster.api.objects[SERVICE]["status"], "CanaryIgnored")
 
 
-def test_the_longer_grace_period_alone_replaces_no_pod(cluster):
-    deploy(cluster, build(STANDARD, HOOK, **{FIELD: 30}))
-    before = cluster.api.objects[PREDICTOR]["spec"]["template"]["spec"]
-    deploy(cluster, build(STANDARD, HOOK))
-    after = cluster.api.objects[PREDICTOR]["spec"]["template"]["spec"]
-    assert {FIELD: 30, **after} == before
+def test_resuming_is_a_warning_only_if_the_stop_saved_no_revision(cluster, preview):
+    aborted = replace(KNATIVE, canary=Model("v2"), percent=0)
+    deploy(cluster, build(KNATIVE), build(aborted), build(replace(aborted, is_stopped=True)))
+    assert not {"IC3221", "IC7202"} & preview(build(aborted)).keys()
+    stopped = cluster.api.objects[SERVICE]
+    cluster.api.set_status(stopped, {**stopped["status"], "annotations": {}}, "manager")
+    assert "gets 100% of the traffic instead of 0%" in preview(build(aborted))["IC7202"]
+
+
+@pytest.mark.parametrize("stops_component", [False, True])
+def test_the_stable_revision_serves_after_a_stop_although_its_canary_is_broken(
+    cluster, stops_component
+):
+    broken = replace(KNATIVE, canary=Model("v2"), percent=10)
+    stopped = build(replace(broken, is_stopped=True))
+    if stops_component:
+        stopped = build(broken, annotations={STOP_ANNOTATION: "true"})
+    cluster.pods.start_seconds["v2"] = NEVER
+    deploy(cluster, build(KNATIVE), build(broken), stopped, build(broken))
+    assert {answer.text for answer in cluster.network.send(broken.format_host("m"))} == {"v1"}
+    deploy(cluster, build(KNATIVE))
+    assert not saved_revisions.read(cluster.api.objects[SERVICE]["status"])
 
 
 def test_a_port_change_is_a_warning_only_during_another_update(cluster, preview):
@@ -241,3 +279,27 @@ def test_a_service_that_becomes_private_keeps_its_address_although_writes_fail()
         after = cluster.api.objects[route]
     assert after["metadata"]["uid"] == before["metadata"]["uid"]
     assert set(after["spec"]["hosts"]) == {"m.team-a", "m.team-a.svc", "m.team-a.svc.cluster.local"}
+
+
+def test_old_hosts_stay_until_istios_gateway_admits_the_new_domain():
+    def admit(*hosts):
+        gateway = cluster.api.objects[Ref(*ISTIO_GATEWAY, "gateways", "public")]
+        servers = [{**server, "hosts": list(hosts)} for server in gateway["spec"]["servers"]]
+        deploy(cluster, {**gateway, "spec": {**gateway["spec"], "servers": servers}})
+
+    def list_statuses(desired):
+        calls = desired.list_calls()
+        return {answer.status for call in calls for answer in cluster.network.send(call.host)}
+
+    old = replace(STANDARD, graph_timeout=1)
+    with Cluster(installations.ISTIO) as cluster:
+        admit("*.example.com")
+        deploy(cluster, *PREREQUISITES, build(old), old.build()[GRAPH])
+        deploy(cluster, *cluster.installation.build_domain_config("example.net"))
+        for ref in (SERVICE, GRAPH):
+            assert get_ready(cluster, ref)["reason"] == "HostNotOnGateway"
+        assert list_statuses(old) == {200}
+        admit("*.example.com", "*.example.net")
+        assert get_ready(cluster)["status"] == "True"
+        assert list_statuses(replace(old, domain="example.net")) == {200}
+        assert list_statuses(old) == {404}

@@ -13,10 +13,23 @@ CANARY_AT_10, CANARY_AT_50, SLOW_CANARY_AT_90 = (Step("canary", number) for numb
 CANARY_AT_0 = Step("canary", 30)
 SLOW = 2
 """The number of a step whose new pods take 20 s to start."""
+STUCK = 4
+"""The number of a step whose new pods never start."""
+STOP = RESUME = Step("stop")
 
 TRANSITIONS = {
     "a reverted canary gains no traffic": (KNATIVE, CANARY_AT_10, Step("revert")),
     "a replaced canary gains no traffic": (KNATIVE, CANARY_AT_10, SLOW_CANARY_AT_90),
+    "an aborted canary stays at 0% after a stop": (KNATIVE, CANARY_AT_0, STOP, RESUME),
+    "a split outlives a very short stop": (KNATIVE, CANARY_AT_10, Step("stop", 0, 1), RESUME),
+    "a canary may be added during a stop": (KNATIVE, STOP, CANARY_AT_10, RESUME),
+    "a rollout continues after a stop": (KNATIVE, Step("plan", 0, 8), STOP, RESUME),
+    "a removed canary does not wait for a stuck predictor": (
+        STANDARD,
+        CANARY_AT_50,
+        Step("model", STUCK),
+        Step("remove-canary"),
+    ),
     "the tag prev outlives a promotion": (KNATIVE, CANARY_AT_10, Step("promote")),
     "a graph outlives a transformer": (
         STANDARD,

@@ -309,6 +309,12 @@ class ClusterCache:
             if state == "isolated"
         )
 
+    def set_sleep_hooks(self, is_supported: bool) -> None:
+        """Record whether the API server accepts a preStop hook that sleeps."""
+        if is_supported != self.settings.has_sleep_hooks:
+            self.settings = replace(self.settings, has_sleep_hooks=is_supported)
+            self.store.reconfigure(self.settings)
+
     def _reconfigure(self) -> None:
         absent = self._unwatched | (self._not_served - self._served)
         if absent != self.settings.absent:

@@ -22,6 +22,7 @@ from typing import TYPE_CHECKING, Any
 
 from ingressctl.api.refs import Ref
 from ingressctl.cluster.cache.informers import Informer
+from ingressctl.cluster.client import server_version
 from ingressctl.cluster.client.connection import KubeOptions
 from ingressctl.cluster.client.rest import RequestObserver, RestClient
 from ingressctl.cluster.controller.cache_reporter import CacheReporter
@@ -217,6 +218,8 @@ class _Manager:
             await self._secret_watches.started.wait()
         while not cluster_cache.has_synced:
             await asyncio.sleep(0.02)
+        if "workloads" in cluster_cache.settings.write:
+            cluster_cache.set_sleep_hooks(await server_version.has_sleep_hooks(self._client))
         if self._last_valid is not None:
             await self._last_valid.restore()
         config, logged = cache_filter.get_config_map_ref(self._config.settings), False

@@ -8,14 +8,13 @@ Base64, or "" if the owner has stopped being served.
 
 from __future__ import annotations
 
-import base64
-import zlib
 from collections.abc import Mapping
 from typing import Any
 
 import msgspec
 
 from ingressctl.api import backups
+from ingressctl.api.formats import compression
 from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.refs import Owner, Raw, owner_of
 from ingressctl.core.control_annotations import PROVISIONAL_HOSTS
@@ -24,7 +23,7 @@ from ingressctl.core.values import replace
 
 ANNOTATION = "ingressctl.dev/served-routes"
 
-MAX_JSON_BYTES = 4 << 20
+MAX_JSON_BYTES = compression.MAX_BYTES
 MAX_STORED_BYTES = 256 << 10
 """A larger record could push its owner past the API server's size limit."""
 TOO_LARGE = "too-large"
@@ -78,7 +77,7 @@ def build_update(obj: Raw, routes: tuple[Route, ...]) -> str | None:
     data = msgspec.json.encode(sorted(map(_drop_metadata, routes), key=lambda route: route.ref))
     if data == _decompress(stored):  # the compressed bytes depend on the zlib version
         return None
-    text = base64.b64encode(zlib.compress(data)).decode()
+    text = compression.compress(data)
     if len(data) > MAX_JSON_BYTES or len(text) > MAX_STORED_BYTES:
         text = TOO_LARGE
     return None if text == stored else text
@@ -96,10 +95,7 @@ def _decompress(text: str | None) -> bytes:
     """Return the JSON in an annotation, or b"" if it is missing or invalid."""
     if not text:
         return b"" if text is None else b"[]"
-    try:
-        return zlib.decompressobj().decompress(base64.b64decode(text), MAX_JSON_BYTES)
-    except (ValueError, zlib.error):
-        return b""
+    return compression.decompress(text)
 
 
 def _drop_metadata(route: Route) -> Route:

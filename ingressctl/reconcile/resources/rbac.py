@@ -28,7 +28,7 @@ from ingressctl.core.kinds import (
 from ingressctl.core.kingress import adapter as adapters
 from ingressctl.core.provider import get_traits
 from ingressctl.core.routing import alias_service
-from ingressctl.core.serving.resources import ENDPOINT_SLICE, ENDPOINTS
+from ingressctl.core.serving.resources import ENDPOINT_SLICE, ENDPOINTS, REVISION
 from ingressctl.core.settings import Part
 from ingressctl.core.snapshot import Kind
 from ingressctl.core.source import permissions
@@ -144,6 +144,7 @@ COMPONENTS = Role(
         _allow_write(SERVICE),
         _allow_write(DEPLOYMENT),
         _allow_write(KNATIVE_SERVICE, KNATIVE),
+        permissions.allow_read(REVISION, KNATIVE),  # a stop saves the stable one
         _allow_read(HPA),
         _allow_write(HPA),
         _allow_read(SCALED_OBJECT),
@@ -263,9 +264,9 @@ def _build_adapter_role(adapter: adapters.Adapter) -> Role:
 
 def _build_hop_role(provider: ProviderInfo) -> Role:
     """Return the role for finding the second hop's pods, and for the objects in its namespace."""
-    written = [
-        kind for kind in (*provider.kinds, *get_traits(provider).extra_reads) if kind != SERVICE
-    ]
+    traits = get_traits(provider)
+    unwritten = (SERVICE, *traits.gateway_kinds)
+    written = [kind for kind in (*provider.kinds, *traits.extra_reads) if kind not in unwritten]
     rules = (
         *GATEWAY_ENDPOINTS.rules,
         *map(_allow_read, written),

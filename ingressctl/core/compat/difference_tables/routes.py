@@ -180,8 +180,8 @@ DIFFERENCES = (
         (Switch.GRACEFUL_PROMOTION,),
         "A promotion deletes the previous backend before routes and callers have moved, and a "
         "Service changes its target port before the pods do.",
-        "The previous pods keep serving until their successors have rolled out. Pods with a "
-        "preStop hook get the time to finish their requests.",
+        "The previous pods keep serving until their successors have rolled out. Pods get a "
+        "preStop delay and the time to finish their requests.",
         "Traffic must not return to the old version or reach too few pods.",
     ),
     Difference(
@@ -275,8 +275,8 @@ DIFFERENCES = (
     Difference(
         (Switch.SKIP_ROLLED_BACK_REVISION,),
         "Until a new revision is ready, its traffic goes to the latest ready one, even if that is "
-        "a canary which was just reverted.",
-        "That traffic stays with the last rolled-out revision.",
+        "a canary which was just reverted. After a stop, the canary is the only revision.",
+        "That traffic stays with the last rolled-out revision, which returns after a stop.",
         "A revision must not gain traffic unless the manifest asks for it.",
     ),
     Difference(

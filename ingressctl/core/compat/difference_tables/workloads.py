@@ -269,6 +269,12 @@ DIFFERENCES = (
         "Dropped capabilities and other hardening stay in effect.",
     ),
     Difference(
+        (Switch.KEEP_PODS_ON_ROUTE_EDITS,),
+        "Annotations such as `enable-tag-routing` are copied to pods, so an edit restarts them.",
+        "Annotations that affect only routes are not copied to pods.",
+        "A large model takes minutes to load, and a restart destroys the state to debug.",
+    ),
+    Difference(
         (Switch.SYNC_SERVICE_METADATA,),
         "Labels and annotations of a component Service are set at creation only.",
         "Labels and annotations of a component Service follow the InferenceService.",

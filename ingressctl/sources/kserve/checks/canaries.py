@@ -9,18 +9,21 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 
+from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.kserve.inferenceservices import (
     TAG_ANNOTATION,
     InferenceService,
     is_tag_routing_requested,
 )
-from ingressctl.api.refs import Raw, Ref
+from ingressctl.api.refs import Raw, Ref, uid_of
 from ingressctl.api.switches import Switch
 from ingressctl.api.traffic import FULL_PERCENT
 from ingressctl.core.finding_codes import codes
 from ingressctl.core.kinds import KNATIVE_SERVICE
 from ingressctl.core.results.outcome import Finding
+from ingressctl.core.status import conditions
 from ingressctl.sources.kserve.checks.context import KServeContext
+from ingressctl.sources.kserve.inferenceservice.status import ignored_canaries, saved_revisions
 
 
 def check(context: KServeContext) -> Iterator[Finding]:
@@ -60,20 +63,46 @@ def _check_percentages(service: InferenceService, context: KServeContext) -> Ite
         ref = Ref(*KNATIVE_SERVICE, service.namespace, name)
         before = _get_initial_status(service.ref, component, context)
         path, percent = f"spec.{component}.canaryTrafficPercent", spec.canaryTrafficPercent
-        if (
-            percent is not None
-            and percent < FULL_PERCENT
-            and not before.get("latestRolledoutRevision")
-        ):
-            yield Finding.of(
-                codes.CANARY_BEFORE_FIRST_ROLLOUT,
-                service.ref,
-                path=path,
-                percent=percent,
-                service=name,
-            )
+        is_split = percent is not None and percent < FULL_PERCENT
+        if is_split and _lacks_earlier_revision(service, component, context):
+            if _is_resumed(service, context):
+                yield Finding.of(
+                    codes.STABLE_REVISION_NOT_RESTORED,
+                    service.ref,
+                    path=path,
+                    revision="the stable revision",
+                    component=component,
+                    effect=f"the resumed model gets 100% of the traffic instead of {percent}%",
+                )
+            else:
+                yield Finding.of(
+                    codes.CANARY_BEFORE_FIRST_ROLLOUT,
+                    service.ref,
+                    path=path,
+                    percent=percent,
+                    service=name,
+                )
         elif "workloads" not in context.settings.write:
             yield from _report_traffic_change(service, ref, before, path, context)
+
+
+def _lacks_earlier_revision(
+    service: InferenceService, component: str, context: KServeContext
+) -> bool:
+    stored = get_mapping(context.simulation.start.get(service.ref), "status")
+    if component in saved_revisions.read(stored):
+        return False
+    if not get_mapping(stored, "components", component).get("latestRolledoutRevision"):
+        return True
+    predicted = get_mapping(context.snapshot.get(service.ref), "status")
+    return conditions.get_status(predicted, ignored_canaries.CONDITION) == "True"
+
+
+def _is_resumed(service: InferenceService, context: KServeContext) -> bool:
+    """Return whether a cluster's service resumes. Files do not show what its stop has saved."""
+    stored = context.simulation.start.get(service.ref) or {}
+    was_stopped = conditions.get_status(get_mapping(stored, "status"), "Stopped") == "True"
+    return was_stopped and not service.stopped and bool(uid_of(stored))
 
 
 def _get_initial_status(service: Ref, component: str, context: KServeContext) -> Mapping[str, Any]:

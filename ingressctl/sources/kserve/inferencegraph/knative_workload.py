@@ -4,14 +4,13 @@ from __future__ import annotations
 
 from typing import Any
 
-from ingressctl.api import deployer_metadata
 from ingressctl.api.kserve.configmaps import ConfigError
 from ingressctl.api.kserve.inferenceservices import CLUSTER_LOCAL, KNATIVE_VISIBILITY
 from ingressctl.api.refs import Raw
 from ingressctl.api.switches import Switch
 from ingressctl.core.kinds import KNATIVE_SERVICE
 from ingressctl.core.routing import knative_hosts
-from ingressctl.sources.kserve.common import initial_scale, visibility
+from ingressctl.sources.kserve.common import initial_scale, template_metadata, visibility
 from ingressctl.sources.kserve.inferencegraph import graph_checksum, router_pod
 from ingressctl.sources.kserve.inferencegraph.scope import GRAPH_LABEL, KIND_LABEL, GraphScope
 
@@ -43,7 +42,7 @@ def build_service(scope: GraphScope) -> Raw:
         "serving.knative.dev/v1", "Service", _build_service_labels(scope), own
     )
     service = {**skeleton, "spec": {"template": template}}
-    return deployer_metadata.keep_template_metadata(service, stored, graph.raw)
+    return template_metadata.keep_stored(service, graph.raw, scope.reader)
 
 
 def render_host(scope: GraphScope) -> str:

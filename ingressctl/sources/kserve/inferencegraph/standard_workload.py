@@ -4,11 +4,10 @@ from __future__ import annotations
 
 from typing import Any
 
-from ingressctl.api import deployer_metadata
-from ingressctl.api.refs import Raw, ref_of
+from ingressctl.api.refs import Raw
 from ingressctl.core.kinds import DEPLOYMENT
 from ingressctl.core.routing import service_protocols
-from ingressctl.sources.kserve.common import configuration
+from ingressctl.sources.kserve.common import configuration, template_metadata
 from ingressctl.sources.kserve.common.autoscaling import CLASS_ANNOTATION
 from ingressctl.sources.kserve.inferencegraph import graph_checksum, router_pod
 from ingressctl.sources.kserve.inferencegraph.scope import GRAPH_LABEL, GraphScope
@@ -66,9 +65,7 @@ def build_deployment(scope: GraphScope) -> Raw:
     fixed = scope.graph.annotations.get(CLASS_ANNOTATION) == "none"
     if fixed and scope.graph.spec.minReplicas is not None:
         spec["replicas"] = scope.graph.spec.minReplicas
-    return deployer_metadata.keep_template_metadata(
-        {**skeleton, "spec": spec}, scope.reader.get(ref_of(skeleton)), scope.graph.raw
-    )
+    return template_metadata.keep_stored({**skeleton, "spec": spec}, scope.graph.raw, scope.reader)
 
 
 def _build_strategy(scope: GraphScope) -> dict[str, Any]:

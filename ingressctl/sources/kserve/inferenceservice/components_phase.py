@@ -35,6 +35,7 @@ from ingressctl.sources.kserve.inferenceservice.podspec import (
 from ingressctl.sources.kserve.inferenceservice.routes import kserve_backends
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
 from ingressctl.sources.kserve.inferenceservice.status import (
+    ignored_canaries,
     model_status,
     runtime_status,
     workload_status,
@@ -102,6 +103,7 @@ def _reconcile_components(scope: ServiceScope, result: ComponentsResult, now: da
         component_objects.add_component(scope, result, name, pod, raw, replicas=typed.minReplicas)
     if scope.mode == "Knative":
         workload_status.aggregate_conditions(scope)
+        ignored_canaries.report(scope, result)
 
 
 def _check_mode(scope: ServiceScope) -> None:

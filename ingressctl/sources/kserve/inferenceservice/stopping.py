@@ -1,7 +1,7 @@
 """Remove the workloads and routes of a stopped service.
 
-The first reconcile after a stop clears the status except for the mode, so revision tracking
-restarts when the service resumes.
+The first reconcile after a stop clears the status except for the mode and the saved stable
+revisions, so revision tracking restarts when the service resumes.
 """
 
 from __future__ import annotations
@@ -13,6 +13,7 @@ from ingressctl.sources.kserve.inferenceservice import readiness
 from ingressctl.sources.kserve.inferenceservice.phase_result import ComponentsResult
 from ingressctl.sources.kserve.inferenceservice.reconcile_state import RoutingContext, RoutingResult
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
+from ingressctl.sources.kserve.inferenceservice.status import saved_revisions
 from ingressctl.sources.kserve.inferenceservice.workloads import stale_workloads
 
 REASON = "Stopped"
@@ -23,7 +24,11 @@ def reconcile_workloads(scope: ServiceScope) -> ComponentsResult:
     """Mark all workloads for deletion and all components as Stopped."""
     draft = scope.draft
     if not draft.conditions.is_true(CONDITION):
+        for name, _ in scope.service.components:
+            saved_revisions.save(scope, name)
+        saved = saved_revisions.read(draft.fields)
         draft.reset()
+        saved_revisions.write(scope, saved)
     for name, _ in scope.service.components:
         draft.conditions.set(readiness.READY[name], "False", REASON)
     if scope.service.canaries and scope.is_standard:

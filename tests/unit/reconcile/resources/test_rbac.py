@@ -37,6 +37,27 @@ FETCHED_ELSEWHERE = {
 }
 """Its model lies where only a ClusterStorageContainer could fetch it."""
 
+STOPPING = {
+    **FETCHED_ELSEWHERE,
+    "metadata": {
+        "name": "stopping",
+        "namespace": "team-a",
+        "annotations": {"serving.kserve.io/stop": "true"},
+    },
+    "status": {
+        "deploymentMode": "Knative",
+        "components": {"predictor": {"latestRolledoutRevision": "stopping-predictor-00001"}},
+    },
+}
+"""Its stable Revision is read, to be saved."""
+
+WATCHED_BY_OTHER_FEATURES = {
+    ("", "Pod"),
+    ("serving.knative.dev", "DomainMapping"),
+    ("networking.internal.knative.dev", "Ingress"),
+}
+"""Without the pod webhook, Serving or an ingress class, the lookups of these find nothing."""
+
 STORAGE_CONTAINER = {
     "apiVersion": "serving.kserve.io/v1alpha1",
     "kind": "ClusterStorageContainer",
@@ -56,7 +77,7 @@ def steps(provider: str, write: frozenset[Part]) -> tuple[pipeline.ReconcileResu
     found: list[pipeline.ReconcileResult] = []
     for seed in range(WORLDS):
         world = worlds.generate(seed, graphs=True).snapshot.overlay(
-            [FETCHED_ELSEWHERE, STORAGE_CONTAINER]
+            [FETCHED_ELSEWHERE, STOPPING, STORAGE_CONTAINER]
         )
         for passes in (1, 2):
             done = engine.run(world, settings, now=NOW, providers=given, passes=passes)
@@ -99,8 +120,7 @@ def test_the_chart_has_the_table() -> None:
 @each_provider
 @each_part
 def test_read_permissions_match_the_kinds_read(provider: str, write: frozenset[Part]) -> None:
-    # Pods are watched only with the pod webhook. Without it, the lookup finds none.
-    expected = set(looked_at(provider, write)) - {("", "Pod")}
+    expected = set(looked_at(provider, write)) - WATCHED_BY_OTHER_FEATURES
     for verb in READ:
         assert with_verb(verb, granted(provider, write)) == expected
 

@@ -21,6 +21,7 @@ from ingressctl.sources.kserve.inferenceservice.rollout import (
     target,
 )
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
+from ingressctl.sources.kserve.inferenceservice.status import saved_revisions
 
 Build = Callable[[ServiceScope], Outcome]
 
@@ -79,7 +80,8 @@ def _resolve_progress(
     first = rollouts.start_step(plan, 1, canary, revision)
     same = stored if stored and (stored.canary, stored.revision) == (canary, revision) else None
     if not scope.is_standard:
-        is_first = not scope.get_component_status(canary).get("latestRolledoutRevision")
+        has_stable = scope.get_component_status(canary).get("latestRolledoutRevision")
+        is_first = not has_stable and canary not in saved_revisions.read(scope.service.status)
         if is_first or (same is None and _is_rolled_out(scope, canary, build)):
             message = "there is no new revision to roll out"
             return replace(first, phase="Succeeded", step=first.steps, weight=100, message=message)

@@ -24,6 +24,8 @@ _STABLE = "latestRolledoutRevision"
 def recover(scope: ServiceScope) -> None:
     """Take each unknown stable revision from the traffic block of the stored Knative Service."""
     service = scope.service
+    if service.stopped and scope.draft.conditions.is_true("Stopped"):
+        return  # the revisions are being deleted
     for component, _ in service.components:
         if get_stable(scope, component):
             continue

@@ -6,16 +6,16 @@ component with its own stop annotation has no objects.
 
 from __future__ import annotations
 
-from ingressctl.api import deployer_metadata
 from ingressctl.api.kserve.inferenceservices import STOP_ANNOTATION, Canary
 from ingressctl.api.refs import Raw, ref_of
 from ingressctl.api.switches import Switch
+from ingressctl.api.traffic import FULL_PERCENT
 from ingressctl.core.finding_codes import codes
 from ingressctl.core.kinds import COLLECTOR, DEPLOYMENT, KNATIVE_SERVICE, SERVICE
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.source import scaling
 from ingressctl.core.values import replace
-from ingressctl.sources.kserve.common import configuration, visibility
+from ingressctl.sources.kserve.common import configuration, template_metadata, visibility
 from ingressctl.sources.kserve.inferenceservice import workload as workloads
 from ingressctl.sources.kserve.inferenceservice.errors import ComponentError, InvalidObjectError
 from ingressctl.sources.kserve.inferenceservice.phase_result import ComponentsResult
@@ -27,6 +27,7 @@ from ingressctl.sources.kserve.inferenceservice.status import (
     model_status,
     next_revision,
     restored_revisions,
+    saved_revisions,
     workload_status,
 )
 from ingressctl.sources.kserve.inferenceservice.workload import Workload
@@ -99,7 +100,7 @@ def _add_workers(
         deployments.build_rollout_fields(worker, config=scope.config)
     )
     deployment = deployments.build_deployment(worker, rollout, replicas=worker.replicas)
-    deployment = _avoid_restart(deployment, scope)
+    deployment = _add_shutdown_defaults(scope, work, _avoid_restart(deployment, scope))
     for body in (*multi_node.build_services(head, worker), deployment):
         result.add(body, ref_of(body))
     return head
@@ -190,8 +191,8 @@ def _add_standard_objects(
             else None
         )
         _add_collector(scope, result, work)
-        body = deployments.build_deployment(work, rollout, replicas=replicas)
-        _add_deployment(scope, result, service, _avoid_restart(body, scope))
+        body = _avoid_restart(deployments.build_deployment(work, rollout, replicas=replicas), scope)
+        _add_deployment(scope, result, service, _add_shutdown_defaults(scope, work, body))
         scaler = autoscalers.build_autoscaler(work, reader=scope.reader)
         if scaler is not None:
             result.add(scaler[1], scaler[0], deployment)
@@ -202,8 +203,6 @@ def _add_standard_objects(
 def _add_deployment(scope: ServiceScope, result: ComponentsResult, service: Raw, body: Raw) -> None:
     """Add the Deployment of a Service, and the steps that replace its pods without failures."""
     stored, stored_service = scope.reader.get(ref_of(body)), scope.reader.get(ref_of(service))
-    if handover.is_graceful(scope):
-        body = grace_periods.add_default(body, stored)
     if not (stored and stored_service and handover.is_graceful(scope)):
         result.add(body, ref_of(body), ref_of(service))
         return
@@ -215,10 +214,24 @@ def _add_deployment(scope: ServiceScope, result: ComponentsResult, service: Raw,
         result.set_interim(*step)
 
 
+def _add_shutdown_defaults(scope: ServiceScope, work: Workload, body: Raw) -> Raw:
+    """Give a Deployment its preStop delay and grace period, unless that alone replaces its pods."""
+    if not handover.is_graceful(scope):
+        return body
+    stored = scope.reader.get(ref_of(body))
+    if stored is not None:
+        unchanged = grace_periods.keep_stored(body, stored)
+        if grace_periods.is_running(port_changes.keep_name(unchanged, stored), stored):
+            return unchanged
+    # A canary's requests have the timeout of the predictor's route.
+    timeout = dict(scope.service.components)[work.component].timeout
+    can_sleep = scope.reader.settings.has_sleep_hooks
+    return grace_periods.add_defaults(body, stored, timeout, can_sleep=can_sleep)
+
+
 def _avoid_restart(workload: Raw, scope: ServiceScope) -> Raw:
     """Keep what the stored template has where a change would replace the pods for nothing."""
-    stored = scope.reader.get(ref_of(workload))
-    workload = deployer_metadata.keep_template_metadata(workload, stored, scope.service.raw)
+    workload = template_metadata.keep_stored(workload, scope.service.raw, scope.reader)
     return image_names.keep_short_names(workload, scope)
 
 
@@ -235,6 +248,7 @@ def _raise_if_invalid(work: Workload, problem: str) -> None:
 def _add_knative_service(scope: ServiceScope, result: ComponentsResult, work: Workload) -> None:
     ref = work.build_ref(*KNATIVE_SERVICE)
     if _is_stopped(work):
+        saved_revisions.save(scope, work.component)
         result.stopped.append(ref)
         return
     typed = dict(scope.service.components)[work.component]
@@ -243,12 +257,15 @@ def _add_knative_service(scope: ServiceScope, result: ComponentsResult, work: Wo
     may_hold = _skips_unwanted_revisions(scope) and not lacks_stable
     if may_hold:  # a revision may have been rolled out since the status was written
         workload_status.track_rollout(scope, work.component, stored)
+    saved = saved_revisions.find_pending(scope, work.component, stored)
+    if saved and percent is not None and percent < FULL_PERCENT:
+        _add_saved_revision(scope, result, work, saved)
+        return
     stable = restored_revisions.get_stable(scope, work.component)
     table = knative_traffic.build_targets(
         None if lacks_stable and percent else percent, stable, work.annotations
     )
-    private = visibility.has_local_label(scope.service, "Knative", scope.reader)
-    body = knative_services.build_service(work, typed, table, config=scope.config, private=private)
+    body = _build_knative_service(scope, work, table)
     if scope.reader.is_enabled(Switch.SKIP_OVERLONG_TAGS) and any(
         "tag" in target for target in table
     ):
@@ -260,12 +277,35 @@ def _add_knative_service(scope: ServiceScope, result: ComponentsResult, work: Wo
     body = stream_timeouts.apply(scope, _avoid_restart(body, scope), typed.timeout)
     if may_hold and stable and stored:
         body = knative_traffic.hold_until_ready(body, stored, stable)
-    result.add(body, ref, assumed=next_revision.predict_status(scope, work.component, body))
-    workload_status.update_knative_status(scope, work.component, body)
-    chosen_urls.publish(scope, work.component, body)
+    _add_with_status(scope, result, work.component, body)
     if lacks_stable:  # the canary is not promoted, so the split returns with the revision
         restored_revisions.set_stable(scope, work.component, stable)
         restored_revisions.report_missing(scope, result, work.component, percent)
+
+
+def _add_saved_revision(
+    scope: ServiceScope, result: ComponentsResult, work: Workload, template: Raw
+) -> None:
+    """Add a Knative Service that runs only the revision which was stable before a stop."""
+    body = _build_knative_service(scope, work, knative_traffic.build_targets(None, "", {}))
+    body["spec"]["template"] = template
+    _add_with_status(scope, result, work.component, body)
+
+
+def _build_knative_service(
+    scope: ServiceScope, work: Workload, table: list[knative_traffic.Target]
+) -> Raw:
+    typed = dict(scope.service.components)[work.component]
+    private = visibility.has_local_label(scope.service, "Knative", scope.reader)
+    return knative_services.build_service(work, typed, table, config=scope.config, private=private)
+
+
+def _add_with_status(
+    scope: ServiceScope, result: ComponentsResult, component: str, body: Raw
+) -> None:
+    result.add(body, ref_of(body), assumed=next_revision.predict_status(scope, component, body))
+    workload_status.update_knative_status(scope, component, body)
+    chosen_urls.publish(scope, component, body)
 
 
 def _skips_unwanted_revisions(scope: ServiceScope) -> bool:

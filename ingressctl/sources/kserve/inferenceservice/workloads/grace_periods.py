@@ -1,45 +1,109 @@
-"""Give a Standard-mode pod that shuts down gracefully the time to finish its requests.
+"""Give a Standard-mode pod the time to leave the gateways and to finish its requests.
 
-Kubernetes kills a pod 30 s after its deletion, but the default route timeout lets a request take
-longer. A `timeout` that the user sets does not lengthen the period: editing it would then replace
-the pods, and a server that ignores SIGTERM would occupy its GPU for that long.
+Kubernetes sends SIGTERM before every gateway has stopped routing to a pod, and kills the pod 30 s
+later. So each container gets a preStop delay, and the pod a grace period that covers the route's
+timeout. These defaults never replace a pod themselves: an existing template gets them, or their
+new values, with its next rollout.
 """
 
 from __future__ import annotations
 
 from ingressctl.api.formats.mappings import get_mapping, list_items
 from ingressctl.api.refs import Raw
-from ingressctl.core.drift import workloads
+from ingressctl.core.drift import leftovers, managed_fields, workloads
 
 FIELD = "terminationGracePeriodSeconds"
 DEFAULT_TIMEOUT = 60
 """The route timeout of a component that sets none."""
 KUBERNETES_DEFAULT = 30
+_DELAY_SECONDS = 5
+_DELAY = {"sleep": {"seconds": _DELAY_SECONDS}}
 _HOOK_SECONDS = 10
 """The time allowed for a preStop hook that does not say how long it takes."""
 
 
-def add_default(desired: Raw, stored: Raw | None) -> Raw:
-    """Set the period of a Deployment with a preStop hook, unless that alone would replace pods."""
-    template = desired["spec"]["template"]
-    seconds = compute_default(template["spec"])
-    if FIELD in template["spec"] or seconds == KUBERNETES_DEFAULT:
-        return desired
-    template = {**template, "spec": {**template["spec"], FIELD: seconds}}
-    extended = {**desired, "spec": {**desired["spec"], "template": template}}
-    if stored is None or workloads.has_desired_template(stored, extended):
-        return extended
-    # The running pods lack the period. They get it when another change replaces them.
-    return desired if workloads.has_desired_template(stored, desired) else extended
+def add_defaults(desired: Raw, stored: Raw | None, timeout: int | None, *, can_sleep: bool) -> Raw:
+    """Return the Deployment for a rollout, with the hooks and the period that the user left out."""
+    pod = _get_pod(desired)
+    period = pod.get(FIELD)
+    # The API server rejects a sleep that is longer than the period.
+    is_too_short = isinstance(period, int) and period <= _DELAY_SECONDS
+    if can_sleep and not is_too_short:
+        pod = _add_delays(pod, set(_list_hooks(pod)) - _list_foreign_hooks(stored or {}))
+    return _with_pod(desired, {FIELD: _compute_period(pod, timeout), **pod})
 
 
-def compute_default(pod: Raw) -> int:
-    """Return the period of a pod that sets none. Requests may arrive until its hooks have ended."""
-    containers = list_items(pod, "containers")
-    hooks = [get_mapping(container.get("lifecycle"), "preStop") for container in containers]
-    sleeps = [get_mapping(hook, "sleep").get("seconds") for hook in hooks if hook]
-    if not sleeps:
-        return KUBERNETES_DEFAULT
-    return DEFAULT_TIMEOUT + max(
-        item if isinstance(item, int) else _HOOK_SECONDS for item in sleeps
-    )
+def keep_stored(desired: Raw, stored: Raw) -> Raw:
+    """Return the desired Deployment with the defaults that the running pods have."""
+    running = _get_pod(stored)
+    delayed = {name for name, hook in _list_hooks(running).items() if hook == _DELAY}
+    pod = _add_delays(_get_pod(desired), delayed)
+    if FIELD in running:
+        pod = {FIELD: running[FIELD], **pod}
+    return _with_pod(desired, pod)
+
+
+def is_running(desired: Raw, stored: Raw) -> bool:
+    """Return whether applying a Deployment would keep its pods.
+
+    With the feature gate PodLifecycleSleepAction off, the API server drops the delay, although it
+    records the delay's owner.
+    """
+    if workloads.has_desired_template(stored, desired):
+        return True
+    return workloads.has_desired_template(leftovers.release_removed_fields(stored), desired)
+
+
+def _compute_period(pod: Raw, timeout: int | None) -> int:
+    """Requests may arrive until the hooks have ended. Direct calls ignore a short timeout."""
+    hooks = filter(None, _list_hooks(pod).values())
+    sleeps = (get_mapping(hook, "sleep").get("seconds") for hook in hooks)
+    delays = (seconds if isinstance(seconds, int) else _HOOK_SECONDS for seconds in sleeps)
+    return max(timeout or 0, DEFAULT_TIMEOUT) + max(delays, default=0)
+
+
+def _add_delays(pod: Raw, names: set[str]) -> Raw:
+    containers = []
+    for container in list_items(pod, "containers"):
+        lifecycle = get_mapping(container, "lifecycle")
+        if container.get("name") in names and not lifecycle.get("preStop"):
+            containers.append({**container, "lifecycle": {**lifecycle, "preStop": _DELAY}})
+        else:
+            containers.append(dict(container))
+    return {**pod, "containers": containers}
+
+
+def _list_foreign_hooks(stored: Raw) -> set[str]:
+    """Return the containers whose hook a webhook or a user added. It allows no second handler."""
+    hooks = _list_hooks(_get_pod(stored))
+    custom = {name for name, hook in hooks.items() if hook not in ({}, _DELAY)}
+    entries = managed_fields.list_entries(stored) if custom else []
+    if not entries:
+        return set()
+    for entry in entries:
+        if not managed_fields.is_controller(entry, stored):
+            continue
+        owned = get_mapping(entry, "fieldsV1", "f:spec", "f:template", "f:spec", "f:containers")
+        custom -= {
+            name
+            for name in custom
+            if "f:preStop" in get_mapping(owned, f'k:{{"name":"{name}"}}', "f:lifecycle")
+        }
+    return custom
+
+
+def _list_hooks(pod: Raw) -> dict[str, Raw]:
+    """Return each container's preStop hook, which may be empty."""
+    return {
+        str(container.get("name")): get_mapping(container, "lifecycle", "preStop")
+        for container in list_items(pod, "containers")
+    }
+
+
+def _get_pod(deployment: Raw) -> Raw:
+    return get_mapping(deployment, "spec", "template", "spec")
+
+
+def _with_pod(deployment: Raw, pod: Raw) -> Raw:
+    template = {**deployment["spec"]["template"], "spec": pod}
+    return {**deployment, "spec": {**deployment["spec"], "template": template}}

@@ -43,9 +43,14 @@ def add_name(desired: Raw, stored: Pair) -> Raw:
     target = _get_target(stored.service)
     if isinstance(target, str):
         return _with_name(desired, target)
-    if name := annotations_of(_get_template(stored.deployment)).get(NAME_ANNOTATION):
+    return keep_name(desired, stored.deployment)
+
+
+def keep_name(desired: Raw, stored: Raw) -> Raw:
+    """Return the desired Deployment with the added name, if that keeps the stored one's pods."""
+    if name := annotations_of(_get_template(stored)).get(NAME_ANNOTATION):
         named = _with_name(desired, name)
-        return named if workloads.has_desired_template(stored.deployment, named) else desired
+        return named if workloads.has_desired_template(stored, named) else desired
     return desired
 
 

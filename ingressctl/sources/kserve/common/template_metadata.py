@@ -1,0 +1,65 @@
+"""Keep annotations that affect only routes out of pod templates.
+
+Workloads inherit their owner's annotations. Turning on tags would otherwise restart the model that
+the user is about to debug. ingressctl's own annotations are never inherited; see `metadata`.
+"""
+
+from __future__ import annotations
+
+import re
+
+from ingressctl.api import deployer_metadata
+from ingressctl.api.formats.mappings import get_mapping
+from ingressctl.api.kserve.inferenceservices import (
+    GATEWAYS_ANNOTATION,
+    TAG_ANNOTATION,
+    TLS_ANNOTATION,
+)
+from ingressctl.api.refs import Raw, annotations_of, ref_of
+from ingressctl.api.switches import Switch
+from ingressctl.core.snapshot import Reader
+
+_ROUTE_KEYS = frozenset({GATEWAYS_ANNOTATION, TAG_ANNOTATION, TLS_ANNOTATION})
+_GATEWAY_KEY = re.compile(
+    r"""
+    ([\w-]+\.)*ingress\.kubernetes\.io/  # ingress-nginx, Traefik, and the controllers of clouds
+    | kubernetes\.io/(ingress\.|tls-acme)
+    | (acme\.)?cert-manager\.io/
+    | (haproxy\.)?router\.openshift\.io/
+    | (route\.openshift\.io|projectcontour\.io|konghq\.com|nginx\.org|haproxy\.org)/
+    | networking\.knative\.dev/
+    """,
+    re.VERBOSE,
+)
+"""The prefixes of annotations that other controllers read from routes or Services, never pods."""
+
+
+def keep_stored(workload: Raw, owner: Raw, reader: Reader) -> Raw:
+    """Return a Deployment or Knative Service whose template changes only for the pods' sake."""
+    stored = reader.get(ref_of(workload))
+    workload = deployer_metadata.keep_template_metadata(workload, stored, owner)
+    is_managed = "workloads" in reader.settings.write
+    if is_managed and reader.is_enabled(Switch.KEEP_PODS_ON_ROUTE_EDITS):
+        return _keep_route_annotations(workload, stored)
+    return workload
+
+
+def is_route_annotation(key: str) -> bool:
+    """Return whether an annotation has no effect on pods."""
+    return key in _ROUTE_KEYS or bool(_GATEWAY_KEY.match(key))
+
+
+def _keep_route_annotations(workload: Raw, stored: Raw | None) -> Raw:
+    """A new template gets none. An existing one keeps its own, as a removal would restart it."""
+    template = workload["spec"]["template"]
+    desired = annotations_of(template)
+    current = annotations_of(get_mapping(stored, "spec", "template"))
+    annotations = {key: text for key, text in desired.items() if not is_route_annotation(key)}
+    annotations |= {key: text for key, text in current.items() if is_route_annotation(key)}
+    if annotations == desired:
+        return workload
+    metadata = {**template["metadata"], "annotations": annotations}
+    if not annotations:
+        del metadata["annotations"]
+    template = {**template, "metadata": metadata}
+    return {**workload, "spec": {**workload["spec"], "template": template}}

@@ -56,6 +56,7 @@ def keep_name(desired: Raw, stored: Raw) -> Raw:
 
 def select_step(desired: Pair, stored: Pair) -> Pair:
     """Return the objects to write now."""
+    desired = _wait_for_agent(desired, stored)
     if not _needs_steps(desired, stored):
         return desired
     target = _get_target(stored.service)
@@ -96,13 +97,35 @@ def explain_loss(desired: Pair, stored: Pair, *, takes_steps: bool) -> str:
     return ""
 
 
+def _wait_for_agent(desired: Pair, stored: Pair) -> Pair:
+    """Keep a gRPC port beside port 80 at the model server until every pod has the agent."""
+    targets = {
+        port.get("port"): port.get("targetPort")
+        for port in list_items(stored.service.get("spec"), "ports")
+    }
+    ports = []
+    for port in desired.service["spec"]["ports"]:
+        target = port.get("targetPort")
+        if target == AGENT_PORT and not _is_common(port) and _has_earlier_pods(desired, stored):
+            target = targets.get(port["port"], target)
+        ports.append({**port, "targetPort": target})
+    service = {**desired.service, "spec": {**desired.service["spec"], "ports": ports}}
+    return Pair(service, desired.deployment)
+
+
 def _needs_steps(desired: Pair, stored: Pair) -> bool:
     """Return whether the Service's target changes while pods of an earlier template serve."""
     current, new_target = _get_target(stored.service), _get_target(desired.service)
-    if current in (None, new_target) or not workload_progress.count_pods(stored.deployment):
+    if current in (None, new_target):
         return False
     if new_target not in (AGENT_PORT, _find_port(desired.deployment)["containerPort"]):
         return False  # it is a gRPC port
+    return _has_earlier_pods(desired, stored)
+
+
+def _has_earlier_pods(desired: Pair, stored: Pair) -> bool:
+    if not workload_progress.count_pods(stored.deployment):
+        return False
     is_written = workloads.has_desired_template(stored.deployment, desired.deployment)
     return not (is_written and workload_progress.is_rolled_out(stored.deployment))
 

@@ -38,10 +38,11 @@ def _build_ports(workload: Workload, reader: Reader) -> list[dict[str, Any]]:
     if len(container_ports) > 1 and reader.is_enabled(Switch.NAME_UNNAMED_PORTS):
         container_ports = _name_ports(container_ports)
     exposed = [_build_port(entry, int(entry["containerPort"])) for entry in container_ports]
-    first = exposed[_select_primary_port(workload, container_ports, reader)]
-    first["port"] = service_ports.COMMON_PORT
+    primary = exposed[_select_primary_port(workload, container_ports, reader)]
+    primary["port"] = service_ports.COMMON_PORT
     if workload.has_agent:
-        first["targetPort"] = AGENT_PORT
+        # The agent forwards to the first port, so it must get only that port's protocol.
+        exposed[0]["targetPort"] = AGENT_PORT
     return exposed
 
 

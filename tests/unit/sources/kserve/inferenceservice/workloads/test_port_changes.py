@@ -42,3 +42,28 @@ def test_ports_with_different_names_can_fail_requests():
     assert "one name" in port_changes.explain_loss(
         build_pair(9000, "new"), stored, takes_steps=True
     )
+
+
+def build_dual_pair(grpc_target, http_target, annotations):
+    pair = build_pair(8080, "http")
+    template = pair.deployment["spec"]["template"]
+    template["metadata"] = {"annotations": annotations}
+    template["spec"]["containers"][0]["ports"].insert(0, {"name": "grpc", "containerPort": 9000})
+    pair.service["spec"]["ports"] = [
+        {"port": 9000, "targetPort": grpc_target},
+        {"port": 80, "targetPort": http_target},
+    ]
+    return pair
+
+
+def test_a_grpc_port_moves_to_the_agent_once_every_pod_has_one():
+    desired = build_dual_pair(9081, 8080, {"logger": "true"})
+    step = port_changes.select_step(desired, build_dual_pair(9000, 8080, {}))
+    assert step == build_dual_pair(9000, 8080, {"logger": "true"})
+    assert port_changes.select_step(desired, step) == desired
+
+
+def test_rest_leaves_the_agent_of_a_grpc_port_without_new_pods():
+    stored = build_dual_pair(9000, 9081, {"logger": "true"})
+    desired = build_dual_pair(9081, 8080, {"logger": "true"})
+    assert port_changes.select_step(desired, stored) == Pair(desired.service, stored.deployment)

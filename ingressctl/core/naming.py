@@ -29,6 +29,15 @@ def build_host_error(host: str, message: str) -> InvalidNameError:
     return HostTooLongError(message) if is_long else InvalidNameError(message)
 
 
+def suggest_fix(error: InvalidNameError) -> str:
+    """Return how to correct a host that KServe's domainTemplate renders."""
+    if isinstance(error, HostTooLongError):
+        return "shorten the name or namespace, or change domainTemplate"
+    return (
+        "correct ingressDomain or domainTemplate, or a label or annotation that the template reads"
+    )
+
+
 def render_host(
     template: str,
     *,
@@ -62,7 +71,7 @@ def render_host(
             f"domainTemplate {template!r} needs {', '.join(missing)}, which {name} lacks: "
             "set it or change the template"
         )
-    raise build_host_error(host, _format_invalid_host(host, template, problem))
+    raise build_host_error(host, _format_invalid_host(host, template, domain, problem))
 
 
 @lru_cache(maxsize=256)
@@ -82,7 +91,7 @@ def _render_host_cached(template: str, name: str, namespace: str, domain: str) -
     }
     host, problem = _render_and_validate(template, values)
     if problem:
-        raise build_host_error(host, _format_invalid_host(host, template, problem))
+        raise build_host_error(host, _format_invalid_host(host, template, domain, problem))
     return host
 
 
@@ -94,7 +103,9 @@ def _render_and_validate(template: str, values: Mapping[str, gotemplate.Value]) 
     return host, dns.fqdn_fault(host)
 
 
-def _format_invalid_host(host: str, template: str, problem: str) -> str:
+def _format_invalid_host(host: str, template: str, domain: str, problem: str) -> str:
+    if domain and domain in host and dns.subdomain_fault(domain.removesuffix(".")):
+        return f'invalid domain name "{host}" from ingressDomain {domain!r}: {problem}'
     return f'invalid domain name "{host}" from domainTemplate {template!r}: {problem}'
 
 

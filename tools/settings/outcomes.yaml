@@ -131,7 +131,7 @@
   inert: It decides how the autoscaler and the activator reach running pods.
 - settings: "config-network:namespace-wildcard-cert-selector"
   cells: Knative
-  inert: It applies to Namespaces, and only with external-domain-tls.
+  reported: true
 
 # ingressctl's annotations
 - {settings: "annotation:ingressctl.dev/approve-change", cells: "*", reported: true}

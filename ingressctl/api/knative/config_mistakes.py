@@ -7,6 +7,7 @@ from dataclasses import fields
 
 import yaml
 
+from ingressctl.api import dns
 from ingressctl.api.admission.refusals import FieldError
 from ingressctl.api.formats import spelling
 from ingressctl.api.knative import (
@@ -117,8 +118,12 @@ def _check_choice(node: Node, key: str, choices: Sequence[str]) -> Iterator[Fiel
 
 
 def _check_domains(node: Node) -> Iterator[FieldError]:
-    """Report the entries that look like a selector, but match every Route."""
+    """Report the entries that are no domain, or that look like a selector but match every Route."""
     for domain, text in node.data.items():
+        is_name = domain != EXAMPLE_KEY and "${" not in domain
+        if is_name and (problem := dns.subdomain_fault(domain.removesuffix("."))):
+            message = f"this key of config-domain gives no Route a valid host: {problem}"
+            yield node.refuse(domain, message, "use a domain such as example.com as the key")
         try:
             value = yaml.load(str(text or ""), yaml.CSafeLoader)
         except yaml.YAMLError:  # Knative rejects it

@@ -122,6 +122,12 @@ def _parse_selector(domain: str, text: str) -> Pairs:
         return ()
     if not isinstance(selector, dict):
         raise ConfigError(f"config-domain: the value of {domain} must be empty or have a selector")
+    for label, content in selector.items():
+        if isinstance(content, dict | list):
+            raise ConfigError(
+                f"config-domain: the selector of {domain} must map labels to strings, but "
+                f"{str(label)[:100]!r} is nested; write each label directly below `selector:`"
+            )
     return to_pairs(selector)
 
 

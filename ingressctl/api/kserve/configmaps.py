@@ -549,14 +549,17 @@ def parse_rollout_strategy(text: str | None, *, numbers: bool) -> Mapping[str, s
 @lru_cache(maxsize=64)
 def parse_router(text: str | None) -> RouterConfig:
     """Parse the `router` key. All four resource quantities are required."""
-    config = _load(RouterConfig, text, key="router") if text is not None else RouterConfig()
+    prefix = "Failed to parse resource configuration for router"
+    needed = "InferenceGraphs need its image, memoryRequest, memoryLimit, cpuRequest and cpuLimit"
+    if text is None:
+        raise ConfigError(f"{prefix}: the key router is missing; {needed}")
+    config = _load(RouterConfig, text, key="router")
     for field in ("memoryRequest", "memoryLimit", "cpuRequest", "cpuLimit"):
         value = getattr(config, field)
+        if not value:
+            raise ConfigError(f"{prefix}: {field} is missing; {needed}")
         if quantities.parse_quantity(value) is None:
-            raise ConfigError(
-                f"Failed to parse resource configuration for router: {field} is {value!r}, "
-                "which is not a valid quantity"
-            )
+            raise ConfigError(f"{prefix}: {field} is {value!r}, which is not a valid quantity")
     return config
 
 

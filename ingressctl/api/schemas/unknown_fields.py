@@ -7,6 +7,7 @@ pod fields are not checked.
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator, Mapping
 from itertools import islice
 from typing import Any, NamedTuple
@@ -78,6 +79,36 @@ def may_be_newer(field: UnknownField, tree: FieldTree) -> bool:
     return is_camel_case and not field.known and not _has_name(tree, field.name)
 
 
+def find_home(field: UnknownField, tree: FieldTree) -> str:
+    """Return the nearest path at which a field of this name is valid, or ""."""
+    written = re.sub(r"\[\d+\]", "", field.path).split(".")
+
+    def count_moves(path: list[str]) -> int:
+        shared = sum(path[: end + 1] == written[: end + 1] for end in range(len(path)))
+        return len(path) + len(written) - 2 * shared
+
+    return ".".join(min(_iter_paths(tree, field.name), key=count_moves, default=[]))
+
+
+def _iter_paths(level: FieldTree, name: str) -> Iterator[list[str]]:
+    if name in level.names:
+        yield [name]
+    below = {"*": level.each} if level.each else level.children
+    for key, inner in below.items():
+        yield from ([key, *path] for path in _iter_paths(inner, name))
+
+
+def prune_container(container: Raw) -> Raw:
+    """Drop the misspelled and misplaced fields of a service's container, as the API server does."""
+    if container.keys() <= _CONTAINER:
+        return container
+    tree = FIELD_TREES["InferenceService"]
+    unknown = find(container, _make_tree(_MODEL_FIELDS))
+    dropped = {field.name for field in unknown if not may_be_newer(field, tree)}
+    kept = container.keys() - dropped - (_MODEL_FIELDS - _CONTAINER)
+    return {name: value for name, value in container.items() if name in kept}
+
+
 def _has_name(level: FieldTree, name: str) -> bool:
     below = (*level.children.values(), *filter(None, [level.each]))
     is_here = name in level.names or bool(spelling.find_other_number(name, level.names))
@@ -131,7 +162,7 @@ def _build_component_tree(kind: type[models.Component], **children: FieldTree) -
 def _build_predictor_tree() -> FieldTree:
     framework = _make_tree(_get_field_names(models.Framework) | _CONTAINER)
     model = _make_tree(
-        _get_field_names(models.Model) | _CONTAINER,
+        _MODEL_FIELDS,
         modelFormat=_make_tree(_get_field_names(models.ModelFormat)),
     )
     workers = _make_tree(
@@ -171,6 +202,7 @@ def _build_graph_tree() -> FieldTree:
     return build_object_tree(spec)
 
 
+_MODEL_FIELDS = _get_field_names(models.Model) | _CONTAINER
 UNCHECKED = FieldTree(frozenset(), {}, is_open=True)
 METADATA = _make_tree(_METADATA)
 POD_SPEC = _make_tree(

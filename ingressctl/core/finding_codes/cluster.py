@@ -520,6 +520,23 @@ Fix: Create a ReferenceGrant in the target's namespace, or for Contour a TLSCert
 If it exists already, add it to the input.
 """
 
+AUTOMATIC_TLS_MISSES_HOST = define(
+    "IC5805",
+    "warning",
+    "automatic TLS misses the published host",
+    "Knative's certificates and HTTPS redirect cover only the components' hosts, not {hosts}",
+    "give gateway {gateway} an HTTPS listener with a certificate for the service's own host",
+)
+"""Cause: With `external-domain-tls`, Knative secures the hosts of its own Services. The host that
+an InferenceService publishes is not one of them, so it has only the gateway's own listeners. The
+finding is informational if the gateway is not in the input.
+
+Example: `iris-predictor.demo.example.com` has HTTPS, but `iris.demo.example.com` is served in plain
+text.
+
+Fix: Add an HTTPS listener and a certificate for the published host to the gateway.
+"""
+
 CERTIFICATE_EXPIRES_SOON = define(
     "IC5880",
     "warning",

@@ -27,7 +27,7 @@ INVALID_HOST = define(
     "error",
     "invalid host",
     "{text}",
-    "shorten the name or namespace, or change domainTemplate",
+    "{remedy}",
 )
 """Cause: The domain template produces a host that is not a valid DNS name. Most often, the name,
 the component and the namespace together exceed the 63 characters of one DNS label. Existing routes

@@ -269,7 +269,7 @@ UNKNOWN_FIELD = define(
     "warning",
     "unknown field",
     "{kind} has no field {name!r}{guess}; the API server drops unknown fields",
-    "correct the name of the field, or move it to its place",
+    "{remedy}",
 )
 """Cause: The manifest has a field that its kind does not have. The API server drops such a field or
 rejects the object, so the setting never takes effect.

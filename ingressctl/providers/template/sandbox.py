@@ -87,11 +87,17 @@ def _count_iterations(items: Iterable[Any]) -> Iterator[Any]:
         yield item
 
 
+def _format_null(value: Any) -> Any:
+    """Templates write YAML, in which Python's ``None`` would be a string."""
+    return "null" if value is None else value
+
+
 def create_environment(filters: Mapping[str, Callable[..., Any]]) -> jinja2.Environment:
     """Return a sandbox with the allowed filters and tests, plus `filters`."""
     env = _Environment(
         autoescape=False,
         undefined=jinja2.StrictUndefined,
+        finalize=_format_null,
         trim_blocks=True,
         lstrip_blocks=True,
         keep_trailing_newline=True,

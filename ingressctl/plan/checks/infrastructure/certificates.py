@@ -51,6 +51,7 @@ def check(context: CheckContext) -> Iterator[Finding]:
             yield Finding.of(
                 codes.HOST_WITHOUT_CERTIFICATE, owner, gateway=gateway, hosts=", ".join(hosts)
             )
+        yield from coverage.check_automatic_tls(owner, result.outcome)
         yield from _check_annotation(owner, context.snapshot.get(owner) or {})
     for secret in tls_listeners.iter_configured_secrets(context.snapshot, context.settings):
         coverage.get_names(secret)
@@ -88,6 +89,22 @@ class _Coverage:
                 missing = (host for host in hosts if not self._is_covered(host, route, listeners))
                 uncovered.setdefault(entry.name or "default", set()).update(missing)
         return {gateway: sorted(hosts) for gateway, hosts in uncovered.items() if hosts}
+
+    def check_automatic_tls(self, owner: Ref, outcome: Outcome) -> Iterator[Finding]:
+        """Report the hosts that stay in plain text although Knative issues certificates."""
+        if not _has_automatic_tls(outcome, self._context.reader):
+            return
+        for route in outcome.routes:
+            for entry, hosts in _list_public_hosts(route).items():
+                listeners = self._list_listeners(outcome.provider, entry)
+                # `find_uncovered` checks the hosts for which HTTPS is configured.
+                if hosts and not _expects_https(route, listeners or (), outcome):
+                    yield Finding.of(
+                        codes.AUTOMATIC_TLS_MISSES_HOST,
+                        owner,
+                        hosts=", ".join(dict.fromkeys(hosts)),
+                        gateway=entry.name or "default",
+                    ).lower_if(listeners is None)
 
     def _list_listeners(self, provider: str, entry: GatewayRef) -> tuple[TlsListener, ...] | None:
         """Return a gateway's HTTPS listeners, or None if the gateway is not in the snapshot."""
@@ -183,6 +200,16 @@ def _expects_https(route: Route, listeners: tuple[TlsListener, ...], outcome: Ou
     return bool(
         route.tls or route.https_redirect or (listeners and "url" in (outcome.status or ()))
     )
+
+
+def _has_automatic_tls(outcome: Outcome, reader: Reader) -> bool:
+    """Return whether Knative requests certificates for the Services that an owner generates."""
+    if all(child.ref.group_kind != KNATIVE_SERVICE for child in outcome.children):
+        return False
+    try:
+        return knative_hosts.load_network_config(reader).tls
+    except ConfigError:  # reported by another check
+        return False
 
 
 def _select_listener(host: str, listeners: Iterable[TlsListener]) -> TlsListener | None:

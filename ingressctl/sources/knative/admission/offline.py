@@ -8,6 +8,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ingressctl.api.admission import Admitted
+from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.knative import autoscaler_config, serving_config
 from ingressctl.api.knative.admission import defaulting, users, validation, warnings
 from ingressctl.api.knative.admission.fields import MAX_INT32, WrongTypeError
@@ -15,7 +16,7 @@ from ingressctl.api.knative.autoscaler_config import AutoscalerConfig
 from ingressctl.api.knative.serving_config import Features
 from ingressctl.api.kserve.configmaps import ConfigError
 from ingressctl.api.records import replace
-from ingressctl.api.refs import Raw, annotations_of, controller_of, labels_of, uid_of
+from ingressctl.api.refs import Raw, Ref, annotations_of, controller_of, labels_of, uid_of
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Snapshot
@@ -50,6 +51,37 @@ def check_config_maps(context: CheckContext) -> Iterator[Finding]:
         if obj := config_maps.find(name, context.snapshot, context.settings):
             yield from config_maps.check(obj)
     yield from examples.check(context)
+    if context.settings.replaces_serving:
+        yield from config_maps.check_unimplemented(context.snapshot, context.settings)
+
+
+def check_default_limits(context: CheckContext) -> Iterator[Finding]:
+    """Report the values that need a higher limit, if config-defaults is not in the input."""
+    if config_maps.find(serving_config.DEFAULTS, context.snapshot, context.settings):
+        return
+    for kind in KINDS:
+        for ref, obj in context.list_objects(kind):
+            is_admitted = uid_of(obj) and ref not in context.settings.fresh
+            if not (is_admitted or controller_of(obj)):
+                yield from _check_limits(ref, get_mapping(obj, "spec", "template", "spec"))
+
+
+def _check_limits(ref: Ref, spec: Raw) -> Iterator[Finding]:
+    defaults = serving_config.parse_defaults({})
+    for field, key, limit in (
+        ("timeoutSeconds", serving_config.MAX_TIMEOUT, defaults.max_timeout),
+        ("containerConcurrency", "container-concurrency-max-limit", defaults.max_concurrency),
+    ):
+        value = spec.get(field)
+        if isinstance(value, int) and value > limit:
+            finding = Finding.of(
+                warnings.CODE,
+                ref,
+                path=f"spec.template.spec.{field}",
+                text=f"Knative rejects {value} unless {key} is raised from its default of {limit}",
+                remedy=f"add {serving_config.DEFAULTS} to the input, or lower the value",
+            )
+            yield replace(finding, is_minor=True)
 
 
 def _admit(obj: Raw, old: Raw | None, config: validation.Config) -> Admitted:

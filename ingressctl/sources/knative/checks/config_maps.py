@@ -78,6 +78,19 @@ def check(obj: Raw) -> Iterator[Finding]:
         )
 
 
+def check_unimplemented(snapshot: Snapshot, settings: Settings) -> Iterator[Finding]:
+    """Report the key that Knative Serving acts on, but that ingressctl in its place does not."""
+    key, obj = "namespace-wildcard-cert-selector", find("config-network", snapshot, settings)
+    if obj and (obj.get("data") or {}).get(key):
+        yield Finding.of(
+            warnings.CODE,
+            ref_of(obj),
+            path=f"data.{key}",
+            text=f"ingressctl ignores {key}, and requests no wildcard certificates",
+            remedy="remove the key; a host that no existing certificate covers gets its own",
+        )
+
+
 def _add_expected_value(message: str) -> str:
     expected = next((text for parser, text in _EXPECTED_VALUES.items() if parser in message), "")
     return f"{message}; use {expected}" if expected else message

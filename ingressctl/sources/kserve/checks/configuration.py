@@ -2,13 +2,15 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator, Mapping
 
 from ingressctl.api.kserve import config_checks, inferencegraphs, pod_config
 from ingressctl.api.kserve.config_checks import ConfigNotice, InvalidKey
-from ingressctl.api.kserve.configmaps import ConfigError
+from ingressctl.api.kserve.configmaps import ConfigError, IngressConfig
 from ingressctl.api.refs import Raw, Ref, annotations_of, ref_of
 from ingressctl.api.switches import Switch
+from ingressctl.core import naming
 from ingressctl.core.finding_codes import codes
 from ingressctl.core.kinds import CONFIG_MAP
 from ingressctl.core.results.outcome import Finding
@@ -25,6 +27,48 @@ def check(context: KServeContext) -> Iterator[Finding]:
     stored = context.snapshot.get(kserve_ref)
     if stored is not None:
         yield from check_kserve_config(stored, context.reader)
+        errors = config_checks.find_template_errors(_get_data(stored))
+        for error in errors or _find_url_errors(context.ingress):
+            yield configuration.build_invalid_key_finding(kserve_ref, error)
+
+
+def _find_url_errors(ingress: IngressConfig) -> Iterator[InvalidKey]:
+    """Yield the settings that give no service a valid URL, by rendering that of a sample."""
+    if any(
+        "${" in text
+        for text in (
+            ingress.ingressDomain,
+            ingress.domainTemplate,
+            ingress.pathTemplate,
+            ingress.urlScheme,
+        )
+    ):
+        return  # an unsubstituted variable has its own finding
+    # The sample has every label and annotation that the template may read.
+    keys = re.findall(r"\w+", ingress.domainTemplate) + re.findall(
+        r'["`](.+?)["`]', ingress.domainTemplate
+    )
+    metadata = dict.fromkeys(keys, "sample.value")
+    try:
+        naming.render_host(
+            ingress.domainTemplate,
+            name="name",
+            namespace="namespace",
+            domain=ingress.ingressDomain,
+            annotations=metadata,
+            labels=metadata,
+            name_missing_keys=False,
+        )
+    except naming.InvalidNameError as error:
+        yield InvalidKey("ingress", f"no service in Standard mode can get a host: {error}")
+    if ingress.pathTemplate:
+        try:
+            naming.render_path(ingress.pathTemplate, name="name", namespace="namespace")
+        except naming.PathFault as error:
+            yield InvalidKey("ingress.pathTemplate", f"no service can get a path: {error}")
+    if not re.fullmatch(r"[A-Za-z][A-Za-z0-9+.-]*", ingress.urlScheme):
+        text = f"urlScheme {ingress.urlScheme!r} is not a scheme; use http or https"
+        yield InvalidKey("ingress.urlScheme", text)
 
 
 def check_kserve_config(obj: Raw, reader: Reader) -> Iterator[Finding]:

@@ -12,6 +12,7 @@ from ingressctl.api.kserve import derived_names, inferencegraphs
 from ingressctl.api.kserve.derived_names import DerivedName
 from ingressctl.api.kserve.inferenceservices import InferenceService
 from ingressctl.api.refs import Owner, Raw, Ref, annotations_of, owner_of, ref_of
+from ingressctl.core import naming
 from ingressctl.core.finding_codes import codes
 from ingressctl.core.kinds import HTTP_ROUTE, KNATIVE_SERVICE, SERVICE
 from ingressctl.core.results.outcome import Finding
@@ -72,9 +73,9 @@ def _check_hosts(service: InferenceService, context: KServeContext) -> Iterator[
     for name in sorted(names - {"", "*"}):
         error = dns.fqdn_fault(name.removeprefix("*."))
         if error:
-            yield Finding.of(
-                codes.INVALID_HOST, service.ref, text=f'host "{name}" is invalid: {error}'
-            )
+            text = f'host "{name}" is invalid: {error}'
+            remedy = naming.suggest_fix(naming.build_host_error(name, text))
+            yield Finding.of(codes.INVALID_HOST, service.ref, text=text, remedy=remedy)
 
 
 def _check_scheme(service: InferenceService, context: KServeContext) -> Iterator[Finding]:

@@ -103,7 +103,7 @@ def reconcile(scope: GraphScope, router: ConditionState) -> GraphRoutingResult:
             host = knative_workload.render_host(scope)
             route = route_builder.build_knative_route(scope, ingress, provider, host)
     except naming.InvalidNameError as error:
-        return _fail_invalid_host(scope, str(error))
+        return _fail_invalid_host(scope, error)
     url = f"{ingress.urlScheme}://{host}"
     passed, found = passes.apply((route,), scope.reader)
     if removal := passes.explain_removed_hosts(found):
@@ -128,10 +128,11 @@ def _withhold_route(scope: GraphScope, called: Ref) -> GraphRoutingResult:
     )
 
 
-def _fail_invalid_host(scope: GraphScope, text: str) -> GraphRoutingResult:
+def _fail_invalid_host(scope: GraphScope, error: naming.InvalidNameError) -> GraphRoutingResult:
+    text, remedy = str(error), naming.suggest_fix(error)
     return GraphRoutingResult(
         ConditionState("False", "InvalidHost", text),
         keep=KEEP_ALL,
-        findings=(Finding.of(codes.INVALID_HOST, scope.graph.ref, text=text),),
+        findings=(Finding.of(codes.INVALID_HOST, scope.graph.ref, text=text, remedy=remedy),),
         errors=(ReconcileFailure(text, "routes"),),
     )

@@ -7,6 +7,7 @@ from types import MappingProxyType
 from typing import Any
 
 from ingressctl.api.refs import Raw
+from ingressctl.api.schemas import unknown_fields
 from ingressctl.core.values import Value
 from ingressctl.sources.kserve.pods import names
 
@@ -50,10 +51,11 @@ class ComponentPod(Value, frozen=True):
     annotations: Mapping[str, str] = _EMPTY
 
     def build_spec(self) -> dict[str, Any]:
-        """Return the pod spec, with port protocols defaulted as the API server would."""
+        """Return the pod spec, pruned and with port protocols defaulted as the API server would."""
+        containers = map(unknown_fields.prune_container, self.containers)
         return {
             **self.fields,
-            "containers": [_default_port_protocols(item) for item in self.containers],
+            "containers": [_default_port_protocols(item) for item in containers],
         }
 
 

@@ -71,7 +71,9 @@ def _fail_invalid_host(context: RoutingContext, error: naming.InvalidNameError) 
     )
     return RoutingResult(
         keep=KEEP_ALL,
-        findings=(Finding.of(code, context.service.ref, text=text),),
+        findings=(
+            Finding.of(code, context.service.ref, text=text, remedy=naming.suggest_fix(error)),
+        ),
         errors=(ReconcileFailure(text, "routes"),),
     )
 

@@ -86,12 +86,18 @@ def _trace_with_hints(
     fresh_settings = replace(settings, fresh=settings.fresh | context.overlay.fresh)
     reader = Reader(snapshot, fresh_settings, providers=providers)
     hints = causes.list_hints(explanation, reader, context.now)
-    if explanation.missed:
+    catch_all = causes.describe_catch_all(explanation, reader)
+    if explanation.missed or catch_all:
         # Without a known cause, look for unready services and similar hosts.
         hints = hints or no_route_hints.build_hints(
             request, context.overlay, settings, now=context.now, providers=providers
         )
+    if explanation.missed:
         return replace(explanation, hints=hints)
+    if catch_all:
+        internal = no_route_hints.check_internal_domain(request, reader)
+        explanation = replace(explanation, findings=(*explanation.findings, *internal))
+        hints = (catch_all, *hints)
     found = certificate_checks.check(
         explanation, snapshot, settings, now=context.now, providers=providers
     )

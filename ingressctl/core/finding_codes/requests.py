@@ -396,6 +396,64 @@ spec:
 Fix: Set `image` in the container.
 """
 
+CONTAINER_PORT_MISMATCH = define(
+    "IC3640",
+    "warning",
+    "ports of a component do not fit together",
+    "{problem}",
+    "{remedy}",
+)
+"""Cause: Two containers of a pod use the same port, a server is told to listen on another port than
+the one that gets its requests, or a transformer calls the predictor on the wrong port or with the
+wrong protocol. The pod never becomes ready, or its requests fail.
+
+Example: Without a declared port, requests go to 8080.
+
+```yaml
+apiVersion: serving.kserve.io/v1beta1
+kind: InferenceService
+metadata: {name: iris}
+spec:
+  predictor:
+    containers:
+      - {name: kserve-container, image: "registry.example.com/iris:1", args: [--http_port=9000]}
+```
+
+Fix: Make the arguments and the declared `ports` agree.
+"""
+
+AGENT_MISSES_HTTP_PORT = define(
+    "IC3641",
+    "warning",
+    "logger or batcher gets no REST requests",
+    "the logger and the batcher serve only the first port, {port}, which is for gRPC; REST "
+    "requests bypass them",
+    "list the HTTP port first",
+)
+"""Cause: The agent that logs and batches requests forwards them to the container's first port.
+Requests for any other port go straight to the model server.
+
+Example: A predictor with a `logger` declares the ports `grpc` and `http`, in that order.
+
+Fix: List the HTTP port first. This replaces the pods.
+"""
+
+CALLER_TIMEOUT_TOO_SHORT = define(
+    "IC3642",
+    "warning",
+    "caller times out before the model",
+    "requests to the {caller} end after {limit}, so the timeout of {wanted}s of {callee} never "
+    "applies to them",
+    "set {field} to at least {wanted}",
+)
+"""Cause: A request passes a transformer, an explainer or a graph before it reaches the predictor.
+Each has its own timeout, and does not inherit a longer one from the model that it calls.
+
+Example: The predictor has `timeout: 550`, but the transformer keeps its default of 60 seconds.
+
+Fix: Give the caller at least the timeout of the model.
+"""
+
 PATTERN_IN_LITERAL_PATH = define(
     "IC3670",
     "warning",

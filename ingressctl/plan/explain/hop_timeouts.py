@@ -6,6 +6,7 @@ from ingressctl.api.formats.durations import parse_seconds
 from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.knative import serving_config
 from ingressctl.api.knative.admission import defaulting
+from ingressctl.api.kserve import inferenceservices
 from ingressctl.api.kserve.configmaps import ConfigError
 from ingressctl.api.refs import Raw, Ref, controller_ref
 from ingressctl.core.kinds import KNATIVE_REVISION, KNATIVE_SERVICE
@@ -18,6 +19,9 @@ from ingressctl.core.table import TableRule
 from ingressctl.plan.checks import knative_services
 from ingressctl.plan.explain.model import HopTimeout, Leaf
 from ingressctl.reconcile import registry
+
+CALLERS = ("transformer", "explainer")
+"""The components that call the predictor."""
 
 
 def get_rule_timeout(provider: str, entry: str, rule: TableRule) -> HopTimeout:
@@ -34,12 +38,23 @@ def get_rule_timeout(provider: str, entry: str, rule: TableRule) -> HopTimeout:
 
 
 def get_revision_timeout(split: WeightedBackend, route: Ref, reader: Reader) -> HopTimeout | None:
-    """Return the first timeout of a Knative revision's queue-proxy, or None for other backends."""
+    """Return the first timeout of a revision and of the predictor behind it, or else None."""
     if split.role not in ("revision", "tag") or not isinstance(split.target, Service):
         return None
     spec = _find_revision_spec(split.target, route, reader)
+    limits = [_read_timeout(spec, f"revision {split.target.name}", reader)]
+    # A revision is named SERVICE-COMPONENT-NUMBER.
+    service, _, component = split.target.name.rpartition("-")[0].rpartition("-")
+    namespace, predictor = split.target.namespace, f"{service}-predictor"
+    if component in CALLERS and reader.exists(Ref(*inferenceservices.KIND, namespace, service)):
+        called = reader.get(Ref(*KNATIVE_SERVICE, namespace, predictor))
+        if spec := get_mapping(called, "spec", "template", "spec"):
+            limits.append(_read_timeout(spec, f"{predictor}, which the {component} calls", reader))
+    return min(limits, key=lambda limit: limit.seconds or 0.0)
+
+
+def _read_timeout(spec: Raw, where: str, reader: Reader) -> HopTimeout:
     total, start = defaulting.resolve_timeouts(spec, _load_defaults(reader))
-    where = f"revision {split.target.name}"
     if 0 < start < total:
         return HopTimeout(where, f"{start}s without a response, {total}s in total", float(start))
     return HopTimeout(where, f"{total}s", float(total))

@@ -220,15 +220,18 @@ def _list_foreign_backends(routes: tuple[Route, ...]) -> list[tuple[Route, Ref]]
     return found
 
 
+def is_granted_by_controller(target: Ref, reader: Reader) -> bool:
+    """Return whether ingressctl writes the ReferenceGrant that its routes need for a Service."""
+    return envoy_hop.is_hop(target, reader) or target == local_gateway.find_granted_service(reader)
+
+
 def _check_reference_grants(
     foreign: Iterable[tuple[Route, Ref]], reader: Reader
 ) -> Iterator[Finding]:
     """Report each backend that lacks a ReferenceGrant which ingressctl may not write."""
     for route, target in foreign:
         source = Ref(*HTTP_ROUTE, route.ref.namespace, route.ref.name)
-        is_ours = envoy_hop.is_hop(target, reader)
-        is_ours = is_ours or target == local_gateway.find_granted_service(reader)
-        if is_ours or backends.may_refer(source, target, reader):
+        if is_granted_by_controller(target, reader) or backends.may_refer(source, target, reader):
             continue
         yield emitting.loss(
             route,

@@ -20,6 +20,7 @@ from ingressctl.plan.explain.model import Attempt, Branch, walk
 from ingressctl.plan.routing import cluster_dns
 from ingressctl.plan.routing.gateway_topology import MESH, GatewayTopology
 from ingressctl.providers.gateway_api import backends
+from ingressctl.providers.gateway_api.provider import is_granted_by_controller
 from ingressctl.providers.istio import gateways
 
 _PLACEHOLDER_PORTS = (80, 443)
@@ -100,7 +101,8 @@ def _check_grant(route: Ref, service: Ref, reader: Reader) -> Iterator[Finding]:
     if route.group != HTTP_ROUTE[0] or backends.may_refer(route, service, reader):
         return
     obj = reader.get(route)
-    if obj and controller_ref(obj) is None:  # a provider reports the grants of its own routes
+    is_generated = obj is not None and controller_ref(obj) is not None
+    if obj and not (is_generated and is_granted_by_controller(service, reader)):
         yield cross_namespace.report_missing_grant(route, service, is_known=False)
 
 

@@ -10,16 +10,18 @@ from ingressctl.api.annotations import keys
 from ingressctl.api.kserve import inferenceservices
 from ingressctl.api.kserve.inferenceservices import PREVIOUS_TAG, FieldTypeError, InferenceService
 from ingressctl.api.records import replace
-from ingressctl.api.refs import Raw, kind_of, ref_of
+from ingressctl.api.refs import Raw, Ref, kind_of, ref_of
 from ingressctl.core.kinds import KNATIVE_SERVICE
 from ingressctl.core.model import Service
 from ingressctl.core.snapshot import Reader
-from ingressctl.core.table import NoRoute, Request
+from ingressctl.core.table import Hop, NoRoute, Request
 from ingressctl.plan.describe import tag_routes
 from ingressctl.plan.explain.hints import (
     addressees,
     model_names,
     private_services,
+    protocols,
+    tag_components,
     tag_selectors,
     tags,
     unready_canaries,
@@ -34,11 +36,39 @@ def list_hints(explanation: Explanation, reader: Reader, now: datetime) -> tuple
     """Return the lines that name each cause and its fix, or none if no cause is known."""
     request = explanation.request
     leaves = [leaf for attempt in explanation.attempts for leaf in iter_leaves(attempt)]
-    if all(isinstance(leaf.attempts[-1].answer, NoRoute) for leaf in leaves):
+    is_unrouted = all(isinstance(leaf.attempts[-1].answer, NoRoute) for leaf in leaves)
+    if is_unrouted or describe_catch_all(explanation, reader):
         hints = list(islice(_explain_unrouted(explanation, reader, now), 1))
     else:
         hints = list(_explain_routed(request, leaves, reader, now))
     return tuple(line for hint in dict.fromkeys(hints) for line in hint.lines)
+
+
+def describe_catch_all(explanation: Explanation, reader: Reader) -> str:
+    """Return a sentence if the URL names a model, but only another application's route matches."""
+    request, routes = explanation.request, []
+    for leaf in (leaf for attempt in explanation.attempts for leaf in iter_leaves(attempt)):
+        answer = leaf.attempts[-1].answer
+        if not isinstance(answer, Hop):
+            continue
+        is_model = addressees.find_reached(leaf, reader.snapshot) is not None
+        if is_model or not leaf.branch or leaf.branch.split.role == "gateway":
+            return ""
+        routes.append(answer)
+    named = addressees.find_named(request, reader.snapshot) if routes else None
+    if named is None or not all(_is_catch_all(hop, ref_of(named), request) for hop in routes):
+        return ""
+    route = routes[0].rule.source
+    return f"the URL names {ref_of(named)}, but only the catch-all route {route} matches it"
+
+
+def _is_catch_all(hop: Hop, named: Ref, request: Request) -> bool:
+    """Return whether a rule ignores the part of the URL that names an object."""
+    if addressees.is_named(named, request.bare_host):
+        return hop.virtual_host != request.bare_host
+    paths = (item.match.path.value for item in hop.rule.matches if item.match.path)
+    is_in_path = addressees.is_named(named, request.bare_path)
+    return is_in_path and not any(named.name in path for path in paths)
 
 
 def _explain_unrouted(explanation: Explanation, reader: Reader, now: datetime) -> Iterator[Hint]:
@@ -73,10 +103,14 @@ def _explain_routed(
             continue
         ignored = list(_explain_header(obj, request, leaf, reader, now))
         yield from ignored
-        if (service := _parse_service(obj)) is None:
+        service = _parse_service(obj)
+        yield from protocols.explain_port(service, leaf, request, reader.snapshot)
+        if service is None:
             continue
+        yield from protocols.explain_openai_path(service, leaf, request, reader.snapshot)
         if not ignored:
             yield from unready_canaries.explain_shares(service, backends)
+            yield from tag_components.explain_bypass(service, leaf, reader)
             yield from _explain_previous(service, request, leaf, reader)
         if wrong_name := model_names.explain(service, leaf, request, reader.snapshot):
             yield wrong_name
@@ -97,7 +131,7 @@ def _explain_header(
     if is_direct and not hints and kind_of(obj) == inferenceservices.KIND:
         fix = f'add the annotation {keys.SPLIT_IN_CLUSTER}: "true", or use the public URL'
         hints = [Hint("the request goes straight to a Service, so no gateway reads it", fix)]
-    for hint in hints:
+    for hint in hints or tags.explain_other_host(selector, request.bare_host, routes):
         scope = " by the gateway" if hint.may_apply_later else ""
         yield Hint(f"the header {selector.header} is ignored{scope}: {hint.cause}", hint.fix)
 

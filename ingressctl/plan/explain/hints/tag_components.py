@@ -1,8 +1,8 @@
-"""Explain a tag that is sent to one component of a service but belongs to another."""
+"""Explain a request that reaches one component, while its tag or the canary belongs to another."""
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from contextlib import suppress
 
 from ingressctl.api.formats.mappings import get_mapping, list_items
@@ -10,8 +10,10 @@ from ingressctl.api.kserve.configmaps import ConfigError
 from ingressctl.api.kserve.inferenceservices import InferenceService
 from ingressctl.core.snapshot import Reader
 from ingressctl.plan.describe.tag_routes import TagRoute
+from ingressctl.plan.explain.hints import addressees
 from ingressctl.plan.explain.hints.hint import Hint
 from ingressctl.plan.explain.hints.tag_selectors import TagSelector
+from ingressctl.plan.explain.model import Leaf
 from ingressctl.sources.kserve.inferenceservice import in_cluster
 from ingressctl.sources.kserve.inferenceservice.workloads import split_bypass
 
@@ -81,6 +83,21 @@ def explain_caller(
         return Hint(cause, "; or ".join(fixes), may_apply_later=True)
     cause = f"{receiver}, and tags select only a predictor"
     return Hint(cause, f"omit the header; it does not select another {component}")
+
+
+def explain_bypass(service: InferenceService, leaf: Leaf, reader: Reader) -> Iterator[Hint]:
+    """Explain why a request without a tag never reaches a canary in Standard mode."""
+    if not (service.canaries and addressees.is_standard(service.raw)):
+        return
+    component = addressees.find_component(leaf, service.ref, reader.snapshot)
+    cause = (
+        f"the {component} of {service.ref} calls the stable predictor, so this request never "
+        "reaches a canary"
+    )
+    if component == "explainer":
+        yield Hint(cause, "promote the canary to have its predictions explained")
+    elif component == "transformer" and (remedy := _find_bypass_remedy(service, reader)):
+        yield Hint(cause, remedy)
 
 
 def _find_bypass_remedy(service: InferenceService, reader: Reader) -> str:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 
 from ingressctl.api.formats.mappings import get_mapping, list_items
 from ingressctl.api.kserve.inferenceservices import (
@@ -110,6 +110,21 @@ def explain_for_knative_service(
             "enable that feature in the ConfigMap config-features, or use the tag's own host",
         )
     return _explain_selector(ref_of(obj), selector, routes)
+
+
+def explain_other_host(
+    selector: TagSelector, host: str, routes: Sequence[TagRoute]
+) -> Iterator[Hint]:
+    """Explain a valid tag header at a host whose routes do not read it."""
+    own = [route for route in routes if route.tag == selector.tag]
+    if not own or any(route.host == host for route in own):
+        return
+    # Name one URL that takes the header, and one that needs none.
+    fixes: dict[bool, str] = {}
+    for route in own:
+        fix = f"send the header to {route.url}" if route.header else f"call {route.url}"
+        fixes.setdefault(bool(route.header), fix)
+    yield Hint(f"the routes of {host} do not read it", ", or ".join(fixes.values()))
 
 
 def explain_sole_revision(service: InferenceService, component: str) -> Hint | None:

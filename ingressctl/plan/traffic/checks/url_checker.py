@@ -41,6 +41,7 @@ FAILURE_CODES = frozenset(
         codes.SERVICE_SELECTS_NO_PODS,
         codes.PORT_NOT_SERVED,
         codes.SERVERS_CONFLICT,
+        codes.CALLER_TIMEOUT_TOO_SHORT,
         codes.NETWORK_POLICY_BLOCKS,
         codes.NETWORK_POLICY_MAY_BLOCK,
     }

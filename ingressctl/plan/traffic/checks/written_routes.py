@@ -19,6 +19,7 @@ from ingressctl.plan.explain.model import Leaf, iter_leaves
 from ingressctl.plan.explain.tracer import Tracer
 from ingressctl.plan.traffic.checks.traced_urls import TracedUrl
 from ingressctl.sources import registry
+from ingressctl.sources.kserve.common import servers
 
 FindModel = Callable[[Leaf], Raw | None]
 """Return the top-level object that a request ends at, if it is a model."""
@@ -73,8 +74,8 @@ class WrittenRoutes:
     def __init__(self, tracer: Tracer, context: CheckContext, find_model: FindModel) -> None:
         self._tracer, self._context, self._find_model = tracer, context, find_model
         self._urls: dict[_ModelAtHost, list[TracedUrl]] = {}
-        self._doubled: dict[_ModelAtHost, str] = {}
-        """The path that a model receives, where a rewrite doubles its first slash."""
+        self._fixes: dict[_ModelAtHost, str] = {}
+        """How to correct a path that is nearly right."""
         self._too_short: dict[tuple[Ref, Ref], Finding] = {}
         """The first finding about a timeout, by route and model."""
 
@@ -114,9 +115,7 @@ class WrittenRoutes:
             yield finding.lower_if(any(map(_has_regex, urls)) and any(map(_has_filters, urls)))
 
     def _suggest_fix(self, key: _ModelAtHost) -> str:
-        if path := self._doubled.get(key):
-            return f"the rewrite yields {path}; end the matched prefix with a slash"
-        return (
+        return self._fixes.get(key) or (
             "match or rewrite to that path; a PathPrefix matches whole segments, so "
             "/v1/models/iris does not match /v1/models/iris:predict"
         )
@@ -126,17 +125,21 @@ class WrittenRoutes:
         return get_sample(model, self._context.simulation)[0] if get_sample else "/"
 
     def _can_infer(self, url: TracedUrl, model: Raw) -> bool:
-        """Return whether an inference request may pass a rule. Record a doubled slash."""
+        """Return whether an inference request may pass a rule. Record a near miss."""
         for request in _list_attempts(url, ref_of(model).name, self._get_sample_path(model)):
             for attempt in self._tracer.trace(request, request.entry).attempts:
                 for leaf in iter_leaves(attempt):
                     is_reached = self._find_model(leaf) is model
                     path = _get_received_path(leaf) if is_reached else ""
-                    if attempt.unknown or _is_served(path, model):
+                    right = servers.correct_openai_path(path, model, self._context.snapshot)
+                    if attempt.unknown or (_is_served(path, model) and not right):
                         return True
+                    key = _ModelAtHost(url.request.host, ref_of(model))
                     if path.startswith("//") and _is_served(path[1:], model):
-                        key = _ModelAtHost(url.request.host, ref_of(model))
-                        self._doubled.setdefault(key, path)
+                        fix = f"the rewrite yields {path}; end the matched prefix with a slash"
+                        self._fixes.setdefault(key, fix)
+                    elif right:
+                        self._fixes.setdefault(key, f"rewrite {path} to {right}")
         return False
 
 

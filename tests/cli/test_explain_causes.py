@@ -6,13 +6,10 @@ import pytest
 import yaml
 
 from tests.cli.cli_runner import run
+from tests.cli.traced_services import DOMAINS, MODEL, PRIVATE, build, config, service
 
 TAGS = {"serving.kserve.io/enable-tag-routing": "true"}
-PRIVATE = {"networking.kserve.io/visibility": "cluster-local"}
 SERVER = {"containers": [{"name": "kserve-container", "image": "server:1"}]}
-MODEL = {"modelFormat": {"name": "sklearn"}, "storageUri": "gs://models/churn"}
-CANARY = {"trafficPercent": 20, "predictor": {"name": "blue", "model": MODEL}}
-DOMAINS = {"Standard": "-growth.example.com", "Knative": ".growth.example.com"}
 KNOWN_TAGS = {"Standard": "blue", "Knative": "latest"}
 STANDARD, KNATIVE = "churn-growth.example.com", "churn.growth.example.com"
 
@@ -32,31 +29,6 @@ setups = pytest.mark.parametrize(
         ),
     ],
 )
-
-
-def build(api_version, kind, name, *, namespace="growth", labels=None, annotations=None, **fields):
-    meta = {"name": name, "namespace": namespace, "labels": labels, "annotations": annotations}
-    meta = {key: value for key, value in meta.items() if value}
-    return {"apiVersion": api_version, "kind": kind, "metadata": meta, **fields}
-
-
-def service(mode, *, name="churn", labels=None, annotations=None, predictor=None):
-    return build(
-        "serving.kserve.io/v1beta1",
-        "InferenceService",
-        name,
-        labels=labels,
-        annotations={"serving.kserve.io/deploymentMode": mode, **(annotations or {})},
-        spec={
-            "predictor": predictor or {"model": MODEL},
-            **({"canary": [CANARY]} if mode == "Standard" else {}),
-        },
-    )
-
-
-def config(**ingress):
-    data = {"ingress": json.dumps({"ingressGateway": "kserve/edge", **ingress})}
-    return build("v1", "ConfigMap", "inferenceservice-config", namespace="kserve", data=data)
 
 
 @pytest.fixture

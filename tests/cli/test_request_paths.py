@@ -6,7 +6,7 @@ import pytest
 import yaml
 
 from tests.cli.cli_runner import run
-from tests.cli.test_explain_causes import DOMAINS, MODEL, PRIVATE, build, config, service
+from tests.cli.traced_services import DOMAINS, MODEL, PRIVATE, build, config, service
 from tests.cli.traffic_reports import virtual_service
 
 H2C, HTTP = {"name": "h2c", "containerPort": 9000}, {"name": "http", "containerPort": 8080}

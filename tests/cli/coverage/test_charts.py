@@ -7,45 +7,17 @@ import os
 import shutil
 import subprocess
 import threading
-from pathlib import Path
 
 import pytest
 
 from ingressctl.cli.inputs.repository import helm as helm_program
 from ingressctl.cli.inputs.repository import programs
 from tests.cli.cli_runner import run
+from tests.cli.coverage.charts import ROLE, application, chart, release
 from tests.cli.coverage.repository import GATE, list_unchecked
 from tests.cli.repository.files import ALL, commit, list_hosts, needs_kustomize, obj, write
 
 pytestmark = pytest.mark.usefixtures("helm")
-
-MODEL = """apiVersion: serving.knative.dev/v1
-kind: Service
-metadata:
-  name: {{ .Values.name | default .Release.Name }}
-spec: {template: {spec: {containers: [{image: registry.example/oak:1}]}}}
-"""
-ROLE = obj("rbac.authorization.k8s.io/v1", "Role", "reader")
-
-
-def chart(directory="charts/oak", template=MODEL, **fields):
-    manifest = {"apiVersion": "v2", "name": Path(directory).name, "version": "1.0.0", **fields}
-    return {
-        f"{directory}/Chart.yaml": manifest,
-        f"{directory}/values.yaml": {"name": ""},
-        f"{directory}/templates/model.yaml": template,
-    }
-
-
-def application(**helm):
-    spec = {"source": {"path": "charts/oak", "helm": helm}, "destination": {"namespace": "lab"}}
-    return obj("argoproj.io/v1alpha1", "Application", "app", "argocd", spec=spec)
-
-
-def release(template=(), **spec):
-    source = {"chart": "./charts/oak", "sourceRef": {"kind": "GitRepository", "name": "own"}}
-    spec["chart"] = {"spec": source | dict(template)}
-    return obj("helm.toolkit.fluxcd.io/v2", "HelmRelease", "main", "lab", spec=spec)
 
 
 @pytest.mark.usefixtures("each_helm")

@@ -3,8 +3,8 @@
 import pytest
 
 from tests.cli.cli_runner import run
+from tests.cli.coverage.charts import MODEL, ROLE, application, chart, release
 from tests.cli.coverage.repository import GATE, list_unchecked
-from tests.cli.coverage.test_charts import MODEL, ROLE, application, chart, release
 from tests.cli.repository.files import commit, list_hosts, obj, write
 
 pytestmark = pytest.mark.usefixtures("helm")

@@ -146,6 +146,15 @@ BENCHMARKS = (
         runs=1,
     ),
     Benchmark(
+        "compare",
+        ("-m", "benchmarks.compare"),
+        (
+            ("large_mib", "canary compare, 10,000 requests: peak memory", "MiB", ""),
+            ("growth", "canary compare, memory: 10,000 / 1,000 requests", "", "<= 1.5"),
+        ),
+        runs=1,
+    ),
+    Benchmark(
         "traffic",
         ("-m", "benchmarks.traffic", "1000", "10000"),
         tuple(

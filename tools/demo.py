@@ -2,8 +2,9 @@
 
 Starts `up` on the sample manifests, sends 1,000 requests through Envoy and compares the observed
 traffic split with the configured one. Then calls a canary at 0% by tag, runs `explain` and previews
-a canary increase. Finally scales a model from zero and back. Exits with 0 if every share is within
-five standard deviations, every tagged request reaches its variant and the model is stopped.
+a canary increase. Finally compares two versions of a model, and scales one from zero and back.
+Exits with 0 if every share is within five standard deviations, every tagged request reaches its
+variant, the versions differ and the model is stopped.
 """
 
 from __future__ import annotations
@@ -33,6 +34,7 @@ from rich.table import Table
 ROOT = Path(__file__).resolve().parents[1]
 FILES = Path("examples/demo")
 TAGGED = Path("examples/tag-routing.yaml")
+CANARY = Path("examples/canary.yaml")
 SCALED = Path("examples/scale-to-zero.yaml")
 SERVER = Path("examples/model_server.py")
 PROGRAM = [sys.executable, "-m", "ingressctl"]
@@ -186,6 +188,20 @@ def preview(files: str, against: str, *more: str) -> str:
     return run(*args, expect=1)
 
 
+def compare_versions() -> None:
+    """Serve two versions of a model, and show the requests on which they disagree."""
+    port, flags = free_port(), ["-f", str(CANARY)]
+    python = shlex.quote(os.path.relpath(sys.executable, ROOT))
+    for version, service in enumerate(("iris-predictor", "iris-blue-predictor"), start=1):
+        flags += ("--run", f"{service}={python} examples/iris_server.py {version}")
+    with run_gateway(port, *flags, "-q"):
+        args = ("-f", str(CANARY), "-d", "@examples/requests.jsonl", "-q")
+        report = run("canary", "iris", "compare", *args, f"--gateway=127.0.0.1:{port}", expect=1)
+    print(report)
+    if "6 of 8 responses agree" not in report:
+        sys.exit("demo: expected the versions to disagree on two requests")
+
+
 def scale_from_zero() -> None:
     """Start a model server with a request, add replicas with load, and wait until all stop."""
     port = free_port()
@@ -235,6 +251,7 @@ def main() -> None:
         preview_canary_increase()
     if not ok:
         sys.exit("demo: the observed traffic split does not match the manifests")
+    compare_versions()
     scale_from_zero()
     print(f"Edit the files in {FILES} and run it again, or keep `up` running while you do.")
 

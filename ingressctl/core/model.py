@@ -29,6 +29,9 @@ EntryKind = Literal["gateway", "mesh", "class"]
 Pairs = tuple[tuple[str, str], ...]
 """Ordered (name, value) pairs with unique names."""
 
+UPSTREAM_HEADER = "X-Ingressctl-Upstream"
+"""The response header in which `up` names the Envoy cluster and the address that responded."""
+
 VARIANT_HEADER = "X-Ingressctl-Variant"
 """The response header that names the stable predictor, canary or tag that served a request."""
 

@@ -15,6 +15,7 @@ from ingressctl.cluster.client.rest import RestClient
 from tests.apiserver import fake_controllers
 from tests.apiserver.replica import TIMEOUT_SECONDS, running_replica
 from tests.cli.cli_runner import run
+from tests.cli.compare_servers import predict, route_by_tag, serve
 from tests.controller.steps import SERVICE, annotate
 from tests.unit.plan.describe import owner_chains
 
@@ -152,3 +153,24 @@ async def test_beside_kserve_a_canary_stays_until_the_predictor_has_its_model(
     assert done.code == 0, done.err
     assert "waiting for the traffic to leave" in done.err
     assert "canary" not in server.get(SERVICE, "m")["spec"]
+
+
+@pytest.mark.slow
+async def test_compare_confirms_the_models_before_and_after_its_requests(server, kubeconfig, cli):
+    async def compare(model):
+        async with serve(route_by_tag(model)) as address:
+            return await cli(f'canary m compare -d {{"instances":[1]}} --gateway {address}')
+
+    def replace_model(tag):
+        server.patch(SERVICE, "m", {"spec": {"predictor": {"model": {"storageUri": "s3://3"}}}})
+        return predict(tag)
+
+    annotate(server, "serving.kserve.io/enable-tag-routing", "true", "m")
+    assert "its workload was not found" in (await compare(predict)).err
+    async with running_replica(kubeconfig):
+        assert (await cli(f"{WAIT} 30s")).code == 0
+    done = await compare(predict)
+    assert done.code == 0, done.err
+    done = await compare(replace_model)
+    assert (done.code, done.out) == (2, "")
+    assert "stable does not have the latest spec yet" in done.err

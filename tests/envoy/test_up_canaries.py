@@ -13,13 +13,9 @@ from ingressctl.core.settings import Settings
 from ingressctl.proxy.local.request_log import RequestLog
 from tests.cli.cli_runner import run
 from tests.envoy.local_proxy import running
+from tests.envoy.tag_guide import BLUE, CANARY, FIRST, KNATIVE, SERVING
 
-GUIDE = Path(__file__).parents[2] / "docs/guides/tag-routing.md"
-FIRST, BLUE, SECOND = re.findall(r"```yaml\n(.*?)```", GUIDE.read_text(), re.DOTALL)[1:4]
-KNATIVE = FIRST.replace("Mode: Standard", "Mode: Knative")
-CANARY = KNATIVE[: KNATIVE.index("  predictor:")] + SECOND
 CLASS = expand_class("kourier")
-SERVING = Settings(provider="envoy", write=frozenset({"routes", "serving"}))
 
 
 async def call(up, host, tag=""):

@@ -16,7 +16,6 @@ from ingressctl.cli.output import describe_format, preview_format
 from ingressctl.cli.output.console import Printer
 from ingressctl.core import control_annotations, findings
 from ingressctl.core.results.outcome import Origin
-from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.canary_edits import CanaryError, Edit, Request, format_split
 from ingressctl.plan.manifests import overlay
 from ingressctl.plan.manifests.loader import Document
@@ -86,7 +85,6 @@ def _read_live_weights(target: Target) -> dict[str, int]:
 def compute(obj: Raw, target: Target, request: Request) -> Edit:
     """Return the edit of one version of the target. Raises CommandError."""
     context = target.context
-    reader = Reader(context.overlay.snapshot, context.settings, providers=context.providers)
     edit_canaries = registry.BY_KIND[target.ref.group_kind].edit_canaries
     assert edit_canaries is not None
     before = next((item.before for item in context.overlay.inputs if item.ref == target.ref), None)
@@ -98,7 +96,7 @@ def compute(obj: Raw, target: Target, request: Request) -> Edit:
         find_model=target.find_model,
     )
     try:
-        return edit_canaries(obj, request, stored=target.obj, reader=reader)
+        return edit_canaries(obj, request, stored=target.obj, reader=target.read())
     except CanaryError as error:
         raise CommandError.of(f"{target.ref}: {error}", error.remedy) from None
 

@@ -40,12 +40,17 @@ class Target(Record):
         """Whether KServe's canary fields and annotations apply."""
         return self.ref.group_kind == inferenceservices.KIND
 
-    def find_model(self, backend: str) -> str:
-        """Return the model of one of the service's Services or Revisions, or "" if unknown."""
+    def read(self, snapshot: Snapshot | None = None) -> Reader:
+        """Return a reader of a snapshot, by default that of the inputs."""
         context = self.context
-        reader = Reader(context.overlay.snapshot, context.settings, providers=context.providers)
+        snapshot = context.overlay.snapshot if snapshot is None else snapshot
+        return Reader(snapshot, context.settings, providers=context.providers)
+
+    def find_model(self, backend: str, snapshot: Snapshot | None = None) -> str:
+        """Return the model of one of the service's Services or Revisions, or "" if unknown."""
         service = Service(self.ref.namespace, backend)
-        return ServedModels(reader).find(WeightedBackend(service, port=80))
+        earlier = ServedModels(self.read(self.context.overlay.base))
+        return ServedModels(self.read(snapshot), earlier).find(WeightedBackend(service, port=80))
 
     def reconcile(self, printer: Printer) -> Description:
         """Reconcile the inputs, print warnings and describe the service. Raises CommandError."""

@@ -14,6 +14,7 @@ from ingressctl.api.kserve.inferenceservices import TAG_ANNOTATION
 from ingressctl.api.records import replace
 from ingressctl.cli import diagnostics, name_completion, options
 from ingressctl.cli.canary import changes, promotion, status, target
+from ingressctl.cli.canary.compare.flags import CompareFlags
 from ingressctl.cli.canary.metrics import MetricsFlags
 from ingressctl.cli.canary.target import Target
 from ingressctl.cli.exit_status import CommandError
@@ -51,7 +52,8 @@ class CanaryFlags:
         typer.Option(
             "--timeout",
             metavar="DURATION",
-            help="Maximum wait for new pods, if promote needs several edits [default: 10m].",
+            help="Maximum time for compare [default: 1h], or for the new pods of a promotion "
+            "in several edits [default: 10m].",
         ),
     ] = ""
 
@@ -72,18 +74,19 @@ def command(
         ),
     ],
     action: Annotated[
-        Literal["status", "set", "promote", "abort", "tags"],
-        typer.Argument(metavar="ACTION", help="status, set, promote, abort or tags."),
+        Literal["status", "set", "promote", "abort", "tags", "compare"],
+        typer.Argument(metavar="ACTION", help="status, set, promote, abort, tags or compare."),
     ] = "status",
     words: Annotated[
         list[str] | None,
         typer.Argument(
             metavar="CANARY[=PERCENT]...",
             show_default=False,
-            help="Weights to set, or the canary to promote or abort.",
+            help="Weights to set, or the canary to promote, abort or compare.",
         ),
     ] = None,
     flags: CanaryFlags,
+    compare_flags: CompareFlags,
     metrics_flags: MetricsFlags,
     input_flags: options.InputFlags,
     reconcile_flags: options.SimulationFlags,
@@ -101,11 +104,16 @@ def command(
     Changes go to the cluster. With -f, the file is edited in place instead, and the cluster is read
     only with --against cluster. An invalid change exits with 2 and changes nothing.
 
+    compare sends each request of -d to the stable version and to a canary, by tag, and shows how
+    the responses differ. It exits with 1 if too few agree, with 2 if it cannot confirm which
+    version responded, and with 3 if it did not finish. With -f, it calls ingressctl up.
+
     Examples:
       ingressctl canary model status -f model.yaml
       ingressctl canary model status --watch            # needs a kubeconfig
       ingressctl canary model set blue=20 --dry-run     # needs a kubeconfig
       ingressctl canary model set latest=10 prev=rest   # needs a kubeconfig
+      ingressctl canary model compare -d @rows.jsonl    # needs a kubeconfig
       ingressctl canary model promote blue              # needs a kubeconfig
       ingressctl canary ksvc/hello set latest=10        # needs a kubeconfig
       ingressctl canary model abort                     # needs a kubeconfig
@@ -131,7 +139,14 @@ def command(
         return found if action == "status" else target.with_revisions(found, baseline, printer)
 
     with diagnostics.handle_errors(output_flags) as printer:
-        _check_usage(action, arguments, input_flags, watch=flags.watch)
+        _check_usage(action, arguments, input_flags, flags)
+        if action == "compare":
+            from ingressctl.cli.canary.compare import runner  # aiohttp is slow to import
+
+            selection = runner.Selection(load, arguments, flags.component or "")
+            seconds = flags.get_timeout(runner.DEFAULT_TIMEOUT_SECONDS)
+            code = runner.run(selection, compare_flags, seconds, flags.output_format, printer)
+            raise typer.Exit(code)
         service = load(printer)
         on_cluster = service.context.on_cluster and not has_files
         if action == "tags":
@@ -174,16 +189,18 @@ def _edit(
 
 
 def _check_usage(
-    action: str, words: tuple[str, ...], input_flags: options.InputFlags, *, watch: bool
+    action: str, words: tuple[str, ...], input_flags: options.InputFlags, flags: CanaryFlags
 ) -> None:
     if action == "set" and not words:
         raise CommandError.of("set needs a weight", "add one, as in set 20 or set blue=20")
     limit = {"status": 0, "tags": 0, "promote": 1}.get(action, len(words))
     if len(words) > limit:
         raise CommandError.of(f"unexpected argument {words[limit]!r} for {action}", "remove it")
-    if watch and action != "status":
+    if flags.dry_run and action == "compare":
+        raise CommandError.of("compare has no --dry-run: it sends real requests", "remove the flag")
+    if flags.watch and action != "status":
         raise CommandError.of(f"--watch cannot be used with {action}", "use status --watch")
-    if watch and any(name == "-" or Path(name).is_fifo() for name in input_flags.filename):
+    if flags.watch and any(name == "-" or Path(name).is_fifo() for name in input_flags.filename):
         raise CommandError.of("--watch cannot read a pipe again", "pass a file with -f")
 
 

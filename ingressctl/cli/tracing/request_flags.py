@@ -54,7 +54,7 @@ def parse_request(url: str, headers: list[str], method: str) -> Request:
             f"{parts.hostname!r} is not a valid host: {host_error}",
             "use http://HOST/PATH with a name such as model.example.com",
         )
-    header_map = dict(_parse_header(text) for text in headers)
+    header_map = dict(parse_header(text) for text in headers)
     host = header_map.pop("host", parts.netloc.rpartition("@")[2])
     if not _HOST.fullmatch(host):
         raise CommandError.of(
@@ -80,7 +80,7 @@ def _validate_host(host: str) -> str:
     return ""
 
 
-def _parse_header(text: str) -> tuple[str, str]:
+def parse_header(text: str) -> tuple[str, str]:
     """Split a header into name and value. Errors omit the text, which may contain an API key."""
     name, colon, value = text.partition(":")
     name = name.strip().lower()

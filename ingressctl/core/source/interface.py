@@ -148,6 +148,8 @@ class Source(Record, kw_only=True):
     """Checks inferenceservice-config for the webhook. Errors deny the change."""
 
     columns: tuple[Column | ReadinessColumn, ...] = ("READY", "REASON")
+    list_api_paths: Callable[[Raw, str, Reader], Mapping[str, str]] | None = None
+    """Returns the path at which a component serves each request format, such as "v2"."""
     get_sample_request: Callable[[Raw, SimulationView], tuple[str, str]] | None = None
     """Returns the path ("" for no sample) and gRPC method to suggest. The default path is "/"."""
     edit_canaries: EditCanaries | None = None

@@ -58,6 +58,9 @@ class GatewayOptions(Record):
     marks_requests: bool = False
     """Whether the public listener gives each request a unique `names.LOG_ID_HEADER`."""
 
+    names_upstream: bool = False
+    """Whether responses have `UPSTREAM_HEADER`. It reveals addresses, so only `up` sets it."""
+
     response_metrics: bool = False
     """Whether the responses to clients are counted by route and status code."""
 

@@ -162,6 +162,7 @@ INFERENCE_SERVICE = Source(
         Column("PREVROLLEDOUTREVISION", _build_traffic_cell("revisionName", previous=True)),
         Column("LATESTREADYREVISION", _build_traffic_cell("revisionName", previous=False)),
     ),
+    list_api_paths=inference_paths.list_api_paths,
     get_sample_request=inference_paths.get_path_and_method,
     edit_canaries=actions.apply,
     tracks_generation=False,  # KServe copies observedGeneration from the Deployment

@@ -8,11 +8,13 @@ from datetime import timedelta
 from envoy.config.accesslog.v3 import accesslog_pb2
 from envoy.extensions.access_loggers.stats.v3 import stats_pb2
 from envoy.extensions.access_loggers.stream.v3 import stream_pb2
+from envoy.extensions.filters.http.header_mutation.v3 import header_mutation_pb2
 from envoy.extensions.filters.network.http_connection_manager.v3 import (
     http_connection_manager_pb2 as hcm,
 )
 
 from ingressctl.api.knative.ingresses import HASH_HEADER
+from ingressctl.core.model import UPSTREAM_HEADER
 from ingressctl.providers.envoy.options import GatewayOptions
 from ingressctl.providers.envoy.upstream import backpressure
 
@@ -63,6 +65,13 @@ def build_access_log(
     log = accesslog_pb2.AccessLog(name="envoy.access_loggers.stdout")
     log.typed_config.Pack(stdout, deterministic=True)
     return log
+
+
+def build_upstream_header() -> header_mutation_pb2.HeaderMutation:
+    """Build a filter that names a response's backend. Of two hops, the inner one sets it."""
+    header = {"key": UPSTREAM_HEADER, "value": "%UPSTREAM_CLUSTER_RAW% %UPSTREAM_HOST%"}
+    mutation = {"append": {"header": header, "append_action": "ADD_IF_ABSENT"}}
+    return header_mutation_pb2.HeaderMutation(mutations={"response_mutations": [mutation]})
 
 
 def build_response_counter() -> accesslog_pb2.AccessLog:

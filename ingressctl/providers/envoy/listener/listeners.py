@@ -240,6 +240,8 @@ def _build_http_filters(listener: str, options: GatewayOptions) -> list[manager.
         filters[names.STREAM_FILTER] = model_scripts.build_stream_filter()
     if listener != names.INTERNAL and options.has_model_host:
         filters[names.REWRITE_FILTER] = model_scripts.build_filter(names.REWRITE_FILTER)
+    if options.names_upstream:
+        filters["upstream-header"] = downstream.build_upstream_header()
     filters["router"] = router_pb2.Router(suppress_envoy_headers=True)
     return [
         manager.HttpFilter(name=name, config_discovery=config)

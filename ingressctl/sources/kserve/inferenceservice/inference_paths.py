@@ -6,12 +6,16 @@ from collections.abc import Mapping
 
 from ingressctl.api.kserve import inferenceservices
 from ingressctl.api.kserve.inferenceservices import FieldTypeError, InferenceService
-from ingressctl.api.refs import Raw
+from ingressctl.api.model_host import PATH_PREFIX
+from ingressctl.api.refs import Raw, annotations_of
+from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.checks import SimulationView
 from ingressctl.sources.kserve.common import models
+from ingressctl.sources.kserve.inferenceservice import model_host
 
 OPENAI_SERVERS = ("huggingface", "vllm")
 OPENAI_CHAT_PATH = "/openai/v1/chat/completions"
+OPENAI_APIS = ("chat/completions", "completions", "embeddings", "rerank")
 GRPC_METHODS: Mapping[str, str] = {
     "grpc-v1": "tensorflow.serving.PredictionService/Predict",
     "grpc-v2": "inference.GRPCInferenceService/ModelInfer",
@@ -38,6 +42,18 @@ def get_inference_path(service: InferenceService, simulation: SimulationView) ->
     if protocol == "v2":
         return f"/v2/models/{service.name}/infer"
     return f"/v1/models/{service.name}:predict"
+
+
+def list_api_paths(obj: Raw, component: str, reader: Reader) -> dict[str, str]:
+    """Return a component's path for V1, V2 and each of `OPENAI_APIS`."""
+    name = models.resolve_name(obj)
+    verb = "explain" if component == "explainer" else "predict"
+    prefix = annotations_of(obj).get(PATH_PREFIX, model_host.find_prefix(obj, reader)).rstrip("/")
+    return {
+        "v1": f"/v1/models/{name}:{verb}",
+        "v2": f"/v2/models/{name}/infer",
+        **{api: f"{prefix}/v1/{api}" for api in OPENAI_APIS},
+    }
 
 
 def _detect_protocol(service: InferenceService, simulation: SimulationView) -> str:

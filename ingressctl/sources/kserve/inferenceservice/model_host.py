@@ -29,11 +29,11 @@ def join(obj: Raw, routes: Routes, reader: Reader) -> Joined:
         routes,
         reader,
         is_main=lambda route, _: route.ref == route.owner.ref,
-        default_prefix=_find_prefix(obj, reader),
+        default_prefix=find_prefix(obj, reader),
     )
 
 
-def _find_prefix(obj: Raw, reader: Reader) -> str:
+def find_prefix(obj: Raw, reader: Reader) -> str:
     """Return the path below which the server that receives the requests has its endpoints."""
     variable = next(_iter_prefix_variables(obj, reader), None)
     if variable is not None and not variable.get("valueFrom"):

@@ -1,0 +1,229 @@
+"""Select the two versions to compare, and check that their tags lead to different, ready models."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from ingressctl.api.formats.mappings import get_mapping, get_text
+from ingressctl.api.kserve.inferenceservices import PREVIOUS_TAG, TAG_ANNOTATION, InferenceService
+from ingressctl.api.records import Record, replace
+from ingressctl.api.refs import Raw, Ref, annotations_of, uid_of
+from ingressctl.cli.canary import changes
+from ingressctl.cli.canary.target import Target
+from ingressctl.cli.exit_status import CommandError
+from ingressctl.core.kinds import DEPLOYMENT, KNATIVE_REVISION
+from ingressctl.core.model import VARIANT_HEADER, Service
+from ingressctl.core.second_hop import envoy_hop
+from ingressctl.core.source.canary_edits import Request
+from ingressctl.plan.describe import update_failures
+from ingressctl.plan.describe.inspector import Description
+from ingressctl.plan.describe.tag_routes import TagRoute
+from ingressctl.plan.describe.traffic_splits import Share, TrafficSplit
+from ingressctl.plan.manifests import overlay
+from ingressctl.plan.simulate import revision_history
+from ingressctl.reconcile.resources import kind_names
+
+
+class Side(Record):
+    """One version: the route of its tag, its Service or Revision, and its model if known."""
+
+    route: TagRoute
+    backend: str
+    model: str
+    component: str
+    is_revision: bool
+
+    @property
+    def tag(self) -> str:
+        """The tag that selects the version."""
+        return self.route.tag
+
+
+def assume_up(target: Target) -> Target:
+    """Without a cluster, assume the Envoy of `up`, and the earlier revision that it remembers."""
+    context = target.context
+    if context.on_cluster:
+        return target
+    if not context.settings.provider:
+        context = replace(context, settings=replace(context.settings, provider=envoy_hop.ENVOY))
+    if overlay.is_live(target.obj):
+        return Target(target.obj, context)
+    obj, overlaid = revision_history.assume_stable_revision(target.obj), context.overlay
+    inputs = (
+        replace(item, obj=obj) if item.ref == target.ref else item for item in overlaid.inputs
+    )
+    overlaid = replace(overlaid.with_inputs(inputs), simulated=overlaid.simulated | {target.ref})
+    return Target(obj, replace(context, overlay=overlaid))
+
+
+def select(
+    target: Target, state: Description, names: Sequence[str], component: str
+) -> tuple[Side, Side]:
+    """Return the stable version and the canary, or the two named ones. Raises CommandError."""
+    split, component = _select_split(target, state, component)
+    shares = _select_shares(target, split, names)
+    if target.context.on_cluster:
+        for share in shares:
+            _require_settled(share, split, state)
+    stable, canary = (
+        Side(
+            _select_route(target, state, share, component),
+            share.backend,
+            target.find_model(share.backend, state.snapshot),
+            component,
+            is_revision=not share.role,
+        )
+        for share in shares
+    )
+    if _is_same_version(target, state, stable, canary):
+        raise CommandError.of(
+            f"{target.ref}: {stable.tag} and {canary.tag} run the same model with the same "
+            f"settings ({canary.model or canary.backend})",
+            "give the canary another model",
+        )
+    return stable, canary
+
+
+def get_fingerprint(state: Description, sides: Sequence[Side]) -> tuple[object, ...]:
+    """Return a value that changes if a tag gets another model, but not with weights or scale."""
+    namespace = state.ref.namespace
+    deployments = (state.snapshot.get(Ref(*DEPLOYMENT, namespace, side.backend)) for side in sides)
+    return (
+        uid_of(state.obj),
+        [(side.backend, side.model) for side in sides],
+        [get_mapping(deployment, "spec", "template") for deployment in deployments],
+    )
+
+
+def _select_split(target: Target, state: Description, component: str) -> tuple[TrafficSplit, str]:
+    """Return the traffic split that has a canary, and the name of its component."""
+    names = {}
+    if target.is_inference_service:
+        service = InferenceService(state.obj)
+        names = {service.object_name(name): name for name, _ in service.components}
+    found: dict[str, TrafficSplit] = {
+        names.get(split.owner.name, "predictor"): split
+        for split in state.splits
+        if len(split.shares) > 1
+    }
+    if len(found) > 1 and not component:
+        raise CommandError.of(
+            f"{target.ref}: {' and '.join(found)} have canaries", "choose one with --component"
+        )
+    component = component or next(iter(found), "predictor")
+    if component not in found:
+        raise CommandError.of(
+            f"{target.ref} has no canary to compare with",
+            "add one at 0%, in spec.canary or by changing the model with canaryTrafficPercent: 0",
+        )
+    return found[component], component
+
+
+def _select_shares(target: Target, split: TrafficSplit, names: Sequence[str]) -> list[Share]:
+    shares = {share.variant: share for share in split.shares if share.role != "leaving"}
+    tagged = {name: share for name, share in shares.items() if share.tag or share.role}
+    shares = tagged if len(tagged) > 1 else shares
+    names = [name.removeprefix("@").removeprefix("tag:") for name in names]
+    # The name is not repeated, because it may be the rest of a header that lacks its quotes.
+    if not set(names) <= shares.keys():
+        raise CommandError.of(f"{target.ref}: unknown canary", f"name one of: {', '.join(shares)}")
+    if len(names) > 1:
+        return [shares[name] for name in names]
+    stable = max(
+        shares.values(),
+        key=lambda share: (share.variant in ("stable", PREVIOUS_TAG), share.desired or 0),
+    )
+    canaries = names or [name for name in shares if name != stable.variant]
+    if len(canaries) != 1:
+        remedy = f"name one of: {', '.join(canaries)}" if canaries else "add one at 0%"
+        raise CommandError.of(f"{target.ref} has {len(canaries)} canaries", remedy)
+    return [stable, shares[canaries[0]]]
+
+
+def _require_settled(share: Share, split: TrafficSplit, state: Description) -> None:
+    """Raise CommandError if an earlier model may still respond to a tag."""
+    ref = state.ref
+    backend = Ref(*(DEPLOYMENT if share.role else KNATIVE_REVISION), ref.namespace, share.backend)
+    workload = backend if share.role else split.owner
+    node = next((node for node in state.node.walk() if node.ref == workload), None)
+    if node is None or state.snapshot.get(backend) is None:
+        raise CommandError.of(
+            f"{ref}: cannot confirm what {share.variant} runs, because its workload was not found",
+            f"wait until it exists, or request permission to list {backend.kind}s",
+        )
+    newest = get_text(node.obj, "status", "latestCreatedRevisionName")
+    if workload in state.pending_workloads or node.state.reason == "StatusOutdated":
+        problem = "does not have the latest spec yet"
+    elif share.name.startswith("@latest") and share.backend != newest:
+        problem = f"still leads to {share.backend}, not to {newest}"
+    elif share.state.is_unready or (not share.role and node.state.status == "Unknown"):
+        problem = "is not ready"
+    elif update_failures.has_old_pods(node):
+        problem = "still has pods of an earlier version"
+    else:
+        return
+    remedy = f"run ingressctl wait {kind_names.format_arguments(ref)} --for rollout"
+    raise CommandError.of(f"{ref}: {share.variant} {problem}", remedy)
+
+
+def _select_route(target: Target, state: Description, share: Share, component: str) -> TagRoute:
+    """Prefer a header whose route names the variant in its response, and else the tag's host.
+
+    Any other header route is of no use: a gateway that ignores the header splits by weight.
+    """
+    is_entry = target.is_inference_service and InferenceService(state.obj).entry == component
+    backend = Service(target.ref.namespace, share.backend)
+    usable = []
+    for route in (route for route in state.tags if route.tag == share.variant):
+        is_labeled = VARIANT_HEADER in dict(route.backend.response_headers)
+        # In Knative mode, the service's own routes forward to the entry component's tag.
+        is_forwarded = is_labeled and is_entry and not share.role
+        if route.header and not is_labeled:
+            continue
+        if is_forwarded or route.backend.target == backend:
+            usable.append(route)
+    if not usable:
+        cause = f"{target.ref}: no tag leads to {share.variant}"
+        raise CommandError.of(cause, _suggest_tags(target, share))
+    return min(usable, key=lambda route: (route.is_local, not route.header))
+
+
+def _suggest_tags(target: Target, share: Share) -> str:
+    if not target.is_inference_service:
+        return "give both targets a tag in spec.traffic"
+    if share.role and target.context.settings.kserve_alone:
+        return (
+            "KServe has tags only in Knative mode; install ingressctl beside it for Standard mode"
+        )
+    if TAG_ANNOTATION in annotations_of(target.obj):
+        return f"see ingressctl describe {kind_names.format_arguments(target.ref)}"
+    return f'add the annotation {TAG_ANNOTATION}: "true"'
+
+
+def _is_same_version(target: Target, state: Description, stable: Side, canary: Side) -> bool:
+    """Return whether nothing that could affect a response differs."""
+    if stable.backend == canary.backend:
+        return True
+    if not stable.is_revision:
+        return _resolve_predictor(target, stable.tag) == _resolve_predictor(target, canary.tag)
+    old, new = (
+        state.snapshot.get(Ref(*KNATIVE_REVISION, target.ref.namespace, side.backend))
+        for side in (stable, canary)
+    )
+    if old is None or new is None or stable.model != canary.model:
+        return False
+    return _get_revision_inputs(old) == _get_revision_inputs(new)
+
+
+def _resolve_predictor(target: Target, tag: str) -> Raw:
+    """Return a variant's spec with what it inherits, which is the result of promoting it."""
+    if tag == "stable":
+        return get_mapping(target.obj, "spec", "predictor")
+    promoted = changes.compute(target.obj, target, Request("promote", (tag,), "", "")).obj
+    return get_mapping(promoted, "spec", "predictor")
+
+
+def _get_revision_inputs(revision: Raw) -> tuple[object, ...]:
+    """Return the pod spec, the images' digests, and the annotations that locate the model."""
+    storage = {key: text for key, text in annotations_of(revision).items() if "storage" in key}
+    return revision.get("spec"), get_mapping(revision, "status").get("containerStatuses"), storage

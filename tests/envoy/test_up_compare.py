@@ -1,0 +1,80 @@
+"""`canary compare` through `up`, with two versions of a model that disagree on known rows."""
+
+import asyncio
+import json
+
+import pytest
+
+from ingressctl.core.settings import Settings
+from ingressctl.proxy.local import backends
+from tests.cli.cli_runner import run
+from tests.cli.compare_servers import ROWS, predict, serve
+from tests.envoy.local_proxy import running
+from tests.envoy.tag_guide import BLUE, CANARY, FIRST, KNATIVE, SERVING
+
+
+async def compare(up, *flags):
+    words = ("canary", "iris", "compare", "-f", up.path, "-d", ROWS, *flags)
+    return await asyncio.to_thread(run, *words, "--gateway", f"127.0.0.1:{up.port}", "-o", "json")
+
+
+def assign(**addresses):
+    pairs = (f"iris-{name.replace('_', '-')}={address}" for name, address in addresses.items())
+    return tuple(map(backends.parse, pairs))
+
+
+@pytest.fixture
+async def versions():
+    async with serve(predict("stable")) as stable, serve(predict("blue")) as canary:
+        yield stable, canary
+
+
+async def test_standard_mode(tmp_path, versions):
+    (file := tmp_path / "iris.yaml").write_text(FIRST + BLUE)
+    stable, canary = versions
+    async with running(file, backends=assign(predictor=stable, blue_predictor=canary)) as up:
+        done = await compare(up)
+    assert done.code == 1, done.err
+    assert [item["line"] for item in json.loads(done.out)["differences"]] == [3, 7]
+
+
+@pytest.mark.parametrize("settings", [Settings(provider="envoy"), SERVING], ids=["", "serving"])
+async def test_knative_mode_names_the_revisions_of_up(tmp_path, versions, settings):
+    (file := tmp_path / "iris.yaml").write_text(KNATIVE)
+    (tmp_path / "old").mkdir()
+    (tmp_path / "old/iris.yaml").write_text(KNATIVE)
+    assigned = assign(predictor_00001=versions[0], predictor_00003=versions[1])
+    async with running(file, settings=settings, backends=assigned) as up:
+        for version in (2, 3):
+            file.write_text(CANARY.replace("iris/2", f"iris/{version}"))
+            await up.says(f"created revision iris-predictor-0000{version}")
+        await up.up._gateway.server.wait_for_acks()
+        results = [await compare(up), await compare(up, "--against", tmp_path / "old")]
+    for done, model in zip(results, (None, "gs://models/iris/1"), strict=True):
+        assert done.code == 1, done.err
+        report = json.loads(done.out)
+        assert [item["line"] for item in report["differences"]] == [3, 7]
+        assert [
+            (report[side]["backend"], report[side]["model"]) for side in ("stable", "canary")
+        ] == [
+            ("iris-predictor-00001", model),
+            ("iris-predictor-00003", "gs://models/iris/3"),
+        ]
+
+
+async def test_one_server_behind_both_tags_never_passes(tmp_path, versions):
+    (file := tmp_path / "iris.yaml").write_text(FIRST + BLUE)
+    same = assign(predictor=versions[0], blue_predictor=versions[0])
+    async with running(file, backends=same) as up:
+        done = await compare(up)
+    assert done.code == 2
+    assert "both tags lead to the server at" in done.err
+
+
+@pytest.mark.parametrize("settings", [Settings(provider="envoy"), SERVING], ids=["", "serving"])
+async def test_a_single_revision_never_passes(tmp_path, versions, settings):
+    (file := tmp_path / "iris.yaml").write_text(CANARY)
+    async with running(file, settings=settings, backends=assign(predictor=versions[0])) as up:
+        done = await compare(up)
+    assert done.code == 2
+    assert "cannot confirm that" in done.err

@@ -3,10 +3,11 @@
 configuration:
   ingress:
     ingressDomain: models.example.org
+    domainTemplate: "{{ .Name }}.{{ .Namespace }}.{{ .IngressDomain }}"
     httpsRedirect: true
     tenants:
       - namespaces: ["*"]
-        hostSuffixes: ["-{namespace}.models.example.org"]
+        hostSuffixes: [".{namespace}.models.example.org"]
         allowedAnnotations: []
         requireAuthentication: true
 

@@ -44,6 +44,7 @@ nav:
       - guides/explain.md
       - guides/choose-gateways.md
       - guides/tls.md
+      - guides/private-models.md
       - guides/authentication.md
       - guides/language-models.md
       - guides/llm-services.md

@@ -27,6 +27,7 @@ if TYPE_CHECKING:
     from ingressctl.core.snapshot import Reader
 
 HOSTNAME = re.compile(r"(?<![\w-])[\w-]+(?:\.[\w-]+)+")
+_PROBE_HEADER = "k-network-hash"
 
 
 class Backend(Value, frozen=True):
@@ -62,6 +63,11 @@ def is_generation_observed(obj: Raw, conditions: Iterable[Raw]) -> bool | None:
     generation = obj["metadata"].get("generation")
     observed = {condition.get("observedGeneration") for condition in conditions} - {None}
     return generation in observed if observed and generation else None
+
+
+def is_tag_match(header: object, value: object, tags: Set[str]) -> bool:
+    """Return whether a header condition selects one of the tags. Users can rename the header."""
+    return str(value) in tags and str(header).lower() != _PROBE_HEADER
 
 
 def omit_hosts(parent: Raw, field: str, removed: Set[str]) -> Raw:
@@ -124,6 +130,25 @@ class RouteFormat:
         The gateway `local` and the mesh are not public.
         """
         return None
+
+    def list_gateways(self, obj: Raw, host: str) -> set[str]:
+        """Return the gateways at which the object serves a host, if the kind names any."""
+        return set()
+
+    def remove_tags(self, spec: Raw, tags: Set[str], hosts: Set[str] | None) -> Raw | None:
+        """Return a spec in which no header selects these tags at `hosts`, or at any host if None.
+
+        The result is None if the spec may select one, but cannot be edited.
+        """
+        is_mentioned = any(
+            text in tags or any(f"`{tag}`" in text for tag in tags)
+            for text, _ in _iter_strings(spec, None)
+        )
+        return None if is_mentioned else spec
+
+    def can_remove_hosts(self, obj: Raw, removed: Set[str]) -> bool:
+        """Return whether `remove_hosts` closes these hosts without exposing another one."""
+        return not any(".svc" in host for host in self.list_hosts(obj))
 
     def remove_hosts(self, spec: Raw, removed: Set[str], remaining: str) -> Raw:
         """Return the spec without these hosts. `remaining` is a host that stays.

@@ -19,9 +19,9 @@ from ingressctl.api.refs import (
     uid_of,
 )
 from ingressctl.api.schemas import shapes
-from ingressctl.api.switches import Switch
 from ingressctl.core.provider import Provider, ProviderOutput, empty_output
 from ingressctl.core.results.outcome import (
+    KEEP_ALL,
     PRUNE_PUBLIC,
     Finding,
     Outcome,
@@ -31,7 +31,6 @@ from ingressctl.core.results.outcome import (
 )
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Claimant, Kind, Lookup, Reader, Snapshot
-from ingressctl.core.source import cluster_local
 from ingressctl.core.source.interface import Reconcile
 from ingressctl.core.source.write_policy import ROUTED, WritePolicy
 from ingressctl.core.status import conditions, route_record, route_status
@@ -131,7 +130,7 @@ class ReconcileResult(Value, frozen=True):
     @property
     def closing(self) -> frozenset[Ref]:
         """The objects in `exposing` that neither a pause nor the mass-change guard may hold."""
-        return self.exposing if self.served.is_restricted else self.served.misplaced
+        return self.exposing if self.served.must_close else self.served.misplaced
 
     @property
     def errors(self) -> tuple[ReconcileFailure, ...]:
@@ -168,9 +167,10 @@ def reconcile_one(
         served = decision.decide(obj, _mark_provider_failed(outcome, output), reader, policy, now)
     elif not output.shared.is_empty:
         served = served.with_outcome(shared=served.outcome.shared.merge(output.shared))
-    exposing = exposure.find_exposing(served, output.objects, reader)
-    served, output = _add_retained(served.exclude(exposing) if exposing else served, output, reader)
-    output, has_more_stages = staging.select_stages(obj, output, reader, now)
+    served = exposure.close(served, output.objects, reader)
+    withdrawals = served.outcome.withdrawals
+    output, has_more_stages = staging.select_stages(obj, output, reader, now, withdrawals)
+    served, output = _add_retained(served, output, reader)
 
     outcome = served.outcome
     if outcome.status is not None and (record := route_record.get_text(obj)) is not None:
@@ -188,7 +188,7 @@ def reconcile_one(
         lookups=tuple(reader.lookups),
         policy=policy,
         served=served,
-        exposing=exposing | served.misplaced,
+        exposing=served.misplaced.union(served.exposing),
         providers=providers,
         has_more_stages=has_more_stages,
         requeue_after=min(reader.delays, default=None),
@@ -215,18 +215,15 @@ def _add_retained(
 
 
 def reconcile_after_crash(obj: Raw, *, reader: Reader, now: datetime) -> Outcome:
-    """Return the fallback outcome for a reconciler that raised an exception.
+    """Return the fallback outcome for a reconciler that raised an exception or cannot run.
 
     Existing objects are kept, except those that expose a private owner. The outcome carries an
     error only if the object itself is malformed.
     """
-    keep = cluster_local.keep_after_failure(obj, hides=reader.is_enabled(Switch.PRUNE_STALE_ROUTES))
     error = shapes.find_type_error(obj)
-    outcome = Outcome(keep=keep) if error is None else unreadable(error, keep)
+    outcome = Outcome(keep=KEEP_ALL) if error is None else unreadable(error, KEEP_ALL)
     source = source_registry.find_source(obj)
-    if source and source.extend_fallback:
-        outcome = source.extend_fallback(obj, outcome)
-    return replace(outcome, is_fallback=True)
+    return replace(outcome, route_kinds=source.own_route_kinds if source else (), is_fallback=True)
 
 
 def _mark_provider_failed(outcome: Outcome, output: ProviderOutput) -> Outcome:

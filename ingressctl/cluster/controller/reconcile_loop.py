@@ -68,6 +68,9 @@ COOLDOWN_SECONDS = 0.05
 STALE_RETRY_SECONDS = 1.0
 """Maximum backoff after losing a race to another writer, such as for a shared Gateway."""
 
+CLOSING_RETRY_SECONDS = 3.0
+"""Maximum backoff after a write that would close a host has failed."""
+
 DEBOUNCE_SECONDS = 0.5
 """Window for coalescing updates while bulk work defers an object's status.
 
@@ -311,7 +314,7 @@ class Controller:
             return True
         if ref.group_kind in self._configured_kinds and self._lacks_config():
             self._reporter.report_missing_config(ref, self._config)
-            self.cache.store.record_lookups(ref, (Lookup("get", self._config, False),))
+            await self._close_without_config(ref, obj)
             return True
         try:
             result = self._run_reconciler(ref, obj, self._sources[ref.group, ref.kind])
@@ -328,9 +331,37 @@ class Controller:
         if delay := self._restores.get_delay(obj, result):
             self._guard.skip(ref)
             self.queue.add_after(ref, delay)
+            await self._close_hosts(obj, result)
             return True
         self._finish_reconcile(ref, obj, result, *await self._write(ref, obj, result))
         return True
+
+    async def _close_without_config(self, ref: Ref, obj: Raw) -> None:
+        """Keep the stored routes, except those that the object now forbids."""
+        result = self._run_reconciler(ref, obj, pipeline.reconcile_after_crash)
+        awaited = Lookup("get", ref, True), Lookup("get", self._config, False)
+        self.cache.store.record_lookups(ref, (*result.lookups, *awaited))
+        self._publisher.publish(obj, result)
+        await self._close_hosts(obj, result)
+        if self._secrets.record(result):
+            await self._secrets.load(ref)
+
+    async def _close_hosts(self, obj: Raw, result: ReconcileResult) -> None:
+        """Send only the writes that close hosts, for an object whose other writes must wait."""
+        plan = planner.build_closing_plan(result, self.cache.store, self.cache.settings)
+        if not plan.is_empty and self._may_write() and not self._options.dry_run:
+            await self._execute(result.ref, obj, plan)
+
+    async def _execute(self, ref: Ref, obj: Raw, plan: planner.WritePlan) -> WriteResult:
+        """Execute a plan. If a host may still be open afterwards, retry without a long backoff."""
+        is_written = False
+        try:
+            write_result = await self._writer.execute(plan, obj, bulk=self.queue.is_bulk(ref))
+            is_written = not write_result.refused
+            return write_result
+        finally:
+            if plan.revokes_access and not is_written:
+                self.queue.add_after(ref, CLOSING_RETRY_SECONDS)
 
     async def _adopt_orphans(self, obj: Raw, result: ReconcileResult) -> bool:
         store = self.cache.store
@@ -349,6 +380,7 @@ class Controller:
             await self._secrets.load(result.ref)
         except (ApiStatusError, TransportError):
             self._publisher.publish(obj, result)
+            await self._close_hosts(obj, result)
             raise
 
     async def _write(
@@ -375,7 +407,7 @@ class Controller:
             task.before_write(obj, result, is_active=leading and not dry_run)
         write_result = WriteResult()
         if leading and not (dry_run or plan.is_empty):
-            write_result = await self._writer.execute(plan, obj, bulk=self.queue.is_bulk(ref))
+            write_result = await self._execute(ref, obj, plan)
         is_active = not dry_run and self._may_write()
         for task in self._tasks:
             task.after_write(obj, result, plan, is_active=is_active)
@@ -404,13 +436,15 @@ class Controller:
     def _can_serve_proxies(self) -> bool:
         """Return whether the cache is complete and the configuration valid.
 
-        Proxies drop whatever their first response omits, even if only RBAC is hiding it.
+        Proxies drop whatever their first response omits, even if only RBAC is hiding it. Closing
+        a host does not wait for the configuration: the recorded routes are served without it.
         """
         complete = self.cache.has_complete_lists((*self._sources, *BACKEND_KINDS))
         is_waiting = self._lacks_config() and any(
             map(self.cache.store.has_any, self._configured_kinds)
         )
-        return complete and not (self.cache.misconfigured or is_waiting)
+        is_configured = not (self.cache.misconfigured or is_waiting)
+        return complete and (is_configured or self._publisher.has_closed_hosts)
 
     def _lacks_config(self) -> bool:
         return self.cache.store.get_serialized(self._config) is None

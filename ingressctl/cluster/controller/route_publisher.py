@@ -84,6 +84,8 @@ class RoutePublisher:
         self._uids: dict[Ref, str] = {}
         self._is_complete = False
         self._blocked = asyncio.Event()
+        self.has_closed_hosts = False
+        """Whether proxies that await their first response serve a host that is now restricted."""
 
     def expect(self, owners: Iterable[Ref]) -> None:
         """Record the owners that must be reconciled before proxies are served."""
@@ -118,6 +120,9 @@ class RoutePublisher:
             if self._uids.get(result.ref, uid) != uid:  # recreated since the last reconcile
                 self._sink.forget(result.ref)
             self._uids[result.ref] = uid
+            if not self._is_complete:
+                previous = self._sink.get_routes(result.ref) or route_record.read(obj) or ()
+                self.has_closed_hosts |= _closes_hosts(result, previous)
             keep = _select_inherited(obj, result)
             is_affected = result.outcome.keep.retains_any or result.outcome.keep.remove_public
             hosts = self._hosts(obj) if is_affected else ()
@@ -164,6 +169,22 @@ class RoutePublisher:
         self._is_complete = True
         if self._sink is not None:
             self._sink.complete()
+
+
+def _closes_hosts(result: ReconcileResult, previous: Iterable[Route]) -> bool:
+    served = result.served
+    if not (served.is_restricted or served.visibility.restricts_routes):
+        return False
+    return not _list_open_hosts(previous) <= _list_open_hosts(result.output.routes)
+
+
+def _list_open_hosts(routes: Iterable[Route]) -> set[str]:
+    """Return the hosts that anonymous requests from outside the cluster can reach."""
+    anonymous = (
+        route for route in routes if not (route.access and route.access.requires_credentials)
+    )
+    groups = (group for route in anonymous for group in route.groups if group.is_exposed)
+    return {host.name for group in groups for host in group.hosts}
 
 
 def _select_inherited(obj: Raw, result: ReconcileResult) -> PrunePolicy:

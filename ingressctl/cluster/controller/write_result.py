@@ -9,6 +9,7 @@ from typing import Any
 
 from ingressctl.api.formats.timestamps import format_timestamp
 from ingressctl.api.refs import Raw, Ref
+from ingressctl.cluster.client.api_errors import ApiStatusError
 from ingressctl.core import findings
 from ingressctl.core.finding_codes import codes
 from ingressctl.core.results.outcome import Finding
@@ -35,9 +36,22 @@ class WriteResult:
     """Services whose ports were not updated because of a conflict with another writer."""
     reports_outages: bool = False
     """Whether a write that is merely to be retried counts as rejected, so that it is reported."""
+    has_outage: bool = False
+    """Whether such a write has failed."""
+    written: set[Ref] = field(default_factory=set)
+    """The objects that were applied or patched."""
+    new_versions: dict[tuple[Ref, str], str] = field(default_factory=dict)
+    """The resourceVersion that each patch produced from the version that it required."""
+
+    def should_raise(self, error: ApiStatusError) -> bool:
+        """Record a failed request, and return whether it is retried without a report."""
+        self.has_outage |= error.is_transient
+        return error.is_transient and not self.reports_outages
 
     def reject(self, ref: Ref, text: str) -> None:
         """Record a write that the API server rejected."""
+        if ref in self.refused:  # a fallback has failed too
+            return
         self.refused.append(ref)
         self.findings.append(Finding.of(codes.WRITE_REJECTED, ref, object=str(ref), text=text))
 

@@ -1,4 +1,4 @@
-"""Execute an owner's write plan: staged applies, then the status, then deletions.
+"""Execute an owner's write plan: closing writes, staged applies, the status, then deletions.
 
 Responses are cached immediately, so a lagging watch does not cause a duplicate write. A rejected
 request skips the stages after it. Nothing is sent while `may_write` returns False, and a replica
@@ -37,7 +37,7 @@ from ingressctl.reconcile.writes.write_conflicts import (
     WriteAction,
     build_cleanup_patch,
 )
-from ingressctl.reconcile.writes.write_plan import Apply, Edit, WritePlan
+from ingressctl.reconcile.writes.write_plan import Apply, Edit, Fallback, WritePlan
 
 MAX_CONCURRENT_WRITES = 32
 """API Priority and Fairness gives one client about this many seats."""
@@ -62,6 +62,9 @@ class StaleWriteError(ApiStatusError):
 
 CacheUpdater = Callable[[Ref, StoreItem | None], None]
 """Caches an object from an API response; None means that it does not exist."""
+
+Write = Callable[[], Coroutine[Any, Any, None]]
+RunAll = Callable[[Iterable[Write]], Coroutine[Any, Any, None]]
 
 VersionSelector = Callable[[Kind, str], str]
 """Returns the API version to write a kind in, given the version it was rendered in."""
@@ -115,33 +118,27 @@ class PlanWriter:
         is_persistent = now - since >= REPORT_FAILURES_AFTER_SECONDS
         result = WriteResult(reports_outages=plan.revokes_access or is_persistent)
         try:
-            await self._execute(plan, obj, result, bulk=bulk)
+            await self._execute(plan, obj, result, bulk=bulk, is_persistent=is_persistent)
         except ApiStatusError as error:
             if error.status >= HTTPStatus.INTERNAL_SERVER_ERROR:
                 self._failing_since[ref] = since
             raise
-        if result.refused and is_persistent:
+        if result.refused and result.reports_outages:
             self._failing_since[ref] = since
         return result
 
-    async def _execute(self, plan: WritePlan, obj: Raw, result: WriteResult, *, bulk: bool) -> None:
+    async def _execute(
+        self, plan: WritePlan, obj: Raw, result: WriteResult, *, bulk: bool, is_persistent: bool
+    ) -> None:
         manager = managed_fields.get_manager_name(ref_of(obj).kind)
         limiter = self._bulk_slots if bulk else contextlib.nullcontext()
         run_all = partial(_run_all, limiter=limiter)
-        await run_all(
-            partial(self._delete, delete, result) for delete in plan.deletes if delete.first
-        )
-        if plan.finalizers.add:
-            obj = await self._patch_finalizers(obj, plan.finalizers.add, (), result)
-        patches = [partial(self._send_patch, patch, manager, result) for patch in plan.patches]
-        for stage in () if result.refused and plan.finalizers.add else plan.stages or ((),):
-            applies = (partial(self._apply, apply, owner_of(obj), result) for apply in stage)
-            await run_all((*patches, *applies))
-            patches = []
-            if plan.writes_routes:  # routes must not move to ports that were not written
-                result.refused += result.skipped_ports
-            if result.refused:
-                break
+        obj = await self._write_stages(plan, obj, result, run_all)
+        # A fallback fails valid requests too, so a brief outage is retried instead.
+        if result.refused and (is_persistent or not result.has_outage):
+            await run_all(
+                partial(self._fall_back, fallback, manager, result) for fallback in plan.fallbacks
+            )
         if plan.edits and not result.refused:
             await run_all(partial(self._edit, edit, manager, result) for edit in plan.edits)
         if plan.status is not None or result.refused:
@@ -154,6 +151,46 @@ class PlanWriter:
             )
         if plan.finalizers.remove and not result.refused:
             await self._patch_finalizers(obj, (), plan.finalizers.remove, result)
+
+    async def _write_stages(
+        self, plan: WritePlan, obj: Raw, result: WriteResult, run_all: RunAll
+    ) -> Raw:
+        """Send the writes up to the last stage, and return the owner with its new finalizers."""
+        manager = managed_fields.get_manager_name(ref_of(obj).kind)
+        patches: list[Write] = [
+            partial(self._send_patch, patch, manager, result) for patch in plan.patches
+        ]
+
+        # Close hosts first, so that no other failure can keep them open.
+        first: list[Write] = [
+            partial(self._delete, delete, result) for delete in plan.deletes if delete.first
+        ]
+        if plan.revokes_access:
+            first, patches = first + patches, []
+        await run_all(first)
+
+        stages = plan.stages or ((),)  # the patches need a stage to be sent with
+        if plan.finalizers.add:
+            obj = await self._patch_finalizers(obj, plan.finalizers.add, (), result)
+            if result.refused:  # without the finalizer, nothing would clean up shared objects
+                stages = ()
+        for stage in stages:
+            applies = (partial(self._apply, apply, owner_of(obj), result) for apply in stage)
+            await run_all((*patches, *applies))
+            patches = []
+            if plan.writes_routes:  # routes must not move to ports that were not written
+                result.refused += result.skipped_ports
+            if result.refused:
+                break
+        return obj
+
+    async def _fall_back(self, fallback: Fallback, manager: str, result: WriteResult) -> None:
+        """Close a route in another way, unless its update has succeeded."""
+        ref = fallback.delete.ref
+        if fallback.patch and ref not in result.written:
+            await self._send_patch(fallback.patch, manager, result)
+        if ref not in result.written:
+            await self._delete(fallback.delete, result)
 
     async def adopt(self, owner: Raw, orphans: Iterable[Raw]) -> bool:
         """Give unchanged objects their owner reference, and return whether any got it."""
@@ -212,7 +249,7 @@ class PlanWriter:
         try:
             stored = await self._merge(patch, manager)
         except ApiStatusError as error:
-            if error.is_transient and not result.reports_outages:
+            if result.should_raise(error):
                 raise
             if error.status in (api_errors.CONFLICT, api_errors.NOT_FOUND):
                 await self.refresh(patch.ref, "")
@@ -222,6 +259,10 @@ class PlanWriter:
         result.writes += 1
         if not patch.subresource:  # the response of a subresource has another kind
             self._update_cache(patch.ref, stored)
+            result.written.add(patch.ref)
+            if patch.version:
+                _, version, _ = serialization.get_identity(stored)
+                result.new_versions[patch.ref, patch.version] = version
 
     async def _merge(self, patch: Patch, manager: str) -> StoreItem:
         api_version, path = self._resolve_path(patch.ref, "")
@@ -238,6 +279,8 @@ class PlanWriter:
             result.findings.append(sync_and_prune.report_not_owned(apply.ref, owner))
             return
         manager = managed_fields.get_manager_name(owner.ref.kind)
+        if version := result.new_versions.get((apply.ref, apply.version)):
+            apply = replace(apply, version=version)  # only this plan's patch has changed the object
         now = time.monotonic()
         action = "apply" if apply.is_shared else self._conflicts.decide(apply, owner.ref, now)
         if action == "leave":
@@ -249,7 +292,7 @@ class PlanWriter:
             stored = await self._write_object(apply, action, manager)
         except ApiStatusError as error:
             self._conflicts.forget(apply.ref)
-            if error.is_transient and not result.reports_outages:
+            if result.should_raise(error):
                 raise
             await self._handle_apply_error(apply, error, result)
             return
@@ -257,6 +300,7 @@ class PlanWriter:
             self._conflicts.forget(apply.ref)
             raise
         result.writes += 1
+        result.written.add(apply.ref)
         self._record_write(apply.ref, stored, action)
 
     async def _write_object(self, apply: Apply, action: WriteAction, manager: str) -> StoreItem:
@@ -426,7 +470,7 @@ class PlanWriter:
             if error.status in (api_errors.NOT_FOUND, api_errors.CONFLICT):
                 await self.refresh(delete.ref, "")
                 return
-            if error.is_transient and not result.reports_outages:
+            if result.should_raise(error):
                 raise
             result.reject(delete.ref, f"deletion: {error.message}")
             return
@@ -476,7 +520,7 @@ def _decode_item(response: bytes, api_version: str, ref: Ref) -> StoreItem:
 
 
 async def _run_all(
-    writes: Iterable[Callable[[], Coroutine[Any, Any, None]]],
+    writes: Iterable[Write],
     *,
     limiter: contextlib.AbstractAsyncContextManager[None],
 ) -> None:
@@ -485,7 +529,7 @@ async def _run_all(
     All writes are awaited even if one fails, so that none outlives its reconcile.
     """
 
-    async def run_one(write: Callable[[], Coroutine[Any, Any, None]]) -> None:
+    async def run_one(write: Write) -> None:
         async with limiter:
             await write()
 

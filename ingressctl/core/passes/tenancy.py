@@ -52,6 +52,11 @@ def get_model_host(reader: Reader) -> str:
     return reader.derived(("model-host-name", reader.settings.config_namespace), _load_model_host)
 
 
+def list_shared_hosts(reader: Reader) -> frozenset[str]:
+    """Return the lowercase hosts of path-based routing, which no policy restricts."""
+    return reader.derived(("shared-hosts", reader.settings.config_namespace), _load_shared_hosts)
+
+
 def check_host(host: str, owner: Ref, reader: Reader) -> Finding | None:
     """Return a finding if the owner's namespace may not use a public host."""
     if _is_model_host(host, reader):
@@ -92,6 +97,16 @@ def _load_policies(reader: Reader) -> tuple[TenantPolicy, ...]:
 def _load_model_host(reader: Reader) -> str:
     namespace = reader.settings.config_namespace
     return configmaps.find_model_host(reader.config(namespace, configmaps.NAME, "ingress"))
+
+
+def _load_shared_hosts(reader: Reader) -> frozenset[str]:
+    text = reader.config(reader.settings.config_namespace, configmaps.NAME, "ingress")
+    try:
+        config = configmaps.parse_ingress(text, gateway_optional=True)
+    except configmaps.ConfigError:
+        return frozenset()
+    hosts = (config.pathTemplateHosts or (config.ingressDomain,)) if config.pathTemplate else ()
+    return frozenset(map(str.lower, hosts))
 
 
 def _is_model_host(host: str, reader: Reader) -> bool:

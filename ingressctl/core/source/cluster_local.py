@@ -4,14 +4,16 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
+from ingressctl.api.formats.mappings import get_mapping
+from ingressctl.api.kserve import inferencegraphs, route_labels
+from ingressctl.api.kserve.configmaps import LEGACY_MODES
 from ingressctl.api.kserve.inferenceservices import (
     CLUSTER_LOCAL,
     KNATIVE_VISIBILITY,
     KSERVE_VISIBILITY,
 )
-from ingressctl.api.refs import Raw, labels_of
+from ingressctl.api.refs import Raw, kind_of, labels_of
 from ingressctl.api.switches import Switch
-from ingressctl.core.results.outcome import PrunePolicy
 from ingressctl.core.snapshot import Reader
 
 
@@ -32,15 +34,57 @@ def is_marked_private(obj: Raw) -> bool:
     return isinstance(labels, Mapping) and has_any_local_label(labels)
 
 
+def can_withdraw(obj: Raw, reader: Reader) -> bool:
+    """Return whether `--compat` lets a label remove what a service or graph has published."""
+    is_graph = kind_of(obj) == inferencegraphs.KIND
+    return reader.is_enabled(Switch.GRAPH_CREATE_ROUTE if is_graph else Switch.PRUNE_STALE_ROUTES)
+
+
 def is_enforced(obj: Raw, reader: Reader) -> bool:
-    """Return whether an object is marked private, and `--compat` lets that remove its routes."""
-    return reader.is_enabled(Switch.PRUNE_STALE_ROUTES) and is_marked_private(obj)
+    """Return whether a label removes the public routes of a service or graph."""
+    if not can_withdraw(obj, reader):
+        return False
+    mode = str(get_mapping(obj, "status").get("deploymentMode") or "")
+    mode = LEGACY_MODES.get(mode, mode)
+    if not mode:
+        return is_marked_private(obj)
+    if mode == "Standard":
+        return _has_label(obj, KSERVE_VISIBILITY, reader)
+    return is_component_private(obj, _get_entry_component(obj), reader)
 
 
-def keep_after_failure(obj: Raw, *, hides: bool) -> PrunePolicy:
-    """Return the retention policy for a failed reconcile.
+def is_component_private(obj: Raw, component: str, reader: Reader) -> bool:
+    """Return whether a Knative-mode service or graph keeps one of its Knative Services private.
 
-    Existing objects are kept. If `hides` is set, public routes of an owner labelled cluster-local
-    are removed anyway. Both visibility labels count because the mode may be unknown.
+    A component that has left the spec may still be in use, and leads to the same model as the
+    service's own host. So it is private if that host is.
     """
-    return PrunePolicy(everything=True, remove_public=hides and is_marked_private(obj))
+    if _has_label(obj, KNATIVE_VISIBILITY, reader):
+        return True
+    spec = get_mapping(obj, "spec", component) or get_mapping(
+        obj, "spec", _get_entry_component(obj)
+    )
+    return get_mapping(spec, "labels").get(KNATIVE_VISIBILITY) == CLUSTER_LOCAL
+
+
+def has_private_parent(obj: Raw, reader: Reader) -> bool:
+    """Return whether a Knative object was generated for a private service, component or graph."""
+    settings = reader.settings
+    if settings.ingress_classes is None and "workloads" not in settings.write:
+        return False  # this may predict Knative's own controllers, which read only the object
+    ref = route_labels.find_owner(obj)
+    parent = reader.get(ref) if ref else None
+    if parent is None or not can_withdraw(parent, reader):
+        return False
+    return is_component_private(parent, labels_of(obj).get("component", ""), reader)
+
+
+def _has_label(obj: Raw, key: str, reader: Reader) -> bool:
+    """Check one deployment mode's label, or either mode's if the switch is on."""
+    if reader.is_enabled(Switch.BOTH_VISIBILITY_LABELS):
+        return is_marked_private(obj)
+    return get_mapping(obj, "metadata", "labels").get(key) == CLUSTER_LOCAL
+
+
+def _get_entry_component(obj: Raw) -> str:
+    return "transformer" if get_mapping(obj, "spec", "transformer") else "predictor"

@@ -25,6 +25,7 @@ from ingressctl.core.source.gateway_choice import GatewayChoice
 from ingressctl.core.source.model_host import Join
 from ingressctl.core.source.permissions import PolicyRule
 from ingressctl.core.source.pod_mutation import PodMutator
+from ingressctl.core.source.visibility import Visibility
 from ingressctl.core.source.write_policy import ROUTED, WritePolicy
 
 
@@ -116,13 +117,15 @@ class Source(Record, kw_only=True):
     """Returns what would publish the object, if not only its ingress class. Raises ConfigError."""
     choose_gateways: Callable[[Raw, Reader], GatewayChoice | None] | None = None
     """Returns the public gateways that the object is limited to, or None if it is not limited."""
+    find_visibility: Callable[[Raw, Reader], Visibility] | None = None
+    """Returns what the object keeps private. It runs even if `reconcile` fails or is skipped."""
     withdraw: Callable[[Raw, Reader], tuple[Patch, ...]] | None = None
-    """Returns the patches that end public access through the object's stored children.
+    """Returns the patches that end public access through the object's stored KIngress.
 
     It runs even if `reconcile` fails, so it must rely on as little as possible.
     """
-    extend_fallback: Callable[[Raw, Outcome], Outcome] | None = None
-    """Adds the kind's own visibility rule and route kinds to the outcome after a crash."""
+    own_route_kinds: tuple[Kind, ...] = ()
+    """The kinds of its route objects that no provider declares. They are closed after a crash."""
 
     admission: Mapping[Kind, Admit] = msgspec.field(default_factory=dict)
     """Admission for `resource` and the related kinds."""

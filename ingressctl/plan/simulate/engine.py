@@ -321,6 +321,7 @@ def _run_pass(
             steps.pop(ref, None)
         merged = serving_storage.merge_writes(written, patches, statuses, snapshot)
         return _store_with_serving(merged, gone, snapshot, settings)
+    written = serving_storage.apply_patches(written, patches, snapshot)
     written.update(statuses)
     if not (written or deleted):
         return snapshot, ChangeSet(())

@@ -27,13 +27,21 @@ def merge_writes(
     snapshot: Snapshot,
 ) -> Iterable[Raw]:
     """Combine, for each object, its owner's write, the patches of others and its own status."""
+    written = apply_patches(children, patches, snapshot)
+    for ref, obj in statuses.items():
+        written[ref] = {**written.get(ref, obj), "status": obj["status"]}
+    return written.values()
+
+
+def apply_patches(
+    children: Mapping[Ref, Raw], patches: Iterable[Patch], snapshot: Snapshot
+) -> dict[Ref, Raw]:
+    """Return the written objects together with the patched ones."""
     written = dict(children)
     for patch in patches:
         current = written.get(patch.ref) or snapshot.get(patch.ref)
         written[patch.ref] = apply_merge_patch(current, patch.body)
-    for ref, obj in statuses.items():
-        written[ref] = {**written.get(ref, obj), "status": obj["status"]}
-    return written.values()
+    return written
 
 
 def store(obj: Raw, snapshot: Snapshot, settings: Settings) -> Raw:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Set
 from datetime import datetime
 from itertools import filterfalse
 
@@ -12,7 +12,7 @@ from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.api.switches import Switch
 from ingressctl.core import naming, waits
 from ingressctl.core.kinds import SERVICE
-from ingressctl.core.route_format import Backend, RouteFormat, is_generation_observed
+from ingressctl.core.route_format import Backend, RouteFormat, is_generation_observed, is_tag_match
 from ingressctl.core.routing.stages import Stage
 from ingressctl.core.snapshot import Reader
 from ingressctl.providers.contour import forwarding, status, warming
@@ -51,6 +51,16 @@ class HttpProxyFormat(RouteFormat):
                     Ref(*SERVICE, namespace, str(item.get("name"))), weight, headers, hosts
                 )
 
+    def remove_tags(self, spec: Raw, tags: Set[str], hosts: Set[str] | None) -> Raw:
+        """Remove the active routes that have a condition for one of the tags."""
+        routes = list_items(spec, "routes")
+        kept = [
+            route
+            for route in routes
+            if warming.is_inactive(route) or not _has_tag_match(route, tags)
+        ]
+        return spec if kept == routes else {**spec, "routes": kept}
+
     def is_status_current(self, obj: Raw) -> bool | None:
         """Read the generation of the Valid condition."""
         return is_generation_observed(obj, list_items(obj.get("status"), "conditions"))
@@ -69,6 +79,11 @@ class EndpointProbeFormat(RouteFormat):
     def is_exposed(self, obj: Raw, cluster_domain: str) -> bool:
         """Return whether any rule is public. A probe host has the same name at either gateway."""
         return not ingresses.has_only_local_rules(obj)
+
+
+def _has_tag_match(route: Raw, tags: Set[str]) -> bool:
+    headers = (get_mapping(condition, "header") for condition in list_items(route, "conditions"))
+    return any(is_tag_match(header.get("name"), header.get("exact"), tags) for header in headers)
 
 
 def _iter_active(obj: Raw, field: str) -> Iterator[Raw]:

@@ -11,12 +11,18 @@ from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.core import waits
 from ingressctl.core.kinds import SERVICE
 from ingressctl.core.model import VARIANT_HEADER, GatewayRef
-from ingressctl.core.route_format import Backend, RouteFormat, is_generation_observed, omit_hosts
+from ingressctl.core.route_format import (
+    Backend,
+    RouteFormat,
+    is_generation_observed,
+    is_tag_match,
+    omit_hosts,
+)
 from ingressctl.core.routing.stages import Stage
 from ingressctl.core.snapshot import Reader
 from ingressctl.providers.gateway_api import emit
 from ingressctl.providers.gateway_api.envoy_gateway import rule_positions
-from ingressctl.providers.gateway_api.inactive_rules import is_inactive
+from ingressctl.providers.gateway_api.inactive_rules import deactivate, is_inactive
 
 
 class HttpRouteFormat(RouteFormat):
@@ -74,6 +80,19 @@ class HttpRouteFormat(RouteFormat):
         """Remove the hosts from `hostnames`."""
         return omit_hosts(spec, "hostnames", removed)
 
+    def remove_tags(self, spec: Raw, tags: Set[str], hosts: Set[str] | None) -> Raw:
+        """Deactivate the tags' rules, so that the others keep their positions."""
+        rules = [
+            deactivate(rule) if _has_tag_match(rule, tags) else rule
+            for rule in list_items(spec, "rules")
+        ]
+        return {**spec, "rules": rules}
+
+    def list_gateways(self, obj: Raw, host: str) -> set[str]:
+        """Return the parents, which all hosts share."""
+        parents = list_items(obj.get("spec"), "parentRefs")
+        return {_identify_parent(parent, ref_of(obj).namespace) for parent in parents}
+
     def move_to_gateways(self, obj: Raw, names: Sequence[str], local: str) -> Raw:
         """Replace the parents. A redirect names a listener, so it can only lose parents."""
         spec, namespace = get_mapping(obj, "spec"), ref_of(obj).namespace
@@ -86,6 +105,14 @@ class HttpRouteFormat(RouteFormat):
             return {**spec, "parentRefs": kept}
         added = (GatewayRef("gateway", name) for name in names if name not in stored)
         return {**spec, "parentRefs": [*kept, *map(emit.build_parent_ref, added)]}
+
+
+def _has_tag_match(rule: Raw, tags: Set[str]) -> bool:
+    return any(
+        is_tag_match(header.get("name"), header.get("value"), tags)
+        for match in list_items(rule, "matches")
+        for header in list_items(match, "headers")
+    )
 
 
 def _identify_parent(parent: Raw, namespace: str) -> str:

@@ -2,12 +2,19 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence, Set
+from collections.abc import Callable, Iterator, Sequence, Set
 
 from ingressctl.api.formats.mappings import get_mapping, list_items
 from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.core.model import VARIANT_HEADER, Pairs
-from ingressctl.core.route_format import HOSTNAME, Backend, RouteFormat, omit_hosts, parse_service
+from ingressctl.core.route_format import (
+    HOSTNAME,
+    Backend,
+    RouteFormat,
+    is_tag_match,
+    omit_hosts,
+    parse_service,
+)
 
 
 class VirtualServiceFormat(RouteFormat):
@@ -41,14 +48,35 @@ class VirtualServiceFormat(RouteFormat):
 
     def remove_hosts(self, spec: Raw, removed: Set[str], remaining: str) -> Raw:
         """Remove the hosts, the matches for them, and the rules that lose all matches."""
-        rules: list[Raw] = []
-        for rule in list_items(spec, "http"):
-            matches = list_items(rule, "match")
-            if kept := [match for match in matches if removed.isdisjoint(_list_authorities(match))]:
-                rules.append({**rule, "match": kept})
-            elif not matches:
-                rules.append(rule)
+        rules = _remove_matches(
+            spec, lambda match: not removed.isdisjoint(_list_authorities(match))
+        )
         return {**omit_hosts(spec, "hosts", removed), "http": rules}
+
+    def can_remove_hosts(self, obj: Raw, removed: Set[str]) -> bool:
+        """A rule that names no host and no gateway would serve in-cluster hosts at all gateways."""
+        is_bound = all(
+            match.get("authority") and match.get("gateways") for match in _iter_matches(obj)
+        )
+        return is_bound or super().can_remove_hosts(obj, removed)
+
+    def remove_tags(self, spec: Raw, tags: Set[str], hosts: Set[str] | None) -> Raw:
+        """Remove the matches for the tags, and the rules that lose all matches."""
+
+        def is_removed(match: Raw) -> bool:
+            headers = get_mapping(match, "headers")
+            values = ((name, get_mapping(headers, name).get("exact")) for name in headers)
+            if not any(is_tag_match(name, value, tags) for name, value in values):
+                return False
+            return hosts is None or _is_for_any_host(match, hosts)
+
+        return {**spec, "http": _remove_matches(spec, is_removed)}
+
+    def list_gateways(self, obj: Raw, host: str) -> set[str]:
+        """Return the gateways of the matches for the host."""
+        every = get_mapping(obj, "spec").get("gateways") or ()
+        matches = (match for match in _iter_matches(obj) if _is_for_any_host(match, {host}))
+        return {str(name) for match in matches for name in match.get("gateways") or every}
 
     def move_to_gateways(self, obj: Raw, names: Sequence[str], local: str) -> Raw:
         """Replace the public gateways of the VirtualService and of each match."""
@@ -81,6 +109,27 @@ class VirtualServiceFormat(RouteFormat):
                 weight = None if self.is_pinned(rule) else item.get("weight")
                 headers = (*shared, *_list_headers(item))
                 yield Backend(parse_service(str(address), namespace), weight, headers, hosts)
+
+
+def _iter_matches(obj: Raw) -> Iterator[Raw]:
+    for rule in list_items(obj.get("spec"), "http"):
+        yield from list_items(rule, "match") or [{}]
+
+
+def _remove_matches(spec: Raw, is_removed: Callable[[Raw], bool]) -> list[Raw]:
+    rules: list[Raw] = []
+    for rule in list_items(spec, "http"):
+        matches = list_items(rule, "match")
+        if kept := [match for match in matches if not is_removed(match)]:
+            rules.append({**rule, "match": kept})
+        elif not matches:
+            rules.append(rule)
+    return rules
+
+
+def _is_for_any_host(match: Raw, hosts: Set[str]) -> bool:
+    authorities = _list_authorities(match)
+    return not authorities or not hosts.isdisjoint(authorities)
 
 
 def _get_changes(parent: Raw, direction: str) -> Raw:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Container, Iterable, Mapping
 
 from ingressctl.api.knative import ingresses
 from ingressctl.api.refs import Raw, Ref, annotations_of, is_alias, kind_of, owner_of, ref_of
@@ -41,14 +41,18 @@ class HostReader:
         self._providers = providers
         self._kinds = registry.list_routing_kinds(providers)
 
-    def read_stored(self, obj: Raw) -> dict[Ref, set[str]]:
+    def read_stored(self, obj: Raw, closing: Container[Ref] = ()) -> dict[Ref, set[str]]:
         """Return the protected hosts of each route object that the controller may change."""
-        owned = () if is_paused(obj) else self._cache.owned(owner_of(obj))
+        owned = [
+            route
+            for route in self._cache.owned(owner_of(obj))
+            if ref_of(route) in closing or not (is_paused(obj) or is_paused(route))
+        ]
         hosts = self.read(owned)
         return {
             ref: hosts[ref].difference(annotations_of(route).get(PROVISIONAL_HOSTS, "").split(","))
             for route in owned
-            if (ref := ref_of(route)) in hosts and not is_paused(route)
+            if (ref := ref_of(route)) in hosts
         }
 
     def read(self, objects: Iterable[Raw]) -> dict[Ref, set[str]]:

@@ -144,8 +144,12 @@ class Protector:
         self, obj: Raw, step: ReconcileResult, old: ReconcileResult | None
     ) -> HostEvidence:
         if recorded := hosts.read_recorded(obj):
-            return HostEvidence(self._reader.read_stored(obj), recorded, is_recorded=True)
-        evidence = HostEvidence(self._reader.read_stored(obj), old.output.routes if old else ())
+            return HostEvidence(
+                self._reader.read_stored(obj, step.closing), recorded, is_recorded=True
+            )
+        evidence = HostEvidence(
+            self._reader.read_stored(obj, step.closing), old.output.routes if old else ()
+        )
         upgraded = self._is_upgrade and not evidence.objects and self._may_use_xds(step)
         if not (upgraded or (old and self._keeps_unknown_routes(old))):
             return evidence

@@ -110,6 +110,8 @@ def list_public_knative_services(obj: Raw, outcome: Outcome, reader: Reader) -> 
     """Yield the owner's Knative Services that get their own public hosts from Knative."""
     services = {ref_of(stored): stored for stored in reader.owned(owner_of(obj))}
     services.update((child.ref, child.body) for child in outcome.children)
+    for patch in outcome.withdrawals:  # it adds the visibility label
+        services.pop(patch.ref, None)
     for ref, service in services.items():
         if ref.group_kind == KNATIVE_SERVICE and not _has_local_domain(service, reader):
             yield service

@@ -13,7 +13,6 @@ from ingressctl.api.kserve.configmaps import ConfigError
 from ingressctl.api.refs import Raw, Ref, labels_of, ref_of
 from ingressctl.core.extensions import get_format
 from ingressctl.core.finding_codes import codes
-from ingressctl.core.kinds import KNATIVE_SERVICE
 from ingressctl.core.kingress import classes
 from ingressctl.core.model import Route
 from ingressctl.core.results.outcome import Finding
@@ -74,14 +73,7 @@ def _restrict_knative(served: Served, choice: GatewayChoice, reader: Reader) -> 
             item for service in services for item in _check(service, ref_of(obj), choice, reader)
         )
         return served.with_outcome(findings=(*outcome.findings, *found))
-    outcome = visibility.make_private(obj, outcome, reader)
-    public = frozenset(
-        child.ref
-        for child in outcome.children
-        if child.ref.group_kind == KNATIVE_SERVICE
-        and not cluster_local.has_knative_local_label(reader.get(child.ref) or child.body)
-    )
-    return replace(served, outcome=outcome, misplaced=public)
+    return replace(served, outcome=visibility.make_private(obj, outcome, reader))
 
 
 def _check(service: Raw, owner: Ref, choice: GatewayChoice, reader: Reader) -> Iterator[Finding]:

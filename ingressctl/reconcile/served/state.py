@@ -7,12 +7,12 @@ from typing import Any
 
 from ingressctl.api.refs import Kind, Raw, Ref, owner_of, ref_of
 from ingressctl.core.model import Access, Route
-from ingressctl.core.results.outcome import Finding, Outcome
+from ingressctl.core.results.outcome import Finding, Outcome, Patch
 from ingressctl.core.second_hop.envoy_hop import EnvoyHop
 from ingressctl.core.snapshot import Reader
-from ingressctl.core.source.cluster_local import is_marked_private
 from ingressctl.core.source.gateway_choice import GatewayChoice
 from ingressctl.core.source.interface import Source
+from ingressctl.core.source.visibility import PUBLIC, Visibility
 from ingressctl.core.status import stored_routes
 from ingressctl.core.values import Value, replace
 from ingressctl.reconcile.diff import sync_and_prune
@@ -38,6 +38,13 @@ class Served(Value, frozen=True):
     """The routes in `proxied` that come from an earlier reconcile."""
     edited: Mapping[Ref, Raw] = {}
     """The retained route objects that a restriction has changed in place."""
+    visibility: Visibility = PUBLIC
+    """What the source says is private."""
+    exposing: Mapping[Ref, Patch | None] = {}
+    """The stored route objects that admit forbidden requests.
+
+    Each has the patch to try if its update is rejected, or None if only a deletion would help.
+    """
     access: Access | None = None
     """The policy of all the owner's routes."""
     is_withdrawn: bool = False
@@ -64,8 +71,7 @@ class Served(Value, frozen=True):
     @property
     def is_private(self) -> bool:
         """Whether the owner loses its public routes because it is cluster-local."""
-        is_kingress = self.outcome.objects is not None  # private by its rules, not by a label
-        return self.loses_public_routes and (is_kingress or is_marked_private(self.obj))
+        return self.visibility.is_private
 
     @property
     def is_protected(self) -> bool:
@@ -76,6 +82,11 @@ class Served(Value, frozen=True):
     def is_restricted(self) -> bool:
         """Whether anonymous requests from outside the cluster must not reach the owner."""
         return self.is_withdrawn or self.is_protected or self.is_private
+
+    @property
+    def must_close(self) -> bool:
+        """Whether `exposing` overrides a pause. It does not if only a backend was lost."""
+        return self.is_restricted or not self.loses_public_routes
 
     @property
     def is_forwarded(self) -> bool:

@@ -2,9 +2,12 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from contextlib import suppress
 
+from ingressctl.api.knative.names import CONTOUR_PROBE_DOMAIN
 from ingressctl.api.kserve.configmaps import ConfigError
+from ingressctl.api.refs import ref_of
 from ingressctl.core.passes import tenancy
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.values import replace
@@ -17,3 +20,26 @@ def restrict(served: Served, reader: Reader) -> Served:
         with suppress(ConfigError):  # routes are kept as they are until the policies are valid
             return replace(served, proxied=tenancy.apply(served.proxied, reader)[0])
     return served
+
+
+def limits_hosts(served: Served, reader: Reader) -> bool:
+    """Return whether a valid policy limits the hosts of the owner's namespace."""
+    try:
+        policy = tenancy.find_policy(ref_of(served.obj).namespace, reader)
+    except ConfigError:
+        return False
+    return policy is not None and policy.hostSuffixes is not None
+
+
+def select_denied(served: Served, hosts: Iterable[str], reader: Reader) -> set[str]:
+    """Return those hosts of a stored route object that the policy denies."""
+    if not limits_hosts(served, reader):
+        return set()
+    namespace, shared = ref_of(served.obj).namespace, tenancy.list_shared_hosts(reader)
+    own_suffixes = (f".{namespace}", f".{namespace}.svc", f".{namespace}.{CONTOUR_PROBE_DOMAIN}")
+    return {
+        host
+        for host in hosts
+        if host.lower() not in shared and not host.endswith(own_suffixes)
+        if not tenancy.can_claim(host, namespace, reader)
+    }

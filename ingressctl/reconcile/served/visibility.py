@@ -1,102 +1,118 @@
-"""Take a private owner's retained routes and children out of public reach.
+"""Apply a source's `Visibility` to the owner's routes and children.
 
-Sources build no public route for a private owner, but what it keeps may predate the label. Knative
-also exposes a Service according to its own labels, so the stored Services get the label too.
+Sources build no public route for what is private, but what they keep may predate the label.
+`exposure` does the same for stored route objects.
 """
 
 from __future__ import annotations
 
+from collections.abc import Iterable, Set
+
 from ingressctl.api.formats.merge_patch import apply_merge_patch
 from ingressctl.api.kserve.inferenceservices import CLUSTER_LOCAL, KNATIVE_VISIBILITY
-from ingressctl.api.refs import Owner, Raw, annotations_of, kind_of, labels_of, owner_of, ref_of
+from ingressctl.api.refs import Raw, Ref, owner_of, ref_of, version_of
 from ingressctl.core.control_annotations import is_paused
 from ingressctl.core.kinds import KNATIVE_SERVICE
-from ingressctl.core.model import Route
+from ingressctl.core.model import HostGroup, Route, Rule
 from ingressctl.core.results.outcome import Child, Outcome, Patch
+from ingressctl.core.route_format import is_tag_match
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source import cluster_local
+from ingressctl.core.source.visibility import PUBLIC, Visibility
 from ingressctl.core.values import replace
-from ingressctl.reconcile.diff import workload_updates
 from ingressctl.reconcile.served.state import Served
 
 _PRIVATE = {"metadata": {"labels": {KNATIVE_VISIBILITY: CLUSTER_LOCAL}}}
 
 
 def restrict(served: Served, reader: Reader) -> Served:
-    """Remove what is still public of a private owner.
+    """Remove what is public although the owner keeps it private.
 
     Retained xDS routes lose their public hosts even if `--compat` prunes nothing, because they
     cannot be deleted by hand.
     """
-    obj, source = served.obj, served.source
-    if source and source.withdraw and (patches := source.withdraw(obj, reader)):
-        served = _add_withdrawals(served, patches, reader)
+    obj, source, outcome = served.obj, served.source, served.outcome
+    find_visibility = source and source.find_visibility
+    visibility = find_visibility(obj, reader) if find_visibility else PUBLIC
+
+    if source and source.withdraw:
+        outcome = _add_withdrawals(outcome, source.withdraw(obj, reader), reader)
+    if visibility.private_children:
+        outcome = _label_children(obj, outcome, visibility.private_children, reader)
+    if visibility.is_private:
+        outcome = replace(outcome, keep=replace(outcome.keep, remove_public=True))
+    served = replace(served, outcome=outcome, visibility=visibility)
+
     if served.loses_public_routes or cluster_local.is_marked_private(obj):
         served = served.map_retained(Route.drop_public_groups)
-    if served.is_private:
-        served = replace(served, outcome=enforce_private(obj, served.outcome, reader))
+    if visibility.has_private_parts:
+        served = served.map_routes(lambda route: _restrict_route(route, visibility))
     return served
-
-
-def _add_withdrawals(served: Served, patches: tuple[Patch, ...], reader: Reader) -> Served:
-    """Add the patches that end public access, except for children that are rewritten anyway."""
-    outcome = served.outcome
-    written = {*outcome.deletes, *(child.ref for child in outcome.children)}
-    written.update(patch.ref for patch in outcome.patches)
-    needed = (
-        patch for patch in patches if patch.ref not in written or is_paused(reader.get(patch.ref))
-    )
-    return served.with_outcome(withdrawals=patches, patches=(*outcome.patches, *needed))
-
-
-def enforce_private(obj: Raw, outcome: Outcome, reader: Reader) -> Outcome:
-    """Add a relabeled child for each Knative Service that still exposes the owner."""
-    if "workloads" not in reader.settings.write or not cluster_local.is_marked_private(obj):
-        return outcome
-    return _relabel_stored(obj, outcome, reader)
 
 
 def make_private(obj: Raw, outcome: Outcome, reader: Reader) -> Outcome:
     """Label all the owner's Knative Services cluster-local, whether desired or only stored."""
+    refs = (*map(ref_of, reader.owned(owner_of(obj))), *(child.ref for child in outcome.children))
+    services = {ref for ref in refs if ref.group_kind == KNATIVE_SERVICE}
+    return _label_children(obj, outcome, services, reader)
+
+
+def _label_children(obj: Raw, outcome: Outcome, refs: Set[Ref], reader: Reader) -> Outcome:
+    """Give stored children the label with a patch of its own, and keep it in their updates.
+
+    An update may be denied for its spec, or wait for a pause to end. A deletion may be deferred.
+    """
     children = tuple(
-        replace(child, body=apply_merge_patch(child.body, _PRIVATE))
-        if child.ref.group_kind == KNATIVE_SERVICE
-        else child
-        for child in outcome.children
+        _label_child(child, reader) if child.ref in refs else child for child in outcome.children
     )
-    return _relabel_stored(obj, replace(outcome, children=children), reader)
+    patches = (
+        Patch(ref_of(stored), _PRIVATE, version=version_of(stored))
+        for stored in filter(None, map(reader.get, sorted(refs)))
+        if owner_of(obj).controls(stored) and not cluster_local.has_knative_local_label(stored)
+    )
+    return _add_withdrawals(replace(outcome, children=children), patches, reader)
 
 
-def _relabel_stored(obj: Raw, outcome: Outcome, reader: Reader) -> Outcome:
-    """Label the stored Knative Services cluster-local, without applying a paused owner's spec."""
-    owner = owner_of(obj)
-    if is_paused(obj):
-        others = tuple(
-            child for child in outcome.children if child.ref.group_kind != KNATIVE_SERVICE
-        )
-        outcome = replace(outcome, children=others, deletes=())
-    decided = {*outcome.deletes, *(child.ref for child in outcome.children)}
-    relabeled = [
-        Child(ref_of(stored), _add_private_label(stored, owner), "workloads")
-        for stored in reader.owned(owner, but=decided)
-        if kind_of(stored) == KNATIVE_SERVICE and not cluster_local.has_knative_local_label(stored)
-    ]
-    return replace(outcome, children=(*outcome.children, *relabeled))
+def _label_child(child: Child, reader: Reader) -> Child:
+    interim = child.interim
+    if interim is not None and interim != reader.get(child.ref):
+        interim = apply_merge_patch(interim, _PRIVATE)
+    return replace(child, body=apply_merge_patch(child.body, _PRIVATE), interim=interim)
 
 
-def _add_private_label(stored: Raw, owner: Owner) -> Raw:
-    """Return an apply body with the label and all managed fields, as omitted ones are removed."""
-    ref, annotations = ref_of(stored), annotations_of(stored)
-    meta = {
-        "name": ref.name,
-        "namespace": ref.namespace,
-        "labels": {**labels_of(stored), KNATIVE_VISIBILITY: CLUSTER_LOCAL},
-        "annotations": {
-            key: annotations[key]
-            for key in workload_updates.MANAGED_ANNOTATIONS
-            if key in annotations
-        },
-        "ownerReferences": [owner.reference()],
-    }
-    spec = stored.get("spec") or {}
-    return {"apiVersion": stored["apiVersion"], "kind": ref.kind, "metadata": meta, "spec": spec}
+def _add_withdrawals(outcome: Outcome, patches: Iterable[Patch], reader: Reader) -> Outcome:
+    """Add patches that end public access.
+
+    The controller sends all `withdrawals`. A simulation, in which no write fails, applies only
+    `patches`, so those omit the children that are rewritten anyway.
+    """
+    new = [patch for patch in patches if patch not in outcome.withdrawals]
+    if not new:
+        return outcome
+    written = {*outcome.deletes, *(child.ref for child in outcome.children)}
+    written.update(patch.ref for patch in outcome.patches)
+    needed = (
+        patch for patch in new if patch.ref not in written or is_paused(reader.get(patch.ref))
+    )
+    return replace(
+        outcome, withdrawals=(*outcome.withdrawals, *new), patches=(*outcome.patches, *needed)
+    )
+
+
+def _restrict_route(route: Route, visibility: Visibility) -> Route:
+    groups = (_restrict_group(group, visibility) for group in route.groups)
+    return route.with_groups(tuple(group for group in groups if group.hosts))
+
+
+def _restrict_group(group: HostGroup, visibility: Visibility) -> HostGroup:
+    hosts, rules = group.hosts, group.rules
+    if group.has_public_entry:
+        hosts = tuple(host for host in hosts if not visibility.is_host_private(host.name))
+    if group.has_public_entry or visibility.has_forwarded_requests:
+        rules = tuple(rule for rule in rules if not _has_tag_match(rule, visibility.private_tags))
+    return replace(group, hosts=hosts, rules=rules)
+
+
+def _has_tag_match(rule: Rule, tags: Set[str]) -> bool:
+    headers = (header for match in rule.matches for header in match.headers)
+    return any(is_tag_match(header.name, header.value, tags) for header in headers)

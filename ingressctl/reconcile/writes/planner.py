@@ -24,6 +24,7 @@ from ingressctl.reconcile.admission import annotation_checks, visibility
 from ingressctl.reconcile.diff import sync_and_prune
 from ingressctl.reconcile.pipeline import ReconcileResult
 from ingressctl.reconcile.writes import (
+    closing_writes,
     event_selection,
     exact_writes,
     progress,
@@ -58,10 +59,11 @@ def build_plan(
         plan = WritePlan(findings=step.findings, events=tuple(annotation_checks.build_events(obj)))
         return shared_writes.add_to_plan(plan, obj, step, snapshot, context)
     if is_paused(obj):
-        return _add_route_record(_plan_paused(step, snapshot, settings), obj, step)
+        plan = build_closing_plan(step, snapshot, settings)
+        return _add_route_record(replace(plan, findings=(_report_paused(step.ref),)), obj, step)
     if step.policy.requires_all_inputs and shared_writes.lacks_input(step, context):
         # A ConfigMap that cannot be read is not one with default values.
-        return WritePlan(patches=step.outcome.withdrawals)
+        return build_closing_plan(step, snapshot, settings)
     if step.policy.translates_routes:
         plan = _plan_translated(obj, step, snapshot, settings, context=context, now=now)
     elif settings.beside_kserve:
@@ -73,8 +75,7 @@ def build_plan(
     if step.requeue_after:
         delay = waits.select_earliest(plan.requeue_after, step.requeue_after)
         plan = replace(plan, requeue_after=delay)
-    if step.closing:
-        plan = replace(plan, revokes_access=True)
+    plan = closing_writes.add_to_plan(plan, step, snapshot)
     if warnings := (
         *visibility.build_events(obj, snapshot, settings),
         *annotation_checks.build_events(obj),
@@ -85,19 +86,17 @@ def build_plan(
     )
 
 
-def _plan_paused(step: ReconcileResult, snapshot: Snapshot, settings: Settings) -> WritePlan:
-    """Plan for a paused owner: only the writes that close a private or protected one."""
-    plan = WritePlan(
-        findings=(_report_paused(step.ref),),
-        beside_kserve=settings.beside_kserve,
-        patches=step.outcome.withdrawals,
-    )
-    if not step.closing:
-        return plan
-    desired = {ref: obj for ref, obj in _list_desired(step, settings) if ref in step.closing}
+def build_closing_plan(step: ReconcileResult, snapshot: Snapshot, settings: Settings) -> WritePlan:
+    """Plan only the writes that close hosts, for an owner whose other writes must wait."""
+    rewritten = step.closing - {patch.ref for patch in step.outcome.withdrawals}
+    desired = {ref: obj for ref, obj in _list_desired(step, settings) if ref in rewritten}
     applies = tuple(_list_applies(step, desired, snapshot, has_external_weights=False))
-    deletes = safe_pruning.list_exposing_routes(step, snapshot)
-    return replace(plan, stages=(applies,) if applies else (), deletes=deletes)
+    plan = WritePlan(
+        stages=(applies,) if applies else (),
+        deletes=safe_pruning.list_exposing_routes(step, snapshot) if step.closing else (),
+        beside_kserve=settings.beside_kserve,
+    )
+    return closing_writes.add_to_plan(plan, step, snapshot)
 
 
 def _find_paused(desired: Iterable[Ref], result: ReconcileResult, snapshot: Snapshot) -> list[Ref]:

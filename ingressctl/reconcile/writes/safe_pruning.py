@@ -44,7 +44,7 @@ def _must_close(stored: Raw, result: ReconcileResult) -> bool:
     """Return whether a stale route is deleted at once. This needs no complete lists."""
     if ref_of(stored) not in result.exposing or is_terminating(stored):
         return False
-    return result.served.is_restricted or not is_paused(stored)
+    return result.served.must_close or not is_paused(stored)
 
 
 class PruneSet:

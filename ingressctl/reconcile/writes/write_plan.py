@@ -58,6 +58,13 @@ class Edit(Value, frozen=True):
     spec: Mapping[str, Any]
 
 
+class Fallback(Value, frozen=True):
+    """Other ways to close a route whose update is rejected: a smaller patch, then its deletion."""
+
+    patch: Patch | None
+    delete: Delete
+
+
 class WritePlan(Value, frozen=True):
     """The writes for one owner: `stages` in order, then `status`, then `deletes`.
 
@@ -83,7 +90,7 @@ class WritePlan(Value, frozen=True):
     edits: tuple[Edit, ...] = ()
     """Changes to other owners' objects, which follow `stages`."""
     patches: tuple[Patch, ...] = ()
-    """Merge patches, which are sent together with the first stage."""
+    """Merge patches. They are sent with the first stage, or before it if `revokes_access`."""
     finalizers: Finalizers = Finalizers()
     """The owner's finalizers to add first and to remove last."""
     report_rejection: ReportRejection | None = None
@@ -92,6 +99,7 @@ class WritePlan(Value, frozen=True):
     """Whether `status` only reports the progress of an owner that has no URL yet."""
     revokes_access: bool = False
     """Whether requests that the owner now forbids get through until these writes succeed."""
+    fallbacks: tuple[Fallback, ...] = ()
 
     def without_status(self) -> WritePlan:
         """Return the plan without status and Events, for a caller that will requeue soon."""

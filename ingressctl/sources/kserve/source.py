@@ -28,6 +28,7 @@ from ingressctl.sources.kserve.common import (
     deployment_modes,
     gateway_choice,
     model_host_route,
+    private_hosts,
 )
 from ingressctl.sources.kserve.common import configuration as config
 from ingressctl.sources.kserve.inferencegraph import claims as graph_claims
@@ -140,6 +141,7 @@ INFERENCE_SERVICE = Source(
     claimant=claims.CLAIMANT,
     recover_routes=last_applied.recover_routes,
     join_model_host=model_host.join,
+    find_visibility=private_hosts.find_visibility,
     find_protection=_find_protection,
     select_gateways=_select_gateways,
     choose_gateways=_choose_gateways,
@@ -180,6 +182,7 @@ INFERENCE_GRAPH = Source(
     refers_to_sources=True,
     claimant=graph_claims.CLAIMANT,
     recover_routes=graph_reconcile.recover_routes,
+    find_visibility=private_hosts.find_visibility,
     find_protection=_find_protection,
     select_gateways=_select_gateways,
     choose_gateways=_choose_gateways,

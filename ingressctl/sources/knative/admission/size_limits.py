@@ -7,9 +7,8 @@ from datetime import datetime
 from ingressctl.api import limits
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, is_terminating
-from ingressctl.core.results.outcome import Outcome, PrunePolicy, ReconcileFailure
+from ingressctl.core.results.outcome import FREEZE, Outcome, ReconcileFailure
 from ingressctl.core.snapshot import Reader
-from ingressctl.core.source import cluster_local
 from ingressctl.core.source.interface import Source
 from ingressctl.sources.knative.common.condition_set import READY
 from ingressctl.sources.knative.common.reconciliation import Reconciliation
@@ -32,10 +31,7 @@ def enforce(source: Source) -> Source:
 def _reject(obj: Raw, violation: limits.Violation, reader: Reader, now: datetime) -> Outcome:
     fault = ReconcileFailure(str(violation), "admission", violation.path)
     if not reader.settings.replaces_serving:  # the status is Knative's
-        keep = PrunePolicy(
-            everything=True, frozen=True, remove_public=cluster_local.is_marked_private(obj)
-        )
-        return Outcome(errors=(fault,), keep=keep, is_fallback=True)
+        return Outcome(errors=(fault,), keep=FREEZE, is_fallback=True)
     state = Reconciliation(obj, (READY,), reader, now)
     state.conditions.set(READY, "False", limits.REASON, f"{violation} ({limits.REMEDY})")
     state.errors.append(fault)

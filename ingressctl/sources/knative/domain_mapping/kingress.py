@@ -2,19 +2,22 @@
 
 from __future__ import annotations
 
-from ingressctl.api.knative import keys
+from ingressctl.api.knative import ingresses, keys
 from ingressctl.api.knative.ingresses import EXTERNAL
 from ingressctl.api.kserve import route_labels
-from ingressctl.api.refs import Raw, labels_of, ref_of, uid_of
+from ingressctl.api.refs import Raw, Ref, labels_of, ref_of, uid_of
 from ingressctl.api.switches import Switch
 from ingressctl.core.snapshot import Reader
-from ingressctl.sources.knative.common import child_ingress
+from ingressctl.sources.knative.common import child_ingress, private_rules
 from ingressctl.sources.knative.common.child_ingress import NO_TLS, Tls
+from ingressctl.sources.knative.common.private_rules import TAG_HEADER
 from ingressctl.sources.knative.domain_mapping.reference import Backend, get_target
 
 UID_LABEL = keys.DOMAIN_MAPPING_UID
 
 _PORT = 80
+_NO_TAG = "-"
+"""No tag can have this name, because it is not a DNS label."""
 
 
 def build_spec(mapping: Raw, backend: Backend, reader: Reader, tls: Tls = NO_TLS) -> Raw:
@@ -24,7 +27,12 @@ def build_spec(mapping: Raw, backend: Backend, reader: Reader, tls: Tls = NO_TLS
     split["appendHeaders"] = {"K-Original-Host": ref.name}
     challenges = child_ingress.group_challenge_paths(tls)
     path = {"rewriteHost": backend.host, "splits": [split]}
-    paths = {ref.name: [*reversed(challenges.pop(ref.name, [])), path], **challenges}
+    # The target's cluster-local host would honor the header of a private tag.
+    untagged = (
+        {**path, "headers": {TAG_HEADER: {"exact": tag}}, "appendHeaders": {TAG_HEADER: _NO_TAG}}
+        for tag in _list_private_tags(ref.namespace, backend, reader)
+    )
+    paths = {ref.name: [*reversed(challenges.pop(ref.name, [])), *untagged, path], **challenges}
     rules = [child_ingress.build_rule([host], EXTERNAL, paths[host]) for host in paths]
     return child_ingress.build_spec(mapping, rules, tls, reader)
 
@@ -37,3 +45,10 @@ def build_labels(mapping: Raw, reader: Reader) -> dict[str, str]:
         inherited = route_labels.select(labels_of(reader.get(target) or {}))
         own |= route_labels.build(target) or inherited
     return {**labels_of(mapping), **own}
+
+
+def _list_private_tags(namespace: str, backend: Backend, reader: Reader) -> list[str]:
+    target = reader.get(Ref(*ingresses.KIND, namespace, backend.service))
+    if target is None:
+        return []
+    return sorted(private_rules.list_private_tags(target, ingresses.parse_rules(target), reader))

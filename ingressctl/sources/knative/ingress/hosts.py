@@ -242,20 +242,10 @@ def _find_other_holder(
 
 def _competes_for_shared_paths(host: str, ingress: KIngress, reader: Reader) -> bool:
     """On a host of path-based routing, only a catch-all rule cannot outrank a service's path."""
-    if host.lower() not in reader.derived(("shared-hosts",), _list_shared_hosts):
+    if host.lower() not in tenancy.list_shared_hosts(reader):
         return False
     paths = (path for rule in ingress.rules if host in rule.hosts for path in rule.paths)
     return any(path.path.strip("/") and not path.path.startswith(ACME_PATH) for path in paths)
-
-
-def _list_shared_hosts(reader: Reader) -> frozenset[str]:
-    text = reader.config(reader.settings.config_namespace, configmaps.NAME, "ingress")
-    try:
-        config = configmaps.parse_ingress(text, gateway_optional=True)
-    except configmaps.ConfigError:
-        return frozenset()
-    hosts = (config.pathTemplateHosts or (config.ingressDomain,)) if config.pathTemplate else ()
-    return frozenset(map(str.lower, hosts))
 
 
 def _find_shadowed_service(host: str, ingress: KIngress, reader: Reader) -> Ref | None:

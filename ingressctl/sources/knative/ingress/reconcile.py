@@ -28,6 +28,7 @@ from ingressctl.sources.knative.ingress import (
     problems,
     readiness,
     status,
+    visibility,
 )
 from ingressctl.sources.knative.ingress.problems import Problem
 from ingressctl.sources.knative.ingress.readiness import Gateways, Readiness
@@ -51,20 +52,6 @@ def reconcile_with(obj: Raw, gateways: Gateways, *, reader: Reader, now: datetim
     return _Reconciler(obj, provider, gateways, reader, now).run()
 
 
-def extend_fallback(obj: Raw, outcome: Outcome) -> Outcome:
-    """Let the outcome after a crash withdraw the public routes of a private KIngress.
-
-    These include a child KIngress, whose probe hosts lead to the same backends.
-    """
-    keep = _apply_visibility(obj, outcome.keep)
-    return replace(outcome, objects=(), route_kinds=(ingresses.KIND,), keep=keep)
-
-
-def _apply_visibility(obj: Raw, keep: PrunePolicy) -> PrunePolicy:
-    """Exclude public routes from retention if all the rules are cluster-local."""
-    return replace(keep, remove_public=True) if ingresses.has_only_local_rules(obj) else keep
-
-
 class _Reconciler:
     """One reconcile of one KIngress."""
 
@@ -79,7 +66,7 @@ class _Reconciler:
             provider=provider,
             objects=(),
             route_kinds=self._adapter.access.owned,
-            keep=_apply_visibility(obj, FREEZE),
+            keep=FREEZE,
             ready_condition=status.LOAD_BALANCER_READY,
             report_rejection=None if self._is_detailed else partial(status.build_write_failed, obj),
         )
@@ -112,6 +99,7 @@ class _Reconciler:
         violations = ingress_validation.validate(ingress)
         if invalid := [problems.report_invalid(self._ref, *item) for item in violations]:
             return self._reject(invalid)
+        ingress = visibility.remove_private_rules(self._obj, ingress, self._reads)
         ingress, moved = hosts.hide_local_hosts(ingress, self._reads)
         ingress, denied = hosts.remove_denied_hosts(ingress, self._reads)
         protection = access.find_protection(self._obj, (), self._reads)
@@ -146,9 +134,7 @@ class _Reconciler:
             routes=(*translation.routes, *parts.routes),
             shared=translation.shared,
             finalizers=Finalizers(add=() if translation.shared.is_empty else (FINALIZER,)),
-            keep=PrunePolicy(
-                everything=translation.keeps_stale, remove_public=self._base.keep.remove_public
-            ),
+            keep=PrunePolicy(everything=translation.keeps_stale),
             findings=(*moved, *foreign, *translation.findings),
         )
         if (error := translation.error) is not None:

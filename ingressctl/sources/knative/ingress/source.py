@@ -13,7 +13,7 @@ from ingressctl.core.source.interface import Source
 from ingressctl.core.source.permissions import KINGRESS
 from ingressctl.core.store import withheld_secrets
 from ingressctl.sources.knative.common import access
-from ingressctl.sources.knative.ingress import checks, hosts, model_host, reconcile
+from ingressctl.sources.knative.ingress import checks, hosts, model_host, reconcile, visibility
 
 _RESOURCE = Resource(*ingresses.KIND, "ingresses", ("v1alpha1",))
 _SECRETS = Resource(*SECRET, "secrets", ("v1",))
@@ -42,7 +42,8 @@ def _trim_secret(obj: Raw) -> Raw:
 INGRESS = Source(
     resource=_RESOURCE,
     reconcile=reconcile.reconcile,
-    extend_fallback=reconcile.extend_fallback,
+    find_visibility=visibility.find_visibility,
+    own_route_kinds=(ingresses.KIND,),  # Contour's probe hosts lead to the same backends
     write_policy=write_policy.TRANSLATED,
     permissions=(
         *permissions.allow_reconcile(_RESOURCE, KINGRESS),

@@ -21,6 +21,7 @@ from ingressctl.core.snapshot import Kind, Reader
 from ingressctl.core.source.checks import get_spec
 from ingressctl.core.status import conditions
 from ingressctl.sources.knative.common import gateways, resolution
+from ingressctl.sources.knative.common.private_rules import TAG_HEADER
 from ingressctl.sources.knative.common.resolution import TrafficTarget
 from ingressctl.sources.knative.route import kingress
 
@@ -129,8 +130,8 @@ class _RuleConverter:
         return model.HostGroup(hosts, self._local, rules)
 
     def _build_rule(self, path: Raw, host_tag: str) -> model.Rule:
-        header_tag = (path.get("headers") or {}).get(kingress.TAG_HEADER, {}).get("exact", "")
-        match = model.HeaderMatch(kingress.TAG_HEADER, "exact", header_tag)
+        header_tag = (path.get("headers") or {}).get(TAG_HEADER, {}).get("exact", "")
+        match = model.HeaderMatch(TAG_HEADER, "exact", header_tag)
         added: Mapping[str, str] = path.get("appendHeaders") or {}
         tag = header_tag or host_tag
         return model.Rule(

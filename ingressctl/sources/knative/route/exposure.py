@@ -6,18 +6,19 @@ module edits the stored KIngress and relies on neither the targets nor config-ne
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterator, Sequence
+from collections.abc import Iterator, Sequence
 
+import msgspec
+
+from ingressctl.api.formats.mappings import list_items
 from ingressctl.api.knative import ingresses, keys
 from ingressctl.api.kserve.configmaps import ConfigError
 from ingressctl.api.refs import Raw, labels_of, ref_of, version_of
 from ingressctl.core.results.outcome import Patch
 from ingressctl.core.routing import knative_hosts
 from ingressctl.core.snapshot import Reader
-from ingressctl.sources.knative.common import child_ingress
+from ingressctl.sources.knative.common import child_ingress, private_rules
 from ingressctl.sources.knative.common.reconciliation import Reconciliation
-from ingressctl.sources.knative.route import hosts
-from ingressctl.sources.knative.route.kingress import TAG_HEADER
 
 
 def withdraw_private_hosts(state: Reconciliation) -> None:
@@ -38,31 +39,19 @@ def _build_patches(route: Raw, reader: Reader, *, is_route_private: bool) -> Ite
     stored = child_ingress.get_stored(route, reader)
     if stored is None:
         return
-    spec = stored.get("spec") or {}
-    rules = spec.get("rules") or ()
-    kept, withdrawn = _partition(route, rules, reader, is_route_private=is_route_private)
-    if not withdrawn:
+    rules = ingresses.parse_rules(stored)
+    kept = private_rules.remove(stored, rules, reader, is_private=is_route_private)
+    if kept == rules:
         return
-    tags = {_get_tag(path) for rule in withdrawn for path in _list_paths(rule)}
-    names = {host for rule in withdrawn for host in rule.get("hosts") or ()}
-    tls = [tls for tls in spec.get("tls") or () if not names.issuperset(tls.get("hosts") or ())]
-    changes = {"rules": [_drop_header_paths(rule, tags) for rule in kept], "tls": tls or None}
+    removed = _list_hosts(rules) - _list_hosts(kept)
+    entries = list_items(stored["spec"], "tls")
+    tls = [entry for entry in entries if not removed.issuperset(entry.get("hosts") or ())]
+    changes = {"rules": msgspec.json.decode(msgspec.json.encode(kept)), "tls": tls or None}
     yield Patch(ref_of(stored), {"spec": changes}, version=version_of(stored))
 
 
-def _partition(
-    route: Raw, rules: Sequence[Raw], reader: Reader, *, is_route_private: bool
-) -> tuple[list[Raw], list[Raw]]:
-    """Return the rules to keep and to withdraw. A tag's public rule follows its local one."""
-    kept: list[Raw] = []
-    withdrawn: list[Raw] = []
-    is_private = is_route_private
-    for rule in rules:
-        if _is_local(rule):
-            service = next(iter(rule.get("hosts") or ()), "").partition(".")[0]
-            is_private = is_route_private or hosts.is_placeholder_private(route, service, reader)
-        (withdrawn if is_private and not _is_local(rule) else kept).append(rule)
-    return kept, withdrawn
+def _list_hosts(rules: Sequence[ingresses.Rule]) -> set[str]:
+    return {host for rule in rules for host in rule.hosts}
 
 
 def _is_route_private(state: Reconciliation) -> bool:
@@ -70,26 +59,3 @@ def _is_route_private(state: Reconciliation) -> bool:
         return knative_hosts.is_local(labels_of(state.obj), reader=state.reader)
     except ConfigError:  # the visibility label is checked before config-domain is parsed
         return False
-
-
-def _drop_header_paths(rule: Raw, tags: Collection[str]) -> Raw:
-    if _is_local(rule):
-        return rule
-    paths = [
-        path
-        for path in _list_paths(rule)
-        if (path.get("headers") or {}).get(TAG_HEADER, {}).get("exact") not in tags
-    ]
-    return {**rule, "http": {"paths": paths}}
-
-
-def _get_tag(path: Raw) -> str:
-    return str((path.get("appendHeaders") or {}).get(TAG_HEADER, ""))
-
-
-def _list_paths(rule: Raw) -> Sequence[Raw]:
-    return (rule.get("http") or {}).get("paths") or ()
-
-
-def _is_local(rule: Raw) -> bool:
-    return rule.get("visibility") == ingresses.CLUSTER_LOCAL

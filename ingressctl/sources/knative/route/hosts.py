@@ -3,13 +3,12 @@
 from __future__ import annotations
 
 from ingressctl.api import dns
-from ingressctl.api.knative import keys
 from ingressctl.api.records import Record
-from ingressctl.api.refs import Raw, Ref, annotations_of, labels_of, ref_of
+from ingressctl.api.refs import Raw, annotations_of, labels_of, ref_of
 from ingressctl.core import naming
 from ingressctl.core.routing import knative_hosts
-from ingressctl.core.serving.resources import SERVICE
 from ingressctl.core.snapshot import Reader
+from ingressctl.sources.knative.common.private_rules import is_placeholder_private
 
 
 class Hosts(Record):
@@ -53,14 +52,7 @@ def is_private(route: Raw, tag: str, reader: Reader) -> bool:
     if knative_hosts.is_local(labels_of(route), reader=reader):
         return True
     name = knative_hosts.render_tagged_name(ref_of(route).name, tag, reader=reader)
-    return is_placeholder_private(route, name.partition(".")[0], reader)
-
-
-def is_placeholder_private(route: Raw, name: str, reader: Reader) -> bool:
-    """Return whether a placeholder Service has a visibility label, whatever its value."""
-    ref = ref_of(route)
-    labels = labels_of(reader.get(Ref(*SERVICE.identity, ref.namespace, name)) or {})
-    return labels.get(keys.ROUTE) == ref.name and bool(labels.get(keys.VISIBILITY))
+    return is_placeholder_private(ref_of(route), name.partition(".")[0], reader)
 
 
 def _validate(host: str) -> None:

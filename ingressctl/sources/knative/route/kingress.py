@@ -15,15 +15,14 @@ from ingressctl.core.finding_codes import codes
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.routing import knative_hosts
 from ingressctl.core.snapshot import Reader
-from ingressctl.sources.knative.common import child_ingress, resolution
+from ingressctl.sources.knative.common import child_ingress, private_rules, resolution
 from ingressctl.sources.knative.common.child_ingress import NO_TLS, Tls
+from ingressctl.sources.knative.common.private_rules import TAG_HEADER
 from ingressctl.sources.knative.common.reconciliation import read_config_map
 from ingressctl.sources.knative.common.resolution import TrafficTarget
 from ingressctl.sources.knative.route import hosts, rollout
 from ingressctl.sources.knative.route.hosts import Hosts
 from ingressctl.sources.knative.route.rollout import Rollout, Share
-
-TAG_HEADER = "Knative-Serving-Tag"
 
 _TAG_TO_HOST = "networking.internal.knative.dev/tag-to-host"
 _HTTP1_PORT, _H2C_PORT, _TLS_PORT = 80, 81, 443
@@ -49,7 +48,7 @@ def build_spec(route: Raw, traffic: Traffic, reader: Reader, tls: Tls = NO_TLS) 
 
     Raises HttpOptionError.
     """
-    builder = _PathBuilder(ref_of(route).namespace, traffic, reader)
+    builder = _PathBuilder(route, traffic, reader)
     challenges = child_ingress.group_challenge_paths(tls)
     rules = []
     for tag, names in traffic.hosts.items():
@@ -109,10 +108,10 @@ def _has_tag_header_routing(reader: Reader) -> bool:
 class _PathBuilder:
     """Builds the paths of one KIngress."""
 
-    def __init__(self, namespace: str, traffic: Traffic, reader: Reader) -> None:
-        self._namespace, self._traffic, self._reads = namespace, traffic, reader
+    def __init__(self, route: Raw, traffic: Traffic, reader: Reader) -> None:
+        self._route, self._namespace = route, ref_of(route).namespace
+        self._traffic, self._reads = traffic, reader
         self._routes_by_header = _has_tag_header_routing(reader)
-        self._hides_private_tags = reader.is_enabled(Switch.HIDE_PRIVATE_TAGS)
         self._uses_tls = knative_hosts.load_network_config(reader).internal_tls
 
     def build_paths(self, tag: str, *, is_public: bool) -> list[Raw]:
@@ -122,15 +121,30 @@ class _PathBuilder:
         if tag:
             return [{**base, "appendHeaders": {TAG_HEADER: tag}}]
         default = {**base, "appendHeaders": {"Knative-Serving-Default-Route": "true"}}
-        return [
-            *self._iter_header_paths(hides_private=is_public and self._hides_private_tags),
-            default,
-        ]
+        return [*self._iter_header_paths(is_public=is_public), default]
 
-    def _iter_header_paths(self, *, hides_private: bool) -> Iterator[Raw]:
-        for tag, names in self._traffic.hosts.items():
-            if tag and (names.public or not hides_private):
+    def _iter_header_paths(self, *, is_public: bool) -> Iterator[Raw]:
+        hidden = self._list_hidden_tags(is_public=is_public)
+        for tag in self._traffic.hosts:
+            if tag and tag not in hidden:
                 yield {"headers": {TAG_HEADER: {"exact": tag}}, **self._build_path(tag)}
+
+    def _list_hidden_tags(self, *, is_public: bool) -> set[str]:
+        """Return the private tags, if a public client's header can arrive at the rule."""
+        route, reader, tag_hosts = self._route, self._reads, self._traffic.hosts
+        if not reader.is_enabled(Switch.HIDE_PRIVATE_TAGS):
+            return set()
+        private = {
+            tag
+            for tag, names in tag_hosts.items()
+            if tag and private_rules.is_placeholder_private(ref_of(route), names.service, reader)
+        }
+        if is_public or not private:
+            return private
+        is_forwarded = private_rules.is_header_forwarded(
+            route, tag_hosts[""].local, private, reader
+        )
+        return private if is_forwarded else set()
 
     def _build_path(self, tag: str) -> Raw:
         splits = [

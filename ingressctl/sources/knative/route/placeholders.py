@@ -8,6 +8,7 @@ from ingressctl.api.knative import keys
 from ingressctl.api.refs import Raw, annotations_of, labels_of, ref_of
 from ingressctl.core.routing.knative_hosts import CLUSTER_LOCAL
 from ingressctl.core.serving.resources import ENDPOINTS, SERVICE
+from ingressctl.sources.knative.common.private_rules import is_placeholder_private
 from ingressctl.sources.knative.common.reconciliation import Reconciliation
 from ingressctl.sources.knative.route import hosts, kingress
 from ingressctl.sources.knative.route.hosts import Hosts
@@ -57,7 +58,7 @@ def carry_over_visibility(
 def _is_private_host(state: Reconciliation, host: str) -> bool:
     name, _, domain = host.partition(".")
     is_local = domain == f"{state.namespace}.svc.{state.reader.settings.cluster_domain}"
-    return is_local and hosts.is_placeholder_private(state.obj, name, state.reader)
+    return is_local and is_placeholder_private(state.owner.ref, name, state.reader)
 
 
 def _declare_one(

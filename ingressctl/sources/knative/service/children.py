@@ -7,12 +7,12 @@ from typing import Any
 
 from ingressctl.api.knative import keys
 from ingressctl.api.knative.admission import defaulting, normalization
-from ingressctl.api.refs import Raw, Ref, annotations_of, labels_of, owner_of, ref_of, version_of
+from ingressctl.api.refs import Raw, Ref, annotations_of, labels_of, ref_of
 from ingressctl.core.kinds import Resource
-from ingressctl.core.results.outcome import Patch
-from ingressctl.core.routing.knative_hosts import CLUSTER_LOCAL
 from ingressctl.core.serving.resources import CONFIGURATION, ROUTE
 from ingressctl.core.snapshot import Reader
+from ingressctl.core.source import cluster_local
+from ingressctl.core.source.visibility import PUBLIC, Visibility
 from ingressctl.sources.knative.common import labeler
 from ingressctl.sources.knative.common.reconciliation import Reconciliation, is_observed
 from ingressctl.sources.knative.configuration import templates
@@ -45,18 +45,15 @@ def sync_route(state: Reconciliation) -> Raw | None:
     return _sync(state, ROUTE, labels, _copy_annotations(state.obj, keys.LAST_APPLIED), spec)
 
 
-def withdraw(service: Raw, reader: Reader) -> tuple[Patch, ...]:
-    """Return the patch that labels the Route of a cluster-local Service, if it lacks the label."""
-    is_private = labels_of(service).get(keys.VISIBILITY) == CLUSTER_LOCAL
-    if not (is_private and reader.settings.replaces_serving):
-        return ()
-    route = reader.get(Ref(*ROUTE.identity, *ref_of(service)[2:]))
-    if route is None or not owner_of(service).controls(route):
-        return ()
-    if labels_of(route).get(keys.VISIBILITY) == CLUSTER_LOCAL:
-        return ()
-    body = {"metadata": {"labels": {keys.VISIBILITY: CLUSTER_LOCAL}}}
-    return (Patch(ref_of(route), body, version=version_of(route)),)
+def find_visibility(service: Raw, reader: Reader) -> Visibility:
+    """A private Service has a private Route, or private routes if Envoy serves it directly."""
+    is_labeled = cluster_local.has_knative_local_label(service)
+    if not (is_labeled or cluster_local.has_private_parent(service, reader)):
+        return PUBLIC
+    if not reader.settings.replaces_serving:
+        return Visibility(is_private=True, public_hosts=frozenset())
+    ref = ref_of(service)
+    return Visibility(private_children=frozenset({Ref(*ROUTE.identity, ref.namespace, ref.name)}))
 
 
 def build_traffic(state: Reconciliation) -> list[dict[str, Any]]:

@@ -17,12 +17,12 @@ from ingressctl.core.finding_codes import codes
 from ingressctl.core.kinds import KNATIVE_SERVICE
 from ingressctl.core.model import Route
 from ingressctl.core.results.outcome import (
+    FREEZE,
     KEEP_ALL,
     Child,
     Event,
     Finding,
     Outcome,
-    PrunePolicy,
     ReconcileFailure,
     unreadable,
 )
@@ -37,7 +37,6 @@ from ingressctl.sources.kserve.common import (
     deployment_modes,
     initial_scale,
     knative_exposure,
-    visibility,
 )
 from ingressctl.sources.kserve.inferencegraph import (
     autoscalers,
@@ -241,12 +240,7 @@ def _reconcile_blocked(
         for problem in problems
         if not (problem.waits and scope.reader.is_enabled(Switch.GRAPH_CONDITIONS))
     )
-    kept = Outcome(
-        keep=PrunePolicy(everything=True, remove_public=_should_remove_public_routes(scope)),
-        errors=errors[:1],
-    )
-    if violations:
-        kept = replace(kept, keep=replace(kept.keep, frozen=True))
+    kept = Outcome(keep=FREEZE if violations else KEEP_ALL, errors=errors[:1])
     if not scope.reader.is_enabled(Switch.GRAPH_CONDITIONS):
         if violations and scope.writes_workloads:
             said = validation.build_valid_condition(violations)
@@ -267,7 +261,7 @@ def _reconcile_blocked(
         route_result,
     )
     new_status = status.build_status(scope, found)
-    if _should_remove_public_routes(scope):  # the route is removed, so drop the public URL too
+    if cluster_local.is_enforced(scope.graph.raw, scope.reader):  # its public route is removed
         new_status = {key: value for key, value in new_status.items() if key != "url"}
     return replace(
         kept,
@@ -297,7 +291,7 @@ def recover_routes(obj: Raw, reader: Reader) -> tuple[Route, ...]:
 
 def _reject_malformed(obj: Raw, error: FieldTypeError, reader: Reader) -> Outcome:
     """Report a field of the wrong type, which a CRD without a full schema lets through."""
-    outcome = unreadable(error, _keep_after_failure(obj, reader))
+    outcome = unreadable(error, KEEP_ALL)
     if "workloads" not in reader.settings.write:
         return outcome
     stored = statuses.sanitize(obj).get("status") or {}
@@ -309,17 +303,6 @@ def _reject_malformed(obj: Raw, error: FieldTypeError, reader: Reader) -> Outcom
 def _not_ready(stored: Raw, reason: str, message: str) -> Raw:
     ready = {"type": "Ready", "status": "False", "reason": reason, "message": message}
     return {**stored, "conditions": [ready]}
-
-
-def _should_remove_public_routes(scope: GraphScope) -> bool:
-    """Return whether the graph is cluster-local, which applies even while it is blocked."""
-    return scope.reader.is_enabled(Switch.GRAPH_CREATE_ROUTE) and visibility.has_local_label(
-        scope.graph, scope.mode, scope.reader
-    )
-
-
-def _keep_after_failure(obj: Raw, reader: Reader) -> PrunePolicy:
-    return cluster_local.keep_after_failure(obj, hides=reader.is_enabled(Switch.GRAPH_CREATE_ROUTE))
 
 
 def _build_target_findings(
@@ -401,9 +384,7 @@ def _fail(graph: GraphView, reader: Reader, reason: str, text: str, where: Any) 
     error = ReconcileFailure(text, where)
     config_findings = _check_config(reader) if where == "config" else ()
     if not reader.is_enabled(Switch.GRAPH_CONDITIONS):
-        return Outcome(
-            errors=(error,), findings=config_findings, keep=_keep_after_failure(graph.raw, reader)
-        )
+        return Outcome(errors=(error,), findings=config_findings, keep=KEEP_ALL)
     conditions = Conditions.load((status.ROUTER,), graph.status.get("conditions") or ())
     conditions.set(status.ROUTER, "False", reason, text)
     new_status = {**graph.status, "conditions": conditions.dump()}
@@ -411,7 +392,7 @@ def _fail(graph: GraphView, reader: Reader, reason: str, text: str, where: Any) 
         errors=(error,),
         status=new_status,
         findings=config_findings,
-        keep=_keep_after_failure(graph.raw, reader),
+        keep=KEEP_ALL,
     )
 
 

@@ -13,9 +13,9 @@ from ingressctl.core import passes
 from ingressctl.core.control_annotations import is_paused
 from ingressctl.core.kinds import KNATIVE_SERVICE
 from ingressctl.core.results.outcome import (
+    FREEZE,
     KEEP_ALL,
     Outcome,
-    PrunePolicy,
     ReconcileFailure,
     unreadable,
 )
@@ -30,7 +30,6 @@ from ingressctl.sources.kserve.common import (
     deployment_modes,
     initial_scale,
     knative_exposure,
-    visibility,
 )
 from ingressctl.sources.kserve.inferenceservice import (
     components_phase,
@@ -83,12 +82,12 @@ def _reconcile(obj: Raw, reader: Reader, now: datetime) -> Outcome:
         config = configuration.load(reader)
         deployment_mode = deployment_modes.resolve(service, config, reader)
         if should_skip_update(service, config, reader):
-            return Outcome(keep=replace(_keep_after_failure(obj, reader), frozen=True))
+            return Outcome(keep=FREEZE)
         if deployment_mode == "ModelMesh" and service.spec.transformer is None:
             return _record_modelmesh_mode(service, reader)
         if errors := validation.find_errors(service, deployment_mode, reader):
             outcome = rejection.reject_spec(service, errors, reader)
-            return replace(outcome, keep=replace(outcome.keep, frozen=True))
+            return replace(outcome, keep=FREEZE)
         if deployment_mode == "Knative" and KNATIVE_SERVICE in reader.settings.absent:
             return rejection.reject_knative_mode(service, reader)
         draft = StatusDraft.of(service, reader)
@@ -106,7 +105,7 @@ def _reconcile(obj: Raw, reader: Reader, now: datetime) -> Outcome:
     except FieldTypeError as error:
         return rejection.reject_malformed(obj, error, reader)
     except configmaps.ConfigError as error:
-        return _fail_invalid_config(str(error), _keep_after_failure(obj, reader), reader)
+        return _fail_invalid_config(str(error), reader)
 
 
 def reconcile_routes(obj: Raw, *, reader: Reader, now: datetime) -> Outcome:
@@ -119,9 +118,9 @@ def reconcile_routes(obj: Raw, *, reader: Reader, now: datetime) -> Outcome:
         draft = StatusDraft.of(service, reader)
         routing, provider = run_routing_phase(service, config, deployment_mode, {}, draft, reader)
     except FieldTypeError as error:
-        return unreadable(error, _keep_after_failure(obj, reader))
+        return unreadable(error, KEEP_ALL)
     except configmaps.ConfigError as error:
-        return _fail_invalid_config(str(error), _keep_after_failure(obj, reader), reader)
+        return _fail_invalid_config(str(error), reader)
     draft.fields["deploymentMode"] = deployment_mode
     return Outcome(
         routes=routing.routes,
@@ -145,9 +144,9 @@ def reconcile_status(obj: Raw, *, reader: Reader, now: datetime) -> Outcome:
         draft = StatusDraft.of(service, reader)
         components_phase.observe(ServiceScope(service, config, deployment_mode, draft, reader))
     except FieldTypeError as error:
-        return unreadable(error, _keep_after_failure(obj, reader))
+        return unreadable(error, KEEP_ALL)
     except configmaps.ConfigError as error:
-        return _fail_invalid_config(str(error), _keep_after_failure(obj, reader), reader)
+        return _fail_invalid_config(str(error), reader)
     return Outcome(status=draft.dump(), keep=KEEP_ALL)
 
 
@@ -252,7 +251,7 @@ def _build_outcome(scope: ServiceScope, components: ComponentsResult) -> Outcome
         ),
         errors=(*components.errors, *routing.errors),
         requeue_after=routing.requeue_after,
-        keep=replace(routing.keep, remove_public=_should_remove_public_routes(scope)),
+        keep=routing.keep,
         ready_condition="IngressReady",
     )
 
@@ -272,13 +271,6 @@ def _route_components(
         scope.draft,
         scope.reader,
         services,
-    )
-
-
-def _should_remove_public_routes(scope: ServiceScope) -> bool:
-    """Return whether the service is cluster-local, which applies even after a failure."""
-    return scope.reader.is_enabled(Switch.PRUNE_STALE_ROUTES) and visibility.has_local_label(
-        scope.service, scope.mode, scope.reader
     )
 
 
@@ -311,14 +303,10 @@ def _record_modelmesh_mode(service: InferenceService, reader: Reader) -> Outcome
     """Record only the mode. ModelMesh's controller handles services with no transformer."""
     draft = StatusDraft.of(service, reader)
     draft.fields["deploymentMode"] = "ModelMesh"
-    return Outcome(status=draft.dump(), keep=_keep_after_failure(service.raw, reader))
+    return Outcome(status=draft.dump(), keep=KEEP_ALL)
 
 
-def _keep_after_failure(obj: Raw, reader: Reader) -> PrunePolicy:
-    return cluster_local.keep_after_failure(obj, hides=reader.is_enabled(Switch.PRUNE_STALE_ROUTES))
-
-
-def _fail_invalid_config(text: str, keep: PrunePolicy, reader: Reader) -> Outcome:
+def _fail_invalid_config(text: str, reader: Reader) -> Outcome:
     """Return a failed outcome with a finding for each invalid ConfigMap key."""
     configmap = Ref("", "ConfigMap", reader.settings.config_namespace, configuration.NAME)
     data = (reader.get(configmap) or {}).get("data") or {}
@@ -331,5 +319,5 @@ def _fail_invalid_config(text: str, keep: PrunePolicy, reader: Reader) -> Outcom
     return Outcome(
         findings=config_findings,
         errors=(ReconcileFailure(text, "config"),),
-        keep=keep,
+        keep=KEEP_ALL,
     )

@@ -10,9 +10,15 @@ from ingressctl.api.kserve.inferenceservices import (
     InferenceService,
 )
 from ingressctl.api.refs import Raw
-from ingressctl.api.switches import Switch
 from ingressctl.core.finding_codes import codes
-from ingressctl.core.results.outcome import Event, Finding, Outcome, ReconcileFailure, unreadable
+from ingressctl.core.results.outcome import (
+    KEEP_ALL,
+    Event,
+    Finding,
+    Outcome,
+    ReconcileFailure,
+    unreadable,
+)
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source import cluster_local
 from ingressctl.core.status import conditions
@@ -45,10 +51,7 @@ def reject_spec(
 
 def reject_malformed(obj: Raw, error: FieldTypeError, reader: Reader) -> Outcome:
     """Report a field of the wrong type, which a CRD without a full schema lets through."""
-    outcome = unreadable(
-        error,
-        cluster_local.keep_after_failure(obj, hides=reader.is_enabled(Switch.PRUNE_STALE_ROUTES)),
-    )
+    outcome = unreadable(error, KEEP_ALL)
     try:
         service = InferenceService({**obj, "spec": {}})
     except FieldTypeError:  # malformed metadata, which only a file can have
@@ -79,9 +82,6 @@ def clear(current: conditions.Conditions) -> None:
 
 
 def _reject(service: InferenceService, reason: str, message: str, reader: Reader) -> Outcome:
-    keep = cluster_local.keep_after_failure(
-        service.raw, hides=reader.is_enabled(Switch.PRUNE_STALE_ROUTES)
-    )
     draft = StatusDraft.of(service, reader)
     draft.conditions.set(_CONDITION, "False", reason, message)
     if cluster_local.is_enforced(service.raw, reader) and claim_priority.has_public_url(
@@ -91,7 +91,7 @@ def _reject(service: InferenceService, reason: str, message: str, reader: Reader
     if reason == KNATIVE_MISSING and not draft.fields.get("components"):
         draft.fields.pop("deploymentMode", None)  # a recorded mode would override the annotation
     events = readiness.build_events(service, draft.conditions)
-    return Outcome(status=draft.dump(), events=events, keep=keep, ready_condition=_CONDITION)
+    return Outcome(status=draft.dump(), events=events, keep=KEEP_ALL, ready_condition=_CONDITION)
 
 
 def _format_error(error: FieldError) -> str:

@@ -44,6 +44,18 @@ def derive_knative_host(
     return _remove_suffix(_parse_host(component_url(service.entry)), service.entry)
 
 
+def predict_knative_host(service: InferenceService, reader: Reader) -> str:
+    """Return the service host that the entry component's URL will give. Raises InvalidNameError."""
+    host = knative_hosts.render_host(
+        service.object_name(service.entry),
+        service.namespace,
+        labels=service.labels,
+        annotations=service.annotations,
+        reader=reader,
+    )
+    return _strip_component_name(host, service, service.entry)
+
+
 def iter_knative_hosts(component: str, context: RoutingContext) -> Iterator[tuple[str, str, str]]:
     """Yield each tag in a component's status, or "", with its public and its cluster-local host."""
     service, reader = context.service, context.reader

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from contextlib import suppress
 from urllib.parse import urlsplit, urlunsplit
 
 from ingressctl.api.formats.mappings import get_mapping
@@ -13,9 +14,10 @@ from ingressctl.core.kinds import KNATIVE_SERVICE
 from ingressctl.core.model import Route
 from ingressctl.core.results.outcome import KEEP_ALL, Finding, ReconcileFailure
 from ingressctl.core.second_hop import hop_usage
+from ingressctl.core.source import cluster_local
 from ingressctl.core.status import stored_routes
 from ingressctl.core.status.conditions import Status, get_status
-from ingressctl.sources.kserve.common import domain_templates, visibility
+from ingressctl.sources.kserve.common import claim_priority, domain_templates, visibility
 from ingressctl.sources.kserve.inferenceservice import readiness
 from ingressctl.sources.kserve.inferenceservice.reconcile_state import RoutingContext, RoutingResult
 from ingressctl.sources.kserve.inferenceservice.routes import (
@@ -32,7 +34,7 @@ def reconcile_routes(context: RoutingContext) -> RoutingResult:
     service = context.service
     if context.ingress.disableIstioVirtualHost:
         return _publish_component_url(context)
-    waiting = _check_components(context)
+    waiting, whole = _check_components(context), context
     if waiting and context.reader.is_enabled(Switch.READY_REQUIRES_ROUTE):
         context = context.omit_new_components()
         service = context.service
@@ -41,10 +43,8 @@ def reconcile_routes(context: RoutingContext) -> RoutingResult:
         _check_path(context, path)
     except naming.InvalidNameError as error:
         return _handle_invalid_path(context, str(error))
-    host = component_hosts.derive_knative_host(
-        service, context.draft.get_component_url, context.reader
-    )
-    exposure = knative_routes.Exposure(host, _is_local(context, host), path)
+    host = _select_host(context, whole)
+    exposure = knative_routes.Exposure(host, _is_local(whole, host), path)
     _publish(context, exposure, waiting)
     if not host or (waiting and not _must_rebuild(context, exposure)):
         return RoutingResult((knative_routes.build_alias(context),), KEEP_ALL)
@@ -53,6 +53,21 @@ def reconcile_routes(context: RoutingContext) -> RoutingResult:
     route = knative_routes.build_route(context, exposure)
     requeue_after = None if waiting else _check_route(context, route)
     return RoutingResult((route,), findings=unsupported, requeue_after=requeue_after)
+
+
+def _select_host(context: RoutingContext, whole: RoutingContext) -> str:
+    """Return the service's host, or "". Unlike `context`, `whole` has the starting components.
+
+    One edit may add a transformer and make the predictor private. The service then keeps its public
+    host, although no component reports one until the transformer is ready.
+    """
+    service, reader = whole.service, whole.reader
+    is_replacing_entry = _is_labeled_private(context) and not _is_labeled_private(whole)
+    if is_replacing_entry and claim_priority.has_public_url(service.raw, reader):
+        with suppress(naming.InvalidNameError):
+            return component_hosts.predict_knative_host(service, reader)
+    get_url = context.draft.get_component_url
+    return component_hosts.derive_knative_host(context.service, get_url, reader)
 
 
 def _must_rebuild(context: RoutingContext, exposure: knative_routes.Exposure) -> bool:
@@ -95,7 +110,7 @@ def _update_visibility(context: RoutingContext, exposure: knative_routes.Exposur
     service, reader = context.service, context.reader
     if "address" not in context.draft.fields or not reader.is_enabled(Switch.PRUNE_STALE_ROUTES):
         return False
-    if visibility.has_local_label(service, "Knative", reader):  # pruning removes the public hosts
+    if exposure.local and _is_labeled_private(context):  # pruning removes the public hosts
         _set_urls(context, exposure, keeps_address=True)
     served = stored_routes.list_served_hosts(service.raw, reader)
     if not reader.providers[context.provider].kinds and stored_routes.XDS not in served:
@@ -137,9 +152,14 @@ def _is_local(context: RoutingContext, host: str) -> bool:
     internal = domain_templates.format_internal_host(
         context.service, context.service.name, context.reader
     )
-    return (
-        visibility.has_local_label(context.service, "Knative", context.reader) or host == internal
-    )
+    return _is_labeled_private(context) or host == internal
+
+
+def _is_labeled_private(context: RoutingContext) -> bool:
+    """The entry component's label counts at once, before Knative has reported its new URL."""
+    service, reader = context.service, context.reader
+    is_labeled = visibility.has_local_label(service, "Knative", reader)
+    return is_labeled or cluster_local.is_enforced(service.raw, reader)
 
 
 def _check_path(context: RoutingContext, path: str) -> None:

@@ -12,11 +12,13 @@ from ingressctl.core.serving.resources import CONFIGURATION, KSERVICE, REVISION,
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.core.status import conditions
+from ingressctl.reconcile.served import visibility
+from ingressctl.reconcile.served.state import Served
 from ingressctl.sources.knative.common import labeler
 from ingressctl.sources.knative.common.reconciliation import Reconciliation
 from ingressctl.sources.knative.configuration import reconcile as configuration
-from ingressctl.sources.knative.service import children
 from ingressctl.sources.knative.service import reconcile as service
+from ingressctl.sources.knative.service import source
 
 NAME, NAMESPACE = "model", "team"
 
@@ -80,12 +82,13 @@ class Cluster:
         settings = Settings(write=frozenset({"serving"}))
         reads = Reader(Snapshot(copy.deepcopy(self.objects)), settings, providers={})
         outcome = RECONCILERS[resource](copy.deepcopy(obj), reader=reads, now=self.now)
+        if resource == KSERVICE:
+            outcome = visibility.restrict(Served(obj, source.SERVICE, outcome, ()), reads).outcome
         if resource in (KSERVICE, CONFIGURATION) and outcome.status is not None:
             obj["status"] = outcome.status
         for child in outcome.children:
             self._store(child.body)
-        withdrawals = children.withdraw(obj, reads) if resource == KSERVICE else ()
-        for patch in (*outcome.patches, *withdrawals):
+        for patch in outcome.patches:
             self.objects[patch.ref] = apply_merge_patch(self.objects[patch.ref], patch.body)
         for ref in outcome.deletes:
             del self.objects[ref]

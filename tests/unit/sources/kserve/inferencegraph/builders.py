@@ -12,7 +12,7 @@ from ingressctl.api.refs import Raw, Ref
 from ingressctl.core.compat.differences import Compat
 from ingressctl.core.settings import Part, Settings
 from ingressctl.core.snapshot import Snapshot
-from ingressctl.plan.simulate import engine
+from ingressctl.plan.simulate import engine, serving_storage
 from ingressctl.reconcile import pipeline, registry
 from ingressctl.sources.kserve.inferencegraph import reconcile as graphs
 
@@ -127,7 +127,8 @@ class Cluster:
             now=NOW,
             providers=registry.load_providers(),
         )
-        applied = (*step.changes.created, *step.changes.changed)
+        patched = serving_storage.apply_patches({}, step.patches, self.snapshot)
+        applied = (*patched.values(), *step.changes.created, *step.changes.changed)
         new = engine.with_status(obj, step.status)
         written = (*applied, *([new] if new is not None else []))
         self.snapshot = self.snapshot.overlay(written, without=step.changes.deleted)

@@ -48,7 +48,7 @@ def test_invalid_private_service_loses_its_public_routes(
     label: str, compat: str, hidden: bool, broken: dict[str, Any]
 ) -> None:
     service = builders.service(broken, labels={label: CLUSTER_LOCAL})
-    outcome = builders.reconcile(service, chosen=builders.settings(compat))
+    outcome = builders.step(service, chosen=builders.settings(compat)).outcome
     assert outcome.keep == PrunePolicy(everything=True, remove_public=hidden)
 
 

@@ -1,0 +1,46 @@
+"""A source's statement of which of an object's hosts may be public."""
+
+from __future__ import annotations
+
+from ingressctl.api.records import Record
+from ingressctl.api.refs import Ref
+
+
+class Visibility(Record, kw_only=True):
+    """What an object keeps private, read from stored objects alone.
+
+    `reconcile.served` compares it with every stored route and child, whether or not the reconcile
+    succeeds. It must therefore not depend on a valid spec or on a ConfigMap.
+    """
+
+    is_private: bool = False
+    """Whether the object's own routes may have no public host at all."""
+    public_hosts: frozenset[str] | None = None
+    """The only hosts that may be public, in lowercase, or None if there is no such list."""
+    private_names: frozenset[str] = frozenset()
+    """The components and tags whose hosts are private, whatever their domain and template."""
+    private_children: frozenset[Ref] = frozenset()
+    """The Knative Services and Routes that need Knative's visibility label."""
+    private_tags: frozenset[str] = frozenset()
+    """The tags that no request header may select at a public host."""
+    has_forwarded_requests: bool = False
+    """Whether public requests arrive at the cluster-local hosts, which then hide those tags too."""
+
+    @property
+    def restricts_routes(self) -> bool:
+        """Whether any part of the object's own routes is private."""
+        return self.is_private or self.has_private_parts
+
+    @property
+    def has_private_parts(self) -> bool:
+        """Whether single hosts or tags are private."""
+        return self.public_hosts is not None or bool(self.private_names or self.private_tags)
+
+    def is_host_private(self, host: str) -> bool:
+        """Return whether `public_hosts` or `private_names` keeps a host from public gateways."""
+        if self.public_hosts is not None and host.lower() not in self.public_hosts:
+            return True
+        return any(name in host for name in self.private_names)
+
+
+PUBLIC = Visibility()

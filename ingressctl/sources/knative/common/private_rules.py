@@ -1,0 +1,123 @@
+"""Remove the rules of a Route's KIngress that visibility labels forbid.
+
+A label normally reaches a KIngress through several writes: to the Knative Service, the Route and
+the KIngress itself. Any of them can be late or denied, so the labels are read where users set them.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence, Set
+
+from ingressctl.api.knative import ingresses, keys
+from ingressctl.api.knative.ingresses import Path, Rule
+from ingressctl.api.kserve import route_labels
+from ingressctl.api.refs import Raw, Ref, labels_of, ref_of
+from ingressctl.api.switches import Switch
+from ingressctl.core.control_annotations import is_paused
+from ingressctl.core.serving.resources import KSERVICE, ROUTE, SERVICE
+from ingressctl.core.snapshot import Reader
+from ingressctl.core.source import cluster_local
+from ingressctl.core.values import replace
+
+TAG_HEADER = "Knative-Serving-Tag"
+
+
+def inherits_privacy(ingress: Raw, reader: Reader) -> bool:
+    """Return whether the object that a Route's KIngress was generated for is cluster-local."""
+    labels, namespace = labels_of(ingress), ref_of(ingress).namespace
+    if keys.ROUTE not in labels:  # a DomainMapping is public whatever its target
+        return False
+    if keys.SERVICE in labels:
+        parent = Ref(*KSERVICE.identity, namespace, labels[keys.SERVICE])
+    else:
+        parent = Ref(*ROUTE.identity, namespace, labels[keys.ROUTE])
+    if cluster_local.has_knative_local_label(reader.get(parent) or {}):
+        return True
+    return cluster_local.has_private_parent(ingress, reader)
+
+
+def remove(
+    ingress: Raw, rules: Sequence[Rule], reader: Reader, *, is_private: bool
+) -> tuple[Rule, ...]:
+    """Return the rules without the public hosts and header paths of what is private."""
+    kept: list[Rule] = []
+    is_tag_private = False
+    for rule in rules:  # a tag's public rule follows its cluster-local one
+        if rule.is_local:
+            is_tag_private = _has_private_placeholder(ingress, rule, reader)
+        if rule.is_local or not (is_private or is_tag_private):
+            kept.append(rule)
+    tags = list_private_tags(ingress, rules, reader)
+    if not tags:
+        return tuple(kept)
+    is_forwarded = is_header_forwarded(ingress, rules[0].hosts, tags, reader)
+    return tuple(
+        _remove_header_paths(rule, tags) if is_forwarded or not rule.is_local else rule
+        for rule in kept
+    )
+
+
+def list_private_tags(ingress: Raw, rules: Sequence[Rule], reader: Reader) -> frozenset[str]:
+    """Return the tags with a labeled placeholder, if a request header can select tags."""
+    if not reader.is_enabled(Switch.HIDE_PRIVATE_TAGS):
+        return frozenset()
+    return frozenset(
+        path.append_headers[TAG_HEADER]
+        for rule in rules
+        for path in rule.paths
+        if TAG_HEADER in path.append_headers and _has_private_placeholder(ingress, rule, reader)
+    )
+
+
+def is_header_forwarded(obj: Raw, hosts: Sequence[str], tags: Set[str], reader: Reader) -> bool:
+    """Return whether a public client's header for one of the tags can arrive at local hosts.
+
+    `obj` is the Route or its KIngress. An InferenceService forwards every header. A DomainMapping
+    overwrites those of private tags, but only once its gateway serves that version.
+    """
+    if route_labels.find_owner(obj):
+        return True
+    for other in reader.list(ingresses.KIND, ref_of(obj).namespace):
+        paths = [path for path in _iter_public_paths(other) if path.rewrite_host in hosts]
+        overwritten = {
+            _get_matched_tag(path) for path in paths if TAG_HEADER in path.append_headers
+        }
+        if paths and not (tags <= overwritten and _serves_only_its_spec(other)):
+            return True
+    return False
+
+
+def is_placeholder_private(route: Ref, name: str, reader: Reader) -> bool:
+    """Return whether a Route's placeholder Service has a visibility label, whatever its value."""
+    labels = labels_of(reader.get(Ref(*SERVICE.identity, route.namespace, name)) or {})
+    return labels.get(keys.ROUTE) == route.name and bool(labels.get(keys.VISIBILITY))
+
+
+def _has_private_placeholder(ingress: Raw, rule: Rule, reader: Reader) -> bool:
+    route_name = labels_of(ingress).get(keys.ROUTE)
+    if not (route_name and rule.is_local and rule.hosts):
+        return False
+    route = Ref(*ROUTE.identity, ref_of(ingress).namespace, route_name)
+    return is_placeholder_private(route, rule.hosts[0].partition(".")[0], reader)
+
+
+def _serves_only_its_spec(ingress: Raw) -> bool:
+    """A KIngress that was never edited has no earlier version that a gateway could serve."""
+    if ingress["metadata"].get("generation", 1) == 1:
+        return True
+    return ingresses.is_ready(ingress) and not is_paused(ingress)
+
+
+def _iter_public_paths(ingress: Raw) -> Iterator[Path]:
+    for rule in ingresses.parse_rules(ingress):
+        if not rule.is_local:
+            yield from rule.paths
+
+
+def _get_matched_tag(path: Path) -> str:
+    return path.headers[TAG_HEADER].exact if TAG_HEADER in path.headers else ""
+
+
+def _remove_header_paths(rule: Rule, tags: Set[str]) -> Rule:
+    paths = tuple(path for path in rule.paths if _get_matched_tag(path) not in tags)
+    return replace(rule, http=ingresses.Http(paths))

@@ -48,9 +48,9 @@ def _check_requests(desired, invariants):
     for call in desired.list_own_calls() if desired.is_private else ():
         if invariants.count_shares(call):
             raise ViolationError("final", f"{call} is answered for a private service")
-    if desired.is_private:
-        return
     host = desired.format_host(f"{SERVICE.name}-predictor")
+    if desired.is_host_private(host):
+        return
     shares = invariants.count_shares(next(one for one in desired.list_calls() if one.host == host))
     version = (desired.canary or desired.stable).version
     expected = {desired.max_percent if desired.canary else 100}

@@ -36,6 +36,9 @@ class ObjectGateway:
             self._tables[refs] = self._provider.read(snapshot, reads=reader)
         return self._tables[refs]
 
+    def list_loaded(self):
+        return [host for host, refs in self._by_host.items() if refs]
+
     def come_back(self):
         self.is_away = False
         for ref in self.pending:
@@ -130,6 +133,10 @@ class Envoy:
             provider = self._cluster.installation.providers["envoy"]
             self._tables[key] = provider.build_table(routes), routes
         return self._tables[key][0]
+
+    def list_loaded(self):
+        routes = (route for found in self.loaded.values() for route in found)
+        return [host.name for route in routes for host in route.hosts()]
 
     def connect(self, requeue):
         self._requeue, self._published, self._waiting = requeue, {}, {}

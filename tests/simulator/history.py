@@ -3,13 +3,22 @@
 from dataclasses import dataclass, replace
 from random import Random
 
+from ingressctl.api.formats.merge_patch import apply_merge_patch
+from ingressctl.api.refs import Ref, labels_of
 from ingressctl.cluster.client.api_errors import ApiStatusError
-from ingressctl.core.kinds import HTTP_ROUTE, VIRTUAL_SERVICE
+from ingressctl.core.kinds import (
+    DEPLOYMENT,
+    HTTP_ROUTE,
+    KNATIVE_INGRESS,
+    KNATIVE_SERVICE,
+    SERVICE,
+    VIRTUAL_SERVICE,
+)
 from tests.simulator import final_state, installations, steps
 from tests.simulator.cluster import Cluster
 from tests.simulator.installations import ROUTER_IMAGE
-from tests.simulator.invariants import Invariants, ViolationError
-from tests.simulator.manifests import PREREQUISITES, Desired, Model
+from tests.simulator.invariants import BLOCKING_FAULTS, Invariants, ViolationError
+from tests.simulator.manifests import KNATIVE_LABEL, PREREQUISITES, PRIVATE_TAG, Desired, Model
 from tests.simulator.pods import NEVER
 from tests.simulator.steps import Step
 
@@ -18,6 +27,12 @@ TICK_SECONDS = 2.0
 MAX_RECONCILES = 1500
 """Several times what one step needs, even with the overlapping steps before it."""
 MODES = ("Standard", "Knative")
+_CONFIG = Ref("", "ConfigMap", "kserve", "inferenceservice-config")
+_DENIED_KINDS = (
+    (KNATIVE_SERVICE, DEPLOYMENT),
+    (HTTP_ROUTE, VIRTUAL_SERVICE),
+    (KNATIVE_INGRESS, SERVICE),
+)
 
 
 @dataclass(frozen=True)
@@ -42,7 +57,8 @@ class History:
             has_mapping=random.random() < 0.3,
         )
         gateway = gateways[seed // 2 % len(gateways)]
-        return cls(gateway, first, tuple(steps.draw(random, LENGTH)), seed)
+        drawn = steps.draw(random, LENGTH, is_about_privacy=seed % 3 == 2)
+        return cls(gateway, first, tuple(drawn), seed)
 
     def run(self):
         """Return the cluster after the last step has settled. Raises ViolationError."""
@@ -122,7 +138,10 @@ class Run:
     def finish(self):
         """Replace the versions that never start, wait, and check the final state."""
         self._writes_until_crash = None
-        self._apply(replace(self._replace_broken(self.states[-1]), is_stopped=False))
+        last = self._replace_broken(self.states[-1])
+        self._apply(replace(last, is_stopped=False, obstacle="", graph_target=""))
+        while self._faults.keys() & BLOCKING_FAULTS:
+            self.cluster.run(TICK_SECONDS)
         self._settle()
         final_state.check(self.cluster, self.states[-1], self.invariants)
 
@@ -148,13 +167,25 @@ class Run:
         if self._faults or self._writes_until_crash is not None:
             self.invariants.excuse_readiness()
         self.states.append(desired)
-        cluster.apply(*cluster.installation.build_domain_config(desired.domain))
+        self._apply_config()
         for ref, manifest in desired.build().items():
             if manifest:
                 cluster.apply(manifest)
             else:
                 cluster.api.remove(ref)
+        self._label_tag(desired.has_private_tag)
         self.invariants.finish_edit()
+
+    def _apply_config(self):
+        if "lost-config" not in self._faults:
+            domain = self.states[-1].domain
+            self.cluster.apply(*self.cluster.installation.build_domain_config(domain))
+
+    def _label_tag(self, is_private):
+        stored = self.cluster.api.objects.get(PRIVATE_TAG)
+        if stored and is_private != (KNATIVE_LABEL in labels_of(stored)):
+            labels = {KNATIVE_LABEL: "cluster-local" if is_private else None}
+            self.cluster.apply(apply_merge_patch(stored, {"metadata": {"labels": labels}}))
 
     def _settle(self):
         self.cluster.settle()
@@ -176,12 +207,20 @@ class Run:
         if step.name == "gateway-outage" and not has_status:
             return  # nothing would show the controller that this gateway is away
         self._faults[step.name] = step
+        self.invariants.set_faults(self._faults)
+        if step.name == "lost-config":  # a running controller would keep its last valid copy
+            self.cluster.api.remove(_CONFIG)
+            self.cluster.crash()
+            self.cluster.loop.call_later(1, self.cluster.start)
         self.cluster.gateway.is_away = "gateway-outage" in self._faults
         self.cluster.loop.call_later(step.pause + 15 + step.number % 100, self._end_fault, step)
 
     def _end_fault(self, step):
         if self._faults.get(step.name) is step:
             del self._faults[step.name]
+            self.invariants.set_faults(self._faults)
+            if step.name == "lost-config":
+                self._apply_config()
             if step.name == "gateway-outage":
                 self.cluster.gateway.come_back()
 
@@ -203,3 +242,12 @@ class Run:
             raise ApiStatusError(500, "failed calling webhook")
         if is_status:
             self.invariants.unreported.discard(write.ref)
+        elif self._is_denied(write):
+            raise ApiStatusError(400, "admission webhook denied the request")
+
+    def _is_denied(self, write):
+        """An admission policy denies every create and update of some kinds."""
+        step = self._faults.get("denied-writes")
+        if step is None or write.method == "DELETE":
+            return False
+        return write.ref.group_kind in _DENIED_KINDS[step.number % len(_DENIED_KINDS)]

@@ -9,10 +9,13 @@ from urllib.parse import urlsplit
 
 from ingressctl.api.refs import version_of
 from ingressctl.core.status import conditions
+from tests.simulator.exposure import Exposure
 from tests.simulator.installations import PUBLIC_GATEWAY, STAFF_GATEWAY
 from tests.simulator.manifests import GRAPH, MAPPING, MIN_REPLICAS, SERVICE, Call
 from tests.simulator.network import CLOSED_PORT
 
+BLOCKING_FAULTS = frozenset({"denied-writes", "lost-config"})
+"""The faults during which manifests are not applied, as with `Desired.obstacle`."""
 _ROUNDING = 1e-6
 
 
@@ -47,6 +50,11 @@ class Invariants:
         """Whether a port changed during another update, of which `preview` warns."""
         self._left_updating = set()
         """The versions of predictors that were renamed during an update, which Kubernetes ends."""
+        self._exposure, self._faults = Exposure(cluster), frozenset()
+        self._was_blocked = False
+        """Whether a recent manifest could not be applied. The status may then be outdated."""
+        self._had_graph_target = False
+        """Whether a router may still call a component by URL, which ignores weights and renames."""
         cluster.on_change = self._handle_change
         cluster.api.watchers.append(self._watch)
 
@@ -63,6 +71,8 @@ class Invariants:
         if self._is_renamed(desired) and not self._is_idle():
             self._left_updating.add(self._desired.stable.version)
         self._is_closed &= desired.has_keys
+        self._was_blocked |= bool(desired.obstacle)
+        self._had_graph_target |= bool(desired.graph_target)
         self._desired = desired
         self._recent.append(desired)
         self._ever_stable.add(desired.stable.version)
@@ -82,10 +92,15 @@ class Invariants:
 
     def finish_edit(self):
         """Record which versions of the objects have the edit."""
+        self._exposure.record_edit(self._desired)
         objects = self._cluster.api.objects
         self._edited = {
             ref: int(version_of(objects[ref])) for ref in self._edited if ref in objects
         }
+
+    def set_faults(self, names):
+        self._faults = frozenset(names)
+        self._was_blocked |= bool(self._faults & BLOCKING_FAULTS)
 
     def excuse_readiness(self):
         """A fault may end Ready, whatever the edit."""
@@ -93,10 +108,14 @@ class Invariants:
 
     def tick(self):
         """Forget the earlier manifests once the cluster is quiet."""
-        if self._cluster.is_quiet:
+        self._exposure.tick()
+        is_blocked = self._desired.obstacle or self._faults & BLOCKING_FAULTS
+        if self._cluster.is_quiet and not is_blocked:
+            self._was_blocked = False
             self._recent, self._withdrawn = [self._desired], set()
             if self._is_idle():
                 self._may_miss_port, self._left_updating = False, set()
+                self._had_graph_target = bool(self._desired.graph_target)
             self._forget_idle_versions()
             self._check_withdrawn()
             self._check_capacity()
@@ -104,9 +123,21 @@ class Invariants:
         self.check()
 
     def check(self):
+        if leak := self._exposure.find_leak():
+            raise ViolationError("exposure", leak)
+        if self._may_delete_routes():
+            self._promised.clear()
+            self._withdrawn.update(self._calls)
         self._check_promises()
         self._check_shares()
         self._check_ready()
+
+    def _may_delete_routes(self):
+        """A route that must close but cannot be rewritten is deleted, which fails all its hosts."""
+        if "lost-config" in self._faults:  # the second hop is unknown, so no key can be checked
+            return any(desired.has_keys for desired in self._recent)
+        is_restricting = len({desired.protection for desired in self._recent}) > 1
+        return is_restricting and (self._was_blocked or "rejected-routes" in self._faults)
 
     def _watch(self, ref, obj, is_deleted):
         if ref.kind in ("Service", "Deployment") and ref.group in ("", "apps"):
@@ -153,7 +184,8 @@ class Invariants:
 
     def _check_shares(self):
         """A version's share rises only if a manifest asks for it, or it is the rolled-out one."""
-        for call in (call for call in self._calls if call.is_split):
+        excused = self._desired.list_graph_calls() if self._had_graph_target else ()
+        for call in (call for call in self._calls if call.is_split and call not in excused):
             for version, share in self.count_shares(call).items():
                 if share <= self._get_canary_limit(version) + _ROUNDING:
                     continue
@@ -227,6 +259,8 @@ class Invariants:
 
     def _check_ready(self):
         """While an object is Ready, its URLs answer, and a protected one needs the key."""
+        if self._was_blocked:
+            return
         if self._must_stay_ready and not self.is_ready(SERVICE, is_current=False):
             raise ViolationError("ready", "a weight change ended Ready")
         for ref in self._edited:

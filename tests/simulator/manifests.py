@@ -18,6 +18,9 @@ SERVICE = Ref("serving.kserve.io", "InferenceService", NAMESPACE, "m")
 GRAPH = Ref("serving.kserve.io", "InferenceGraph", NAMESPACE, "g")
 MAPPING = Ref("serving.knative.dev", "DomainMapping", NAMESPACE, "shop.example.org")
 GATEWAYS_ANNOTATION = "serving.kserve.io/ingress-gateways"
+PRIVATE_TAG = Ref("", "Service", NAMESPACE, "latest-m-predictor")
+KSERVE_LABEL = "networking.kserve.io/visibility"
+KNATIVE_LABEL = "networking.knative.dev/visibility"
 MIN_REPLICAS = 2
 PLAN_WEIGHTS = (20, 60)
 
@@ -79,6 +82,20 @@ class Desired:
     domain: str = "example.com"
     gateways: tuple[str, ...] = ()
     """The gateways that the service and the graph select."""
+    label: str = KSERVE_LABEL
+    """The label that `is_private` sets."""
+    private_component: str = ""
+    has_private_tag: bool = False
+    """Whether the user labels `PRIVATE_TAG`, if it exists."""
+    graph_target: str = ""
+    """The component that the graph calls by `serviceUrl`, even if it does not exist."""
+    obstacle: str = ""
+    """Why the controller cannot apply the service: "pause", "invalid-spec" or "no-runtime"."""
+
+    @property
+    def protection(self):
+        """The fields that restrict access."""
+        return self.has_keys, self.is_private, self.private_component, self.has_private_tag
 
     @property
     def max_percent(self):
@@ -96,9 +113,9 @@ class Desired:
     def build(self):
         """Return each object's manifest, or None if it must not exist."""
         target = ("serving.kserve.io/v1beta1", SERVICE.kind, SERVICE.name)
-        graph = builders.graph(
-            GRAPH.name, self._select_gateways(), self.graph_mode, {"serviceName": SERVICE.name}
-        )
+        url = f"http://m-{self.graph_target}.{NAMESPACE}.svc.cluster.local{PREDICT}"
+        step = {"serviceUrl": url} if self.graph_target else {"serviceName": SERVICE.name}
+        graph = builders.graph(GRAPH.name, self._select_gateways(), self.graph_mode, step)
         graph["spec"]["timeout"] = self.graph_timeout
         return {
             SERVICE: None if self.is_deleted else self._build_service(),
@@ -109,12 +126,23 @@ class Desired:
     def format_host(self, name):
         return f"{name}-{NAMESPACE}.{self.domain}"
 
+    def is_host_private(self, host):
+        """A host that belongs to no current component is as private as the entry component."""
+        current = [
+            "predictor",
+            *(name for name in ("transformer", "explainer") if vars(self)[name]),
+        ]
+        entry = "transformer" if self.transformer else "predictor"
+        component = next((name for name in current if f"-{name}" in host), entry)
+        return self.is_private or component == self.private_component
+
     def list_calls(self):
         """Return the requests that must be answered once everything is ready."""
         if not self.is_running:
             return []
-        calls = [] if self.is_private else self.list_own_calls()
-        calls += self._send_to_gateways(self.list_graph_calls())
+        calls = [call for call in self.list_own_calls() if not self.is_host_private(call.host)]
+        if not self.graph_target:
+            calls += self._send_to_gateways(self.list_graph_calls())
         return calls + ([Call(MAPPING.name)] if self.has_mapping else [])
 
     def list_knative_calls(self):
@@ -152,7 +180,7 @@ class Desired:
             return []
         if self.mode == "Standard":
             return ["stable", *([self.canary.name] if self.canary else [])]
-        return ["latest"]
+        return [] if self.has_private_tag else ["latest"]
 
     def _build_service(self):
         annotations = {MODE_ANNOTATION: self.mode, **self._select_gateways()}
@@ -162,13 +190,24 @@ class Desired:
         if self.has_plan:
             steps = [{"weight": weight, "pause": "5s"} for weight in PLAN_WEIGHTS]
             annotations[PLAN_ANNOTATION] = json.dumps({"steps": steps})
-        labels = {"networking.kserve.io/visibility": "cluster-local"} if self.is_private else {}
+        labels = {self.label: "cluster-local"} if self.is_private else {}
         spec = self._build_knative_spec() if self.mode == "Knative" else self._build_standard_spec()
         for name in ("transformer", "explainer"):
             if image := getattr(self, name):
                 spec[name] = {"containers": [{"name": "kserve-container", "image": image}]}
+        if self.private_component in spec:
+            spec[self.private_component]["labels"] = {KNATIVE_LABEL: "cluster-local"}
+        self._add_obstacle(annotations, spec["predictor"])
         meta = {"annotations": annotations, "labels": labels}
         return build("serving.kserve.io/v1beta1", SERVICE.kind, SERVICE.name, meta=meta, spec=spec)
+
+    def _add_obstacle(self, annotations, predictor):
+        if self.obstacle == "pause":
+            annotations["ingressctl.dev/paused"] = "true"
+        elif self.obstacle == "invalid-spec":
+            predictor.update(minReplicas=5, maxReplicas=3)
+        elif self.obstacle == "no-runtime":
+            predictor["model"]["runtime"] = "missing"
 
     def _build_knative_spec(self):
         split = {"canaryTrafficPercent": self.percent} if self.canary else {}

@@ -9,6 +9,7 @@ from ingressctl.core.model import External
 from ingressctl.core.results.probes import ProbeResult
 from ingressctl.core.route_format import parse_service
 from ingressctl.core.table import Request
+from tests.simulator.installations import STAFF_GATEWAY
 from tests.simulator.pods import NEVER
 
 PREDICT = "/v1/models/m:predict"
@@ -53,6 +54,19 @@ class Network:
             return self._enter_service(parse_service(host, ""), 80, message)
         named = (listener for listener in self._listeners if listener.entry == gateway)
         return self._enter_gateway(next(named, self._listeners[0]), message)
+
+    def list_loaded_hosts(self):
+        return sorted({*self._cluster.gateway.list_loaded(), *self._cluster.envoy.list_loaded()})
+
+    def send_anonymous(self, host):
+        """Return the answers of every public gateway, even to a request for an in-cluster host."""
+        public = (item for item in self._listeners if item.entry == STAFF_GATEWAY)
+        message = _Message(host, PREDICT, {}, has_key=False)
+        return [
+            answer
+            for listener in (self._listeners[0], *public)
+            for answer in self._enter_gateway(listener, message)
+        ]
 
     async def send_probe(self, probe):
         """Answer one of Knative's probes, whose version the gateway's route puts in a header."""

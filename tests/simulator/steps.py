@@ -9,7 +9,7 @@ from random import Random
 from typing import NamedTuple
 
 from tests.simulator.installations import PUBLIC_GATEWAY, STAFF_GATEWAY
-from tests.simulator.manifests import Model
+from tests.simulator.manifests import KNATIVE_LABEL, KSERVE_LABEL, Model
 from tests.simulator.pods import DEFAULT_PORT, NEVER
 
 GATEWAYS = "gateways"
@@ -98,6 +98,37 @@ def _select_gateways(desired, step, version):
     return replace(desired, gateways=others[step.number % len(others)])
 
 
+def _toggle_visibility(desired, step, version):
+    label = (KSERVE_LABEL, KNATIVE_LABEL)[step.number % 2]
+    return replace(desired, is_private=not desired.is_private, label=label)
+
+
+def _toggle_component_visibility(desired, step, version):
+    if desired.mode == "Standard":  # only Knative Services have their own visibility
+        return _toggle_visibility(desired, step, version)
+    component = ("predictor", "predictor", "transformer", "explainer")[step.number % 4]
+    return replace(desired, private_component="" if desired.private_component else component)
+
+
+def _toggle_graph_target(desired, step, version):
+    component = "transformer" if desired.transformer else "predictor"
+    target = "" if desired.graph_target else component
+    return replace(desired, graph_target=target, graph_timeout=desired.graph_timeout or 1)
+
+
+def _toggle_obstacle(desired, step, version):
+    return replace(desired, obstacle="" if desired.obstacle else step.name)
+
+
+def _edit_several(desired, step, version):
+    """Swap one protection for the other, and change the workloads in the same edit."""
+    other = EDITS[("model", "transformer", "canary")[step.number % 3]]
+    swapped = replace(desired, has_keys=not desired.has_keys, is_private=desired.has_keys)
+    return other(swapped, step, version)
+
+
+OBSTACLES = ("pause", "invalid-spec", "no-runtime")
+
 EDITS = {
     "canary": _add_canary,
     "plan": _add_plan,
@@ -113,7 +144,12 @@ EDITS = {
     "tags": partial(_toggle, "has_tags"),
     "mapping": partial(_toggle, "has_mapping"),
     "keys": partial(_toggle, "has_keys"),
-    "visibility": partial(_toggle, "is_private"),
+    "visibility": _toggle_visibility,
+    "component-visibility": _toggle_component_visibility,
+    "tag-visibility": partial(_toggle, "has_private_tag"),
+    "service-url": _toggle_graph_target,
+    "several": _edit_several,
+    **dict.fromkeys(OBSTACLES, _toggle_obstacle),
     "domain": _change_domain,
     GATEWAYS: _select_gateways,
     "delete": partial(_toggle, "is_deleted"),
@@ -122,9 +158,28 @@ EDITS = {
 """Functions from the desired state, the step and a new version's name to the next state."""
 
 REVERT = "revert"
-FAULTS = ("crash", "gateway-outage", "failed-writes", "rejected-routes")
+FAULTS = (
+    "crash",
+    "gateway-outage",
+    "failed-writes",
+    "rejected-routes",
+    "denied-writes",
+    "lost-config",
+)
+
+_PRIVACY_WEIGHTS = {
+    **dict.fromkeys(OBSTACLES, 4),
+    "component-visibility": 8,
+    "tag-visibility": 6,
+    "service-url": 6,
+    "several": 12,
+    "denied-writes": 10,
+    "lost-config": 4,
+}
+"""The steps that only histories about privacy take, since many suspend the other invariants."""
 
 _WEIGHTS = dict.fromkeys((*EDITS, *FAULTS), 2) | {
+    **dict.fromkeys(_PRIVACY_WEIGHTS, 0),
     REVERT: 7,
     "canary": 6,
     "weight": 3,
@@ -140,9 +195,12 @@ _WEIGHTS = dict.fromkeys((*EDITS, *FAULTS), 2) | {
 }
 
 
-def draw(random: Random, count: int):
+def draw(random: Random, count: int, *, is_about_privacy=False):
     """Return random steps. Half of them are followed by the next one before they have settled."""
-    names = random.choices(list(_WEIGHTS), list(_WEIGHTS.values()), k=count)
+    weights = _WEIGHTS
+    if is_about_privacy:
+        weights = _WEIGHTS | _PRIVACY_WEIGHTS | {"visibility": 14, "keys": 6, "transformer": 8}
+    names = random.choices(list(weights), list(weights.values()), k=count)
     return [Step(name, random.randrange(420), _draw_pause(random, name)) for name in names]
 
 

@@ -9,10 +9,26 @@ from pathlib import Path
 import pytest
 
 from ingressctl.core import waits
+from tests.simulator import steps
 from tests.simulator.history import LENGTH, History
 
-QUICK_SEEDS = range(10)
-SLOW_SEEDS = range(10, 16)
+
+def list_quick_seeds():
+    """Return the first ten seeds, and further ones until every kind of step occurs."""
+    missing = {*steps.EDITS, *steps.FAULTS, steps.REVERT} - {steps.GATEWAYS}
+    seeds = []
+    for seed in range(1000):
+        names = {step.name for step in History.draw(seed).steps}
+        if seed < 10 or names & missing:
+            seeds.append(seed)
+            missing -= names
+        elif not missing:
+            return seeds
+    raise AssertionError(f"no history has the steps {sorted(missing)}")
+
+
+QUICK_SEEDS = list_quick_seeds()
+SLOW_SEEDS = [seed for seed in range(10, 18) if seed not in QUICK_SEEDS]
 SOAK_STEPS = 20_000
 SOAK_SEED = int(os.environ.get("INGRESSCTL_HISTORY_SEED", "1"))
 _SOAK_COUNT = -(-SOAK_STEPS // LENGTH)

@@ -1,0 +1,156 @@
+"""A restricting edit takes effect whatever else is failing, and can be undone afterwards."""
+
+import contextlib
+from dataclasses import replace
+
+import pytest
+
+from ingressctl.api.formats.merge_patch import apply_merge_patch
+from ingressctl.api.refs import Ref
+from ingressctl.core.kinds import KNATIVE_INGRESS
+from tests import tiers
+from tests.access import builders
+from tests.kingress.builders import NAMESPACE, build
+from tests.simulator import installations
+from tests.simulator.cluster import Cluster
+from tests.simulator.history import History
+from tests.simulator.manifests import (
+    KNATIVE_LABEL,
+    MAPPING,
+    PREREQUISITES,
+    PRIVATE_TAG,
+    SERVICE,
+    Desired,
+    Model,
+)
+from tests.simulator.steps import Step
+
+GATEWAYS = tiers.sample(list(installations.BY_NAME))
+KNATIVE, STANDARD = Desired("Knative", "Standard"), Desired("Standard", "Standard")
+CALLED_TRANSFORMER = replace(KNATIVE, transformer="t1", graph_timeout=1, graph_target="transformer")
+DENY_WORKLOADS, DENY_ROUTES, DENY_KINGRESSES = (Step("denied-writes", n, 1) for n in (60, 61, 62))
+HIDE_PREDICTOR = Step("component-visibility")
+
+CASES = {
+    "a removed transformer is kept": (CALLED_TRANSFORMER, Step("transformer"), Step("visibility")),
+    "privacy replaces keys and the transformer": (
+        replace(CALLED_TRANSFORMER, has_keys=True),
+        Step("several", 1),
+    ),
+    "privacy replaces keys while updates are denied": (
+        replace(KNATIVE, has_keys=True),
+        DENY_WORKLOADS,
+        Step("several"),
+    ),
+    "routes cannot be updated": (KNATIVE, DENY_ROUTES, Step("visibility")),
+    "routes cannot be forwarded to the second hop": (STANDARD, DENY_ROUTES, Step("keys")),
+    "a tag's KIngress cannot be updated": (
+        replace(KNATIVE, has_tags=True),
+        DENY_KINGRESSES,
+        Step("tag-visibility"),
+    ),
+    "a component of a paused service": (CALLED_TRANSFORMER, Step("pause"), HIDE_PREDICTOR),
+    "the entry component has no runtime": (KNATIVE, Step("no-runtime"), HIDE_PREDICTOR),
+    "a transformer starts before a private predictor": (
+        KNATIVE,
+        Step("transformer", 2, 0),
+        HIDE_PREDICTOR,
+    ),
+    "the ConfigMap is lost": (STANDARD, Step("lost-config", 60, 5), Step("visibility", 0, 40)),
+}
+
+
+@pytest.mark.parametrize("gateway", GATEWAYS)
+@pytest.mark.parametrize("name", CASES)
+def test_a_restriction_takes_effect_and_can_be_reverted(name, gateway):
+    first, *steps = CASES[name]
+    History(gateway, first, (*steps, Step("revert")), seed=1).check()
+
+
+@contextlib.contextmanager
+def start(gateway, *manifests):
+    features = {"tag-header-based-routing": "Enabled"}
+    with Cluster(installations.BY_NAME[gateway], 1) as cluster:
+        config = build("v1", "ConfigMap", "config-features", "knative-serving", data=features)
+        cluster.apply(config, *PREREQUISITES)
+        for manifest in manifests:
+            cluster.apply(manifest)
+            cluster.settle()
+        yield cluster
+
+
+def patch(cluster, ref, **metadata):
+    cluster.apply(apply_merge_patch(cluster.api.objects[ref], {"metadata": metadata}))
+    cluster.settle()
+
+
+def obstruct(cluster, ref, obstacle):
+    if obstacle == "pause":
+        patch(cluster, ref, annotations={"ingressctl.dev/paused": "true"})
+    elif obstacle == "crash":
+        cluster.crashing.add(ref)
+
+
+def list_versions(cluster, host, tag=""):
+    answers = cluster.network.send(host, headers={"knative-serving-tag": tag} if tag else ())
+    return {answer.text for answer in answers if answer.status == 200}
+
+
+def build_app(version, *traffic):
+    app = builders.knative_service(annotations={})
+    container = {"image": "app", "env": [{"name": "VERSION", "value": version}]}
+    app["spec"] = {"template": {"spec": {"containers": [container]}}, "traffic": list(traffic)}
+    return app
+
+
+@pytest.mark.parametrize("gateway", GATEWAYS)
+@pytest.mark.parametrize(
+    ("kingress", "obstacle"),
+    [("app", ""), ("app", "pause"), ("app", "crash"), (MAPPING.name, "pause")],
+)
+def test_no_public_request_selects_a_private_tag(kingress, obstacle, gateway):
+    first = build_app("v1", {"latestRevision": True, "percent": 100})
+    stable = {"revisionName": "app-00001", "percent": 100}
+    second = build_app("v2", stable, {"latestRevision": True, "percent": 0, "tag": "next"})
+    mapping = builders.mapping(MAPPING.name, "serving.knative.dev/v1", "Service", "app")
+    hosts = KNATIVE.format_host("app"), MAPPING.name, KNATIVE.format_host("next-app")
+    with start(gateway, first, second, mapping) as cluster:
+        assert [list_versions(cluster, host, "next") for host in hosts] == [{"v2"}] * 3
+        obstruct(cluster, Ref(*KNATIVE_INGRESS, NAMESPACE, kingress), obstacle)
+        patch(
+            cluster, PRIVATE_TAG._replace(name="next-app"), labels={KNATIVE_LABEL: "cluster-local"}
+        )
+
+        assert [list_versions(cluster, host, "next") for host in hosts] == [{"v1"}, {"v1"}, set()]
+        assert list_versions(cluster, f"next-app.{NAMESPACE}.svc.cluster.local") == {"v2"}
+        if not obstacle:
+            assert list_versions(cluster, f"app.{NAMESPACE}.svc.cluster.local", "next") == {"v2"}
+
+
+@pytest.mark.parametrize("gateway", GATEWAYS)
+@pytest.mark.parametrize("obstacle", ["", "pause", "crash"])
+def test_an_inference_service_ignores_the_header_of_a_private_tag(obstacle, gateway):
+    first = replace(KNATIVE, has_tags=True, has_mapping=True)
+    second = replace(first, canary=Model("v2")).build()
+    hosts = first.format_host("m"), first.format_host("m-predictor"), MAPPING.name
+    with start(gateway, first.build()[SERVICE], second[SERVICE], second[MAPPING]) as cluster:
+        assert [list_versions(cluster, host, "latest") for host in hosts] == [{"v2"}] * 3
+        obstruct(cluster, SERVICE, obstacle)
+        patch(cluster, PRIVATE_TAG, labels={KNATIVE_LABEL: "cluster-local"})
+        assert [list_versions(cluster, host, "latest") for host in hosts] == [{"v1"}] * 3
+
+
+@pytest.mark.parametrize("gateway", GATEWAYS)
+@pytest.mark.parametrize("obstacle", ["pause", "invalid-spec"])
+@pytest.mark.parametrize("desired", [STANDARD, KNATIVE], ids=lambda desired: desired.mode)
+def test_a_tenant_policy_closes_a_host_of_kept_routes(desired, obstacle, gateway):
+    blocked = replace(desired, obstacle=obstacle)
+    allowed = desired.format_host("m-predictor")
+    with start(gateway, desired.build()[SERVICE], blocked.build()[SERVICE]) as cluster:
+        tenants = [{"namespaces": ["*"], "hostSuffixes": [allowed]}]
+        cluster.apply(*cluster.installation.build_domain_config(tenants=tenants))
+        cluster.run(30)
+        assert list_versions(cluster, desired.format_host("m")) == set()
+        assert list_versions(cluster, allowed) == {"v1"}
+        address = cluster.api.objects[SERVICE]["status"]["address"]["url"]
+        assert list_versions(cluster, address.removeprefix("http://")) == {"v1"}

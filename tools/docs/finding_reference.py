@@ -18,6 +18,7 @@ SECTIONS = {
     "IC59": "Istio meshes",
     "IC6": "InferenceGraphs",
     "IC7": "Rollouts and writes to the cluster",
+    "IC74": "Clusters that run KServe",
     "IC8": "Authentication and rate limits",
     "IC81": "The model host",
     "IC82": "LLMInferenceServices and InferencePools",

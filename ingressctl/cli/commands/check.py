@@ -222,6 +222,7 @@ def _check_traffic(
     return (
         *runner.check_deletions(context.overlay.deleted, preview.simulation, settings),
         *traffic.failures,
+        *traffic.risks,
         *harms.iter_findings(traffic.changes),
         *unchecked.find(
             context,

@@ -11,13 +11,16 @@ from ingressctl.api.refs import Raw, Ref
 from ingressctl.cli import diagnostics, name_completion, options, targets
 from ingressctl.cli.inputs import cluster_reader, command_context
 from ingressctl.cli.inputs.command_context import CommandContext
-from ingressctl.cli.output import console, describe_format
+from ingressctl.cli.output import console, describe_format, entry_point_format
 from ingressctl.cli.output.console import Printer
 from ingressctl.core.kinds import POD
 from ingressctl.core.results.outcome import Finding
+from ingressctl.core.snapshot import Reader
 from ingressctl.plan.describe import inspector, probe_failures
 from ingressctl.plan.describe.inspector import Description
-from ingressctl.plan.routing import effective_state
+from ingressctl.plan.routing import effective_state, proxy_routes
+from ingressctl.plan.simulate.engine import Simulation
+from ingressctl.plan.traffic import entry_points
 
 
 @options.command
@@ -37,8 +40,9 @@ def command(
     """Show why an object is not ready, with its owners and dependents.
 
     The first line gives the root cause: the deepest object in the owner chain that is not ready.
-    Field managers, URLs, the desired and actual traffic split, conditions, the owner chain and
-    findings follow. An object from a file is shown as it would be after reconciling.
+    Field managers, URLs, every way in from outside the cluster, the desired and actual traffic
+    split, conditions, the owner chain and findings follow. An object from a file is shown as it
+    would be after reconciling.
 
     Exits with 0 regardless of readiness, with 1 if a finding reaches the --fail-on level, and
     with 2 if the object is not found or an input object would be rejected.
@@ -66,7 +70,8 @@ def command(
         )
         description = _add_probe_failure(_describe(obj, context, state), context, base)
         findings = diagnostics.prepare_findings(description.findings, context, exit_flags)
-        _print(description, findings, output_format, context, printer)
+        survey = _find_entry_points(description, context, state)
+        _print(description, findings, output_format, context, printer, survey=survey)
         diagnostics.exit_command(
             failed=failed, has_changes=False, findings=findings, exit_flags=exit_flags
         )
@@ -84,6 +89,24 @@ def _describe(
         extra_tables=state.extra_tables,
         forbidden=context.forbidden,
     )
+
+
+def _find_entry_points(
+    description: Description, context: CommandContext, state: effective_state.EffectiveState
+) -> entry_points.Survey | None:
+    """Return the ways to a service from outside, or None for any other object."""
+    if description.ref.group_kind not in entry_points.KINDS or description.owners:
+        return None
+    snapshot, settings, providers = description.snapshot, context.settings, context.providers
+    steps = state.simulation.steps if state.simulation else ()
+    tables = proxy_routes.build_tables(
+        Simulation(snapshot, steps, 0, snapshot),
+        settings,
+        providers,
+        recorded=proxy_routes.read_recorded(context.overlay),
+    )
+    reader = Reader(snapshot, settings, providers=providers)
+    return entry_points.find({description.ref}, reader, tables, forbidden=context.forbidden)
 
 
 def _add_probe_failure(
@@ -111,11 +134,16 @@ def _print(
     output_format: str,
     context: CommandContext,
     printer: Printer,
+    *,
+    survey: entry_points.Survey | None,
 ) -> None:
     origin = _find_origin(description.ref, context)
     if output_format == "text":
+        ways = entry_point_format.format_lines(survey) if survey else ()
         printer.print_lines(
-            describe_format.format_lines(description, now=context.now, origin=origin)
+            describe_format.format_lines(
+                description, now=context.now, origin=origin, entry_points=ways
+            )
         )
         if findings:
             printer.print_lines(("", "Findings:"))
@@ -124,6 +152,8 @@ def _print(
             )
         return
     value: dict[str, Any] = describe_format.to_json(description, origin=origin)
+    if survey:
+        value |= entry_point_format.to_json(survey)
     value["findings"] = [console.finding_to_json(item) for item in findings]
     printer.print_objects([value], output_format)
 

@@ -190,6 +190,7 @@ def _collect_findings(
         *mode_settings.find(result.overlay, result.simulation, context.settings),
         *url_traces.find_failures(result.simulation, context.settings, result.findings, shown),
         *traffic.failures,
+        *traffic.risks,
         *harms.iter_findings(traffic.changes),
         *unchecked.find(
             context,

@@ -36,7 +36,9 @@ SHARE_MARKS = {
 }
 
 
-def format_lines(description: Description, *, now: datetime, origin: str = "") -> Iterator[str]:
+def format_lines(
+    description: Description, *, now: datetime, origin: str = "", entry_points: Iterable[str] = ()
+) -> Iterator[str]:
     """Yield the description without findings. `origin` is the object's source file."""
     yield format_headline(description)
     if description.cause is not None and description.cause.help:
@@ -49,6 +51,7 @@ def format_lines(description: Description, *, now: datetime, origin: str = "") -
     yield ""
     yield from _format_summary(description, now, origin)
     yield from _format_section("URLs", _format_urls(description))
+    yield from _format_section("From outside the cluster", entry_points)
     for item in description.splits:
         yield from _format_section(_format_split_title(item, description), _format_shares(item))
     yield from _format_section("Replicas (desired, actual)", map(_format_scale, description.scales))

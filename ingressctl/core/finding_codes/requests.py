@@ -37,13 +37,12 @@ PRIVATE_BACKEND_EXPOSED = define(
     "IC3602",
     "warning",
     "cluster-local service behind a public route",
-    "{url} exposes {service}, which is labeled cluster-local, at the public gateway {entry}",
-    "bind the route to a cluster-local gateway; if this is intended, annotate it with "
-    "ingressctl.dev/ignore: IC3602",
+    "{url} exposes {service}, which is labeled cluster-local, through {through}",
+    "{remedy}; if this is intended, annotate it with ingressctl.dev/ignore: IC3602",
 )
-"""Cause: A route that you wrote binds to a public gateway and leads to a service that is labeled
-`cluster-local`. The label only stops ingressctl's own public routes. The level is lowered to `info`
-if a policy guards the route, or if the gateway's name suggests that it is internal.
+"""Cause: A `cluster-local` label closes only the service's own hosts. A DomainMapping, a public
+graph, a route that you wrote or a LoadBalancer or NodePort Service still leads to it. The level is
+`info` if that way needs credentials, or if the gateway's name suggests that it is internal.
 
 Example: The route publishes the private predictor.
 
@@ -68,8 +67,8 @@ spec:
   rules: [{backendRefs: [{name: iris-predictor, port: 80}]}]
 ```
 
-Fix: Bind the route to a cluster-local gateway. If it is meant to be the service's only public
-entry, annotate it with `ingressctl.dev/ignore: IC3602`.
+Fix: Close that way; `ingressctl describe` lists all of them. If it is meant to be public, annotate
+the route, DomainMapping or graph with `ingressctl.dev/ignore: IC3602`.
 """
 
 LOCAL_GATEWAY_IS_PUBLIC = define(
@@ -394,6 +393,22 @@ spec:
 ```
 
 Fix: Set `image` in the container.
+"""
+
+AUTHENTICATION_BYPASSED = define(
+    "IC3630",
+    "warning",
+    "public route bypasses authentication",
+    "{url} reaches {service} without its credentials, through {through}",
+    "{remedy}; if this is intended, annotate it with ingressctl.dev/ignore: IC3630",
+)
+"""Cause: A service's API keys and JWTs are checked on the routes that ingressctl writes. Another
+public route leads to the same pods without that check. The level is `info` if another policy guards
+it, or if the gateway's name suggests that it is internal.
+
+Example: `iris` needs a key, but an HTTPRoute that you wrote forwards to `iris-predictor`.
+
+Fix: Close that way, or give it authentication of its own. `ingressctl describe` lists all of them.
 """
 
 CONTAINER_PORT_MISMATCH = define(

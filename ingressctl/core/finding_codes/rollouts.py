@@ -1,4 +1,4 @@
-"""Findings IC7xxx: rollouts and risky changes."""
+"""Findings IC70xx to IC73xx: rollouts and risky changes."""
 
 from __future__ import annotations
 

@@ -12,6 +12,7 @@ from collections.abc import Container, Iterable, Iterator, Mapping
 from ingressctl.api.kserve import configmaps
 from ingressctl.api.records import Record
 from ingressctl.api.refs import Raw, Ref, controller_ref, kind_of, owner_of, ref_of
+from ingressctl.core import extensions
 from ingressctl.core.access import policy
 from ingressctl.core.finding_codes import codes
 from ingressctl.core.kinds import CONFIG_MAP, KNATIVE_SERVICE, VIRTUAL_SERVICE
@@ -108,6 +109,16 @@ def is_routed_by_proxy(source: Raw, reader: Reader) -> bool:
     # Only a proxy's table can show the policy.
     is_service = kind_of(source) == KNATIVE_SERVICE
     return is_service and bool(envoy_hop.load(reader) and policy.read_declared(source))
+
+
+def is_served_by_ingressctl(source: Raw, reader: Reader) -> bool:
+    """Return whether ingressctl is known to be the network layer of a Service or DomainMapping."""
+    if reader.settings.kserve_alone:
+        return False
+    if reader.settings.ingress_classes is None:
+        return is_routed_by_proxy(source, reader)
+    provider = network_objects.find_provider(source, reader)
+    return provider in extensions.list_enabled_adapters(reader)
 
 
 def _needs_prediction(source: Raw, reader: Reader, followed: Container[Ref] | None) -> bool:

@@ -13,9 +13,10 @@ from functools import partial
 from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.kserve import inferencegraphs
 from ingressctl.api.records import replace
-from ingressctl.api.refs import Raw, Ref, annotations_of, kind_of, labels_of
+from ingressctl.api.refs import Raw, Ref, annotations_of, kind_of, labels_of, ref_of
+from ingressctl.core.finding_codes import codes
 from ingressctl.core.kinds import DEPLOYMENT, KNATIVE_SERVICE, SERVICE
-from ingressctl.core.results.outcome import Outcome
+from ingressctl.core.results.outcome import Finding, Outcome
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.core.source.interface import Reconcile
@@ -36,8 +37,21 @@ def adapt(obj: Raw, reconcile: Reconcile, settings: Settings) -> tuple[Raw, Reco
     if not is_reconciled(obj, settings):
         return obj, reconcile
     if settings.kserve_alone:
-        return kserve_behavior.hide_annotations(obj), partial(kserve_behavior.predict, reconcile)
+        return kserve_behavior.hide_annotations(obj), partial(_reconcile_alone, reconcile)
     return obj, partial(_reconcile_beside, reconcile)
+
+
+def _reconcile_alone(reconcile: Reconcile, obj: Raw, *, reader: Reader, now: datetime) -> Outcome:
+    """Return KServe's outcome. It retries a graph whose step has no target, so that is no error."""
+    outcome = kserve_behavior.predict(reconcile, obj, reader=reader, now=now)
+    unresolved = [
+        Finding.of(codes.STEP_TARGET_UNAVAILABLE, ref_of(obj), path=error.path, text=error.message)
+        for error in outcome.errors
+        if error.where == "components" and error.path.endswith(".serviceName")
+    ]
+    if not unresolved:
+        return outcome
+    return replace(outcome, errors=(), findings=(*outcome.findings, *unresolved))
 
 
 def _reconcile_beside(reconcile: Reconcile, obj: Raw, *, reader: Reader, now: datetime) -> Outcome:
@@ -82,15 +96,26 @@ def list_workloads(outcome: Outcome) -> list[Raw]:
 def is_left_stale(ref: Ref, before: Snapshot, after: Snapshot, settings: Settings) -> bool:
     """Return whether an object is a running graph for which a change starts no reconcile.
 
-    KServe does not watch a graph's services. Beside it, ingressctl's status writes make up for it.
+    KServe does not watch a graph's services. ingressctl beside it starts a reconcile, unless the
+    router calls each service at NAME.NAMESPACE, whose route follows every change.
     """
-    if not settings.kserve_alone or ref.group_kind != inferencegraphs.KIND:
+    if not settings.has_kserve or ref.group_kind != inferencegraphs.KIND:
         return False
     old, new = before.get(ref), after.get(ref)
     if old is None or new is None:
         return False
-    has_router = any(before.get(Ref(*kind, ref.namespace, ref.name)) for kind in WORKLOADS)
-    return has_router and _get_manifest(old) == _get_manifest(new)
+    routers = (before.get(Ref(*kind, ref.namespace, ref.name)) for kind in WORKLOADS)
+    router = next(filter(None, routers), None)
+    if router is None or _get_manifest(old) != _get_manifest(new):
+        return False
+    return settings.kserve_alone or _calls_own_hosts(old, router)
+
+
+def _calls_own_hosts(graph: Raw, router: Raw) -> bool:
+    spec = inferencegraphs.parse_lenient(graph)
+    targets = inferencegraphs.iter_targets(spec) if spec else ()
+    containers = str(get_mapping(router, "spec", "template", "spec").get("containers"))
+    return all(f"//{item.serviceName}." in containers for item in targets if item.serviceName)
 
 
 def _get_manifest(obj: Raw) -> tuple[object, ...]:

@@ -28,6 +28,16 @@ def start_deployment(obj: Raw) -> Raw:
     return _with_status(obj, {**counts, "conditions": conditions})
 
 
+def accept_route(obj: Raw) -> Raw:
+    """Return an HTTPRoute that all of its gateways have accepted."""
+    conditions = [
+        {"type": kind, "status": "True", "reason": _REASON} for kind in ("Accepted", "ResolvedRefs")
+    ]
+    parents = get_spec(obj).get("parentRefs") or ()
+    entries = [{"parentRef": parent, "conditions": conditions} for parent in parents]
+    return {**obj, "status": {"parents": entries}}
+
+
 def start_revision(obj: Raw, reader: Reader) -> Raw:
     """Return a Knative Service whose template has become a new, ready revision."""
     name, status = ref_of(obj).name, obj.get("status") or {}

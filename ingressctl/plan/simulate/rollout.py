@@ -13,9 +13,9 @@ from datetime import datetime
 
 from ingressctl.api.knative.admission import defaulting
 from ingressctl.api.records import replace
-from ingressctl.api.refs import Raw, Ref, controller_ref, labels_of, ref_of
+from ingressctl.api.refs import Raw, Ref, controller_ref, kind_of, labels_of, owner_of, ref_of
 from ingressctl.core.drift import workloads
-from ingressctl.core.kinds import KNATIVE_SERVICE
+from ingressctl.core.kinds import HTTP_ROUTE, KNATIVE_SERVICE
 from ingressctl.core.provider import Provider
 from ingressctl.core.results.outcome import Outcome
 from ingressctl.core.settings import Settings
@@ -172,10 +172,16 @@ class _Cluster:
             old, new = self._reconcile(owner, self._base.snapshot), self._reconcile(owner, snapshot)
             yield from kserve_controller.iter_service_updates(old, new, snapshot)
             obj = snapshot.get(owner) or {}
-            updated = engine.with_status(obj, kserve_controller.build_status(obj, new))
-            # With KServe alone, the engine has written its status already.
-            if updated and self._base.settings.beside_kserve:
+            if self._base.settings.kserve_alone:  # the engine writes its status
+                yield from self._iter_accepted_routes(obj, snapshot)
+            elif updated := engine.with_status(obj, kserve_controller.build_status(obj, new)):
                 yield updated
+
+    def _iter_accepted_routes(self, owner: Raw, snapshot: Snapshot) -> Iterator[Raw]:
+        """Play the gateway, because KServe publishes no address before new routes are accepted."""
+        for obj in snapshot.owned(owner_of(owner)):
+            if kind_of(obj) == HTTP_ROUTE and not overlay.is_live(obj):
+                yield ready_workloads.accept_route(obj)
 
     def _iter_leftovers(self, simulation: Simulation) -> Iterator[Raw]:
         """Restore, once, the workloads of a baseline of files that were not generated again.

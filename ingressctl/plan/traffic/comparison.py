@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import math
 from collections.abc import Iterator, Mapping
-from typing import Literal, NamedTuple
+from typing import NamedTuple
 
 from ingressctl.api.kserve import inferencegraphs, inferenceservices
 from ingressctl.api.records import replace
@@ -22,8 +22,7 @@ from ingressctl.core.kinds import (
     LLM_INFERENCE_SERVICE,
 )
 from ingressctl.core.model import PathMatch
-from ingressctl.core.table import Request, TableMatch, TableRule, VirtualHost, host_matches
-from ingressctl.plan.describe.route_rows import HOST_HEADERS
+from ingressctl.core.table import Request, TableRule, VirtualHost
 from ingressctl.plan.routing import cluster_dns
 from ingressctl.plan.routing.gateway_topology import MESH
 from ingressctl.plan.traffic import llm_selectors, probes
@@ -41,13 +40,6 @@ from ingressctl.plan.traffic.routing_state import RoutingState, iter_services
 
 Answers = dict[str, Destination]
 """The destination of one request at each gateway that answers it."""
-
-
-class Listener(NamedTuple):
-    """The scheme and port on which a gateway receives requests."""
-
-    scheme: Literal["http", "https"]
-    port: int
 
 
 class Effect(NamedTuple):
@@ -76,7 +68,6 @@ class _ChangeKey(NamedTuple):
     """The language model that the request names, since one rule may match several."""
 
 
-_DEFAULT_LISTENERS = (Listener("http", 80), Listener("https", 443))
 _WILDCARD_LABEL = "any-host"
 _MODEL_KINDS = frozenset({inferenceservices.KIND, inferencegraphs.KIND, KNATIVE_SERVICE})
 
@@ -123,15 +114,11 @@ class _Comparison:
     def list_hosts(self) -> list[str]:
         """Return the host patterns, and the hosts that rules single out below a wildcard."""
         authorities = {
-            value.partition(":")[0]
+            authority
             for state in (self.before, self.after)
             for host, items in state.hosts.items()
             if host.startswith("*")
-            for match in _list_matches(items)
-            for header in match.match.headers
-            if header.name in HOST_HEADERS
-            for value in probes.list_values(header)
-            if host_matches(host, value)
+            for authority in probes.list_authorities(host, items)
         }
         return sorted(
             host
@@ -142,12 +129,12 @@ class _Comparison:
     def compare_host(self, host: str) -> Iterator[TrafficChange]:
         """Yield the changes for a host, at its public gateways and at its private ones."""
         # Skip a host whose rules, gateways and backends are the same at every hop.
-        old, new = _collect_hops(self.before, host), _collect_hops(self.after, host)
+        old, new = self.before.collect_hops(host), self.after.collect_hops(host)
         is_same = old == new and self.before.topology.private == self.after.topology.private
         if is_same and not self._has_changed_backends(new):
             return
         # Derive requests from the rules of both states.
-        matches = _list_matches(old + new)
+        matches = probes.list_matches(old + new)
         model_paths = {*_iter_model_paths(self.before, old), *_iter_model_paths(self.after, new)}
         samples = probes.list_probes(matches, frozenset(model_paths))
         name = host.replace("*", _WILDCARD_LABEL)
@@ -162,7 +149,7 @@ class _Comparison:
                 *_iter_with_ports(self.before, old_hosts),
                 *_iter_with_ports(self.after, new_hosts),
             ]
-            for scheme, port in _list_listeners(listening, matches):
+            for scheme, port in probes.list_listeners(listening, matches):
                 requests = [
                     Request(probe.method, name, probe.path, probe.headers, "", scheme, port)
                     for probe in samples
@@ -380,23 +367,6 @@ def _is_called_directly(state: RoutingState, request: Request, routed: Destinati
     )
 
 
-def _collect_hops(state: RoutingState, host: str) -> list[VirtualHost]:
-    """Return the virtual hosts of the host and of every host that it forwards to."""
-    found, pending, seen = [], [host], {host}
-    while pending:
-        current = pending.pop()
-        for item in state.find_virtual_hosts(current):
-            found.append(item)
-            names = {name for rule in item.rules for name in state.list_next_hosts(rule, current)}
-            pending += sorted(names - seen)
-            seen |= names
-    return found
-
-
-def _list_matches(items: list[VirtualHost]) -> tuple[TableMatch, ...]:
-    return tuple({match: None for item in items for rule in item.rules for match in rule.matches})
-
-
 def _iter_model_paths(state: RoutingState, items: list[VirtualHost]) -> Iterator[PathMatch]:
     """Yield the paths that KServe derives from the names of an LLMInferenceService or its model."""
     if not state.reader.has_any(LLM_INFERENCE_SERVICE):
@@ -409,19 +379,6 @@ def _iter_model_paths(state: RoutingState, items: list[VirtualHost]) -> Iterator
         prefixes = (f"/{owner.namespace}/{owner.name}/", f"/publishers/{owner.namespace}/")
         if f"{path.value}/".startswith(prefixes):
             yield path
-
-
-def _list_listeners(items: list[VirtualHost], matches: tuple[TableMatch, ...]) -> list[Listener]:
-    """Return the listeners of virtual hosts, or else port 80 and the ports that rules test."""
-    found = set()
-    for item in items:
-        for port in item.ports:
-            usual_scheme: Literal["http", "https"] = "https" if port == 443 else "http"
-            found.add(Listener(item.scheme or usual_scheme, port))
-    if not found:
-        found = {Listener("http", match.port) for match in matches if match.port}
-        found.add(_DEFAULT_LISTENERS[0])
-    return sorted(found)
 
 
 def _pair(
@@ -497,7 +454,7 @@ def _format_timeout(seconds: float | None) -> str:
 def _format_url(host: str, request: Request, old_match: str, new_match: str) -> str:
     """Format the URL with the more specific of the old and new match."""
     match = max(new_match, old_match, key=_rank_specificity)
-    port = "" if (request.scheme, request.port) in _DEFAULT_LISTENERS else f":{request.port}"
+    port = "" if (request.scheme, request.port) in probes.DEFAULT_LISTENERS else f":{request.port}"
     separator = "" if match.startswith("/") else " "
     return f"{request.scheme}://{host}{port}{separator}{match}"
 

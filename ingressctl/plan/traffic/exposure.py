@@ -5,10 +5,13 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from functools import cached_property
 
+from ingressctl.api.kserve import inferencegraphs
 from ingressctl.api.refs import Ref, labels_of, ref_of
 from ingressctl.core.kinds import LLM_INFERENCE_SERVICE, SERVICE
+from ingressctl.core.source.cluster_local import is_marked_private
 from ingressctl.core.table import TableRule
 from ingressctl.plan.checks import knative_services
+from ingressctl.plan.traffic.arrivals import Arrival, Arrivals
 from ingressctl.plan.traffic.model import Destination
 from ingressctl.plan.traffic.routing_state import RoutingState, iter_services
 
@@ -18,6 +21,7 @@ class Exposure:
 
     def __init__(self, before: RoutingState, after: RoutingState) -> None:
         self._before, self._after = before, after
+        self._arrivals = Arrivals(after)
 
     def was_private(self, destination: Destination, *, is_new_url: bool) -> bool:
         """Return whether the destination includes something that only the cluster could reach."""
@@ -30,6 +34,17 @@ class Exposure:
                 or (stored is not None and is_new_url and owner.group_kind == SERVICE)
             )
             if is_private and owner not in self._public:
+                return True
+        return is_new_url and self._publishes_private_step(destination.owner)
+
+    def _publishes_private_step(self, owner: Ref) -> bool:
+        """Return whether a graph becomes public, and calls a service that was labeled private."""
+        if owner.group_kind != inferencegraphs.KIND or owner in self._public:
+            return False
+        for arrival in self._arrivals.follow_graphs([Arrival(owner)]):
+            service = self._arrivals.find_root(arrival.workload)
+            stored = self._before.reader.snapshot.get(service) or {}
+            if is_marked_private(stored) and service not in self._public:
                 return True
         return False
 

@@ -8,11 +8,12 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 from functools import lru_cache
 from itertools import combinations, islice
+from typing import Literal, NamedTuple
 
 from ingressctl.api.formats import re2
 from ingressctl.api.model_host import MODEL_HEADER
 from ingressctl.core.model import HeaderMatch, Match, PathMatch
-from ingressctl.core.table import Request, TableMatch, mismatch
+from ingressctl.core.table import Request, TableMatch, VirtualHost, host_matches, mismatch
 from ingressctl.core.values import replace
 from ingressctl.plan.describe.route_rows import HOST_HEADERS, MATCH_ALL_REGEXES, is_knative_probe
 from ingressctl.plan.traffic import regex_samples
@@ -26,6 +27,46 @@ _METHODS = ("GET", "POST", "PUT", "DELETE", "PATCH", "OPTIONS")
 
 Condition = tuple[tuple[str, str], ...]
 """Values by name: a header, ``:method`` or ``?parameter``."""
+
+
+class Listener(NamedTuple):
+    """The scheme and port on which a gateway receives requests."""
+
+    scheme: Literal["http", "https"]
+    port: int
+
+
+DEFAULT_LISTENERS = (Listener("http", 80), Listener("https", 443))
+
+
+def list_matches(items: list[VirtualHost]) -> tuple[TableMatch, ...]:
+    """Return the distinct matches of virtual hosts."""
+    return tuple({match: None for item in items for rule in item.rules for match in rule.matches})
+
+
+def list_listeners(items: list[VirtualHost], matches: tuple[TableMatch, ...]) -> list[Listener]:
+    """Return the listeners of virtual hosts, or else port 80 and the ports that rules test."""
+    found = set()
+    for item in items:
+        for port in item.ports:
+            usual_scheme: Literal["http", "https"] = "https" if port == 443 else "http"
+            found.add(Listener(item.scheme or usual_scheme, port))
+    if not found:
+        found = {Listener("http", match.port) for match in matches if match.port}
+        found.add(DEFAULT_LISTENERS[0])
+    return sorted(found)
+
+
+def list_authorities(wildcard: str, items: list[VirtualHost]) -> list[str]:
+    """Return the hosts that rules single out below a wildcard."""
+    return [
+        value.partition(":")[0]
+        for match in list_matches(items)
+        for header in match.match.headers
+        if header.name in HOST_HEADERS
+        for value in list_values(header)
+        if host_matches(wildcard, value)
+    ]
 
 
 def list_probes(

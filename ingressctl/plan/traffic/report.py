@@ -28,7 +28,7 @@ from ingressctl.plan.traffic import (
     unready_canaries,
 )
 from ingressctl.plan.traffic.backend_changes import BackendChanges
-from ingressctl.plan.traffic.checks import unknown_changes
+from ingressctl.plan.traffic.checks import kserve_shifts, unknown_changes
 from ingressctl.plan.traffic.model import ChangeKind, TrafficChange
 from ingressctl.plan.traffic.routing_state import RoutingState
 from ingressctl.plan.traffic.served_models import ServedModels
@@ -47,6 +47,8 @@ class TrafficReport(Record):
     """The changed objects whose routes could not be compared."""
     unready: tuple[UnreadyCanary, ...] = ()
     """The canaries of the affected services that get no traffic after the change."""
+    risks: tuple[Finding, ...] = ()
+    """What goes wrong on the way from one state to the other."""
 
 
 class ChangeGroup(Record):
@@ -105,13 +107,16 @@ def build_report(
         *graph_shares.iter_changes(preview.changed, old.reader, new.reader),
         *restarted,
     )
+    certain = tuple(_iter_certain(changes, preview, new))
+    models = ServedModels(new.reader, earlier=ServedModels(old.reader))
     return TrafficReport(
-        changes=tuple(_iter_certain(changes, preview, new)),
+        changes=certain,
         before=old,
         after=new,
-        models=ServedModels(new.reader, earlier=ServedModels(old.reader)),
+        models=models,
         failures=unknown_changes.check(old, new, backends),
         unready=tuple(unready_canaries.find(preview.changed | routed_owners, after.snapshot)),
+        risks=kserve_shifts.check(certain, models, new.reader),
     )
 
 

@@ -144,6 +144,24 @@ class RoutingState:
         hosts = (evaluator.set_headers({}, SetHeaders(split.headers), host) for split in splits)
         return [name.partition(":")[0].lower() for name in hosts]
 
+    def collect_hops(self, host: str) -> list[VirtualHost]:
+        """Return the virtual hosts of the host and of every host that it forwards to."""
+        found, pending, seen = [], [host], {host}
+        while pending:
+            current = pending.pop()
+            for item in self.find_virtual_hosts(current):
+                found.append(item)
+                names = {
+                    name for rule in item.rules for name in self.list_next_hosts(rule, current)
+                }
+                pending += sorted(names - seen)
+                seen |= names
+        return found
+
+    def walk(self, request: Request) -> Step:
+        """Follow a request from its gateway, as if it had valid credentials."""
+        return self._walker.walk(request)
+
     def resolve(self, request: Request, known_hosts: Container[str] = ()) -> Destination | None:
         """Return where the request ends, or None if it only gets errors.
 
@@ -169,12 +187,14 @@ class RoutingState:
             paths=tuple(sorted(trace.paths)),
             mirrors=_sort_shares(trace.mirrors),
             error_percent=round(trace.error_percent, 4),
-            guard=self._find_guard(request, hop.rule) if self._has_guards else None,
+            guard=self.find_guard(request, hop.rule),
             targets=tuple(trace.targets.items()),
         )
 
-    def _find_guard(self, request: Request, rule: TableRule) -> Ref | None:
+    def find_guard(self, request: Request, rule: TableRule) -> Ref | None:
         """Return the first gateway's own policy that keeps anonymous clients from a rule."""
+        if not self._has_guards:
+            return None
         gateway, reader = request.entry, self.reader
         # Envoy Gateway attaches a SecurityPolicy to the route or to its listener.
         if route := reader.snapshot.get(rule.source):

@@ -17,6 +17,7 @@ from ingressctl.core.results.outcome import Finding
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Snapshot
 from ingressctl.core.source.interface import Admit
+from ingressctl.core.status.route_status import is_kserve_kind
 from ingressctl.reconcile.resources import kinds
 from ingressctl.sources import registry
 
@@ -76,10 +77,16 @@ def review(
     admitted = rules[ref.group_kind](obj, old=old, snapshot=snapshot, settings=settings)
     if admitted is None:
         return ReviewResult(obj)
+    stored, refusals = admitted.stored, admitted.refusals
+    # A prediction includes KServe's own webhooks, which set the defaults and validate as well.
+    is_prediction = settings.watched_namespaces is None and not snapshot.is_live
+    if is_prediction and settings.beside_kserve and is_kserve_kind(obj):
+        kserve = settings.with_setup("kserve")
+        if upstream := rules[ref.group_kind](obj, old=old, snapshot=snapshot, settings=kserve):
+            stored, refusals = upstream.stored, refusals or upstream.refusals
     return ReviewResult(
-        admitted.stored,
-        to_findings(codes.REJECTED_AT_ADMISSION, ref, admitted.refusals)
-        or _check_field_types(obj, ref),
+        stored,
+        to_findings(codes.REJECTED_AT_ADMISSION, ref, refusals) or _check_field_types(obj, ref),
         to_findings(admitted.warning_code, ref, admitted.warnings),
     )
 

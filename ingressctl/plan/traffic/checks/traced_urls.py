@@ -71,7 +71,10 @@ def _iter_urls(obj: Raw, context: CheckContext) -> Iterator[object]:
         elif kind_of(obj) == DOMAIN_MAPPING.identity:
             yield f"http://{ref_of(obj).name}"
     yield get_mapping(status, "address").get("url")
-    for holder in (status, *get_mapping(status, "components").values()):
+    # KServe keeps the URL of a removed component in the status.
+    components = get_mapping(status, "components").items()
+    current = (item for name, item in components if name in get_mapping(obj, "spec"))
+    for holder in (status, *current):
         yield _correct_scheme(holder, status)
         yield from (target.get("url") for target in holder.get("traffic") or ())
 

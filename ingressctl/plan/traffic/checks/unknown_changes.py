@@ -4,10 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ingressctl.api.refs import Ref
+from ingressctl.api.formats.mappings import get_list, get_text
+from ingressctl.api.refs import Ref, labels_of
 from ingressctl.core.finding_codes import codes
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.source.checks import get_spec
+from ingressctl.plan.installation import controllers
 from ingressctl.plan.traffic.backend_changes import BackendChanges
 from ingressctl.plan.traffic.routing_state import RoutingState, iter_services
 
@@ -53,6 +55,8 @@ def _report_possible_outages(before: RoutingState, after: RoutingState) -> Itera
             continue
         policies = outage.finding.refs
         is_edited = any(_is_edited(ref, before, after) for ref in policies)
+        if not is_edited and all(_is_open_to_clients(ref, after) for ref in policies):
+            continue
         is_new = key not in before.possible_outages
         if is_edited or (is_new and before.reader.snapshot.get(outage.service)):
             yield Finding.of(codes.TRAFFIC_CHANGES_UNKNOWN, policies[0], text=outage.reason)
@@ -65,6 +69,16 @@ def _iter_publicly_routed(state: RoutingState) -> Iterator[Ref]:
             for rule in host.rules:
                 yield rule.source
                 yield from iter_services(rule.splits)
+
+
+def _is_open_to_clients(policy: Ref, state: RoutingState) -> bool:
+    """Return whether it is the chart's policy for the gateway, and admits any client."""
+    obj = state.reader.snapshot.get(policy) or {}
+    if not controllers.build_labels("gateway").items() <= labels_of(obj).items():
+        return False
+    rules = (rule for rule in get_list(get_spec(obj), "ingress") if not get_list(rule, "from"))
+    ports = (port for rule in rules for port in get_list(rule, "ports"))
+    return any(get_text(port, "port") == "http" for port in ports)
 
 
 def _is_edited(ref: Ref, before: RoutingState, after: RoutingState) -> bool:

@@ -6,15 +6,13 @@ from collections.abc import Iterator, Sequence
 from functools import partial
 from itertools import chain, islice, product
 
-from ingressctl.api.kserve.inferenceservices import CLUSTER_LOCAL
-from ingressctl.api.refs import Raw, Ref, kind_of, labels_of, ref_of
+from ingressctl.api.refs import Raw, Ref, kind_of, ref_of
 from ingressctl.core import findings
 from ingressctl.core.finding_codes import codes
 from ingressctl.core.kinds import SERVICE
 from ingressctl.core.model import Service, Target
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.results.probes import Scheme
-from ingressctl.core.source import visibility_mistakes
 from ingressctl.core.source.checks import CheckContext
 from ingressctl.core.table import Hop, Request, VirtualHost
 from ingressctl.core.values import replace
@@ -84,8 +82,6 @@ class UrlChecker:
         # Check where the request ends.
         if is_written or self._is_expected_to_answer(url.subject):
             yield from self._report_first_failure(url, request, leaves)
-        if is_written and request.entry not in self._tracer.topology.private:
-            yield from self._check_exposure(url, explanation, models)
 
     def _report_first_failure(
         self, url: TracedUrl, request: Request, leaves: Sequence[Leaf]
@@ -212,25 +208,6 @@ class UrlChecker:
         service = self._snapshot.get(Ref(*SERVICE, target.namespace, target.name))
         root = service and owner_chain.find_root(service, self._snapshot)
         return root if root and kind_of(root) in registry.BY_KIND else None
-
-    def _check_exposure(
-        self, url: TracedUrl, explanation: Explanation, models: list[Raw]
-    ) -> Iterator[Finding]:
-        guards = (codes.GATEWAY_REQUIRES_LOGIN, codes.POLICY_DENIES_REQUEST)
-        is_guarded = any(item.code in guards for item in explanation.findings)
-        entry = url.request.entry
-        is_internal = any(word in entry for word in ("internal", "private", "local"))
-        for obj in models:
-            root = owner_chain.find_root(obj, self._snapshot)
-            if CLUSTER_LOCAL in map(labels_of(root).get, visibility_mistakes.KEYS):
-                yield Finding.of(
-                    codes.PRIVATE_BACKEND_EXPOSED,
-                    url.subject,
-                    ref_of(root),
-                    url=url.url,
-                    service=str(ref_of(root)),
-                    entry=entry or "of the default class",
-                ).lower_if(is_guarded or is_internal)
 
 
 def _is_failure(finding: Finding, url: TracedUrl) -> bool:

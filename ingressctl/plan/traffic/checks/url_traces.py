@@ -24,6 +24,7 @@ from ingressctl.plan.simulate.engine import Simulation
 from ingressctl.plan.traffic.checks import (
     detached_policies,
     envoy_gateway_checks,
+    exposed_services,
     graph_steps,
     mesh_checks,
     partial_protection,
@@ -90,7 +91,8 @@ def find_failures(
     graphs = [ref for ref, _ in context.list_objects(inferencegraphs.KIND) if include(ref)]
     subjects = {*(only or ()), *graphs, *(url.subject for url in urls)}
     sources = _list_knative_sources(subjects, context)
-    if not (urls or sources or graphs):
+    restricted = exposed_services.list_restricted(context, only)
+    if not (urls or sources or graphs or restricted):
         return found
 
     # Build the route tables only now, since they are the expensive part.
@@ -99,7 +101,11 @@ def find_failures(
     tracer = Tracer(tables, now, has_credentials=True)
     found += (item for item in tables.knative.iter_findings() if include(item.refs[0]))
 
-    # Trace the steps of the graphs, and then the URLs.
+    # Trace the ways to restricted services, the steps of the graphs, and then the URLs.
+    known = tuple(known)
+    for finding in exposed_services.check(restricted, tracer, carried, known):
+        if only is None or any(map(include, finding.refs)):
+            found.append(finding)
     for graph in filter(None, map(context.snapshot.get, graphs)):
         found += graph_steps.check(graph, tracer)
     return found + [
@@ -159,7 +165,7 @@ def _check_urls(
     for url in urls:
         for finding in checker.check(url):
             # One URL stands for all that fail at the same route.
-            if finding.code in (codes.REQUEST_FAILS, codes.PRIVATE_BACKEND_EXPOSED):
+            if finding.code == codes.REQUEST_FAILS:
                 if (finding.code, url.subject) in reported:
                     continue
                 reported.add((finding.code, url.subject))

@@ -47,7 +47,14 @@ def _check_standard_mode(service: InferenceService, context: KServeContext) -> I
                 difference=Switch.VALIDATE_CANARY_PERCENT,
             )
     has_tags = is_tag_routing_requested(service.annotations)
-    if has_tags and not context.settings.compat.is_enabled(Switch.TAG_ROUTING):
+    if has_tags and context.settings.kserve_alone:
+        yield Finding.of(
+            codes.FEATURE_NEEDS_INGRESSCTL,
+            service.ref,
+            limit=f"ignores {TAG_ANNOTATION} in Standard mode",
+            feature="route the tags",
+        )
+    elif has_tags and not context.settings.compat.is_enabled(Switch.TAG_ROUTING):
         yield Finding.of(codes.TAG_ROUTING_IGNORED, service.ref, annotation=TAG_ANNOTATION)
 
 

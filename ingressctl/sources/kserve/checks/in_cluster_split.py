@@ -48,10 +48,10 @@ def _check_callers(service: InferenceService, reader: Reader) -> Iterator[Findin
                 path="spec.canary",
                 remedy=bypass.remedy,
             )
-        elif reader.is_enabled(Switch.GRADUAL_STABLE_SCALE_DOWN):
+        elif reader.is_enabled(Switch.GRADUAL_STABLE_SCALE_DOWN) or reader.settings.kserve_alone:
             yield Finding.of(
                 codes.CANARIES_BYPASSED_IN_CLUSTER,
-                service.ref,
+                *dict.fromkeys((service.ref, bypass.ref or service.ref)),
                 path="spec.canary",
                 caller=bypass.caller,
                 remedy=bypass.remedy,

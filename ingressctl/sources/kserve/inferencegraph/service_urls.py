@@ -15,6 +15,7 @@ from ingressctl.api.refs import Raw, Ref
 from ingressctl.api.schemas import shapes
 from ingressctl.api.switches import Switch
 from ingressctl.core.snapshot import Reader
+from ingressctl.core.status import route_status
 from ingressctl.sources.kserve.common import models
 
 _V2_KEYS = ("triton", "huggingface")
@@ -42,6 +43,9 @@ def resolve_url(namespace: str, name: str, path: str, reader: Reader) -> str:
     if error is not None:
         text = f"service {name} cannot be read: {error.path}: {error.text}"
         raise TargetError("ServiceUnreadable", text, waits=True)
+    if "workloads" in reader.settings.write and not reader.settings.has_kserve:
+        # Just after KServe is removed, its address is about to be replaced by the annotated one.
+        obj = route_status.decode(obj)
     address = ((obj.get("status") or {}).get("address") or {}).get("url")
     if not address:
         text = f"service {name} is not ready: it has no address yet"

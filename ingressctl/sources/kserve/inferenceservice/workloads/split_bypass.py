@@ -9,6 +9,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ingressctl.api.kserve.inferenceservices import InferenceService
+from ingressctl.api.refs import Ref
 from ingressctl.core.model import MESH, Host, HostGroup, Route
 from ingressctl.core.provider import InClusterSplit, get_traits
 from ingressctl.core.snapshot import Reader
@@ -26,6 +27,8 @@ class Bypass(Value, frozen=True):
 
     caller: str
     remedy: str
+    ref: Ref | None = None
+    """The object that makes the calls, if it is known."""
 
 
 def is_bypassed(service: InferenceService, reader: Reader) -> bool:
@@ -51,7 +54,7 @@ def find_bypasses(service: InferenceService, reader: Reader) -> Iterator[Bypass]
         else:
             remedy = missing or _check_caller(caller, service, mechanism, reader)
         if remedy:
-            yield Bypass(str(caller), remedy)
+            yield Bypass(str(caller), remedy, caller.ref)
 
 
 def _is_cluster_local(service: InferenceService, reader: Reader) -> bool:

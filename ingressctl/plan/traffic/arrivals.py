@@ -1,0 +1,107 @@
+"""Follow a request to the workloads that it reaches, and on through the routers of graphs."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator
+from typing import NamedTuple
+from urllib.parse import urlsplit
+
+from ingressctl.api.formats.mappings import get_text
+from ingressctl.api.kserve import inferencegraphs, inferenceservices
+from ingressctl.api.refs import Ref, ref_of
+from ingressctl.core.model import Access, External
+from ingressctl.core.table import Hop, Request
+from ingressctl.plan.explain.walker import Step
+from ingressctl.plan.routing import gateway_topology
+from ingressctl.plan.traffic import backend_owners
+from ingressctl.plan.traffic.routing_state import RoutingState
+
+
+class Arrival(NamedTuple):
+    """A workload that a request reaches, with what it has passed on the way."""
+
+    workload: Ref
+    access: Access | None = None
+    graphs: tuple[Ref, ...] = ()
+
+
+class Arrivals:
+    """Finds the arrivals in one state. The steps of each graph are walked once."""
+
+    def __init__(self, state: RoutingState) -> None:
+        self._state, self._reader = state, state.reader
+        self._calls: dict[Ref, list[Arrival]] = {}
+        self._roots: dict[Ref, Ref] = {}
+
+    def find_root(self, ref: Ref) -> Ref:
+        """Return the object from which `ref` is generated."""
+        if ref not in self._roots:
+            self._roots[ref] = backend_owners.find_root(ref, self._reader)
+        return self._roots[ref]
+
+    def iter_direct(self, step: Step, access: Access | None = None) -> Iterator[Arrival]:
+        """Yield the workloads at which a walk ends, each with the first policy on its way."""
+        own = step.answer.rule.access if isinstance(step.answer, Hop) else None
+        if access is None and own and own.requires_credentials:
+            access = own
+        for edge in step.edges:
+            if edge.then:
+                yield from self.iter_direct(edge.then, access)
+            elif edge.share and not (edge.location or edge.refusal):
+                workloads = backend_owners.list_workloads(edge.split.target, self._reader)
+                yield from (Arrival(ref_of(obj), access) for obj in workloads)
+
+    def follow_graphs(self, direct: Iterable[Arrival]) -> Iterator[Arrival]:
+        """Yield the arrivals, and those that the graphs among them cause."""
+        pending = list(direct)
+        # Graphs can form a cycle. Each is entered once with credentials, and once without.
+        seen: set[tuple[Ref, bool]] = set()
+        for arrival in pending:
+            yield arrival
+            root = self.find_root(arrival.workload)
+            visit = (root, arrival.access is None)
+            if root.group_kind != inferencegraphs.KIND or visit in seen:
+                continue
+            seen.add(visit)
+            pending.extend(
+                Arrival(call.workload, arrival.access or call.access, (*arrival.graphs, root))
+                for call in self._list_calls(root)
+            )
+
+    def _list_calls(self, graph: Ref) -> list[Arrival]:
+        """Return the workloads that a graph's steps and fallbacks reach."""
+        if graph in self._calls:
+            return self._calls[graph]
+        calls = self._calls[graph] = []
+        spec = inferencegraphs.parse_lenient(self._reader.get(graph) or {})
+        for target in inferencegraphs.iter_targets(spec) if spec else ():
+            if target.nodeName:
+                continue
+            if target.serviceUrl:
+                calls += self._call(target.serviceUrl, graph.namespace)
+                continue
+            kind = inferenceservices.KIND if target.serviceName else inferencegraphs.KIND
+            named = Ref(*kind, graph.namespace, target.serviceName or target.graphName)
+            calls += self.call_address(named)
+        return calls
+
+    def call_address(self, ref: Ref) -> list[Arrival]:
+        """Return where a request to an object's in-cluster address ends."""
+        address = get_text(self._reader.get(ref), "status", "address", "url")
+        # A service that is stopped or not ready yet is reached as soon as it runs.
+        return self._call(address, ref.namespace) or [Arrival(ref)]
+
+    def _call(self, url: str, namespace: str) -> list[Arrival]:
+        """Return where a router's request ends. Its resolver completes a bare name."""
+        try:
+            parts = urlsplit(url)
+        except ValueError:  # admission reports it
+            return []
+        if not (host := parts.hostname):
+            return []
+        host = host if "." in host else f"{host}.{namespace}.svc"
+        request = Request("POST", host, parts.path or "/", entry=gateway_topology.MESH)
+        if arrivals := list(self.iter_direct(self._state.walk(request))):
+            return arrivals
+        workloads = backend_owners.list_workloads(External(host), self._reader)
+        return [Arrival(ref_of(obj)) for obj in workloads]

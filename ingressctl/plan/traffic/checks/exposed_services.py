@@ -1,0 +1,142 @@
+"""Report the ways from outside the cluster to services that are private, or need credentials."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator
+
+from ingressctl.api.formats.mappings import get_text
+from ingressctl.api.kserve import inferencegraphs, inferenceservices
+from ingressctl.api.refs import Ref, owner_of, ref_of
+from ingressctl.core.access import policy
+from ingressctl.core.finding_codes import codes
+from ingressctl.core.kinds import HTTP_ROUTE, INGRESS
+from ingressctl.core.results.outcome import Finding
+from ingressctl.core.snapshot import Reader
+from ingressctl.core.source.checks import CheckContext
+from ingressctl.core.source.cluster_local import has_knative_local_label, is_marked_private
+from ingressctl.core.table import Table
+from ingressctl.plan.explain.tracer import Tracer
+from ingressctl.plan.traffic import backend_owners, entry_points
+from ingressctl.plan.traffic.entry_points import EntryPoint
+
+_GUARD_CODES = (codes.GATEWAY_REQUIRES_LOGIN, codes.POLICY_DENIES_REQUEST)
+_INTERNAL_WORDS = ("internal", "private", "local")
+
+
+def list_restricted(context: CheckContext, changed: Collection[Ref] | None) -> set[Ref]:
+    """Return the services that need credentials, or that are private as a whole or in part.
+
+    If only InferenceServices have `changed`, the ways to the others stay as they are.
+    """
+    restricted = {
+        backend_owners.find_root(ref, context.reader)
+        for kind in entry_points.KINDS
+        for ref, obj in context.list_objects(kind)
+        if is_marked_private(obj) or _is_protected(ref, context.reader)
+    }
+    if changed is not None and all(ref.group_kind == inferenceservices.KIND for ref in changed):
+        return restricted.intersection(changed)
+    return restricted
+
+
+def check(
+    services: Collection[Ref],
+    tracer: Tracer,
+    carried: tuple[Table, ...],
+    known: Collection[Finding],
+) -> Iterator[Finding]:
+    """Yield the findings for restricted services, except those that the `known` ones cover."""
+    if not services:
+        return
+    reader = tracer.tables.knative.original
+    # ingressctl closes a service's own hosts, but KServe may not.
+    survey = entry_points.find(services, reader, carried, with_own=reader.settings.has_kserve)
+    graphs = {item.refs for item in known if item.code == codes.GRAPH_CALLS_PROTECTED_SERVICE}
+    own_urls: dict[Ref, set[str]] = {}
+    reported = set()
+    # One finding stands for all the listeners and paths of a host, so the open ones go first.
+    for point in sorted(survey.points, key=lambda point: not point.is_anonymous):
+        way = (point.publisher, point.service, point.request and point.request.host)
+        if way in reported:
+            continue
+        if point.publisher == point.service:
+            if reader.settings.has_kserve and _is_private(point.service, reader):
+                own_urls.setdefault(point.service, set()).add(point.address)
+        elif _is_private(point.service, reader) or _is_private(point.workload, reader):
+            reported.add(way)
+            yield _report(codes.PRIVATE_BACKEND_EXPOSED, point, tracer)
+        elif point.access is None and _is_protected(point.service, reader):
+            reported.add(way)
+            if (point.publisher, point.service) not in graphs:
+                yield _report(codes.AUTHENTICATION_BYPASSED, point, tracer)
+    for service, urls in own_urls.items():
+        yield Finding.of(
+            codes.PRIVATE_SERVICE_STAYS_PUBLIC,
+            service,
+            urls=", ".join(sorted(urls)),
+            remedy=_suggest_closing(service, reader),
+        )
+
+
+def _suggest_closing(service: Ref, reader: Reader) -> str:
+    """Name the label that KServe reads, and the objects that it leaves in any case."""
+    obj = reader.get(service) or {}
+    if get_text(obj, "status", "deploymentMode") != "Standard":
+        if has_knative_local_label(obj):
+            return "delete the Knative Services of its removed or renamed components"
+        return f"label it {inferenceservices.KNATIVE_VISIBILITY}=cluster-local"
+    routes = [
+        f"{ref.kind.lower()}/{ref.name}"
+        for ref in map(ref_of, reader.owned(owner_of(obj)))
+        if ref.group_kind in (HTTP_ROUTE, INGRESS)
+    ]
+    return (
+        f"once it has the label {inferenceservices.KSERVE_VISIBILITY}=cluster-local, run kubectl "
+        f"delete -n {service.namespace} {' '.join(routes)}; ingressctl's controller would do that"
+    )
+
+
+def _is_private(ref: Ref, reader: Reader) -> bool:
+    return ref.group_kind in entry_points.KINDS and is_marked_private(reader.get(ref) or {})
+
+
+def _is_protected(ref: Ref, reader: Reader) -> bool:
+    access = policy.read_declared(reader.get(ref) or {})
+    return access is not None and access.requires_credentials
+
+
+def _report(code: str, point: EntryPoint, tracer: Tracer) -> Finding:
+    graphs = [ref for ref in point.graphs if ref != point.publisher]
+    gateway = point.request.entry if point.request else ""
+    finding = Finding.of(
+        code,
+        point.publisher,
+        point.service,
+        *graphs,
+        url=point.address,
+        service=str(point.service),
+        through=" and ".join(map(str, (point.publisher, *graphs))),
+        remedy=_suggest_fix(point.publisher),
+    )
+    is_internal = any(word in gateway for word in _INTERNAL_WORDS)
+    return finding.lower_if(is_internal or _is_guarded(point, tracer))
+
+
+def _is_guarded(point: EntryPoint, tracer: Tracer) -> bool:
+    """Return whether anonymous clients are kept out. Only a trace finds the pods' own policies."""
+    if not point.is_anonymous:
+        return True
+    if point.request is None:
+        return False
+    explanation = tracer.trace(point.request, point.request.entry)
+    return any(finding.code in _GUARD_CODES for finding in explanation.findings)
+
+
+def _suggest_fix(publisher: Ref) -> str:
+    if publisher.group_kind == inferencegraphs.KIND:
+        return "label the graph cluster-local, or require a key on it"
+    if publisher.kind == "DomainMapping":
+        return "delete the DomainMapping, which is always public"
+    if publisher.kind == "Service":
+        return "give the Service the type ClusterIP"
+    return "bind the route to a cluster-local gateway"

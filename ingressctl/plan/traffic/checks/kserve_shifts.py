@@ -1,0 +1,90 @@
+"""Report the shifts of traffic that go wrong on the way, because KServe waits for nothing."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator
+
+from ingressctl.api.formats.mappings import get_text
+from ingressctl.api.kserve import inferenceservices
+from ingressctl.api.kserve.inferenceservices import InferenceService
+from ingressctl.api.refs import Ref, controller_ref
+from ingressctl.core.finding_codes import codes
+from ingressctl.core.kinds import SERVICE
+from ingressctl.core.model import Service
+from ingressctl.core.results.outcome import Finding
+from ingressctl.core.snapshot import Reader
+from ingressctl.plan.traffic.model import TrafficChange
+from ingressctl.plan.traffic.served_models import ServedModels
+
+
+def check(
+    changes: Iterable[TrafficChange], models: ServedModels, after: Reader
+) -> tuple[Finding, ...]:
+    """Return the findings for InferenceServices, once for each backend."""
+    found: dict[tuple[str, Ref, object], Finding] = {}
+    for change in changes if after.settings.has_kserve else ():
+        obj = after.get(change.owner)
+        if obj is None or change.owner.group_kind != inferenceservices.KIND:
+            continue
+        if change.kind not in ("weight", "backend"):
+            continue
+        if get_text(obj, "status", "deploymentMode") == "Standard":
+            findings = _check_shift(change, InferenceService(obj), models, after)
+        else:
+            findings = _check_tag(change, after)
+        for finding in findings:
+            key = (finding.code, change.owner, dict(finding.args).get("backend"))
+            found.setdefault(key, finding)
+    return tuple(found.values())
+
+
+def _check_tag(change: TrafficChange, after: Reader) -> Iterator[Finding]:
+    """Report a header rule of ingressctl's that is removed together with the tag `prev`."""
+    old, new, request = change.before, change.after, change.request
+    if not (after.settings.beside_kserve and old and new and request):
+        return
+    is_own_rule = controller_ref(after.get(old.rule.source) or {}) == change.owner
+    for header, tag in request.headers.items():
+        is_removed = tag in old.match and tag not in new.match
+        if is_own_rule and tag == inferenceservices.PREVIOUS_TAG and is_removed:
+            yield Finding.of(codes.TAG_DROPPED_BEFORE_ROUTE, change.owner, header=header, tag=tag)
+
+
+def _check_shift(
+    change: TrafficChange, service: InferenceService, models: ServedModels, after: Reader
+) -> Iterator[Finding]:
+    if change.before is None or change.after is None:
+        return
+    if change.request and change.request.headers:  # a tag has no share of the traffic
+        return
+    old_shares, new_shares = dict(change.before.backends), dict(change.after.backends)
+    served = models.compare(change)
+    # If no running backend remains, the outage is much longer, and has a finding of its own.
+    has_remaining_backend = any(served[name].old for name in new_shares.keys() & served.keys())
+    is_beside = after.settings.beside_kserve
+    for name, backend in (*change.before.targets, *change.after.targets):
+        target = backend.target
+        if not isinstance(target, Service) or target.namespace != service.namespace:
+            continue
+        old, new = old_shares.get(name, 0), new_shares.get(name, 0)
+        is_deleted = not after.exists(Ref(*SERVICE, target.namespace, target.name))
+        if old and is_deleted and has_remaining_backend:
+            yield Finding.of(
+                codes.BACKEND_DELETED_BEFORE_ROUTE,
+                service.ref,
+                backend=target.name,
+                percent=f"{old:g}",
+            )
+        # Beside KServe, ingressctl holds a canary's share back until its pods are replaced.
+        if is_beside and target.name != service.object_name("predictor"):
+            continue
+        model = served.get(name)
+        if new > old and model and model.old and model.old != model.new:
+            yield Finding.of(
+                codes.OLD_MODEL_GAINS_TRAFFIC,
+                service.ref,
+                backend=target.name,
+                model=model.old,
+                old=f"{old:g}",
+                new=f"{new:g}",
+            )

@@ -1,0 +1,58 @@
+"""Check for settings that have no effect on a cluster without ingressctl's controller."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from ingressctl.api.annotations import keys, registry
+from ingressctl.api.kserve import inferencegraphs
+from ingressctl.api.refs import (
+    Raw,
+    Ref,
+    annotations_of,
+    controller_of,
+    format_annotation_path,
+    kind_of,
+    owner_of,
+)
+from ingressctl.core.finding_codes import codes
+from ingressctl.core.kinds import SERVICE
+from ingressctl.core.results.outcome import Finding
+from ingressctl.core.source.cluster_local import is_marked_private
+from ingressctl.sources.kserve.checks.context import KServeContext
+
+
+def check(context: KServeContext) -> Iterator[Finding]:
+    """Report ingressctl's annotations, and graphs that get no route."""
+    if not context.settings.kserve_alone:
+        return
+    for kind in (*registry.ROUTED, *registry.LLM_SERVICE):
+        for ref, obj in context.list_objects(kind):
+            if not controller_of(obj):
+                yield from _check_annotations(ref, obj)
+    for ref, graph in context.list_objects(inferencegraphs.KIND):
+        is_standard = any(
+            kind_of(obj) == SERVICE for obj in context.snapshot.owned(owner_of(graph))
+        )
+        if is_standard and not is_marked_private(graph):
+            yield Finding.of(
+                codes.FEATURE_NEEDS_INGRESSCTL,
+                ref,
+                limit="creates no route for the URL of a Standard-mode graph",
+                feature="create one",
+            ).lower_if(True)
+
+
+def _check_annotations(ref: Ref, obj: Raw) -> Iterator[Finding]:
+    for key in sorted(annotations_of(obj).keys() & registry.BY_KEY.keys()):
+        path = format_annotation_path(key)
+        if registry.BY_KEY[key].access == "credentials":
+            yield Finding.of(codes.AUTHENTICATION_NEEDS_INGRESSCTL, ref, path=path, annotation=key)
+        elif key != keys.IGNORE:  # the CLI reads that one
+            yield Finding.of(
+                codes.FEATURE_NEEDS_INGRESSCTL,
+                ref,
+                path=path,
+                limit=f"ignores {key}",
+                feature="apply it",
+            )

@@ -1,0 +1,134 @@
+"""Check for workloads that KServe deletes too early, leaves behind or fails to update."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from ingressctl.api.formats.mappings import get_text
+from ingressctl.api.kserve.inferenceservices import FieldTypeError, InferenceService
+from ingressctl.api.refs import Ref, kind_of, ref_of, uid_of
+from ingressctl.core.finding_codes import codes
+from ingressctl.core.kinds import DEPLOYMENT, HTTP_ROUTE, KNATIVE_SERVICE
+from ingressctl.core.results.outcome import Finding
+from ingressctl.core.source.cluster_local import has_knative_local_label
+from ingressctl.sources.kserve.checks.context import KServeContext
+from ingressctl.sources.kserve.inferencegraph import graph_json
+from ingressctl.sources.kserve.inferenceservice.workloads import callers
+
+
+def check(context: KServeContext) -> Iterator[Finding]:
+    """Check each service whose workloads KServe manages."""
+    for service in context.services if context.settings.has_kserve else ():
+        yield from _check_leftovers(service, context)
+        if service.stopped:
+            continue
+        before = _find_previous(service, context)
+        if context.get_mode(service) == "Standard" and not before.stopped:
+            yield from _check_rename(before, service, context)
+        if context.settings.kserve_alone:
+            yield from _check_routers(before, service, context)
+
+
+def _find_previous(service: InferenceService, context: KServeContext) -> InferenceService:
+    """Return a service as it was before the change, or as it is if it has no earlier version."""
+    previous = context.base.previous
+    stored = None if previous is None else previous.get(service.ref)
+    try:
+        return InferenceService(stored) if stored else service
+    except FieldTypeError:
+        return service
+
+
+def _check_rename(
+    before: InferenceService, after: InferenceService, context: KServeContext
+) -> Iterator[Finding]:
+    """Report who loses requests when KServe deletes the stable predictor."""
+    old, new = before.object_name("predictor"), after.object_name("predictor")
+    if old == new or old in map(after.canary_name, after.canaries):
+        return
+    path = "spec.predictor.name"
+    if new not in map(before.canary_name, before.canaries):
+        remedy = _suggest_rename(before, after)
+        yield Finding.of(
+            codes.RENAME_CAUSES_OUTAGE, after.ref, path=path, old=old, new=new, remedy=remedy
+        )
+        return
+    for caller in callers.list_callers(before, old, context.reader):
+        if caller.kind != "mapping":  # it has no pods to restart
+            yield Finding.of(
+                codes.CALLER_LOSES_BACKEND,
+                after.ref,
+                path=path,
+                caller=str(caller),
+                old=old,
+                new=new,
+            )
+
+
+def _suggest_rename(before: InferenceService, after: InferenceService) -> str:
+    if name := after.spec.predictor.name:
+        return (
+            f"add a canary named {name}, wait until it is ready, give it all traffic, and only "
+            "then set spec.predictor.name"
+        )
+    # A canary needs a name, so the unnamed predictor cannot start as one.
+    return (
+        f"keep {before.spec.predictor.name} as a canary at 100% in this edit, and remove it once "
+        "the new predictor is ready"
+    )
+
+
+def _check_routers(
+    before: InferenceService, after: InferenceService, context: KServeContext
+) -> Iterator[Finding]:
+    """Report the graphs whose routers lack a service's current address."""
+    address = get_text(after.status, "address", "url")
+    entry = after.object_name(after.entry)
+    has_moved = entry != before.object_name(before.entry) and f"//{entry}." in address
+    for caller in callers.list_callers(after, entry, context.reader) if address else ():
+        if caller.kind != "graph" or caller.host:
+            continue
+        steps = _read_router(caller.ref, context)
+        is_stale = address not in steps if steps else has_moved
+        if is_stale:
+            yield Finding.of(
+                codes.ROUTER_KEEPS_OLD_ADDRESS,
+                caller.ref,
+                after.ref,
+                service=str(after.ref),
+                address=address,
+            )
+
+
+def _read_router(graph: Ref, context: KServeContext) -> str:
+    """Return the resolved graph of a running router, or "" if only files define it."""
+    for kind in (DEPLOYMENT, KNATIVE_SERVICE):
+        router = context.snapshot.get(Ref(*kind, graph.namespace, graph.name))
+        if router and uid_of(router):
+            return graph_json.get_stored_argument(router) or ""
+    return ""
+
+
+def _check_leftovers(service: InferenceService, context: KServeContext) -> Iterator[Finding]:
+    """Report the objects of a transformer or explainer that the spec no longer has."""
+    owned = context.snapshot.owned(service.owner)
+    for component in ("transformer", "explainer"):
+        name = service.object_name(component)
+        left = {kind_of(obj): obj for obj in owned if ref_of(obj).name == name}
+        if not left or component in dict(service.components):
+            continue
+        if KNATIVE_SERVICE in left:
+            kinds, is_public = "ksvc", not has_knative_local_label(left[KNATIVE_SERVICE])
+        elif HTTP_ROUTE in left:
+            kinds, is_public = "httproute,deployment,service,hpa", True
+        else:
+            kinds, is_public = "deployment,service,hpa", False
+        yield Finding.of(
+            codes.REMOVED_COMPONENT_KEEPS_RUNNING,
+            service.ref,
+            component=component,
+            name=name,
+            namespace=service.namespace,
+            kinds=kinds,
+            exposure=", and its public host still leads to the model" if is_public else "",
+        ).lower_if(not is_public)

@@ -1,0 +1,181 @@
+"""`describe` lists every way to a service, and `preview` and `check` warn of unexpected ones."""
+
+import json
+import re
+
+import pytest
+import yaml
+
+from ingressctl.api.kserve.configmaps import KSERVE_DEFAULTS
+from tests import builders
+from tests.cli.cli_runner import run
+from tests.cli.traffic_reports import DOMAIN, PRIVATE, service, virtual_service
+
+KEYS = {"ingressctl.dev/api-keys": "keys"}
+MODES = ("Standard", "Knative")
+LOCAL_GATEWAY = "knative-local-gateway.istio-system.svc.cluster.local"
+MAPPING = yaml.safe_load("""
+apiVersion: serving.knative.dev/v1beta1
+kind: DomainMapping
+metadata: {name: api.example.org, namespace: ns}
+spec: {ref: {apiVersion: serving.kserve.io/v1beta1, kind: InferenceService, name: iris}}
+""")
+
+
+def graph(name="chain", *, labels=None, **step):
+    steps = [step or {"serviceName": "iris"}]
+    return {
+        "apiVersion": "serving.kserve.io/v1alpha1",
+        "kind": "InferenceGraph",
+        "metadata": {"name": name, "namespace": "ns", "labels": labels or {}},
+        "spec": {"nodes": {"root": {"routerType": "Sequence", "steps": steps}}},
+    }
+
+
+def own_service(**spec):
+    metadata = {"name": "front", "namespace": "ns"}
+    spec = {"ports": [{"port": 80}], **spec}
+    return {"apiVersion": "v1", "kind": "Service", "metadata": metadata, "spec": spec}
+
+
+def route(backend, host="api.example.org", **kwargs):
+    return virtual_service("api", host, backend=backend, **kwargs)
+
+
+PODS = {"serving.kserve.io/inferenceservice": "iris"}
+ALIAS = own_service(type="ExternalName", externalName="iris-predictor.ns.svc.cluster.local")
+WAYS = {
+    "mapping": ("Knative", [MAPPING]),
+    "mapping-standard": ("Standard", [MAPPING]),
+    "graph": ("Standard", [graph()]),
+    "graph-knative": ("Knative", [graph()]),
+    "step-url": ("Standard", [graph(serviceUrl="http://iris-predictor/v1")]),
+    "step-url-knative": ("Knative", [graph(serviceUrl="http://iris-predictor.ns/v1")]),
+    "nested-graph": ("Standard", [graph(graphName="inner"), graph("inner", labels=PRIVATE)]),
+    "route": ("Standard", [route("iris-predictor", prefix="/iris/")]),
+    "route-to-graph": ("Standard", [route("inner"), graph("inner", labels=PRIVATE)]),
+    "route-to-revision": ("Knative", [route("iris-predictor-00001")]),
+    "route-to-alias": ("Standard", [route("front"), ALIAS]),
+    "route-to-pods": ("Standard", [route("front"), own_service(selector=PODS)]),
+    "any-host-to-local-gateway": ("Knative", [route(LOCAL_GATEWAY, "*")]),
+    "load-balancer": ("Standard", [own_service(type="LoadBalancer", selector=PODS)]),
+}
+"""Each way's deployment mode and objects. The first object is the one that publishes the model."""
+
+
+def write(folder, mode, objects):
+    folder.mkdir(exist_ok=True)
+    config = builders.config(mode, secondHop="ingressctl/ingressctl-gateway")
+    config["data"]["router"] = json.dumps(KSERVE_DEFAULTS["router"])
+    shared = [config, builders.runtime(), builders.autoscaler(), DOMAIN]
+    (folder / "all.yaml").write_text(yaml.safe_dump_all([*shared, *objects]))
+    return folder
+
+
+def describe(folder, mode, objects, *flags):
+    files = write(folder, mode, objects)
+    return run("describe", "isvc/iris", "-n", "ns", "-f", files, "--against", "none", *flags).out
+
+
+def list_ways(*args):
+    section = describe(*args).partition("From outside the cluster:\n")[2].partition("\n\n")[0]
+    return [re.split(r"   +", line.strip()) for line in section.splitlines()]
+
+
+def compare(command, folder, mode, before, after):
+    old, new = write(folder / "old", mode, before), write(folder / "new", mode, after)
+    result = run(command, "-f", new, "--against", old)
+    return " ".join((result.out + result.err).split())
+
+
+def name(obj):
+    return f"{obj['kind']} ns/{obj['metadata']['name']}"
+
+
+@pytest.mark.parametrize("way", WAYS)
+def test_describe_lists_a_way_to_a_private_service(tmp_path, way):
+    mode, objects = WAYS[way]
+    output = describe(tmp_path, mode, [service(labels=PRIVATE), *objects], "-o", "json")
+    points = json.loads(output)["entryPoints"]
+    assert {(item["through"][0], item["anonymous"]) for item in points} == {
+        (name(objects[0]), True)
+    }
+
+
+@pytest.mark.parametrize("command", ["preview", "check"])
+@pytest.mark.parametrize("way", WAYS)
+def test_making_a_service_private_warns_of_a_way_that_remains(tmp_path, way, command):
+    mode, objects = WAYS[way]
+    before, after = [service(), *objects], [service(labels=PRIVATE), *objects]
+    output = compare(command, tmp_path, mode, before, after)
+    assert f"warning [IC3602] ({name(objects[0])}" in output
+    assert "exposes InferenceService ns/iris" in output
+
+
+@pytest.mark.parametrize("command", ["preview", "check"])
+@pytest.mark.parametrize("way", ["mapping", "graph", "route"])
+def test_opening_a_way_to_a_private_service_warns(tmp_path, way, command):
+    mode, objects = WAYS[way]
+    before = [service(labels=PRIVATE)]
+    output = compare(command, tmp_path, mode, before, [*before, *objects])
+    assert f"warning [IC3602] ({name(objects[0])}" in output
+
+
+@pytest.mark.parametrize("command", ["preview", "check"])
+@pytest.mark.parametrize(
+    ("way", "code"), [("route", "IC3630"), ("nested-graph", "IC3630"), ("graph", "IC8008")]
+)
+def test_requiring_a_key_warns_once_of_a_way_without_one(tmp_path, way, code, command):
+    mode, objects = WAYS[way]
+    before, after = [service(), *objects], [builders.annotate(service(), KEYS), *objects]
+    output = compare(command, tmp_path, mode, before, after)
+    assert re.findall(r"warning \[(IC3630|IC8008)\]", output) == [code]
+
+
+def test_describe_shows_which_ways_need_a_key(tmp_path):
+    objects = [builders.annotate(service(), KEYS), graph(), route("iris-predictor", prefix="/a/")]
+    assert list_ways(tmp_path, "Standard", objects) == [
+        ["http://iris-ns.example.com/", "API key"],
+        ["http://iris-predictor-ns.example.com/", "API key"],
+        ["http://api.example.org/a/", "no key", "through VirtualService ns/api"],
+        ["http://chain-ns.example.com/", "no key", "through InferenceGraph ns/chain"],
+    ]
+
+
+def test_a_mapping_that_ingressctl_serves_inherits_the_key(tmp_path):
+    objects = [builders.annotate(service(), KEYS), MAPPING]
+    ways = list_ways(tmp_path, "Knative", objects, "--provider", "envoy")
+    assert ["http://api.example.org/", "API key", f"through {name(MAPPING)}"] in ways
+
+
+def test_a_graph_with_a_key_in_front_of_a_private_service_is_no_warning(tmp_path):
+    objects = [service(labels=PRIVATE), builders.annotate(graph(), KEYS)]
+    assert "info [IC3602]" in compare("check", tmp_path, "Standard", objects[:1], objects)
+
+
+@pytest.mark.parametrize("mode", MODES)
+def test_in_cluster_callers_and_other_services_are_no_way_in(tmp_path, mode):
+    objects = [
+        service(labels=PRIVATE),
+        graph(labels=PRIVATE),
+        route("iris-predictor", gateway="mesh"),
+        service("iris-two"),
+        graph("other", serviceName="iris-two"),
+    ]
+    assert list_ways(tmp_path, mode, objects) == [["not reachable"]]
+    assert "IC3602" not in run("check", "-f", tmp_path, "--against", "none").out
+
+
+def test_graphs_that_call_each_other_are_followed_once(tmp_path):
+    first, second = graph(serviceUrl="http://inner"), graph("inner", labels=PRIVATE)
+    second["spec"]["nodes"]["root"]["steps"].append({"serviceUrl": "http://front"})
+    # Admission rejects a cycle, unless an alias hides it.
+    alias = own_service(type="ExternalName", externalName="chain.ns.svc.cluster.local")
+    (way,) = list_ways(tmp_path, "Standard", [service(labels=PRIVATE), first, second, alias])
+    assert way[2] == "through InferenceGraph ns/chain -> InferenceGraph ns/inner"
+
+
+def test_the_report_says_that_a_new_graph_makes_a_private_model_public(tmp_path):
+    private = service(labels=PRIVATE)
+    output = compare("preview", tmp_path, "Standard", [private], [private, graph()])
+    assert "warning [IC3502] (InferenceGraph ns/chain" in output

@@ -1,0 +1,243 @@
+"""Previews of single edits, against files and against a dump of their deployed result."""
+
+import json
+from datetime import UTC, datetime
+from itertools import pairwise
+
+import pytest
+import yaml
+
+from ingressctl.api.kserve.configmaps import KSERVE_DEFAULTS
+from ingressctl.api.records import replace
+from ingressctl.core.settings import Settings
+from ingressctl.core.snapshot import Reader, Snapshot
+from ingressctl.plan.simulate import engine, ready_workloads
+from ingressctl.reconcile.admission import admission_review
+from tests import builders
+from tests.cli.cli_runner import run
+from tests.cli.traffic_reports import DOMAIN, service
+
+NOW = datetime(2026, 1, 1, tzinfo=UTC)
+KSERVE_LABEL = {"networking.kserve.io/visibility": "cluster-local"}
+KNATIVE_LABEL = {"networking.knative.dev/visibility": "cluster-local"}
+TAGS = {"serving.kserve.io/enable-tag-routing": "true"}
+GRAPH = yaml.safe_load("""
+apiVersion: serving.kserve.io/v1alpha1
+kind: InferenceGraph
+metadata: {name: chain, namespace: ns}
+spec: {nodes: {root: {routerType: Sequence, steps: [{serviceName: iris}]}}}
+""")
+
+both_setups = pytest.mark.parametrize("setup", ["kserve", "beside"])
+
+
+def with_canary(percent, uri="gs://m/2", stable="gs://m/1"):
+    obj = service(uri=stable)
+    predictor = service(uri=uri)["spec"]["predictor"] | {"name": "blue"}
+    obj["spec"]["canary"] = [{"trafficPercent": percent, "predictor": predictor}]
+    return obj
+
+
+def with_name(name, uri="gs://m/2"):
+    obj = service(uri=uri)
+    obj["spec"]["predictor"]["name"] = name
+    return obj
+
+
+def with_transformer():
+    obj = service()
+    obj["spec"]["transformer"] = {"containers": [{"name": "kserve-container", "image": "pre:1"}]}
+    return obj
+
+
+def build_configuration(setup, mode):
+    is_beside = setup == "beside"
+    config = builders.config(
+        mode, disableIngressCreation=is_beside, disableIstioVirtualHost=is_beside
+    )
+    config["data"]["router"] = json.dumps(KSERVE_DEFAULTS["router"])
+    return [config, builders.runtime(), builders.autoscaler(), DOMAIN]
+
+
+def deploy(objects, setup):
+    """Return the objects with ready workloads, routes and statuses."""
+    snapshot = Snapshot.of(objects)
+    settings = Settings(assume="ready").with_setup(setup)
+    kserve = replace(settings.with_setup("kserve"), write=frozenset({"routes", "workloads"}))
+    snapshot = Snapshot.of(
+        admission_review.review(obj, old=None, snapshot=snapshot, settings=kserve).stored
+        for obj in objects
+    )
+    for controller in (kserve, settings):
+        snapshot = engine.run(snapshot, controller, now=NOW).snapshot
+    for obj in snapshot:
+        if obj["kind"] == "Deployment":
+            yield ready_workloads.start_deployment(obj)
+        elif obj["kind"] == "HTTPRoute":
+            yield ready_workloads.accept_route(obj)
+        elif obj["apiVersion"] == "serving.knative.dev/v1":
+            yield ready_workloads.start_revision(
+                obj, Reader(Snapshot.of(objects), kserve, providers={})
+            )
+        else:
+            yield obj
+
+
+class Result:
+    """The findings and traffic changes of a preview."""
+
+    def __init__(self, data):
+        self.codes = {finding["code"] for finding in data["findings"]}
+        self.kserve_codes = {code for code in self.codes if code.startswith("IC74")}
+        self._groups = data["groups"]
+
+    def describe(self, kind):
+        return " ".join(json.dumps(group) for group in self._groups if group["kind"] == kind)
+
+
+@pytest.fixture(params=["files", "dump"])
+def preview(request, tmp_path):
+    def compare(setup, mode, before, after):
+        base = [*build_configuration(setup, mode), *before]
+        if request.param == "dump":
+            base = list(deploy(base, setup))
+        (tmp_path / "base").mkdir(exist_ok=True)
+        for name, objects in (("base/all.json", base), ("input.json", after)):
+            document = {"apiVersion": "v1", "kind": "List", "items": objects}
+            (tmp_path / name).write_text(json.dumps(document))
+        files = ("-f", tmp_path / "input.json", "--against", tmp_path / "base")
+        result = run("preview", *files, "--setup", setup, "-o", "traffic-json")
+        assert result.code < 2, result.err
+        return Result(json.loads(result.out))
+
+    return compare
+
+
+@both_setups
+def test_kserves_label_closes_no_component_host_in_knative_mode(preview, setup):
+    result = preview(setup, "Knative", [service()], [service(labels=KSERVE_LABEL)])
+    assert "iris-predictor.ns.example.com" not in result.describe("lost")
+    assert result.kserve_codes == {"IC7409"}
+
+
+@both_setups
+def test_knatives_label_closes_all_hosts_without_a_restart(preview, setup):
+    result = preview(setup, "Knative", [service()], [service(labels=KNATIVE_LABEL)])
+    assert "iris-predictor.ns.example.com" in result.describe("lost")
+    assert (result.describe("restart"), result.kserve_codes) == ("", set())
+
+
+@both_setups
+def test_only_ingressctl_closes_existing_standard_hosts(preview, setup):
+    result = preview(setup, "Standard", [service()], [service(labels=KSERVE_LABEL)])
+    assert bool(result.describe("lost")) == (setup == "beside")
+    assert ("IC7409" in result.codes) == (setup == "kserve")
+
+
+@both_setups
+@pytest.mark.parametrize("mode", ["Standard", "Knative"])
+@pytest.mark.parametrize("key", ["ingressctl.dev/ignore", "argocd.argoproj.io/sync-wave"])
+def test_kserve_copies_every_annotation_to_the_pods(preview, setup, mode, key):
+    result = preview(setup, mode, [service()], [builders.annotate(service(), {key: "IC3230"})])
+    assert "iris-predictor" in result.describe("restart")
+
+
+@both_setups
+def test_a_weight_change_restarts_nothing_and_warns_of_nothing(preview, setup):
+    result = preview(setup, "Standard", [with_canary(10)], [with_canary(50)])
+    assert "10% -> 50%" in result.describe("weight")
+    assert (result.describe("restart"), result.codes) == ("", set())
+
+
+@both_setups
+def test_a_promotion_in_one_edit_warns_and_the_advised_steps_do_not(preview, setup):
+    start, end = with_canary(50), service(uri="gs://m/2")
+    assert preview(setup, "Standard", [start], [end]).kserve_codes == {"IC7402", "IC7403"}
+    steps = [start, with_canary(50, stable="gs://m/2"), with_canary(0, stable="gs://m/2"), end]
+    for before, after in pairwise(steps):
+        assert preview(setup, "Standard", [before], [after]).kserve_codes == set()
+
+
+@both_setups
+def test_a_rename_warns_and_the_advised_steps_do_not(preview, setup):
+    start, end = service(), with_name("blue")
+    assert preview(setup, "Standard", [start], [end]).kserve_codes == {"IC7401"}
+    for before, after in pairwise([start, with_canary(100), end]):
+        assert preview(setup, "Standard", [before], [after]).kserve_codes == set()
+
+
+@both_setups
+def test_only_kserve_alone_gives_a_canarys_old_model_its_new_weight(preview, setup):
+    result = preview(setup, "Standard", [with_canary(0)], [with_canary(50, "gs://m/3")])
+    assert ("IC7402" in result.codes) == (setup == "kserve")
+
+
+@both_setups
+def test_a_promotion_by_name_breaks_a_graph(preview, setup):
+    result = preview(setup, "Standard", [with_canary(100), GRAPH], [with_name("blue"), GRAPH])
+    assert "IC7404" in result.codes
+    assert ("IC7405" in result.codes) == (setup == "kserve")
+
+
+def test_a_router_of_kserve_alone_misses_a_new_transformer(preview):
+    result = preview("kserve", "Standard", [service(), GRAPH], [with_transformer(), GRAPH])
+    assert "IC7405" in result.codes
+    assert not result.describe("restart")
+
+
+@both_setups
+def test_a_removed_transformer_stays_a_way_to_a_private_model(preview, setup):
+    result = preview(setup, "Knative", [with_transformer()], [service(labels=KNATIVE_LABEL)])
+    assert "iris-transformer.ns.example.com" not in result.describe("lost")
+    assert result.kserve_codes == {"IC7406", "IC7409"}
+
+
+def test_the_url_of_a_removed_transformer_is_not_expected_to_answer(preview):
+    assert "IC3601" not in preview("beside", "Standard", [with_transformer()], [service()]).codes
+
+
+@both_setups
+def test_a_stop_closes_the_hosts_of_components_and_tags(preview, setup):
+    running = builders.annotate(service(), TAGS)
+    stopped = builders.annotate(service(), TAGS | {"serving.kserve.io/stop": "true"})
+    lost = preview(setup, "Knative", [running, GRAPH], [stopped, GRAPH]).describe("lost")
+    assert "//iris-predictor.ns.example.com" in lost
+    assert "//latest-iris-predictor.ns.example.com" in lost
+
+
+@both_setups
+def test_a_new_graph_bypasses_a_canary(preview, setup):
+    assert "IC3230" in preview(setup, "Standard", [with_canary(10)], [GRAPH, with_canary(10)]).codes
+
+
+@pytest.mark.parametrize(
+    ("annotations", "code"),
+    [
+        (TAGS, "IC7407"),
+        ({"ingressctl.dev/rollout": "steps: [{weight: 60}, {weight: 100}]"}, "IC7407"),
+        ({"ingressctl.dev/mirror": "blue=10"}, "IC7407"),
+        ({"ingressctl.dev/api-keys": "keys"}, "IC7408"),
+    ],
+)
+def test_kserve_alone_ignores_the_features_of_ingressctl(preview, annotations, code):
+    edited = builders.annotate(with_canary(10), annotations)
+    result = preview("kserve", "Standard", [with_canary(10)], [edited])
+    assert result.codes == {code}
+    assert not any(map(result.describe, ("new", "lost", "weight", "mirror", "access")))
+
+
+def test_kserve_alone_gives_a_standard_graph_no_route(preview):
+    result = preview("kserve", "Standard", [service()], [service(), GRAPH])
+    assert "example.com" not in result.describe("new")
+    assert result.codes == {"IC7407"}
+
+
+def test_a_promotion_beside_kserve_warns_the_clients_of_the_previous_tag(tmp_path):
+    for name, fields in (("old", {"canaryTrafficPercent": 10}), ("new", {})):
+        objects = [
+            *build_configuration("beside", "Knative"),
+            builders.annotate(service(**fields), TAGS),
+        ]
+        (tmp_path / f"{name}.yaml").write_text(yaml.safe_dump_all(objects))
+    files = ("-f", tmp_path / "new.yaml", "--against", tmp_path / "old.yaml")
+    assert "[IC7410]" in run("check", *files, "--setup", "beside").out

@@ -130,9 +130,12 @@ def is_progress(obj: Raw, desired: Status) -> bool:
         return False
     if not is_published(obj):
         return not obj.get("status")  # otherwise KServe's status would pass for that of the routes
+    published = _parse(obj)
+    if published.get("address") not in (None, desired.get("address")):
+        return False  # DomainMappings follow it
     # The time of this condition starts the wait for a deletion.
     settled = conditions.get_condition(desired, conditions.TRAFFIC_SETTLED)
-    return settled == conditions.get_condition(_parse(obj), conditions.TRAFFIC_SETTLED)
+    return settled == conditions.get_condition(published, conditions.TRAFFIC_SETTLED)
 
 
 def mark_pending(obj: Raw, desired: Status) -> Raw:
@@ -179,6 +182,9 @@ def _merge_urls(status: Status, published: Status) -> Status:
     merged = {key: value for key, value in status.items() if key not in _URL_FIELDS}
     merged.update((key, published[key]) for key in _URL_FIELDS if key in published)
     components = dict(status.get("components") or {})
+    if "components" in published:  # KServe's URLs may have no route, such as those of leftovers
+        for name, component in components.items():
+            components[name] = {key: value for key, value in component.items() if key != "url"}
     for name, component in (published.get("components") or {}).items():
         if "url" in component:
             components[name] = {**components.get(name, {}), "url": component["url"]}

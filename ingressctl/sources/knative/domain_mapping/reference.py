@@ -9,6 +9,7 @@ from ingressctl.api.refs import Raw, Ref, group_of, ref_of
 from ingressctl.core import naming
 from ingressctl.core.kinds import SERVICE
 from ingressctl.core.snapshot import Reader
+from ingressctl.core.status import route_status
 
 _URL = re.compile(r"(?:[^:/]+://)?(?P<host>[^/?#]*)(?P<path>[^?#]*)")
 
@@ -59,6 +60,8 @@ def _find_url(mapping: Raw, reader: Reader) -> str:
         )
     if (group, kind) == SERVICE:
         return f"http://{naming.internal_host(name, namespace, reader.settings.cluster_domain)}"
+    if reader.settings.beside_kserve:  # KServe publishes an address before it has pods
+        target = route_status.decode(target)
     if url := ((target.get("status") or {}).get("address") or {}).get("url"):
         return str(url)
     raise ResolveError(f"address not set for {kind} {namespace}/{name}")

@@ -30,6 +30,7 @@ class Release:
         return self.run(
             "upgrade --install ingressctl templates/chart --create-namespace"
             " -f templates/chart/values/standalone.yaml"
+            " --set image.repository=registry.example.com/ingressctl"
             f" --set webhook.enabled=false --set runtimes.create=false {flags}"
         )
 
@@ -40,12 +41,17 @@ class Release:
         self.shell.run(f"{self._helm} uninstall ingressctl")
 
 
+@pytest.fixture(scope="module")
+def shell(bed):
+    return Terminal(bed)
+
+
 @pytest.fixture(params=[3, 4], ids="helm-{}".format)
-def release(request, bed):
+def release(request, shell):
     helm = next(Path(sys.prefix).glob(f"helm-{request.param}.*/bin/helm"), None)
     if helm is None:
         pytest.skip("make test installs Helm 3 and 4 with micromamba")
-    release = Release(Terminal(bed), helm, request.param)
+    release = Release(shell, helm, request.param)
     yield release
     release.uninstall()
 

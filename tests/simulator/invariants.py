@@ -231,7 +231,10 @@ class Invariants:
         if self._desired.canary:
             return
         for call in (call for call in self._calls if call.is_split):
-            for version in self.count_shares(call):
+            # A canary that is promoted by name during its update still has its old pods.
+            promoted = f"{SERVICE.name}-{self._desired.stable.name}-predictor"
+            answered = (answer for answer in self.send(call) if answer.status == 200)
+            for version in (item.text for item in answered if item.deployment.name != promoted):
                 if version not in self._ever_stable | self._ever_rolled_out:
                     raise ViolationError("share", f"the withdrawn {version} still answers {call}")
 

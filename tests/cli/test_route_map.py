@@ -54,6 +54,7 @@ def test_changes_are_highlighted_and_markup_stays_text(tmp_path, browse):
     dom = browse(preview(tmp_path, before, after, "-o", "html").out)
     for text in (
         "30% iris-blue",
+        "10% \N{RIGHTWARDS ARROW} 30%",
         "tag blue",
         "note weight",
         "note lost",
@@ -104,3 +105,31 @@ def test_local_hosts_are_not_listed_at_public_gateways(tmp_path):
     rows = json.loads(re.search('application/json">(.*)</script>', page)[1])["rows"]
     public = {row["host"] for row in rows if row["visibility"] == "public"}
     assert public == {"iris.ns.example.com", "iris-predictor.ns.example.com"}
+
+
+def read_data(tmp_path, before, after, mode):
+    page = preview(tmp_path, [before], [after], "-o", "html", mode=mode).out
+    return json.loads(re.search('application/json">(.*)</script>', page)[1])
+
+
+def list_shares(data):
+    (row,) = data["services"]
+    return [(line["model"], line["before"], line["after"]) for line in row["backends"]]
+
+
+def test_the_summary_and_the_main_host_show_a_knative_split(tmp_path):
+    data = read_data(
+        tmp_path, service(), service(uri="gs://m/2", canaryTrafficPercent=15), "Knative"
+    )
+    assert list_shares(data) == [("gs://m/1", 100, 85), ("gs://m/2", 0, 15)]
+    (main,) = (row for row in data["rows"] if row["host"] == "iris.ns.example.com")
+    splits = {tuple(percent for _, percent, _ in rule["backends"]) for rule in main["rules"]}
+    assert splits == {(85, 15)}
+
+
+@pytest.mark.parametrize(("labels", "share"), [({}, 100), (PRIVATE, None)])
+def test_the_summary_names_a_model_that_is_replaced_in_place(tmp_path, labels, share):
+    data = read_data(
+        tmp_path, service(labels=labels), service(labels=labels, uri="gs://m/2"), "Standard"
+    )
+    assert list_shares(data) == [("gs://m/1 -> gs://m/2", share, share)]

@@ -269,8 +269,8 @@ def test_the_route_map_opens_with_a_summary_and_the_lost_urls(show):
         [service("a", canary=10), service("z", labels=PRIVATE)],
     )
     data = read_page(show(before, after, output="html"))
-    assert [line["kind"] for line in data["summary"]][:2] == ["lost", "weight"]
-    assert "http://z-ns.example.com/*" in data["summary"][0]["text"]
+    assert [next(iter(row["changes"].values())) for row in data["services"]] == ["lost", "weight"]
+    assert data["services"][0]["name"] == "InferenceService ns/z"
     lost = [row["lost"] for row in data["rows"]]
     assert lost[0]
     assert lost == sorted(lost, reverse=True)

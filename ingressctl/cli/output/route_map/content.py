@@ -3,32 +3,26 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Callable, Collection, Iterable, Iterator
-from contextlib import suppress
+from collections.abc import Callable, Collection, Iterable
 from dataclasses import dataclass, field
 from typing import Any
 
-from ingressctl.api.formats import re2
 from ingressctl.api.refs import Ref
 from ingressctl.cli.output import traffic_format, verdict
 from ingressctl.cli.output.console import Colorizer, format_findings, pluralize
+from ingressctl.cli.output.route_map import rules, summary
 from ingressctl.core import findings as definitions
 from ingressctl.core.access import policy
 from ingressctl.core.results.outcome import Finding
-from ingressctl.core.table import TableMatch, TableRule, header_matches
 from ingressctl.plan import route_diff
 from ingressctl.plan.checks import finding_report
-from ingressctl.plan.describe import route_rows
-from ingressctl.plan.describe.route_rows import is_knative_probe
 from ingressctl.plan.describe.tag_routes import TagRoute
-from ingressctl.plan.traffic import affected_requests, rule_names
+from ingressctl.plan.traffic import affected_requests
 from ingressctl.plan.traffic.checks import harms
 from ingressctl.plan.traffic.model import TrafficChange
 from ingressctl.plan.traffic.report import TrafficReport
-from ingressctl.plan.traffic.routing_state import RoutingState, format_backend, format_response
+from ingressctl.plan.traffic.routing_state import RoutingState, format_backend
 from ingressctl.plan.traffic.served_models import ServedModels
-
-MAX_SUMMARY_URLS = 3
 
 
 @dataclass
@@ -73,11 +67,17 @@ def build(
     """Return the page's data. `include` selects routes by the object that defines them."""
     changes = tuple(route_diff.drop_grpc_twins(traffic.changes)) if traffic else ()
     rows = _Rows(state)
-    _add_routes(rows, state, traffic.models if traffic else ServedModels(state.reader), include)
+    models = traffic.models if traffic else ServedModels(state.reader)
+    _add_routes(rows, state, models, include)
     _add_changes(rows, changes)
     _annotate(rows, state, tags, findings, traffic.changes if traffic else ())
     ordered = sorted(rows.values(), key=_rank_row)
+    if traffic:
+        services = summary.describe_change(traffic)
+    else:
+        services = summary.describe_state(state, models, include)
     return {
+        "services": services,
         "summary": _summarize(ordered, changes, findings, is_preview=traffic is not None),
         "rows": [
             {key: value for key, value in vars(row).items() if key != "sources"} for row in ordered
@@ -94,17 +94,17 @@ def _add_routes(
     rows: _Rows, state: RoutingState, models: ServedModels, include: Callable[[Ref], bool]
 ) -> None:
     """Add the rules that the gateways serve, and the routes that they reject."""
-    for gateway, host, rule in _iter_rules(state):
+    for served in rules.iter_rules(state):
+        rule = served.rule
         if not include(rule.source):
             continue
-        if described := _describe_rule(rule, gateway, host, state, models):
-            row = rows[gateway, host, state.find_owner(rule.source)]
-            row.sources.add(rule.source)
-            if described not in row.rules:
-                row.rules.append(described)
-            if rule.access:
-                label = "protected" if rule.access.requires_credentials else "limited"
-                row.access = f"{label}: {policy.describe(rule.access)}"
+        row = rows[served.gateway, served.host, state.find_owner(rule.source)]
+        row.sources.add(rule.source)
+        if (described := _describe_rule(served, state, models)) not in row.rules:
+            row.rules.append(described)
+        if rule.access:
+            label = "protected" if rule.access.requires_credentials else "limited"
+            row.access = f"{label}: {policy.describe(rule.access)}"
     refusals = (refusal for table in state.tables for refusal in table.refusals)
     for refusal in refusals:
         for host in (refusal.hosts or ("*",)) if include(refusal.source) else ():
@@ -138,18 +138,8 @@ def _summarize(
     findings: tuple[Finding, ...],
     *,
     is_preview: bool,
-) -> list[dict[str, str]]:
-    """Return the lines that open the page, most serious first, each with its CSS class."""
-    lines = []
-    for title, group in traffic_format.group_by_title(changes).items():
-        ordered = sorted(group, key=lambda change: not change.is_public)
-        subjects = list(dict.fromkeys(map(traffic_format.format_subject, ordered)))
-        listed = ", ".join(subjects[:MAX_SUMMARY_URLS])
-        rest = len(subjects) - MAX_SUMMARY_URLS
-        text = f"{title}: {listed}" + (f", and {rest} more" if rest > 0 else "")
-        lines.append({"text": text, "kind": group[0].kind})
-    if is_preview and not changes:
-        lines.append({"text": "No route changes were found.", "kind": "total"})
+) -> str:
+    """Return the line below the table of services."""
     served = [row for row in rows if row.rules]
     totals = (
         f"{pluralize(len({row.host for row in served}), 'host')} at "
@@ -157,50 +147,22 @@ def _summarize(
         f"{pluralize(finding_report.count(findings, 'error'), 'error')}, "
         f"{pluralize(finding_report.count(findings, 'warning'), 'warning')}"
     )
-    return [*lines, {"text": totals, "kind": "total"}]
-
-
-def _iter_rules(state: RoutingState) -> Iterator[tuple[str, str, TableRule]]:
-    for host, items in state.hosts.items():
-        for item in () if state.is_short_form(host) else items:
-            for gateway in item.entries or ("",):
-                rules = (
-                    rule for rule in item.rules if not any(map(is_knative_probe, rule.matches))
-                )
-                yield from ((gateway, host, rule) for rule in rules)
+    return f"No route changes were found. {totals}" if is_preview and not changes else totals
 
 
 def _describe_rule(
-    rule: TableRule, gateway: str, host: str, state: RoutingState, models: ServedModels
+    served: rules.ServedRule, state: RoutingState, models: ServedModels
 ) -> dict[str, Any]:
-    """Return the page's data for a rule, or nothing if it applies to other gateways or hosts."""
-    matches = [item for item in rule.matches if _is_applicable(item, gateway, host)]
-    if rule.matches and not matches:
-        return {}
-    errors = {item.split: f" ({item.reason})" for item in rule.refused}
-    backends = [
-        (format_backend(split) + errors.get(split, ""), round(share * 100, 2), models.find(split))
-        for split, share in rule.shares()
-    ]
+    rule, host = served.rule, served.host
     return {
-        "matches": list(dict.fromkeys(map(rule_names.name_match, matches)))
-        or [rule_names.ANY_REQUEST],
-        "backends": [(format_response(rule), 100, "")] if rule.status else backends,
+        "matches": served.name_matches(),
+        "backends": rules.list_backends(served, state, models),
         "details": [
             *(f"continues at {name}" for name in state.list_next_hosts(rule, host)),
             *(f"mirrors {share:.0%} to {format_backend(split)}" for split, share in rule.mirrors),
             *filter(None, (rule.timeout and f"timeout {rule.timeout}", rule.note)),
         ],
     }
-
-
-def _is_applicable(match: TableMatch, gateway: str, host: str) -> bool:
-    if match.never or (match.entries and gateway not in match.entries):
-        return False
-    authorities = (item for item in match.match.headers if item.name in route_rows.HOST_HEADERS)
-    with suppress(re2.PatternError):
-        return "*" in host or all(header_matches(item, host) for item in authorities)
-    return True
 
 
 def _annotate(
@@ -221,7 +183,10 @@ def _annotate(
     for change in changes:
         key = (harms.FINDING_CODES.get(change.kind, ""), change.owner)
         changed.setdefault(key, set()).add((change.host, change.is_public))
-    for finding in filter(definitions.is_warning_or_error, findings):
+    for finding in findings:
+        is_harm = finding.code in harms.FINDING_CODES.values()
+        if not (is_harm or definitions.is_warning_or_error(finding)):
+            continue
         text = f"{finding.code}: {definitions.format_message(finding)}"
         for ref in finding.refs:
             owner = state.find_owner(ref)

@@ -34,11 +34,29 @@ function renderRow(row) {
     ...Object.entries(row.notes).map(([text, kind]) => element("div", `note ${kind}`, text)));
 }
 
+function renderShare({ name, model, before, after }) {
+  const shares = [...new Set([before, after])].filter((percent) => percent !== null);
+  const share = element(shares.length > 1 ? "strong" : "span", "", shares.map((percent) => `${percent}%`).join(" \u2192 "));
+  return element("div", "split", element("span", "", name), share, element("span", "", model));
+}
+
+function renderService(service) {
+  const changes = Object.entries(service.changes).map(([title, kind]) => element("span", `note ${kind}`, title));
+  return element("tr", "",
+    element("td", "", element("div", "", service.name), ...changes),
+    element("td", "", ...service.backends.map(renderShare)));
+}
+
 function render(limit) {
   const words = byId("search").value.toLowerCase().split(/\s+/);
   const onlyFlagged = byId("flagged").checked;
   const rows = data.rows.filter((row, index) =>
     (!onlyFlagged || Object.keys(row.notes).length) && words.every((word) => searchTexts[index].includes(word)));
+  const owners = new Set(rows.map((row) => row.owner));
+  const services = data.services.filter((service) =>
+    owners.has(service.name) || words.every((word) => service.name.toLowerCase().includes(word)));
+  byId("services").replaceChildren(...services.slice(0, limit).map(renderService));
+  byId("summary").hidden = !services.length;
   const sections = new Map();
   for (const row of rows.slice(0, limit)) {
     // Lost URLs are sorted first, and get sections of their own above those of all gateways.
@@ -51,12 +69,12 @@ function render(limit) {
   }
   byId("routes").replaceChildren(...(rows.length ? sections.values() : ["No routes found."]));
   byId("count").textContent = `${rows.length} of ${data.rows.length} routes`;
-  byId("more").hidden = rows.length <= limit;
+  byId("more").hidden = Math.max(rows.length, services.length) <= limit;
   byId("more").onclick = () => render(limit + PAGE_SIZE);
 }
 
 Object.assign(byId("caveat"), { textContent: data.caveat, hidden: !data.caveat });
-byId("summary").append(...data.summary.map((line) => element("div", `note ${line.kind}`, line.text)));
+byId("totals").textContent = data.summary;
 for (const id of ["traffic", "findings"]) {
   byId(id).hidden = !data[id].length;
   byId(id).querySelector("pre").textContent = data[id].join("\n");

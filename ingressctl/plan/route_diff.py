@@ -177,10 +177,13 @@ def _collect_models(
 
 
 def _iter_nodes(owner: Ref, traffic: TrafficReport) -> Iterator[HostGroup]:
-    """Yield the changed nodes of a graph, each like a host with one rule."""
+    """Yield the changed nodes of a graph, each like a host with a rule for each branch."""
+    nodes: dict[str, dict[RuleChange, int]] = {}
     for shift in graph_shares.list_shifts(owner, traffic.before.reader, traffic.after.reader):
-        rule = RuleChange("~", "steps", "step", shift.before, shift.after)
-        yield HostGroup((shift.subject,), {rule: 1}, is_new=False)
+        mark: Mark = "+" if shift.after and not shift.before else "~"
+        rule = RuleChange(mark, shift.match, "step", shift.before, shift.after, shift.detail)
+        nodes.setdefault(shift.subject, {})[rule] = 1
+    return (HostGroup((name,), rules, is_new=False) for name, rules in nodes.items())
 
 
 def _iter_silent_rules(

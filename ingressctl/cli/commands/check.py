@@ -82,7 +82,7 @@ def command(
       ingressctl check -f model.yaml --ignore IC2101=InferenceService/default/model
     """
     with diagnostics.handle_errors(output_flags) as printer:
-        with printer.defer_notices():
+        with printer.defer_notices(), printer.count_unrelated_notices(show_all=show_all):
             given = Flags(input_flags, reconcile_flags, provider_flags, base, exit_flags, prune)
             flags = project_flags.apply(given, printer)
             tokens = acceptance.parse_tokens(accept or ())
@@ -223,7 +223,7 @@ def _check_traffic(
         *runner.check_deletions(context.overlay.deleted, preview.simulation, settings),
         *traffic.failures,
         *traffic.risks,
-        *harms.iter_findings(traffic.changes),
+        *harms.iter_findings(traffic),
         *unchecked.find(
             context,
             preview.simulation.snapshot,

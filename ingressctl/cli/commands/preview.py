@@ -87,6 +87,7 @@ def command(
         given = Flags(input_flags, reconcile_flags, provider_flags, base, exit_flags, prune)
         flags = project_flags.apply(given, printer)
         with (
+            printer.count_unrelated_notices(show_all=show_all),
             printer.join_assumptions() if is_brief else nullcontext(),
             Progress("Reading manifests", quiet=printer.quiet),
         ):
@@ -191,7 +192,7 @@ def _collect_findings(
         *url_traces.find_failures(result.simulation, context.settings, result.findings, shown),
         *traffic.failures,
         *traffic.risks,
-        *harms.iter_findings(traffic.changes),
+        *harms.iter_findings(traffic),
         *unchecked.find(
             context,
             result.simulation.snapshot,

@@ -19,6 +19,7 @@ from ingressctl.api.refs import Ref, kind_of, ref_of
 from ingressctl.cli import options, templates
 from ingressctl.cli.exit_status import CommandError
 from ingressctl.cli.inputs import (
+    change_notices,
     cluster_domain,
     cluster_reader,
     config_location,
@@ -351,12 +352,14 @@ class _Loader:
         )
         self.settings = self._locate_input_config(base_settings)
         overlaid = self._complete_base(self._overlay_inputs(), base_settings, whole=whole)
-        self.printer.print_notices((*self.sources.notices, *overlaid.notices))
+        base = self.base_sources or LoadedManifests()
+        changed_files = ChangedFiles(base.sources, self.sources.sources)
+        notices = (*self.sources.notices, *overlaid.notices)
+        change_notices.print_notices(notices, self.sources, changed_files, self.printer)
         is_assumed = not self.reconcile_flags.assume
         completes_rollouts = self.reconcile_flags.assume != "observed"
         settings = replace(self.settings, completes_rollouts=completes_rollouts)
         has_no_config = self.baseline.is_empty and not self.reconcile_flags.config_namespace
-        base = self.base_sources or LoadedManifests()
         base_documents, _ = overlay.default_namespaces(
             tuple(base.documents), namespace=self.namespace, is_explicit=True
         )
@@ -375,7 +378,7 @@ class _Loader:
             has_broken_base=bool(base.units.broken),
             files=self.sources,
             base_files=self.base_sources,
-            changed_files=ChangedFiles(base.sources, self.sources.sources),
+            changed_files=changed_files,
             base_origins={ref_of(item.obj): item.origin for item in base_documents},
             forbidden=self.baseline.forbidden,
             uses_defaults=has_no_config and _is_config_missing(overlaid, self.settings),

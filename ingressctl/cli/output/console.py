@@ -73,6 +73,8 @@ class Printer:
         self.paint_stderr = Colorizer(should_colorize(output_flags.color, sys.stderr))
         self._printed: set[str] | None = None
         self._deferred: list[str] | None = None
+        self.omitted_notices: set[str] | None = None
+        """The texts of the notices that are only counted, or None if all are printed."""
         self._summarized_level = 0
         self._assumptions: dict[str, str] | None = None
 
@@ -88,6 +90,18 @@ class Printer:
             if deferred:
                 sys.stdout.flush()
                 sys.stderr.writelines(deferred)
+
+    @contextmanager
+    def count_unrelated_notices(self, *, show_all: bool) -> Iterator[None]:
+        """Let the block omit the notices about unchanged files, and count them at its end."""
+        self.omitted_notices = None if show_all else set()
+        try:
+            yield
+        finally:
+            if self.omitted_notices:
+                count = pluralize(len(self.omitted_notices), "notice")
+                self.info(f"notice: omitted {count} about unchanged files (see --show-all)")
+            self.omitted_notices = None
 
     @contextmanager
     def join_assumptions(self) -> Iterator[None]:

@@ -289,7 +289,7 @@ def _format_harm_detail(harm: Harm) -> str:
 def _format_effect(rule: RuleChange, models: dict[str, str]) -> list[str]:
     """Return a line for each backend of a split, or else one line."""
     if rule.detail:
-        prefix = "" if rule.kind == "backend" else f"{_NOTES.get(rule.kind, rule.kind)} "
+        prefix = "" if rule.kind in ("backend", "step") else f"{_NOTES.get(rule.kind, rule.kind)} "
         return [prefix + rule.detail]
     if rule.mark == "-":
         return [f"now goes to {format_shares(rule.after)}"]

@@ -133,7 +133,8 @@ def to_json(traffic: TrafficReport, findings: tuple[Finding, ...]) -> dict[str, 
 def _change_to_json(change: TrafficChange, models: ServedModels) -> dict[str, Any]:
     common = {"owner": change.owner._asdict(), "subject": change.subject, "detail": change.detail}
     if (request := change.request) is None:
-        return common
+        served = {name: model._asdict() for name, model in models.compare(change).items()}
+        return {**common, "models": served} if served else common
     return {
         **common,
         "visibility": "public" if change.is_public else "cluster-local",

@@ -7,6 +7,7 @@ from collections.abc import Iterable, Sequence
 from ingressctl.core.finding_codes import codes
 from ingressctl.core.results.outcome import Finding
 from ingressctl.plan.checks import finding_report, ignored_settings
+from ingressctl.plan.coverage import uncompared
 from ingressctl.plan.preview.builder import Preview
 from ingressctl.plan.traffic.checks import url_checker
 from ingressctl.plan.traffic.report import TrafficReport
@@ -46,7 +47,15 @@ def format_headline(
         return lines
     if any(item.code in url_checker.FAILURE_CODES and not item.is_minor for item in findings):
         return [*lines, "No route changes, but the findings name requests that fail."]
-    return lines or ["No traffic changes."]
+    return lines or [_format_no_changes(preview)]
+
+
+def _format_no_changes(preview: Preview) -> str:
+    fields = list(dict.fromkeys(uncompared.iter_fields(preview.overlay.inputs)))
+    if not fields:
+        return "No traffic changes."
+    more = f", and {len(fields) - 1} more" if fields[1:] else ""
+    return f"Hosts, backends and shares stay the same. Not compared: {fields[0]}{more}."
 
 
 def format_idle_canaries(findings: Sequence[Finding], traffic: TrafficReport | None) -> list[str]:

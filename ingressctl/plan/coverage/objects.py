@@ -229,7 +229,7 @@ class Accounting:
         if change.before is None and is_model(change.ref):
             found = [leaf for leaf in found if not self._is_usual_annotation(leaf, change.ref)]
         newer = newer_fields.list_changed(change.before, change.after)
-        return [*(f"{_format_field(leaf)} of {kind}" for leaf in found), *newer]
+        return [*(f"{format_field(leaf)} of {kind}" for leaf in found), *newer]
 
     def _is_usual_annotation(self, leaf: Leaf, model: Ref) -> bool:
         """Return whether an existing model has the annotation, so that a new one is alike."""
@@ -362,7 +362,7 @@ def _list_unchecked(change: ObjectChange, rules: FieldRules) -> list[Leaf]:
     old, new = leaves.list_leaves(before), leaves.list_leaves(after)
     added, removed = leaves.subtract(new, old), leaves.subtract(old, new)
     if before and change.has_server_fields:
-        removed = _drop_server_fields(removed, before, new)
+        removed = drop_server_fields(removed, before, new)
 
     # 1. The unchecked fields that change, and the additive ones that a remaining object loses.
     found = _select_treated(added, rules, "unchecked")
@@ -445,7 +445,7 @@ def _has_selector(policy: Raw) -> bool:
     )
 
 
-def _drop_server_fields(removed: list[Leaf], live: Raw, written: list[Leaf]) -> list[Leaf]:
+def drop_server_fields(removed: list[Leaf], live: Raw, written: list[Leaf]) -> list[Leaf]:
     """Leave out what a manifest lacks only because the cluster has added it."""
     applied = last_applied.read_applied(live) or {}
     if "spec" in applied:
@@ -484,7 +484,7 @@ def _is_issued(secret: str, obj: Raw) -> bool:
     return obj["kind"] == "Certificate" and get_text(obj, "spec", "secretName") == secret
 
 
-def _format_field(leaf: Leaf) -> str:
+def format_field(leaf: Leaf) -> str:
     """Name a field without its value, which may be a secret."""
     if key := field_rules.get_metadata_key(leaf):
         return f"the {leaf.path[-2].removesuffix('s')} {key}"

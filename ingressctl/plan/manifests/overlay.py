@@ -156,7 +156,7 @@ def merge(
     base: Snapshot, namespaced: tuple[Document, ...], notices: Iterable[Diagnostic]
 ) -> Overlay:
     """Overlay the documents and notices that `default_namespaces` returned."""
-    notices = (*notices, *_report_unknown_kinds(namespaced))
+    notices = (*notices, *report_unknown_kinds(namespaced))
     inputs: dict[Ref, InputObject] = {}
     duplicates: list[Finding] = []
     for document in namespaced:
@@ -251,7 +251,8 @@ def _summarize_names(documents: list[Document]) -> str:
     return f"{first.kind} {first.name} and {rest} more object{'s' if rest > 1 else ''}"
 
 
-def _report_unknown_kinds(documents: tuple[Document, ...]) -> Iterable[Diagnostic]:
+def report_unknown_kinds(documents: Iterable[Document]) -> Iterable[Diagnostic]:
+    """Yield the notices for the objects whose kinds nothing reads."""
     unknown: dict[tuple[str, str], list[Document]] = {}
     for document in documents:
         ref = ref_of(document.obj)

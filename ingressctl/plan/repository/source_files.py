@@ -64,7 +64,7 @@ class ChangedFiles:
             return [origin]
         # The origin can be in the baseline, and the edit that removed its object in the input.
         name = self._names[origin.file]
-        related = (group for group in self._iter_groups() if name in map(self._names.get, group))
+        related = (group for group in self._changed_groups if name in map(self._names.get, group))
         return self._select_changed(related)
 
     def trace_all(self, origins: Iterable[Origin]) -> list[Origin]:
@@ -73,12 +73,13 @@ class ChangedFiles:
 
     def list_read(self) -> list[Origin]:
         """Return the changed files that some unit reads, in the input if they still exist."""
-        return self._select_changed(self._iter_groups())
+        return self._select_changed(self._changed_groups)
 
-    def _iter_groups(self) -> Iterator[list[str]]:
-        """Yield the files of each unit, those of the input first."""
-        for side in (*self.after, *self.before):
-            yield from side.groups
+    @cached_property
+    def _changed_groups(self) -> list[list[str]]:
+        """The files of each unit that has a changed one, those of the input first."""
+        groups = (group for side in (*self.after, *self.before) for group in side.groups)
+        return [group for group in groups if any(map(self.has, group))]
 
     def _select_changed(self, groups: Iterable[list[str]]) -> list[Origin]:
         """Return the changed files in the groups, each in the first version that has it."""

@@ -74,6 +74,8 @@ class TrafficChange(Value, frozen=True):
     """The workloads whose new pods must become ready before the change takes effect."""
     selector: str = ""
     """The language model, or the path of its service, if all of its rules change in this way."""
+    workload: Ref | None = None
+    """The object whose pods restart."""
 
 
 def format_shares(shares: Shares) -> str:

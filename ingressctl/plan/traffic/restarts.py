@@ -39,7 +39,9 @@ def iter_restarts(
         if not kserve_controller.is_left_stale(
             subject, before.snapshot, after.start, reader.settings
         ):
-            yield TrafficChange("restart", subject, str(ref), _DETAILS[ref.group_kind])
+            yield TrafficChange(
+                "restart", subject, str(ref), _DETAILS[ref.group_kind], workload=ref
+            )
     yield from _iter_replaced_language_models(before.snapshot, after.snapshot)
 
 
@@ -48,7 +50,8 @@ def _iter_replaced_language_models(before: Snapshot, after: Snapshot) -> Iterato
     for old in before.list(LLM_INFERENCE_SERVICE):
         new = after.get(ref_of(old))
         if new and get_text(old, "spec", "model", "uri") != get_text(new, "spec", "model", "uri"):
-            yield TrafficChange("restart", ref_of(old), str(ref_of(old)), "new model")
+            ref = ref_of(old)
+            yield TrafficChange("restart", ref, str(ref), "new model", workload=ref)
 
 
 def _iter_desired(

@@ -65,7 +65,7 @@ class ServedModels:
         return self._found[key]
 
     def compare(self, change: TrafficChange) -> dict[str, ModelChange]:
-        """Return the models of the backends whose share a change alters, by backend name.
+        """Return the models of the backends whose share or model a change alters, by name.
 
         A new URL counts only if it leads to a new model. A backend whose model is unknown is listed
         only beside one whose model is known.
@@ -74,6 +74,12 @@ class ServedModels:
             found = self._compare_steps(change)
         elif change.kind in ("backend", "weight", "new"):
             found = self._compare_backends(change)
+        elif change.workload and self.earlier:
+            workload = change.workload
+            model = ModelChange(
+                self.earlier._describe_workload(workload), self._describe_workload(workload)
+            )
+            found = {workload.name: model} if model.old != model.new else {}
         else:
             return {}
         return found if any(map(any, found.values())) else {}
@@ -94,13 +100,22 @@ class ServedModels:
         earlier = self.earlier or self
         found = {}
         for shift in graph_shares.list_shifts(change.owner, earlier._reader, self._reader):
-            targets = dict(shift.before + shift.after) if shift.subject == change.subject else {}
+            is_reported = (shift.subject, shift.describe()) == (change.subject, change.detail)
+            targets = dict(shift.before + shift.after) if is_reported else {}
             for name in targets:
                 ref = Ref(*inferenceservices.KIND, change.owner.namespace, name)
                 found[name] = ModelChange(
                     earlier._describe_predictor(ref), self._describe_predictor(ref)
                 )
         return found
+
+    def _describe_workload(self, ref: Ref) -> str:
+        """Return the model of a workload whose pods are replaced behind the same backend."""
+        if ref.group_kind == LLM_INFERENCE_SERVICE:
+            return masking.mask_text(get_text(self._reader.get(ref), "spec", "model", "uri"))
+        if ref.group_kind != DEPLOYMENT:
+            return ""
+        return self.find(WeightedBackend(Service(ref.namespace, ref.name), 0))
 
     def _describe_predictor(self, service: Ref) -> str:
         """Return a service's model, or "" while a canary shares its requests with another."""

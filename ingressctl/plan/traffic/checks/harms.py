@@ -2,14 +2,18 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator, Mapping
 
+from ingressctl.api.formats.mappings import get_mapping, get_text, list_items
+from ingressctl.api.formats.spelling import build_word_pattern
 from ingressctl.api.kserve import inferenceservices
-from ingressctl.api.refs import Ref
+from ingressctl.api.refs import Raw, Ref
 from ingressctl.core.finding_codes import codes
 from ingressctl.core.results.outcome import Finding
 from ingressctl.plan.traffic import affected_requests, llm_selectors
 from ingressctl.plan.traffic.model import ChangeKind, TrafficChange
+from ingressctl.plan.traffic.report import TrafficReport
 
 FINDING_CODES: Mapping[ChangeKind, str] = {
     "lost": codes.URL_STOPS_ANSWERING,
@@ -20,17 +24,18 @@ MAX_SEPARATE_FINDINGS = 5
 """Above this many owners, their findings share one message and are printed once."""
 
 
-def iter_findings(changes: tuple[TrafficChange, ...]) -> Iterator[Finding]:
+def iter_findings(traffic: TrafficReport) -> Iterator[Finding]:
     """Yield one finding for each owner and each kind of harm that it suffers."""
     for kind, code in FINDING_CODES.items():
         by_owner: dict[Ref, list[TrafficChange]] = {}
-        for change in changes:
+        for change in traffic.changes:
             if change.kind == kind:
                 by_owner.setdefault(change.owner, []).append(change)
         is_summarized = len(by_owner) > MAX_SEPARATE_FINDINGS
         for owner, own in by_owner.items():
             urls = f"URLs of {len(by_owner)} objects" if is_summarized else _summarize(own)
-            yield Finding.of(code, owner, urls=urls).lower_if(all(map(_ends_canary, own)))
+            is_routine = all(_ends_canary(change, traffic) for change in own)
+            yield Finding.of(code, owner, urls=urls).lower_if(is_routine)
 
 
 def _summarize(changes: list[TrafficChange]) -> str:
@@ -60,8 +65,25 @@ def _is_redirect(change: TrafficChange) -> bool:
     return bool(change.before and change.before.rule.status)
 
 
-def _ends_canary(change: TrafficChange) -> bool:
-    """Return whether the change only removes the tag that every promotion removes."""
-    is_service = change.owner.group_kind == inferenceservices.KIND
-    prefix = f"{inferenceservices.PREVIOUS_TAG}-{change.owner.name}-"
-    return change.kind == "lost" and is_service and change.host.startswith(prefix)
+def _ends_canary(change: TrafficChange, traffic: TrafficReport) -> bool:
+    """Return whether the change only removes the host of a tag whose canary has ended."""
+    owner = change.owner
+    if change.kind != "lost" or owner.group_kind != inferenceservices.KIND:
+        return False
+    old, new = traffic.before.reader.get(owner), traffic.after.reader.get(owner)
+    tags = {inferenceservices.PREVIOUS_TAG, *(_list_canaries(old) - _list_canaries(new))}
+    # A template can put the tag on either side of the name, as in v2-iris-predictor.
+    name = owner.name
+    forms = (
+        form
+        for tag in tags
+        for form in (f"{tag}-{name}", f"{name}-{tag}-predictor", f"{name}-predictor-{tag}")
+    )
+    return new is not None and any(
+        re.search(build_word_pattern(form), change.host) for form in forms
+    )
+
+
+def _list_canaries(service: Raw | None) -> set[str]:
+    canaries = list_items(get_mapping(service, "spec"), "canary")
+    return {get_text(canary, "predictor", "name") for canary in canaries}

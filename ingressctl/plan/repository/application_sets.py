@@ -28,7 +28,7 @@ MAX_PARAMETERS = 1000
 
 _PLACEHOLDER = re.compile(r"\{\{-?([^{}]*?)-?\}\}")
 _INDEX = re.compile(r'index +\$?\.([\w.]*)((?: +(?:\d+|"[^"]*"))+)')
-_OBJECT_FIELDS = re.compile(r"\b(?:sources?|destination)\b")
+_OBJECT_FIELDS = re.compile(r"\b(?:sources?|destination|toYaml|toJson)\b")
 
 
 def _normalize(name: str) -> str:

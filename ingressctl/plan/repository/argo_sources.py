@@ -5,7 +5,7 @@ from __future__ import annotations
 import copy
 import os.path
 import re
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
 from ingressctl.api.formats.mappings import get_list, get_mapping, get_text
@@ -93,6 +93,20 @@ def locate(name: str, directory: str, root: str) -> str:
     """Return the path of a values file, written as ``$source/a``, ``/a`` or ``a``."""
     _, name = _split_reference(name)
     return os.path.normpath(root + name if name.startswith("/") else f"{directory}/{name}")
+
+
+def iter_foreign_files(source: Raw, sources: Sequence[Raw]) -> Iterator[str]:
+    """Yield the values files that a source takes from another repository than its own."""
+    own = _name_repository(source)
+    foreign = {f"${get_text(other, 'ref')}" for other in sources if _name_repository(other) != own}
+    names = (str(holder[key]) for holder, key in _iter_path_fields(source))
+    return (name for name in names if _split_reference(name)[0] in foreign)
+
+
+def _name_repository(source: Raw) -> list[str]:
+    """Return the owner and the name in a source's URL, whatever its protocol."""
+    url = get_text(source, "repoURL").lower().rstrip("/").removesuffix(".git")
+    return re.split("[:/]", url)[-2:]
 
 
 def is_undetermined(name: str) -> bool:

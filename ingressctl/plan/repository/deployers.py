@@ -61,7 +61,7 @@ class Deployer(Record):
     unsupported: Mapping[str, Any] = msgspec.field(default_factory=dict)
     """The settings that make the objects unknown, with their values."""
     unresolved: tuple[str, ...] = ()
-    """The variables without which the objects are built. No change of the objects is checked."""
+    """The variables and files that the build lacks, so that no change of it is checked."""
     unread: Mapping[str, Any] = msgspec.field(default_factory=dict)
     """The settings that the build does not need. Only an edit of them is not checked."""
 
@@ -212,7 +212,7 @@ def _read_application(application: Raw, written: Raw) -> Deployer:
         cluster=get_cluster(application),
         argo_environment=environment,
         unsupported=deployer_fields.find_unknown(spec, deployer_fields.APPLICATION),
-        unresolved=tuple(unknown),
+        unresolved=(*unknown, *argo_sources.iter_foreign_files(source, list_sources(application))),
         unread={
             "managedNamespaceMetadata": namespace_metadata,
             "syncSource": get_mapping(spec, "sourceHydrator", "syncSource"),

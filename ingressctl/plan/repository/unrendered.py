@@ -12,7 +12,7 @@ from ingressctl.api.formats.mappings import get_mapping, get_text
 from ingressctl.api.records import Record, replace
 from ingressctl.api.refs import Raw, ref_of
 from ingressctl.core.results.outcome import Origin
-from ingressctl.plan.manifests import folder_filter, kserve_chart, values
+from ingressctl.plan.manifests import folder_filter, kserve_chart, values, yaml_writer
 from ingressctl.plan.manifests.loader import Document
 from ingressctl.plan.repository import capabilities, charts, deployer_fields, patches, relevance
 from ingressctl.plan.repository.capabilities import Variant
@@ -170,7 +170,7 @@ def from_variant(
     if variant.api_versions >= capabilities.list_assumed_apis():
         differing += ({"absent": obj} for obj in checked if obj not in possible)
     for obj in differing:
-        parts = {"object": _to_part(obj, origin)}
+        parts = {"object": Part(origin, yaml_writer.dump(obj).encode())}
         yield Unrendered("Setting", chart.name, parts, reason=variant.question)
 
 

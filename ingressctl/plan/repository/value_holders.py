@@ -5,11 +5,14 @@ from __future__ import annotations
 import os
 from collections.abc import Collection, Iterator, Sequence
 from dataclasses import dataclass, field
+from functools import cached_property
 from typing import Any, NamedTuple
 
 from ingressctl.api.formats.mappings import get_list, get_mapping, get_text
 from ingressctl.api.refs import Raw
 from ingressctl.plan.manifests import flux_values, values
+from ingressctl.plan.repository import patches
+from ingressctl.plan.repository.kustomization import Build
 from ingressctl.plan.repository.layout import Unit
 from ingressctl.plan.repository.tree import Tree
 
@@ -24,7 +27,7 @@ class Referrer(NamedTuple):
     neighbors: Sequence[Raw]
 
 
-@dataclass(slots=True)
+@dataclass
 class ValueHolders:
     """Searches the files of one tree."""
 
@@ -35,16 +38,36 @@ class ValueHolders:
 
     def find_config_map(self, name: str, referrer: Referrer) -> Raw | None:
         """Return the ConfigMap that is built with the referrer, or else the nearest one."""
-        namespace = referrer.namespace
-        if built := flux_values.select_holders(referrer.neighbors, "ConfigMap", name, namespace):
-            return built[0]
-        # Each cluster tends to have its own ConfigMap of that name.
-        candidates = dict(self._iter_written("ConfigMap", name, namespace))
-        location = set(referrer.location)
-        nearest = max(
-            candidates, key=lambda path: len(location & set(path.split(os.sep))), default=""
-        )
-        return candidates.get(nearest)
+        found = self._list_built(name, referrer) or self._list_nearest(name, referrer)
+        return found[0] if found else None
+
+    def list_overrides(self, name: str, referrer: Referrer) -> list[Any]:
+        """Return what may change a ConfigMap that `find_config_map` has read without a build."""
+        if self._list_built(name, referrer):
+            return []
+        found: list[Any] = self._list_nearest(name, referrer)[1:]
+        for directory, build in self._builds.items():
+            for patch in patches.read(build.kustomizations[directory], directory, build.files):
+                names = (get_text(body, "metadata", "name") for body in patch.bodies)
+                if name in (get_text(patch.target, "name"), *names) and "ConfigMap" in repr(patch):
+                    found.append(patch.bodies)
+        return [*found, *self._iter_generated("ConfigMap", name)]
+
+    def _list_built(self, name: str, referrer: Referrer) -> list[Raw]:
+        return flux_values.select_holders(referrer.neighbors, "ConfigMap", name, referrer.namespace)
+
+    def _list_nearest(self, name: str, referrer: Referrer) -> list[Raw]:
+        """Each cluster tends to have its own ConfigMap of a name, in a folder named after it."""
+        by_likeness: dict[int, list[Raw]] = {}
+        for path, obj in self._iter_written("ConfigMap", name, referrer.namespace):
+            shared = set(referrer.location).intersection(path.split(os.sep))
+            by_likeness.setdefault(len(shared), []).append(obj)
+        return by_likeness[max(by_likeness)] if by_likeness else []
+
+    @cached_property
+    def _builds(self) -> dict[str, Build]:
+        """A build that includes each kustomization, by the latter's directory."""
+        return {directory: top.build for top in self.tops for directory in top.build.kustomizations}
 
     def list_unread(self, kind: str, name: str, keys: Collection[str], namespace: str) -> list[Any]:
         """Return what defines some keys of a holder that is not read, so that an edit shows."""
@@ -68,12 +91,8 @@ class ValueHolders:
 
     def _iter_generated(self, kind: str, name: str) -> Iterator[Any]:
         """Yield the literals and the files from which a kustomization generates the holder."""
-        kustomizations = {
-            directory: content
-            for top in self.tops
-            for directory, content in top.build.kustomizations.items()
-        }
-        for directory, content in sorted(kustomizations.items()):
+        for directory, build in self._builds.items():
+            content = build.kustomizations[directory]
             for entry in get_list(content, _GENERATOR_FIELDS.get(kind, "")):
                 if get_text(entry, "name") != name:
                     continue

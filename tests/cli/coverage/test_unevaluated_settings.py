@@ -1,5 +1,7 @@
 """A setting of Flux, Argo CD or Helm is either evaluated, or keeps a change from passing."""
 
+import json
+
 import pytest
 
 from tests.cli.cli_runner import run
@@ -10,6 +12,11 @@ from tests.cli.repository.files import commit, list_hosts, obj, write
 pytestmark = pytest.mark.usefixtures("helm")
 
 EXTRA = "charts/oak/templates/extra.yaml"
+ROUTE = """apiVersion: route.openshift.io/v1
+kind: Route
+metadata: {name: front}
+spec: {host: HOST.example.org, to: {kind: Service, name: app}}
+"""
 
 
 def model(name):
@@ -37,7 +44,35 @@ def remote_chart(**helm):
     return obj("argoproj.io/v1alpha1", "Application", "app", "argocd", spec=spec)
 
 
+def with_foreign_values(**helm):
+    app = application(valueFiles=["$values/prod.yaml"], ignoreMissingValueFiles=True, **helm)
+    other = {"repoURL": "https://git.example/acme/values", "ref": "values"}
+    app["spec"]["sources"] = [app["spec"].pop("source"), other]
+    return app
+
+
+def values(text):
+    return obj("v1", "ConfigMap", "own", "lab", data={"values.yaml": text})
+
+
 EDITS = {
+    "values of another repository": lambda text: {
+        "app.yaml": with_foreign_values(valuesObject={"note": text})
+    },
+    "ConfigMap that another path patches": lambda text: {
+        "app.yaml": release(valuesFrom=[{"kind": "ConfigMap", "name": "own"}]),
+        "settings/own.yaml": values("name: elm"),
+        "settings/kustomization.yaml": {
+            "resources": ["own.yaml"],
+            "patches": [{"patch": json.dumps(values(f"name: {text}"))}],
+        },
+    },
+    "route for another platform": lambda text: {
+        "app.yaml": application(),
+        EXTRA: guard(
+            '.Capabilities.APIVersions.Has "route.openshift.io/v1"', ROUTE.replace("HOST", text)
+        ),
+    },
     "helm.future": lambda text: {"app.yaml": application(future=text)},
     "kustomization.future": lambda text: {
         "app.yaml": kustomization(future=text),
@@ -90,7 +125,7 @@ EDITS = {
             values={"name": text},
             valuesFrom=[{"kind": "ConfigMap", "name": "own", "targetPath": "name"}],
         ),
-        "own.yaml": obj("v1", "ConfigMap", "own", "lab", data={"values.yaml": "elm"}),
+        "own.yaml": values("elm"),
     },
 }
 

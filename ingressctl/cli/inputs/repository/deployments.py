@@ -296,7 +296,8 @@ class Deployments:
             unread = self._find_unread_variables(deployer.variables, found, referrer)
             deployer = replace(deployer, unread=unread)
         if deployer.helm_release is not None:
-            self._add_release_values(found, parent, document)
+            overrides = self._add_release_values(found, parent, document)
+            deployer = replace(deployer, unread={**deployer.unread, **overrides})
         # Other deployers usually read the subdirectories of the root.
         is_root = root == directory and is_argo
         excluded = {name for name in found.excluded if not is_root or os.path.dirname(name) == root}
@@ -344,8 +345,10 @@ class Deployments:
         is_equal = referenced <= covered and not (found.build.errors or found.build.local_charts)
         return tops if is_equal else None
 
-    def _add_release_values(self, found: DeployedPath, parent: Unit, document: Document) -> None:
-        """Give the chart of a HelmRelease the values in the release and in its ConfigMaps."""
+    def _add_release_values(
+        self, found: DeployedPath, parent: Unit, document: Document
+    ) -> dict[str, Any]:
+        """Give a HelmRelease's chart its values. Return the unread overrides of its ConfigMaps."""
         loaded, obj = self.render(parent), document.obj
         loaded.local_releases.add((document.origin, ref_of(obj).name))
         referrer = self._locate(document, parent, found.location)
@@ -368,6 +371,11 @@ class Deployments:
             loaded.unrendered.append(
                 unrendered.from_unknown_values(found.deployer, definitions, document.origin)
             )
+        return {
+            f"the overrides of {item.holder}": self._holders.list_overrides(item.name, referrer)
+            for item in references
+            if item.text is not None
+        }
 
     def _follow_patches(
         self, deployer: Deployer, path: str, parent: Unit, document: Document
@@ -430,14 +438,17 @@ class Deployments:
         } - settings.inline.keys()
         if not used:
             return {}
-        return {
-            f"the variables of {kind} {name}": [
-                name,
-                self._holders.list_unread(kind, name, used, referrer.namespace),
-            ]
-            for kind, name in settings.sources
-            if not self._read_variables(kind, name, referrer)
-        }
+        unread = {}
+        for kind, name in settings.sources:
+            if self._read_variables(kind, name, referrer):
+                definitions = self._holders.list_overrides(name, referrer)
+            else:
+                definitions = [
+                    name,
+                    *self._holders.list_unread(kind, name, used, referrer.namespace),
+                ]
+            unread[f"the variables of {kind} {name}"] = definitions
+        return unread
 
 
 def _identify(unit: Unit) -> tuple[str, str, str]:

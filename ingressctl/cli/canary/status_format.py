@@ -94,6 +94,13 @@ def _explain_split(description: Description) -> Iterator[str]:
     yield from validation.explain_unsupported_weights(description.findings)
     for name in validation.find_broken_canaries(description.obj, description.findings):
         yield f"canary {name} cannot be built; stable gets its share while it has no ready pod"
+    for split in description.splits:
+        backends = {share.backend for share in split.shares}
+        if len(split.shares) > 1 and len(backends) == 1 and all(backends):
+            yield (
+                f"every variant is the same revision, {split.shares[0].backend}, so the "
+                "percentages have no effect until a new revision is ready"
+            )
     unsplit = {
         split.owner.name
         for split in description.splits

@@ -41,7 +41,8 @@ function renderShare({ name, model, before, after }) {
 }
 
 function renderService(service) {
-  const changes = Object.entries(service.changes).map(([title, kind]) => element("span", `note ${kind}`, title));
+  const changes = Object.entries(service.changes).map(([title, kind]) =>
+    element("span", `note ${kind}`, kind === "new" ? "New URLs" : title));
   return element("tr", "",
     element("td", "", element("div", "", service.name), ...changes),
     element("td", "", ...service.backends.map(renderShare)));

@@ -35,8 +35,10 @@ class _Splits:
         of_predictor = [item for item in ranked if item.host.startswith(f"{owner.name}-predictor")]
         found: dict[str, Backend] = {}
         for served in (*ranked[:1], *of_predictor[:1]):
-            for backend in rules.list_backends(served, self._state, self._models):
-                found.setdefault(backend.name, backend)
+            backends = rules.list_backends(served, self._state, self._models)
+            for backend in backends:  # two tags can name the same revision
+                percent = sum(other.percent for other in backends if other.name == backend.name)
+                found.setdefault(backend.name, backend._replace(percent=percent))
         return found
 
     def _rank(self, served: ServedRule) -> tuple[bool, bool, bool, int]:

@@ -63,6 +63,8 @@ input or cluster error, or an object that is rejected or fails to reconcile
 (check reports that as a finding); 3 wait ended before the object was ready.
 """
 
+_OBJECT_COMMANDS = ("canary", "describe", "graph", "wait")
+"""The commands whose first argument names one object."""
 _UNQUOTED_HEADER = "Got unexpected extra arguments. Quote each header, as in -H 'NAME: VALUE'"
 """Does not repeat the arguments, which may include an API key."""
 
@@ -131,6 +133,10 @@ class Command(TyperCommand):
 
         typer counts dashes when it suggests flags, so it would offer --color for --foo.
         """
+        if self.name in _OBJECT_COMMANDS:
+            from ingressctl.cli import object_arguments
+
+            args = object_arguments.join_kind_and_name(args, self.params)
         has_header = any(word.startswith(("-H", "--header")) for word in args)
         try:
             return super().parse_args(ctx, args)

@@ -44,7 +44,7 @@ ObjectArgument = Annotated[
     str,
     typer.Argument(
         metavar=suggestions.TARGET,
-        help="An object such as isvc/iris.",
+        help="An object such as isvc/iris or isvc iris. A service needs no kind.",
         autocompletion=complete_objects,
     ),
 ]

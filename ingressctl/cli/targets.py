@@ -6,15 +6,17 @@ import difflib
 from collections.abc import Iterable
 
 from ingressctl.api.refs import Raw, Ref, display_kind, ref_of
-from ingressctl.cli import diagnostics, options
+from ingressctl.cli import command_state, diagnostics, options
 from ingressctl.cli.exit_status import CommandError
 from ingressctl.cli.inputs.command_context import CommandContext
 from ingressctl.cli.output.console import Printer
 from ingressctl.core.kinds import Resource
 from ingressctl.core.snapshot import Snapshot
-from ingressctl.plan.routing import effective_state
 from ingressctl.plan.routing.effective_state import EffectiveState
 from ingressctl.reconcile.resources import kind_names
+
+SERVICE_KINDS = ("isvc", "ksvc")
+"""The kinds in which a name without a kind is looked up, in this order."""
 
 
 class NotFoundError(CommandError):
@@ -26,7 +28,9 @@ class NotFoundError(CommandError):
 
 
 def split(text: str) -> tuple[tuple[Resource, ...], str]:
-    """Parse KIND/NAME into candidate resources and a name. Raises CommandError."""
+    """Parse KIND/NAME, or a service's NAME, into resources and a name. Raises CommandError."""
+    if text and "/" not in text and not kind_names.resolve(text):
+        return tuple(resource for kind in SERVICE_KINDS for resource in resolve_kind(kind)), text
     word, slash, name = text.partition("/")
     if not slash or not name or "/" in name:
         raise CommandError.of(
@@ -48,6 +52,12 @@ def resolve_kind(word: str) -> tuple[Resource, ...]:
     )
 
 
+def resembles_kind(word: str) -> bool:
+    """Return whether a word names a kind, apart from a typing error at most."""
+    similar = difflib.get_close_matches(word.lower(), kind_names.list_plurals(), cutoff=0.88)
+    return bool(kind_names.resolve(word) or similar)
+
+
 def reconcile_and_find(
     target: str,
     context: CommandContext,
@@ -61,9 +71,7 @@ def reconcile_and_find(
 
     Return the object, the resulting state, and whether any input failed. Raises CommandError.
     """
-    state = effective_state.compute(
-        context.overlay, context.settings, now=context.now, providers=context.providers
-    )
+    state = command_state.predict(context)
     failed = diagnostics.report_failures(
         state, context, printer, exit_flags, with_ignored=with_ignored
     )
@@ -71,10 +79,20 @@ def reconcile_and_find(
 
 
 def find_object(text: str, context: CommandContext, snapshot: Snapshot, *, namespace: str) -> Raw:
-    """Return the object named by KIND/NAME. Raises CommandError.
+    """Return the object named by KIND/NAME, or the service named NAME. Raises CommandError.
 
     Offline and without `namespace`, a unique name matches in any namespace.
     """
+    errors = []
+    for name in (text,) if "/" in text else (f"{kind}/{text}" for kind in SERVICE_KINDS):
+        try:
+            return _find_in_kind(name, context, snapshot, namespace)
+        except NotFoundError as error:
+            errors.append(error)
+    raise next((error for error in errors if error.has_candidates), errors[0])
+
+
+def _find_in_kind(text: str, context: CommandContext, snapshot: Snapshot, namespace: str) -> Raw:
     kinds, name = split(text)
     lookup_namespace = namespace or context.namespace
     found = [

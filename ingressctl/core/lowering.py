@@ -29,6 +29,7 @@ _DEFAULT_HEADERS = frozenset({"KServe-Isvc-Name", "KServe-Isvc-Namespace"})
 """The request headers that every InferenceService gets, and that no model server requires."""
 
 _NO_TRAFFIC = "no traffic"
+_NOT_ROUTED = "so the requests that need it are not routed to"
 
 _Losses = dict[str, bool]
 """The descriptions of removed features, each with whether the loss is minor."""
@@ -142,7 +143,7 @@ def _name_condition(match: Match, limits: Limits) -> str:
 def _describe_lost_requests(feature: str, rule: Rule) -> str:
     """Add to a feature the backends to which its rule would have sent requests."""
     backends = " or ".join(_name_backends(rule.splits)) or "their destination"
-    return f"{feature}, so the requests that need it are not routed to {backends}"
+    return f"{feature}, {_NOT_ROUTED} {backends}"
 
 
 def _name_backends(splits: tuple[WeightedBackend, ...]) -> list[str]:
@@ -201,6 +202,11 @@ def _describe_lost_split(dropped: tuple[WeightedBackend, ...], max_backends: int
     if len(names) == 1:
         return f"{limit}, so the canary {names[0]} gets {_NO_TRAFFIC}"
     return f"{limit}, so the canaries {', '.join(names)} get {_NO_TRAFFIC}"
+
+
+def is_lost_rule(what: str) -> bool:
+    """Return whether a loss leaves requests without a route."""
+    return _NOT_ROUTED in what
 
 
 def is_lost_split(what: str) -> bool:

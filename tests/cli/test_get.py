@@ -24,7 +24,7 @@ def test_routes_of_a_cluster_are_those_of_the_namespace(
     done = run("get", "routes", "--kubeconfig", config)
     assert done.code == 0
     lines = done.out.splitlines()
-    assert lines[0].split() == ["HOST", "RULE", "BACKEND", "WEIGHT", "PROVIDER", "READY"]
+    assert lines[0].split() == ["HOST", "RULE", "BACKEND", "WEIGHT", "PROVIDER", "READY", "MODEL"]
     assert "rec-canary-v2-predictor:80" in done.out
     everywhere = run("get", "routes", "--kubeconfig", config, "-A")
     assert everywhere.out.splitlines()[0].split()[:2] == ["NAMESPACE", "HOST"]

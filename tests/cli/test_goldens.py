@@ -152,7 +152,7 @@ ALL = (
         "describe",
         ("describe", "isvc/churn", "-f", RAISED, "--against", HELD),
         0,
-        ("InferenceService team-a/churn is ready", "25%   25%", "Chain:"),
+        ("InferenceService team-a/churn is ready", "25%       25%", "Chain:"),
     ),
     Golden(
         "describe-json",

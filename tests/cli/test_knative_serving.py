@@ -126,13 +126,11 @@ def test_a_simulated_route_to_a_missing_revision_is_reported(files, command):
     assert 'Revision "hello-v1" referenced in traffic not found' in output
 
 
-def test_describe_explains_its_markers_and_lists_a_private_url_once(files):
+def test_describe_lists_a_private_url_once(files):
     service = yaml.safe_load(HELLO)
     service["metadata"]["labels"] = {"networking.knative.dev/visibility": "cluster-local"}
     described = run("describe", "ksvc/hello", *files(yaml.safe_dump(service))).out
     assert described.count("http://hello.demo.svc.cluster.local") == 1
-    legend = "% ready with traffic, @latest follows the newest ready revision, # tag"
-    assert f"Markers: {legend}\n" in described
 
 
 def test_describe_names_an_autoscaler_class_that_nothing_handles(files):
@@ -240,7 +238,8 @@ def test_gradual_rollout_wants_the_latest_revision(api, cluster):
         {"latestRevision": True, "tag": "current", "revisionName": name, "percent": percent}
         for name, percent in (("hello-00000", 99), ("hello-00001", 1))
     ]
-    assert " 100%    1% % @latest (hello-00001)" in run("describe", "ksvc/hello", *cluster).out
+    described = " ".join(run("describe", "ksvc/hello", *cluster).out.split())
+    assert "hello-00001 100% 1% Ready" in described
     assert run("wait", "ksvc/hello", "--for", "rollout", "--timeout", "0", *cluster).code == 3
 
 

@@ -316,9 +316,9 @@ def test_the_wide_route_table_names_the_masked_model(tmp_path, mode):
     assert "models.example.com" not in run_offline(tmp_path, model, *command)
 
 
-def test_the_legend_of_a_split_explains_latest_and_tags(tmp_path):
+def test_the_split_of_a_new_service_names_its_revision_and_model(tmp_path):
     out = run_offline(tmp_path, in_mode("Knative", service()), "describe", "isvc/iris")
-    assert "@latest follows the newest ready revision, # tag\n" in out
+    assert "latest iris-predictor-00001 100% 100% - gs://m/1" in " ".join(out.split())
 
 
 def test_a_first_canary_suggests_a_baseline(tmp_path):

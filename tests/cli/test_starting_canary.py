@@ -22,7 +22,7 @@ def test_only_a_failed_canary_is_shown_as_an_error(api, tmp_path, reason, failed
     ]
     config = api.kubeconfig(tmp_path / "config", namespace="a")
     out = run("describe", "isvc/m", "--kubeconfig", config).out
-    assert (f"Error: {reason}" in out, "!" in out, "Starting" in out) == (
+    assert (f"two: {reason}" in out, "!" in out, "Starting" in out) == (
         failed,
         failed,
         not failed,

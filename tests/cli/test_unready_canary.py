@@ -42,4 +42,5 @@ def test_describe_marks_an_unavailable_canary(tmp_path):
     path = tmp_path / "model.yaml"
     path.write_text(yaml.safe_dump_all([model, deployment(0)]))
     out = run("describe", "isvc/iris", "-f", path, "--against", "none", "--provider", "istio").out
-    assert "0% ! iris-blue-predictor (canary) It has no ready pod." in " ".join(out.split())
+    assert " 0% Starting " in " ".join(out.split())
+    assert "blue has no ready pod." in out

@@ -156,7 +156,7 @@ def test_get_and_describe_show_hosts_and_splits(write):
     source = "-n", "team-a", "-f", write("input", build_split(30)), "--against", "none"
     assert "istio   web.team-a.example.com" in run("get", "kingress", "-o", "wide", *source).out
     assert "K-Network-Hash" not in run("get", "routes", *source).out
-    assert "30%   30% % web-2" in run("describe", "kingress/web", *source).out
+    assert "web-2 30% 30% Ready" in " ".join(run("describe", "kingress/web", *source).out.split())
 
 
 @pytest.mark.parametrize(

@@ -2,22 +2,18 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from typing import Any, NamedTuple
 
 from ingressctl.api.kserve.inferenceservices import KIND as INFERENCE_SERVICE
 from ingressctl.api.kserve.inferenceservices import InferenceService
 from ingressctl.cli.canary import validation
 from ingressctl.cli.canary.metrics import Observation
-from ingressctl.cli.output import describe_format, table_format
-from ingressctl.cli.output.printer_columns import TextTable
+from ingressctl.cli.output import describe_format, split_table
 from ingressctl.core import control_annotations
 from ingressctl.plan.describe import rollout_state, tag_routes
 from ingressctl.plan.describe.inspector import Description
 from ingressctl.plan.describe.traffic_splits import Share, TrafficSplit
-
-_TITLES = ("VARIANT", "BACKEND", "DESIRED", "CONFIGURED", "OBSERVED", "STATE")
-_STATES = {"True": "Ready", "False": "Failed", "Unknown": "Starting", "": "-"}
 
 
 class _Health(NamedTuple):
@@ -31,22 +27,8 @@ class _Health(NamedTuple):
 def format_status(description: Description, observation: Observation | None) -> Iterator[str]:
     """Yield the readiness, a table of variants, notes and the tags."""
     yield from (describe_format.format_headline(description), "")
-    rows = tuple(
-        _format_row(share, _compute_observed(share, split, observation))
-        for split in description.splits
-        for share in split.shares
-    )
-    table = TextTable(_TITLES, rows)
-    health = [
-        _get_health(share, observation) for split in description.splits for share in split.shares
-    ]
-    if any(values.errors is not None for values in health):
-        rows = tuple(
-            (*row[:-1], *_format_health(values), row[-1])
-            for row, values in zip(rows, health, strict=True)
-        )
-        table = TextTable((*_TITLES[:-1], "ERRORS", "4XX", "P99", _TITLES[-1]), rows)
-    yield from table_format.format_lines(table, titles=True)
+    shares = [share for split in description.splits for share in split.shares]
+    yield from split_table.format_lines(shares, _format_measurements(description, observation))
     if notes := list(_format_notes(description, observation)):
         yield from ("", *notes)
     if description.tags:
@@ -54,13 +36,21 @@ def format_status(description: Description, observation: Observation | None) -> 
         yield from (f"  {line}" for line in tag_routes.format_lines(description.tags))
 
 
-def _format_row(share: Share, observed: float | None) -> tuple[str, ...]:
-    values = (share.desired, share.served, observed)
-    percents = ("-" if value is None else f"{value:g}%" for value in values)
-    reason = (
-        f" ({share.state.reason})" if share.state.status == "False" and share.state.reason else ""
-    )
-    return (share.variant, share.backend or "-", *percents, _STATES[share.state.status] + reason)
+def _format_measurements(
+    description: Description, observation: Observation | None
+) -> dict[str, Sequence[str]]:
+    """Return the columns that come from metrics, by their titles."""
+    shares = [(share, split) for split in description.splits for share in split.shares]
+    observed = (_compute_observed(share, split, observation) for share, split in shares)
+    columns: dict[str, Sequence[str]] = {
+        "OBSERVED": list(map(split_table.format_percent, observed))
+    }
+    health = [_get_health(share, observation) for share, _ in shares]
+    if any(values.errors is not None for values in health):
+        columns["ERRORS"], columns["4XX"], columns["P99"] = zip(
+            *map(_format_health, health), strict=True
+        )
+    return columns
 
 
 def _get_health(share: Share, observation: Observation | None) -> _Health:
@@ -142,6 +132,7 @@ def status_to_json(description: Description, observation: Observation | None) ->
             {
                 "name": share.variant,
                 "backend": share.backend,
+                "model": share.model or None,
                 "desired": share.desired,
                 "configured": None if share.served is None else round(share.served, 4),
                 "observed": _compute_observed(share, split, observation),

@@ -7,7 +7,7 @@ from ingressctl.api.kserve import inferenceservices
 from ingressctl.api.records import Record, replace
 from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.api.schemas import shapes
-from ingressctl.cli import diagnostics, options, targets
+from ingressctl.cli import command_state, diagnostics, options, targets
 from ingressctl.cli.exit_status import CommandError
 from ingressctl.cli.inputs import command_context
 from ingressctl.cli.inputs.command_context import CommandContext
@@ -16,10 +16,9 @@ from ingressctl.core import findings
 from ingressctl.core.model import Service, WeightedBackend
 from ingressctl.core.serving.resources import REVISION
 from ingressctl.core.snapshot import Reader, Snapshot
-from ingressctl.core.table import Table
-from ingressctl.plan.describe import inspector
+from ingressctl.plan.checks import ignored_settings
 from ingressctl.plan.describe.inspector import Description
-from ingressctl.plan.routing import effective_state
+from ingressctl.plan.routing.effective_state import EffectiveState
 from ingressctl.plan.traffic.served_models import ServedModels
 from ingressctl.sources import registry
 
@@ -55,46 +54,40 @@ class Target(Record):
     def reconcile(self, printer: Printer) -> Description:
         """Reconcile the inputs, print warnings and describe the service. Raises CommandError."""
         context = self.context
-        state = effective_state.compute(
-            context.overlay, context.settings, now=context.now, providers=context.providers
-        )
-        diagnostics.report_failures(state, context, printer)
+        state = command_state.predict(context)
+        diagnostics.report_failures(state, context, printer, with_ignored=False)
         if any(self.ref in item.refs for item in (*state.rejections, *state.failures)):
             raise CommandError.of(f"{self.ref} is invalid", "fix the errors reported above")
-        description = self.describe(state.snapshot, state.extra_tables)
-        severe = filter(findings.is_warning_or_error, description.findings)
+        description = self._describe(state)
+        printed = {
+            item
+            for item in diagnostics.check_inputs(context)
+            if item.code not in ignored_settings.CODES
+        }
+        severe = (
+            item
+            for item in description.findings
+            if findings.is_warning_or_error(item) or item.code in ignored_settings.CODES
+            if item not in printed
+        )
         reported = diagnostics.prepare_findings(severe, context, options.ExitFlags())
         printer.print_findings(reported, threshold="error")
-        return self._drop_unknown_revision(description)
+        return description
 
-    def _drop_unknown_revision(self, description: Description) -> Description:
-        """Omit the tag `prev` if only the simulation has rolled out a revision."""
-        components = (self.obj.get("status") or {}).get("components")
-        variants = {share.variant for split in description.splits for share in split.shares}
-        if components or "prev" in variants or not self.is_inference_service:
-            return description
-        tags = tuple(item for item in description.tags if item.tag != "prev")
-        return replace(description, tags=tags)
+    def describe(self, snapshot: Snapshot) -> Description:
+        """Describe the service as a cluster's snapshot has it. Raises CommandError."""
+        return self._describe(EffectiveState(snapshot, ()))
 
-    def describe(self, snapshot: Snapshot, tables: tuple[Table, ...] = ()) -> Description:
-        """Describe the service in a snapshot. Raises CommandError."""
-        obj, context = snapshot.get(self.ref), self.context
+    def _describe(self, state: EffectiveState) -> Description:
+        obj = state.snapshot.get(self.ref)
         if obj is None:
             raise CommandError.of(f"{self.ref} was deleted", "")
-        return inspector.describe(
-            obj,
-            snapshot,
-            context.settings,
-            now=context.now,
-            providers=context.providers,
-            extra_tables=tables,
-            forbidden=context.forbidden,
-        )
+        return command_state.describe(obj, state, self.context)
 
 
 def find(name: str, context: CommandContext, namespace: str) -> Target:
     """Find the service named ``NAME`` or ``KIND/NAME``. Raises CommandError."""
-    obj = _find_object(name, context, namespace)
+    obj = targets.find_object(name, context, context.overlay.snapshot, namespace=namespace)
     source = registry.find_source(obj)
     if source is None or source.edit_canaries is None:
         raise CommandError.of(
@@ -120,15 +113,3 @@ def with_revisions(target: Target, base: options.BaselineFlags, printer: Printer
         target.context, missing, target.ref.namespace, base, printer
     )
     return replace(target, context=context)
-
-
-def _find_object(name: str, context: CommandContext, namespace: str) -> Raw:
-    """Look up a bare name in the first kind with canaries that has it. Raises CommandError."""
-    kinds = [source.short_names[0] for source in registry.SOURCES if source.edit_canaries]
-    errors = []
-    for text in (name,) if "/" in name else (f"{kind}/{name}" for kind in kinds):
-        try:
-            return targets.find_object(text, context, context.overlay.snapshot, namespace=namespace)
-        except targets.NotFoundError as error:
-            errors.append(error)
-    raise next((error for error in errors if error.has_candidates), errors[0])

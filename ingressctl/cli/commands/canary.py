@@ -241,6 +241,11 @@ def _print_tags(service: Target, output_format: str, printer: Printer) -> None:
         printer.print_lines(tag_routes.format_lines(tags))
     elif not service.is_inference_service:
         printer.info(f"{service.ref} has no tags; they need a tag in spec.traffic")
+    elif service.context.settings.kserve_alone:
+        printer.info(
+            f"{service.ref} has no tags; KServe alone routes them only in Knative mode, "
+            f'with {TAG_ANNOTATION}: "true"'
+        )
     else:
         printer.info(
             f'{service.ref} has no tags; they need the annotation {TAG_ANNOTATION}: "true" '

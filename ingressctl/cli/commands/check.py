@@ -23,8 +23,10 @@ from ingressctl.core.source.installation import Installation
 from ingressctl.plan.checks import finding_report, runner, unreadable
 from ingressctl.plan.checks.finding_report import Comparison
 from ingressctl.plan.describe import cluster_state
+from ingressctl.plan.manifests import overlay
+from ingressctl.plan.manifests.overlay import Overlay
 from ingressctl.plan.preview import builder
-from ingressctl.plan.simulate import dry_run, engine, rollout
+from ingressctl.plan.simulate import dry_run, engine, prediction
 from ingressctl.plan.traffic import report
 from ingressctl.plan.traffic.checks import harms, url_traces
 from ingressctl.reconcile.resources import kinds
@@ -190,9 +192,15 @@ def _check_base(context: CommandContext, installed: Installation | None) -> tupl
     if not context.on_cluster:
         reverted = replace(context, overlay=context.overlay.revert(), findings=())
         return _check_overlay(reverted, installed)
-    base, settings = context.overlay.base, context.settings
-    simulation = engine.run(base, settings, now=context.now, providers=context.providers)
-    return _run_checks(simulation, base, settings, installed)
+    base = context.overlay.base
+    simulation = _predict(overlay.merge(base, (), ()), context)
+    return _run_checks(simulation, base, context.settings, installed)
+
+
+def _predict(overlaid: Overlay, context: CommandContext) -> engine.Simulation:
+    return prediction.predict(
+        overlaid, context.settings, now=context.now, providers=context.providers, whole=True
+    ).simulation
 
 
 def _check_overlay(
@@ -203,8 +211,7 @@ def _check_overlay(
     """Simulate and check the result. Admission runs on the inputs before they are defaulted."""
     settings, raw = context.settings, context.overlay.snapshot
     if simulation is None:
-        applied, _ = dry_run.apply(context.overlay, settings)
-        simulation = rollout.run(applied, settings, now=context.now, providers=context.providers)
+        simulation = _predict(context.overlay, context)
     return (
         *context.findings,
         *context.overlay.duplicates,

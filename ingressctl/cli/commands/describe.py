@@ -7,8 +7,8 @@ from typing import Annotated, Any, Literal
 import typer
 
 from ingressctl.api.records import replace
-from ingressctl.api.refs import Raw, Ref
-from ingressctl.cli import diagnostics, name_completion, options, targets
+from ingressctl.api.refs import Ref
+from ingressctl.cli import command_state, diagnostics, name_completion, options, targets
 from ingressctl.cli.inputs import cluster_reader, command_context
 from ingressctl.cli.inputs.command_context import CommandContext
 from ingressctl.cli.output import console, describe_format, entry_point_format
@@ -16,10 +16,9 @@ from ingressctl.cli.output.console import Printer
 from ingressctl.core.kinds import POD
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader
-from ingressctl.plan.describe import inspector, probe_failures
+from ingressctl.plan.describe import probe_failures
 from ingressctl.plan.describe.inspector import Description
-from ingressctl.plan.routing import effective_state, proxy_routes
-from ingressctl.plan.simulate.engine import Simulation
+from ingressctl.plan.routing import effective_state
 from ingressctl.plan.traffic import entry_points
 
 
@@ -68,7 +67,7 @@ def command(
         obj, state, failed = targets.reconcile_and_find(
             target, context, input_flags.namespace, printer, exit_flags, with_ignored=False
         )
-        description = _add_probe_failure(_describe(obj, context, state), context, base)
+        description = _add_probe_failure(command_state.describe(obj, state, context), context, base)
         findings = diagnostics.prepare_findings(description.findings, context, exit_flags)
         survey = _find_entry_points(description, context, state)
         _print(description, findings, output_format, context, printer, survey=survey)
@@ -77,36 +76,16 @@ def command(
         )
 
 
-def _describe(
-    obj: Raw, context: CommandContext, state: effective_state.EffectiveState
-) -> Description:
-    return inspector.describe(
-        obj,
-        state.snapshot,
-        context.settings,
-        now=context.now,
-        providers=context.providers,
-        extra_tables=state.extra_tables,
-        forbidden=context.forbidden,
-    )
-
-
 def _find_entry_points(
     description: Description, context: CommandContext, state: effective_state.EffectiveState
 ) -> entry_points.Survey | None:
     """Return the ways to a service from outside, or None for any other object."""
     if description.ref.group_kind not in entry_points.KINDS or description.owners:
         return None
-    snapshot, settings, providers = description.snapshot, context.settings, context.providers
-    steps = state.simulation.steps if state.simulation else ()
-    tables = proxy_routes.build_tables(
-        Simulation(snapshot, steps, 0, snapshot),
-        settings,
-        providers,
-        recorded=proxy_routes.read_recorded(context.overlay),
+    reader = Reader(description.snapshot, context.settings, providers=context.providers)
+    return entry_points.find(
+        {description.ref}, reader, state.extra_tables, forbidden=context.forbidden
     )
-    reader = Reader(snapshot, settings, providers=providers)
-    return entry_points.find({description.ref}, reader, tables, forbidden=context.forbidden)
 
 
 def _add_probe_failure(

@@ -83,6 +83,12 @@ def command(
             shows_skipped_rules=trace,
         )
         context = command_context.build(
-            input_flags, reconcile_flags, provider_flags, base, printer, need_files=False
+            input_flags,
+            reconcile_flags,
+            provider_flags,
+            base,
+            printer,
+            need_files=False,
+            whole=True,
         )
         trace_report.answer(question, context, printer, exit_flags)

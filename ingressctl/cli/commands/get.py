@@ -13,7 +13,14 @@ import typer
 from ingressctl.api.formats.selectors import Selector
 from ingressctl.api.kserve import configmaps, inferenceservices
 from ingressctl.api.refs import Raw, Ref, kind_of, labels_of, owner_of, ref_of
-from ingressctl.cli import diagnostics, label_selector, name_completion, options, targets
+from ingressctl.cli import (
+    command_state,
+    diagnostics,
+    label_selector,
+    name_completion,
+    options,
+    targets,
+)
 from ingressctl.cli.exit_status import CommandError
 from ingressctl.cli.inputs import command_context
 from ingressctl.cli.inputs.command_context import CommandContext
@@ -27,7 +34,7 @@ from ingressctl.plan.describe import route_rows, tag_routes
 from ingressctl.plan.describe.route_rows import RouteRow
 from ingressctl.plan.explain import no_route_hints
 from ingressctl.plan.manifests.loader import Diagnostic
-from ingressctl.plan.routing import effective_state, host_tables, proxy_routes
+from ingressctl.plan.routing import host_tables
 from ingressctl.plan.routing.effective_state import EffectiveState
 from ingressctl.reconcile import registry
 from ingressctl.reconcile.resources import kind_names
@@ -72,7 +79,7 @@ def command(
         str,
         typer.Argument(
             metavar="KIND[/NAME]",
-            help="routes, or a kind such as httproutes or isvc.",
+            help="routes, a kind such as httproutes or isvc, or a service's name.",
             autocompletion=name_completion.complete_kinds,
         ),
     ],
@@ -109,7 +116,10 @@ def command(
                 "-o html only applies to routes", "run ingressctl get routes -o html"
             )
         selector = label_selector.parse(table.selector)
-        requested_kinds, object_name = _parse_arguments(kind, name)
+        is_service_name = not (
+            name or "/" in kind or kind == ROUTES or targets.resembles_kind(kind)
+        )
+        requested_kinds, object_name = ((), "") if is_service_name else _parse_arguments(kind, name)
         with Progress("Reading objects", quiet=printer.quiet) as progress:
             context = command_context.build(
                 input_flags,
@@ -121,19 +131,14 @@ def command(
                 whole=True,
             )
             namespace = _select_namespace(input_flags, context, table.all_namespaces)
+            if is_service_name:
+                requested_kinds, object_name = _find_service_kind(kind, context), kind
             unlisted = _find_unlisted(requested_kinds, context)
             context = command_context.add_cluster_objects(
                 context, unlisted, namespace, base, printer
             )
             progress.step = "Reconciling"
-            state = effective_state.compute(
-                context.overlay,
-                context.settings,
-                now=context.now,
-                providers=context.providers,
-                recorded=proxy_routes.read_recorded(context.overlay),
-                after_rollout=True,
-            )
+            state = command_state.predict(context)
         failed = diagnostics.report_failures(state, context, printer)
         query = _Query(context, state, requested_kinds, object_name, selector, namespace)
         if object_name and not query.objects:
@@ -159,6 +164,15 @@ def _parse_arguments(word: str, name: str) -> tuple[tuple[Kind, ...], str]:
             "routes cannot be selected by name", "use a kind, such as httproutes or vs"
         )
     return (), ""
+
+
+def _find_service_kind(name: str, context: CommandContext) -> tuple[Kind, ...]:
+    """Return the kind of the service with this name. Raises CommandError."""
+    for resource in targets.split(name)[0]:
+        services = context.overlay.snapshot.list(resource.identity)
+        if any(ref_of(obj).name == name for obj in services):
+            return (resource.identity,)
+    return _parse_arguments(name, "")[0]  # which reports it as an unknown kind
 
 
 def _find_unlisted(requested: tuple[Kind, ...], context: CommandContext) -> set[Resource]:
@@ -257,11 +271,13 @@ class _Query:
             and self.is_in_scope(ref_of(obj))
             and self.selector.selects(labels_of(obj))
         )
-        return tag_routes.find_in_snapshot(refs, self.reader, now=self.context.now)
+        return tag_routes.find_in_snapshot(
+            refs, self.reader, now=self.context.now, predicted=self.state.simulation
+        )
 
-    def list_rows(self, *, with_models: bool) -> tuple[RouteRow, ...]:
+    def list_rows(self) -> tuple[RouteRow, ...]:
         """Return the route rows of the objects, and of the routes that no object defines."""
-        find_model = _build_model_finder(self.reader) if with_models else None
+        find_model = command_state.find_models(self.state, self.context).find
         refs = {ref_of(obj) for obj in self.objects}
         if not self.lists_all_routes:
             stored = host_tables.read_all(self.reader)
@@ -291,13 +307,6 @@ class _Query:
                 if self.is_in_scope(ref_of(obj))
             )
         return False
-
-
-def _build_model_finder(reader: Reader) -> route_rows.ModelFinder:
-    """Return the lookup that `preview` uses. Only the wide table pays for importing it."""
-    from ingressctl.plan.traffic.served_models import ServedModels
-
-    return ServedModels(reader).find
 
 
 def _print(query: _Query, table: ListFlags, printer: Printer) -> None:
@@ -337,7 +346,7 @@ def _print(query: _Query, table: ListFlags, printer: Printer) -> None:
 def _render_route_map(query: _Query) -> str:
     from ingressctl.cli.output.route_map import content, page
     from ingressctl.plan.checks import runner
-    from ingressctl.plan.simulate import engine
+    from ingressctl.plan.simulate import prediction
     from ingressctl.plan.traffic import snapshots
 
     def is_included(ref: Ref) -> bool:
@@ -348,9 +357,9 @@ def _render_route_map(query: _Query) -> str:
 
     context = query.context
     state = snapshots.read_state(query.reader, query.state.extra_tables)
-    simulation = engine.run(
-        query.state.snapshot, context.settings, now=context.now, providers=context.providers
-    )
+    simulation = prediction.predict(
+        context.overlay, context.settings, now=context.now, providers=context.providers, whole=True
+    ).simulation
     found = runner.collect_findings(
         simulation, base=context.overlay.snapshot, settings=context.settings
     )
@@ -364,7 +373,7 @@ def _render_route_map(query: _Query) -> str:
 def _build_tables(query: _Query, *, all_namespaces: bool, wide: bool) -> Iterable[TextTable]:
     """Yield one table of routes, or one table per kind."""
     if query.are_routes:
-        rows = query.list_rows(with_models=wide)
+        rows = query.list_rows()
         if not wide:
             rows = route_rows.drop_mesh_copies(rows, query.reader)
         if rows:

@@ -154,7 +154,8 @@ def _preview(
         or finding_report.has_provider_failure(result.findings)
     )
     if output_format in _ROUTE_DIFFS:
-        printer.print_lines([preview_format.format_totals(result, findings)])
+        counted = console.merge_as_printed(findings, is_condensed=is_human)
+        printer.print_lines([preview_format.format_totals(result, counted)])
     elif not (failed and output_format in ("yaml", "json")):  # partial output is unsafe to apply
         _print(
             result,
@@ -293,7 +294,7 @@ def _print(
     notice: str,
 ) -> None:
     """Print the formats that follow the findings."""
-    totals = preview_format.format_totals(result, findings)
+    totals = preview_format.format_totals(result, console.merge_as_printed(findings))
     match output_format:
         case "yaml" | "json":
             objects = [redaction.redact(obj, everything=everything) for obj in result.desired]

@@ -7,8 +7,16 @@ from typing import Annotated
 
 import typer
 
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, ref_of
-from ingressctl.cli import diagnostics, exit_status, name_completion, options, targets
+from ingressctl.cli import (
+    command_state,
+    diagnostics,
+    exit_status,
+    name_completion,
+    options,
+    targets,
+)
 from ingressctl.cli.exit_status import CommandError, Problem
 from ingressctl.cli.inputs import cluster_reader, cluster_watch, command_context
 from ingressctl.cli.inputs.command_context import CommandContext
@@ -16,7 +24,7 @@ from ingressctl.cli.output.console import Printer
 from ingressctl.core.snapshot import Snapshot
 from ingressctl.plan.describe import inspector, wait_conditions
 from ingressctl.plan.describe.wait_conditions import WaitCondition, WaitStatus
-from ingressctl.plan.routing import effective_state
+from ingressctl.plan.routing.effective_state import EffectiveState
 from ingressctl.reconcile.resources import kind_names
 from ingressctl.sources import registry
 
@@ -119,7 +127,6 @@ class _Waiter:
         self._repeated = False
         self._status = WaitStatus(False)
         self._ref = Ref("", "", "", "")
-        self._state = effective_state.EffectiveState(context.overlay.snapshot, ())
 
     @property
     def is_done(self) -> bool:
@@ -129,19 +136,16 @@ class _Waiter:
     def start(self) -> bool:
         """Evaluate the condition once. Return whether any input failed to reconcile."""
         context = self._context
-        self._state = effective_state.compute(
-            context.overlay, context.settings, now=context.now, providers=context.providers
-        )
-        failed = diagnostics.report_failures(self._state, context, self._printer)
-        obj = targets.find_object(
-            self._target, context, self._state.snapshot, namespace=self._namespace
-        )
+        # A wait must not assume that pods become ready.
+        state = command_state.predict(context, after_rollout=False)
+        failed = diagnostics.report_failures(state, context, self._printer)
+        obj = targets.find_object(self._target, context, state.snapshot, namespace=self._namespace)
         self._ref = ref_of(obj)
         if self._condition.is_rollout and self._ref.group_kind not in _ROLLOUT_KINDS:
             raise CommandError.of(
                 f"{self._ref} has no rollout", "name an InferenceService or a Knative Service"
             )
-        self._evaluate(obj, self._state.snapshot)
+        self._evaluate(obj, replace(state, simulation=None))
         return failed
 
     def watch(self, base: options.BaselineFlags, seconds: float) -> None:
@@ -159,20 +163,12 @@ class _Waiter:
                 False, inspector.RootCause(self._ref, "", "it was deleted"), True
             )
         else:
-            self._evaluate(obj, snapshot)
+            self._evaluate(obj, EffectiveState(snapshot, ()))
         return self.is_done
 
-    def _evaluate(self, obj: Raw, snapshot: Snapshot) -> None:
+    def _evaluate(self, obj: Raw, state: EffectiveState) -> None:
         context = self._context
-        description = inspector.describe(
-            obj,
-            snapshot,
-            context.settings,
-            now=context.now,
-            providers=context.providers,
-            extra_tables=self._state.extra_tables,
-            forbidden=context.forbidden,
-        )
+        description = command_state.describe(obj, state, context)
         if wait_conditions.is_unsupported(description, self._condition):
             owner = f"{description.owners[-1]}" if description.owners else ""
             raise _build_no_readiness_error(

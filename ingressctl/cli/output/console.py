@@ -223,6 +223,15 @@ class Printer:
         sys.stderr.writelines(f"{sanitize(line)}\n" for line in lines)
 
 
+def merge_as_printed(
+    findings: Iterable[Finding], *, is_condensed: bool = False
+) -> tuple[Finding, ...]:
+    """Return the findings to count, of which `print_findings` may print several as one."""
+    if is_condensed or sys.stderr.isatty():
+        return tuple(group.finding for group in finding_groups.condense(findings))
+    return tuple(findings)
+
+
 def _join_assumptions(notices: Mapping[str, str]) -> str:
     """Return the only notice if it fits in a line, or else a list of the summaries."""
     *first, last = notices

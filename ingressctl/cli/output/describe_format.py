@@ -8,7 +8,7 @@ from typing import Any, NamedTuple
 
 from ingressctl.api.kserve.rollouts import Progress
 from ingressctl.api.refs import Raw, Ref
-from ingressctl.cli.output import printer_columns
+from ingressctl.cli.output import printer_columns, split_table
 from ingressctl.plan.describe import (
     load_failures,
     ready_state,
@@ -28,12 +28,6 @@ MARKS = {"True": "++", "False": "!!", "Unknown": "??", "": "  "}
 """Condition markers as printed by `kn`. Blank if the object reports no readiness."""
 INFO = " i"
 """Marker for an informational condition that is not True."""
-SHARE_MARKS = {
-    "%": "ready with traffic",
-    "+": "ready without traffic",
-    "!": "not ready",
-    "?": "readiness unknown",
-}
 
 
 def format_lines(
@@ -126,48 +120,28 @@ def _format_urls(description: Description) -> Iterator[str]:
     """Yield the URLs. That of a cluster-local object is also its address, and is listed once."""
     local = {item.text for item in description.urls if item.note == "in the cluster"}
     for item in description.urls:
-        if item.note:
-            yield f"{item.text} ({item.note})"
+        notes = [item.note] if item.note else []
+        if not item.is_routed:
+            notes.append("no route serves it")
+        if notes:
+            yield f"{item.text} ({'; '.join(notes)})"
         elif item.text not in local:
             yield item.text
 
 
 def _format_split_title(item: TrafficSplit, description: Description) -> str:
     suffix = "" if item.owner == description.ref else f" of {item.owner}"
-    return f"Split{suffix} (desired, actual)"
+    return f"Split{suffix}"
 
 
-def _format_shares(item: TrafficSplit) -> Iterator[str]:
-    for share in item.shares:
-        desired = _format_percent(share.desired)
-        served = _format_percent(share.served)
-        yield f"{desired} {served} {share.marker} {_format_share_name(share)}"
+def _format_shares(split: TrafficSplit) -> Iterator[str]:
+    if split.shares:
+        yield from split_table.format_lines(split.shares)
+    for share in split.shares:
         if share.state.status == "False":
-            yield f"{'':<14}Error: {share.state.text}"
+            yield f"{share.variant}: {share.state.text}"
         elif share.state == STARTING:
-            yield f"{'':<14}It has no ready pod."
-    if item.shares:
-        yield f"Markers: {', '.join(_iter_legend(item.shares))}"
-
-
-def _iter_legend(shares: tuple[Share, ...]) -> Iterator[str]:
-    """Explain each symbol that the lines of a split use."""
-    for marker in dict.fromkeys(share.marker for share in shares):
-        yield f"{marker} {SHARE_MARKS[marker]}"
-    if any(share.name.startswith("@") for share in shares):
-        yield "@latest follows the newest ready revision"
-    if any(share.tag for share in shares):
-        yield "# tag"
-
-
-def _format_percent(value: float | None) -> str:
-    return "    -" if value is None else f"{value:>4g}%"
-
-
-def _format_share_name(share: Share) -> str:
-    role = f" ({share.role})" if share.role in ("canary", "leaving") else ""
-    tag = f" #{share.tag}" if share.tag else ""
-    return f"{share.name}{role}{tag}"
+            yield f"{share.variant} has no ready pod."
 
 
 def _format_scale(scale: RevisionScale) -> str:
@@ -265,7 +239,8 @@ def to_json(description: Description, *, origin: str = "") -> dict[str, Any]:
             for item in description.managers
         ],
         "owners": [_node_to_json(node) for node in description.owners],
-        "urls": [{"url": item.text, "for": item.note} for item in description.urls],
+        "urls": [{"url": item.text, "for": item.note, "routed": item.is_routed}
+                 for item in description.urls],
         "splits": [
             {"object": ref_to_json(item.owner), "shares": list(map(_share_to_json, item.shares))}
             for item in description.splits
@@ -321,6 +296,8 @@ def _share_to_json(share: Share) -> dict[str, Any]:
         "role": share.role,
         "tag": share.tag,
         "url": share.url,
+        "backend": share.backend,
+        "model": share.model or None,
         "wanted": share.desired,
         "served": share.served,
         "ready": share.state.status or None,

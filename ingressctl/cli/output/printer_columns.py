@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from datetime import UTC, datetime
 from typing import Any
 
@@ -61,9 +61,12 @@ def _format_object_row(
 
 
 def build_route_table(
-    rows: Iterable[RouteRow], *, all_namespaces: bool, wide: bool, with_gateways: bool = False
+    rows: Sequence[RouteRow], *, all_namespaces: bool, wide: bool, with_gateways: bool = False
 ) -> TextTable:
-    """Build the table of routes. `wide` adds the gateways, the source object and the model."""
+    """Build the table of routes. `wide` adds the gateways, the source object and the model.
+
+    A table with a traffic split always has the models.
+    """
     columns: dict[str, Callable[[RouteRow], str]] = {}
     if all_namespaces:
         columns["NAMESPACE"] = lambda row: row.source.namespace or NONE
@@ -79,6 +82,7 @@ def build_route_table(
         columns["ENTRY"] = lambda row: ",".join(row.gateways) or NONE
     if wide:
         columns["OBJECT"] = lambda row: f"{row.source.kind}/{row.source.name}"
+    if wide or any(row.weight not in (None, 1) for row in rows):
         columns["MODEL"] = _format_model
     cells = (tuple(format_column(row) for format_column in columns.values()) for row in rows)
     return TextTable(tuple(columns), tuple(cells))

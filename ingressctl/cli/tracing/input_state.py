@@ -7,6 +7,7 @@ import re
 from ingressctl.api.formats.spelling import build_word_pattern
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Ref
+from ingressctl.cli import command_state
 from ingressctl.cli.inputs.command_context import CommandContext
 from ingressctl.cli.output.console import Printer
 from ingressctl.core.snapshot import Reader
@@ -15,7 +16,7 @@ from ingressctl.plan.explain import (
     tracer,
 )
 from ingressctl.plan.explain.model import walk as walk_hops
-from ingressctl.plan.routing import effective_state, knative_ingresses, proxy_routes
+from ingressctl.plan.routing import effective_state, knative_ingresses
 from ingressctl.plan.simulate import dry_run
 
 
@@ -28,13 +29,8 @@ def reconcile_relevant(context: CommandContext, request: Request) -> effective_s
         context.settings,
     )
     narrowed = tuple(item for item in context.overlay.inputs if item.ref in kept)
-    state = effective_state.compute(
-        replace(context.overlay, inputs=narrowed),
-        context.settings,
-        now=context.now,
-        providers=context.providers,
-        recorded=proxy_routes.read_recorded(context.overlay),
-        after_rollout=True,
+    state = command_state.predict(
+        replace(context, overlay=replace(context.overlay, inputs=narrowed))
     )
     others = tuple(item for item in context.overlay.inputs if item.ref not in kept)
     _, rejections = dry_run.apply(replace(context.overlay, inputs=others), context.settings)

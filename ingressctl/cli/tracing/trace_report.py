@@ -6,11 +6,10 @@ from collections.abc import Mapping
 from typing import Literal
 
 from ingressctl.api.records import Record, replace
-from ingressctl.cli import diagnostics, options
+from ingressctl.cli import command_state, diagnostics, options
 from ingressctl.cli.inputs.command_context import CommandContext
 from ingressctl.cli.output.console import Printer
 from ingressctl.cli.tracing import graph_walks, input_state, reached_graphs, request_trace
-from ingressctl.core.snapshot import Reader
 from ingressctl.core.table import Request
 from ingressctl.dataplane.router.simulator import SimulationResult
 from ingressctl.plan.explain import (
@@ -18,7 +17,6 @@ from ingressctl.plan.explain import (
 )
 from ingressctl.plan.explain.model import add_models
 from ingressctl.plan.routing.effective_state import EffectiveState
-from ingressctl.plan.traffic.served_models import ServedModels
 
 
 class Question(Record):
@@ -84,10 +82,8 @@ def answer(
 def _name_models(
     explanation: tracer.Explanation, state: EffectiveState, context: CommandContext
 ) -> tracer.Explanation:
-    """Add the model of each final backend. Only the base knows that of an earlier revision."""
-    settings, providers = context.settings, context.providers
-    earlier = ServedModels(Reader(context.overlay.base, settings, providers=providers))
-    models = ServedModels(Reader(state.snapshot, settings, providers=providers), earlier)
+    """Add the model of each final backend."""
+    models = command_state.find_models(state, context)
     attempts = tuple(add_models(attempt, models.find) for attempt in explanation.attempts)
     return replace(explanation, attempts=attempts)
 

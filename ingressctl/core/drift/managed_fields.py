@@ -164,6 +164,13 @@ def get_last_foreign_time(obj: Raw) -> datetime | None:
     return datetime.fromisoformat(max(times)) if times else None
 
 
+def has_status_from_kserve(obj: Raw) -> bool:
+    """Return whether KServe was the last to write the object's status."""
+    entries = [item for item in _read_entries(obj) if item.subresource == "status"]
+    last = max(entries, key=lambda item: (item.time or "", item.is_ingressctl), default=None)
+    return last is not None and last.manager in KSERVE_MANAGERS
+
+
 def list_other_managers(obj: Raw, subresource: str = "") -> tuple[str, ...]:
     """Return the other field managers of an object or subresource, most recent first."""
     entries = [

@@ -26,6 +26,7 @@ CODES = frozenset(
         *(
             codes.TAG_HOST_TOO_LONG,
             codes.CANARY_PERCENT_IGNORED,
+            codes.CANARY_BEFORE_FIRST_ROLLOUT,
             codes.SPEC_CANARY_IGNORED,
             codes.TAG_ROUTING_IGNORED,
             codes.IN_CLUSTER_SPLIT_UNAVAILABLE,

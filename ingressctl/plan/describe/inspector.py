@@ -9,13 +9,23 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping
 from datetime import datetime
 from typing import Any
+from urllib.parse import urlsplit
 
 from ingressctl.api.formats import field_paths
 from ingressctl.api.knative import ingresses
 from ingressctl.api.kserve.inferenceservices import KIND as INFERENCE_SERVICE
 from ingressctl.api.kserve.rollouts import Progress
-from ingressctl.api.records import Record
-from ingressctl.api.refs import Kind, Raw, Ref, annotations_of, display_kind, kind_of, ref_of
+from ingressctl.api.records import Record, replace
+from ingressctl.api.refs import (
+    Kind,
+    Raw,
+    Ref,
+    annotations_of,
+    display_kind,
+    kind_of,
+    ref_of,
+    uid_of,
+)
 from ingressctl.core import findings as table
 from ingressctl.core.control_annotations import PAUSED
 from ingressctl.core.finding_codes import codes
@@ -26,7 +36,7 @@ from ingressctl.core.serving.resources import DOMAIN_MAPPING, KSERVICE
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.core.status import route_record, route_status
-from ingressctl.core.table import Table
+from ingressctl.core.table import Table, host_matches
 from ingressctl.plan.checks import runner, unreadable
 from ingressctl.plan.checks.infrastructure import activator
 from ingressctl.plan.describe import (
@@ -49,7 +59,8 @@ from ingressctl.plan.describe.route_rows import RouteRow
 from ingressctl.plan.describe.tag_routes import TagRoute
 from ingressctl.plan.describe.traffic_splits import TrafficSplit
 from ingressctl.plan.manifests import overlay
-from ingressctl.plan.routing import proxy_routes
+from ingressctl.plan.routing import predicted_routes, proxy_routes
+from ingressctl.plan.routing.host_tables import HostTables
 from ingressctl.plan.simulate import engine
 from ingressctl.reconcile import registry
 from ingressctl.reconcile.admission import admission_review
@@ -98,6 +109,7 @@ class ObjectUrl(Record):
 
     text: str
     note: str = ""
+    is_routed: bool = True
 
 
 class FieldManager(Record):
@@ -178,22 +190,31 @@ def describe(
     providers: Mapping[str, Provider],
     extra_tables: tuple[Table, ...] = (),
     forbidden: frozenset[Kind] = frozenset(),
+    predicted: engine.Simulation | None = None,
+    written: Snapshot | None = None,
 ) -> Description:
     """Describe an object in a snapshot.
 
     `forbidden` lists the kinds that the user may not read. Their absence is not an error.
+    If the snapshot is a prediction, `predicted` is its simulation and `written` has its inputs.
     """
     # Reconcile the top owner. A KIngress is reconciled by itself, although it has an owner.
     root = obj if kind_of(obj) == ingresses.KIND else owner_chain.find_root(obj, snapshot)
-    is_live = overlay.is_live(root)
-    simulation = engine.run(
-        snapshot,
-        settings,
-        now=now,
-        providers=providers,
-        only=frozenset((ref_of(root),)),
-        passes=1 if is_live else engine.MAX_PASSES,
-    )
+    if predicted and any(step.ref == ref_of(root) for step in predicted.steps):
+        is_live = False
+        related = {ref_of(root), *overlay.list_dependents(snapshot, ref_of(root))}
+        steps = tuple(step for step in predicted.steps if step.ref in related)
+        simulation = replace(predicted, steps=steps)
+    else:
+        is_live, written = overlay.is_live(root), None
+        simulation = engine.run(
+            snapshot,
+            settings,
+            now=now,
+            providers=providers,
+            only=frozenset((ref_of(root),)),
+            passes=1 if is_live else engine.MAX_PASSES,
+        )
     result = next((step for step in simulation.steps if step.ref == ref_of(root)), None)
 
     # Show a live object as it is stored, and one from a file as the controller would leave it.
@@ -206,13 +227,15 @@ def describe(
     is_unready = is_live and ready_state.get_state(root).is_unready
     missing = result.changes.created if result and is_unready else ()
     node = owner_chain.build_tree(obj, shown, missing=missing)
-    reported = _collect_findings(node, root, simulation, snapshot, settings)
+    reported = _collect_findings(node, root, simulation, written or snapshot, settings)
     if result and unreadable.lacks_runtime(result, forbidden):
         reported = tuple(item for item in reported if item.code != codes.NO_USABLE_RUNTIME)
 
     # List the routes, including the xDS routes, which no object holds.
     reader = Reader(shown, settings, providers=providers)
-    if is_live and (recorded := route_record.read(root)):
+    if written is not None:
+        tables = extra_tables
+    elif is_live and (recorded := route_record.read(root)):
         stored = engine.Simulation(snapshot, (), 0, snapshot)
         tables = proxy_routes.build_tables(
             stored, settings, providers, recorded={ref_of(root): recorded}
@@ -222,10 +245,18 @@ def describe(
     rows = _list_routes(node, reader, tables)
     tags = tag_routes.find(simulation, reader, now=now, only=(node.ref,))
 
+    urls = tuple(dict.fromkeys(_list_urls(obj, rows)))
+    # ingressctl's controller reports a URL only once it is routed.
+    is_verified = bool(uid_of(root)) and not settings.kserve_alone
+    can_read_routes = forbidden.isdisjoint(registry.list_routing_kinds(providers))
+    if route_status.is_kserve_kind(obj) and can_read_routes and not is_verified:
+        by_host = HostTables(reader, tables)
+        urls = tuple(_mark_unrouted(url, by_host) for url in urls)
+
     # Find the traffic shares, and the edits that have not reached them yet.
     progress = rollout_state.get_progress(obj, result)
     untagged = (row for row in rows if all(tag.header or tag.host != row.host for tag in tags))
-    splits = traffic_splits.find(node, untagged, shown, progress)
+    splits = traffic_splits.find(_predict_traffic(node, reader), untagged, shown, progress)
     node = traffic_splits.mark_starting_canaries(node, splits)
     pending = pending_edits.list_outdated(node, shown, settings, now=now, providers=providers)
 
@@ -233,14 +264,14 @@ def describe(
     is_partial = bool(forbidden - kind_names.DETAIL_KINDS)
     own_result = result if ref_of(root) == node.ref else None
     outage = ""
-    if is_live:
+    if is_live or uid_of(root):
         outage = installation_outages.find(node.ref.namespace, snapshot, uses_gateway=bool(tables))
     return Description(
         obj=obj,
         node=node,
         owners=tuple(_list_owner_nodes(obj, shown)),
         cause=_find_cause(node, splits, reported, own_result, is_partial=is_partial),
-        urls=tuple(dict.fromkeys(_list_urls(obj, rows))),
+        urls=urls,
         splits=splits,
         rows=rows,
         findings=reported,
@@ -254,6 +285,13 @@ def describe(
         pending_workloads=tuple(pending),
         outage=outage,
     )
+
+
+def _predict_traffic(node: OwnerNode, reader: Reader) -> OwnerNode:
+    """Give the Knative Services that no cluster has seen the split that their routes have."""
+    if node.obj and node.ref.group_kind == KSERVICE.identity and not overlay.is_live(node.obj):
+        return replace(node, obj=predicted_routes.add_traffic_status(node.obj, reader))
+    return replace(node, children=tuple(_predict_traffic(item, reader) for item in node.children))
 
 
 def _compute_proxy_tables(
@@ -414,6 +452,17 @@ def _list_urls(obj: Raw, rows: Iterable[RouteRow]) -> Iterator[ObjectUrl]:
         yield from _list_ingress_urls(obj)
     elif not status.get("url") and ref.group_kind != INFERENCE_SERVICE:
         yield from (ObjectUrl(f"http://{row.host}") for row in rows if row.source == ref)
+
+
+def _mark_unrouted(url: ObjectUrl, tables: HostTables) -> ObjectUrl:
+    """Mark a public URL without a route, such as the one that KServe reports for a graph."""
+    host = urlsplit(url.text).hostname or ""
+    found = tables.get_for_host(host)
+    is_unpredictable = any(item.unknown for item in tables.knative.predictions.values())
+    if ".svc." in host or is_unpredictable or any(item.unknown for item in found):
+        return url
+    patterns = (pattern for item in found for served in item.hosts for pattern in served.hosts)
+    return replace(url, is_routed=any(host_matches(pattern, host) for pattern in patterns))
 
 
 def _has_no_dns_name(url: str) -> bool:

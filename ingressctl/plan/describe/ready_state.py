@@ -11,6 +11,7 @@ from collections.abc import Callable, Iterable, Iterator, Mapping
 from typing import Any, Literal, NamedTuple
 
 from ingressctl.api.refs import Raw, is_terminating, ref_of
+from ingressctl.core.drift import managed_fields
 from ingressctl.core.kinds import (
     DEPLOYMENT,
     GATEWAY,
@@ -99,8 +100,15 @@ def _check_generation(obj: Raw) -> ReadyState | None:
     current = (obj.get("metadata") or {}).get("generation")
     if observed is None or current is None or observed == current:
         return None
+    is_copied = managed_fields.has_status_from_kserve(obj) or _is_later(observed, current)
+    if is_copied and route_status.is_kserve_kind(obj):
+        return None
     text = f"the status is for generation {observed}, but the object is at {current}"
     return ReadyState("Unknown", "StatusOutdated", text)
+
+
+def _is_later(observed: object, current: object) -> bool:
+    return isinstance(observed, int) and isinstance(current, int) and observed > current
 
 
 def _read_summary(obj: Raw) -> ReadyState:

@@ -54,11 +54,7 @@ def list_pending(
     for child in node.children:
         if child.obj is None:
             continue
-        if (
-            child.ref.group_kind == DEPLOYMENT
-            and child.ref.name not in idle
-            and _is_updating(child)
-        ):
+        if child.ref.group_kind == DEPLOYMENT and child.ref.name not in idle and is_updating(child):
             yield f"{child.ref} is still replacing its pods"
         if child.ref.group_kind == KNATIVE_SERVICE and rollouts.read_progress(obj) is None:
             expected = _list_percents(desired.get(child.ref, child.obj))
@@ -88,7 +84,8 @@ def _compare_shares(shares: Sequence[Share]) -> Iterator[str]:
             yield f"{share.variant} has {share.served:g}% of the traffic, not {share.desired:g}%"
 
 
-def _is_updating(deployment: OwnerNode) -> bool:
+def is_updating(deployment: OwnerNode) -> bool:
+    """Return whether a Deployment may still have pods of an earlier template."""
     return update_failures.has_old_pods(deployment) or deployment.state.reason == "StatusOutdated"
 
 

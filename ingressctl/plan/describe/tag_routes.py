@@ -14,7 +14,7 @@ from ingressctl.api.refs import Raw, Ref, annotations_of, kind_of, owner_of, ref
 from ingressctl.core.model import HostGroup, Route, Rule, Service, WeightedBackend
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.checks import get_spec
-from ingressctl.plan.simulate import engine
+from ingressctl.plan.simulate import prediction
 from ingressctl.plan.simulate.engine import Simulation
 from ingressctl.reconcile import pipeline
 from ingressctl.reconcile.pipeline import ReconcileResult
@@ -83,14 +83,14 @@ def find(
     )
 
 
-def find_in_snapshot(refs: Iterable[Ref], reader: Reader, *, now: datetime) -> tuple[TagRoute, ...]:
-    """Reconcile those of the objects that may have tags, and return the tags."""
+def find_in_snapshot(
+    refs: Iterable[Ref], reader: Reader, *, now: datetime, predicted: Simulation | None = None
+) -> tuple[TagRoute, ...]:
+    """Return the tags of these objects, reconciling those that `predicted` does not cover."""
     only = frozenset(ref for ref in refs if _may_have_tags(ref, reader))
     if not only:
         return ()
-    simulation = engine.run(
-        reader.snapshot, reader.settings, now=now, providers=reader.providers, only=only, passes=1
-    )
+    simulation = prediction.inspect(only, predicted, reader, now)
     return find(simulation, reader, now=now, only=only)
 
 
@@ -114,6 +114,8 @@ def _list_tags(
     url = urlsplit(str((status or {}).get("url") or ""))
     get_sample = registry.BY_KIND[ref.group_kind].get_sample_request
     for (tag, header, source), (group, rule) in sorted(_select_rules(routes, url.netloc).items()):
+        if header and source == ref and result and not _matches_headers(result, reader):
+            continue
         path, method = get_sample(obj, simulation) if get_sample else ("/", "")
         host = min(group.hosts, key=lambda item: (item.name != url.netloc, item.reach == "local"))
         is_local = host.reach == "local"
@@ -130,6 +132,12 @@ def _list_tags(
             grpc_method=method,
         )
         yield _use_public_url(route, status or {}, reader) if is_local else route
+
+
+def _matches_headers(result: ReconcileResult, reader: Reader) -> bool:
+    """Return whether the gateway that serves an owner's routes can select a rule by a header."""
+    provider = reader.providers.get(result.outcome.provider)
+    return provider is None or result.served.is_forwarded or "header-match" in provider.capabilities
 
 
 def _use_public_url(route: TagRoute, status: Raw, reader: Reader) -> TagRoute:

@@ -56,6 +56,8 @@ class Share(Record):
     """The name of the Service or Revision."""
     is_unavailable: bool = False
     """Whether a canary's Deployment is unavailable, and no pod is known to be starting."""
+    model: str = ""
+    """The backend's model or image, or "" if it is unknown."""
 
     @property
     def marker(self) -> str:

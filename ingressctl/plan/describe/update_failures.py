@@ -30,6 +30,11 @@ def list_failures(
             yield from ((child, item) for item in _walk_current(child) if is_failing(item))
 
 
+def has_failing_pods(deployment: OwnerNode) -> bool:
+    """Return whether a pod of the current template fails."""
+    return any(map(is_failing, _walk_current(deployment)))
+
+
 def find_crash(deployment: OwnerNode) -> OwnerNode | None:
     """Return a pod of the current template that is in CrashLoopBackOff, or None."""
     nodes = _walk_current(deployment)

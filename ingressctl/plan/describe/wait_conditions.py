@@ -11,15 +11,17 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
+from ingressctl.api.kserve import inferencegraphs
 from ingressctl.api.kserve.inferenceservices import KIND as INFERENCE_SERVICE
 from ingressctl.api.records import Record, replace
 from ingressctl.api.refs import Ref, controller_ref, is_terminating, kind_of, ref_of
 from ingressctl.core.access import checks as access_checks
 from ingressctl.core.finding_codes import codes
+from ingressctl.core.kinds import DEPLOYMENT
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Snapshot
-from ingressctl.plan.describe import ready_state, rollout_state
+from ingressctl.plan.describe import idle_canaries, owner_chain, ready_state, rollout_state
 from ingressctl.plan.describe.inspector import DOMAIN_NOT_CLAIMED, Description, RootCause
 from ingressctl.plan.describe.owner_chain import OwnerNode
 from ingressctl.plan.describe.ready_state import ReadyState
@@ -120,6 +122,9 @@ def evaluate(description: Description, expected: WaitCondition, settings: Settin
         for route in _list_open_routes(description) if expected.is_ready else ():
             text = f"{route} is still open to anonymous requests"
             return WaitStatus(False, RootCause(description.ref, "", text))
+        if expected.is_ready and (router := _find_unready_router(description, settings)):
+            cause = owner_chain.find_root_cause(router) or router
+            return WaitStatus(False, _to_cause(cause), _is_terminal(router, description))
         return WaitStatus(True)
     if not expected.is_ready:
         return WaitStatus(
@@ -134,6 +139,14 @@ def evaluate(description: Description, expected: WaitCondition, settings: Settin
     return WaitStatus(
         False, description.cause or RootCause(description.ref, "", "no Ready condition is reported")
     )
+
+
+def _find_unready_router(description: Description, settings: Settings) -> OwnerNode | None:
+    """KServe reports a graph as Ready before its router has a pod."""
+    if not settings.has_kserve or description.ref.group_kind != inferencegraphs.KIND:
+        return None
+    routers = (node for node in description.node.children if node.ref.group_kind == DEPLOYMENT)
+    return next((node for node in routers if node.state.is_unready), None)
 
 
 def _list_open_routes(description: Description) -> list[Ref]:
@@ -167,7 +180,7 @@ def _evaluate_rollout(description: Description, settings: Settings) -> WaitStatu
     if progress and progress.phase != "Succeeded":
         return WaitStatus(False, plan)
     pending = rollout_state.list_pending(description.node, shares, description.step)
-    reason = next(pending, "")
+    reason = next(pending, "") or next(idle_canaries.list_pending(description), "")
     return WaitStatus(False, RootCause(ref, "", reason)) if reason else WaitStatus(True)
 
 

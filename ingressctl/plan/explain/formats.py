@@ -113,6 +113,8 @@ def _format_changes(before: Request | Hop, hop: Hop) -> Iterator[str]:
 def _format_branch(branch: Branch, indent: str, trace: bool) -> Iterator[str]:
     subset = f" subset {branch.split.subset}" if branch.split.subset else ""
     model = f"  {branch.model}" if branch.model else ""
+    if not model and branch.split.role == "revision" and branch.then is None:
+        model = "  (model unknown)"
     note = subset + model + _format_branch_note(branch)
     yield f"{indent}{_format_percent(branch.share):>5}  {branch.backend}{note}"
     if branch.then is not None:

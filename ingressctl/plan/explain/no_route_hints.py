@@ -18,7 +18,7 @@ from ingressctl.api.kserve.inferenceservices import (
     InferenceService,
 )
 from ingressctl.api.refs import Kind, Raw, Ref, owner_of, ref_of
-from ingressctl.core import findings
+from ingressctl.core import findings, lowering
 from ingressctl.core.finding_codes import codes
 from ingressctl.core.kinds import SERVICE
 from ingressctl.core.passes import tenancy
@@ -30,7 +30,7 @@ from ingressctl.core.table import Request
 from ingressctl.plan.explain.hints import addressees
 from ingressctl.plan.manifests.overlay import Overlay
 from ingressctl.plan.routing.host_index import ANY_HOST, list_host_patterns
-from ingressctl.plan.simulate import dry_run, engine
+from ingressctl.plan.simulate import engine, prediction
 from ingressctl.reconcile import pipeline, registry
 from ingressctl.reconcile.diff import sync_and_prune
 from ingressctl.sources.kserve.checks import internal_domain
@@ -107,11 +107,15 @@ def _explain_withdrawn_routes(request: Request, simulation: engine.Simulation) -
     """Name the findings for which an object that the host resembles gets no public route."""
     for result in simulation.steps:
         for item in result.findings:
-            if item.code in _WITHDRAWAL_CODES and addressees.is_named(
-                result.ref, request.bare_host
-            ):
+            if _withdraws_routes(item) and addressees.is_named(result.ref, request.bare_host):
                 yield f"{result.ref}: {findings.format_message(item)} ({item.code})"
                 yield f"help: {findings.format_help(item)}"
+
+
+def _withdraws_routes(finding: Finding) -> bool:
+    if finding.code == codes.UNSUPPORTED_FEATURE:
+        return lowering.is_lost_rule(str(dict(finding.args)["what"]))
+    return finding.code in _WITHDRAWAL_CODES
 
 
 def _simulate_candidates(
@@ -122,13 +126,14 @@ def _simulate_candidates(
     providers: Mapping[str, Provider],
 ) -> engine.Simulation:
     """Reconcile the inputs and the objects that the host resembles, unless there are too many."""
-    applied, _ = dry_run.apply(overlaid, settings)
-    stored = (ref_of(obj) for kind in pipeline.SOURCES for obj in applied.snapshot.list(kind))
-    similar = (ref for ref in stored if addressees.is_named(ref, request.bare_host))
-    only = frozenset((*(item.ref for item in applied.inputs), *similar))
-    if len(only) > MAX_SERVICES:
-        only = frozenset()
-    return engine.run(applied.snapshot, settings, now=now, providers=providers, only=only)
+    stored = (ref_of(obj) for kind in pipeline.SOURCES for obj in overlaid.snapshot.list(kind))
+    similar = frozenset(ref for ref in stored if addressees.is_named(ref, request.bare_host))
+    if len(similar.union(item.ref for item in overlaid.inputs)) > MAX_SERVICES:
+        return engine.Simulation(overlaid.snapshot, (), 0, overlaid.snapshot)
+    predicted = prediction.predict(overlaid, settings, now=now, providers=providers).simulation
+    reader = Reader(predicted.snapshot, settings, providers=providers)
+    refs = similar.union(step.ref for step in predicted.steps)
+    return prediction.inspect(refs, predicted, reader, now)
 
 
 def _explain_unrouted_services(

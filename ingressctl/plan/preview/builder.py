@@ -27,7 +27,7 @@ from ingressctl.plan.manifests.overlay import InputObject, Overlay, list_depende
 from ingressctl.plan.preview import attribution, descendants, diff, runtime_fields, sample_requests
 from ingressctl.plan.preview.attribution import SwitchIds
 from ingressctl.plan.preview.diff import Action, Change
-from ingressctl.plan.simulate import dry_run, engine, rollout
+from ingressctl.plan.simulate import dry_run, engine, prediction, revision_history, rollout
 from ingressctl.plan.simulate.engine import Simulation
 from ingressctl.reconcile import pipeline, registry
 from ingressctl.reconcile.admission import admission_review
@@ -153,7 +153,11 @@ class _PreviewRun:
     ) -> None:
         self.raw = {item.ref: item for item in overlaid.inputs}
         self.as_written = overlaid.snapshot
-        self.overlay, self.rejections, self.warnings = dry_run.admit(overlaid, settings)
+        predicted = prediction.predict(
+            overlaid, settings, now=now, providers=providers, whole=whole
+        )
+        self.overlay, self.after = predicted.overlay, predicted.simulation
+        self.rejections, self.warnings = predicted.rejections, predicted.warnings
         self.settings = settings
         self.now = now
         self.providers = providers
@@ -171,8 +175,6 @@ class _PreviewRun:
         }
         changed = (ref for ref, change in self.own.items() if change)
         self.touched = engine.ChangeSet((*changed, *self.pruned))
-        only = None if whole else self._select_sources()
-        self.after = self._simulate(self.overlay.snapshot, settings, only)
         # A generated object without an owner reference, such as a claim, returns if it is needed.
         self.pruned = {
             ref: change
@@ -207,37 +209,6 @@ class _PreviewRun:
             ).stored
         return diff.compare(item.ref, before, item.obj, everything=self.everything)
 
-    def _select_sources(self) -> frozenset[Ref] | None:
-        """Return the inputs and the graphs in their namespaces, which may call them.
-
-        Return None, meaning all sources, if a non-source object changed, since any source may read
-        it. The same applies after a deletion, which may release a host.
-        """
-        sources = engine.select_sources(self.settings)
-        if self.pruned or any(ref.group_kind not in sources for ref in self.touched.refs):
-            return None
-        dependents = (
-            ref_of(obj)
-            for namespace in {ref.namespace for ref in self.touched.refs}
-            for kind, source in source_registry.BY_KIND.items()
-            if source.refers_to_sources or (kind in sources and kind in REFERRING_KINDS)
-            for obj in self.overlay.snapshot.list(kind, namespace)
-            if source.refers_to_sources or not controller_of(obj)
-        )
-        return frozenset((*(item.ref for item in self.overlay.inputs), *dependents))
-
-    def _simulate(
-        self, snapshot: Snapshot, settings: Settings, only: frozenset[Ref] | None
-    ) -> engine.Simulation:
-        return rollout.run(
-            self.overlay,
-            settings,
-            now=self.now,
-            providers=self.providers,
-            only=only,
-            snapshot=snapshot,
-        )
-
     def simulate_with(self, compat: Compat, only: frozenset[Ref]) -> Snapshot:
         """Admit and reconcile some objects under different compatibility switches."""
         settings = replace(self.settings, compat=compat)
@@ -246,8 +217,17 @@ class _PreviewRun:
             only.union(ref for ref in self.steps_by_root if ref.group_kind in REFERRING_KINDS)
         )
         items = [self.raw[ref] for ref in only if ref in self.raw]
-        snapshot = dry_run.readmit(items, self.overlay.snapshot, settings)
-        return self._simulate(snapshot, settings, only).snapshot
+        snapshot = dry_run.readmit(
+            items, revision_history.add_to_other_services(self.overlay), settings
+        )
+        return rollout.run(
+            self.overlay,
+            settings,
+            now=self.now,
+            providers=self.providers,
+            only=only,
+            snapshot=snapshot,
+        ).snapshot
 
     def _with_causes(self, owners: frozenset[Ref]) -> frozenset[Ref]:
         """Add the changed source objects that these owners read, transitively."""

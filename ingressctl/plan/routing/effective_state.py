@@ -1,7 +1,4 @@
-"""Compute the snapshot that read-only commands query.
-
-Services from input manifests are reconciled. Objects already in the cluster are taken as they are.
-"""
+"""Complete a prediction for the commands that query it: its failures and its xDS routes."""
 
 from __future__ import annotations
 
@@ -9,7 +6,7 @@ from collections.abc import Mapping
 from datetime import datetime
 
 from ingressctl.api.records import Record, replace
-from ingressctl.api.refs import Ref
+from ingressctl.api.refs import Ref, controller_ref
 from ingressctl.core.provider import Provider
 from ingressctl.core.results.outcome import Finding, ReconcileFailure
 from ingressctl.core.settings import Settings
@@ -18,7 +15,8 @@ from ingressctl.core.table import Table
 from ingressctl.plan.checks import finding_report
 from ingressctl.plan.manifests.overlay import Overlay
 from ingressctl.plan.routing import proxy_routes
-from ingressctl.plan.simulate import dry_run, engine, rollout
+from ingressctl.plan.simulate import engine, prediction
+from ingressctl.reconcile.pipeline import ReconcileResult
 
 
 class EffectiveState(Record):
@@ -46,30 +44,46 @@ def compute(
     *,
     now: datetime,
     providers: Mapping[str, Provider],
-    recorded: proxy_routes.RoutesByOwner | None = None,
-    after_rollout: bool = False,
+    after_rollout: bool = True,
 ) -> EffectiveState:
-    """Admit and reconcile the overlay's input objects. The tables also get `recorded` routes.
-
-    With `after_rollout`, the result is the state once the pods that the inputs start are ready.
-    """
-    overlaid, rejections = dry_run.apply(overlaid, settings)
-    only = frozenset(item.ref for item in overlaid.inputs)
-    if not only:
-        stored = engine.Simulation(overlaid.snapshot, (), 0, overlaid.snapshot)
-        tables = proxy_routes.build_tables(stored, settings, providers, recorded=recorded)
-        return EffectiveState(overlaid.snapshot, rejections, extra_tables=tables)
+    """Return the predicted state. Without `after_rollout`, no running workload gets new pods."""
     settings = replace(settings, completes_rollouts=after_rollout and settings.completes_rollouts)
-    simulation = rollout.run(overlaid, settings, now=now, providers=providers, only=only)
+    predicted = prediction.predict(overlaid, settings, now=now, providers=providers)
+    inputs = {item.ref for item in predicted.overlay.inputs}
+    simulation = _add_base_results(predicted.simulation, predicted.overlay)
+    own = [step for step in simulation.steps if _is_from_input(step, inputs, simulation.snapshot)]
+    recorded = proxy_routes.read_recorded(predicted.overlay)
     return EffectiveState(
         simulation.snapshot,
-        rejections,
-        tuple(
-            finding
-            for result in simulation.steps
-            for finding in finding_report.list_failures(result)
-        ),
-        tuple((result.ref, error) for result in simulation.steps for error in result.errors),
+        predicted.rejections,
+        tuple(finding for step in own for finding in finding_report.list_failures(step)),
+        tuple((step.ref, error) for step in own for error in step.errors),
         proxy_routes.build_tables(simulation, settings, providers, recorded=recorded),
-        simulation,
+        simulation if inputs or simulation.steps else None,
     )
+
+
+def _add_base_results(simulation: engine.Simulation, overlaid: Overlay) -> engine.Simulation:
+    """Give the unaffected manifests of a baseline the status that a cluster would have stored."""
+    base = overlaid.base_simulation
+    if base is None:
+        return simulation
+    remaining = (step for step in base.steps if simulation.snapshot.get(step.ref))
+    reconciled = {step.ref for step in simulation.steps}
+    steps = [step for step in remaining if step.ref not in reconciled]
+    if not steps:
+        return simulation
+    owners = filter(None, (base.end.get(step.ref) for step in steps))
+    return replace(
+        simulation, snapshot=simulation.snapshot.overlay(owners), steps=(*simulation.steps, *steps)
+    )
+
+
+def _is_from_input(step: ReconcileResult, inputs: set[Ref], snapshot: Snapshot) -> bool:
+    """Return whether a step is that of an input, or of an object generated from one."""
+    ref: Ref | None = step.ref
+    seen = set()
+    while ref is not None and ref not in inputs and ref not in seen:
+        seen.add(ref)
+        ref = controller_ref(snapshot.get(ref) or {})
+    return ref in inputs

@@ -98,6 +98,20 @@ def complete(
     return Completion(completed, predictions, original=reader)
 
 
+def add_traffic_status(service: Raw, reader: Reader) -> Raw:
+    """Return a Knative Service with the traffic of its predicted routes in its status."""
+    targets = [
+        {
+            "revisionName": target.revision,
+            "percent": target.percent,
+            "tag": target.tag,
+            "latestRevision": target.is_latest,
+        }
+        for target in traffic.resolve_targets(service, reader=reader)
+    ]
+    return {**service, "status": {"traffic": targets}}
+
+
 def is_routed_by_proxy(source: Raw, reader: Reader) -> bool:
     """Return whether ingressctl's Envoy routes to a Service's revisions without a KIngress."""
     try:

@@ -75,7 +75,7 @@ def deploy_base(
     canaries = frozenset(
         item.ref
         for item in overlaid.inputs
-        if revision_history.is_canary_step(item.before, item.obj)
+        if revision_history.needs_history(item.before, item.obj)
     )
     kinds = _list_route_kinds(simulation, providers)
     # The simulation never updates workloads that KServe manages, but it creates missing ones.
@@ -149,8 +149,7 @@ def _simulate(
     for obj in filter(None, map(base.get, owners)):
         review = admission_review.review(obj, old=None, snapshot=snapshot, settings=settings)
         reviews[ref_of(obj)], admitted = review, review.stored
-        is_step = revision_history.is_canary_step(obj, inputs.get(ref_of(obj)))
-        stored.append(revision_history.assume_stable_revision(admitted) if is_step else admitted)
+        stored.append(revision_history.assume_stable_revision(admitted))
     settings = replace(settings, fresh=owners)
     result = engine.run(
         snapshot.overlay(stored),

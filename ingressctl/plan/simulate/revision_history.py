@@ -6,16 +6,17 @@ from collections.abc import Iterator
 
 from ingressctl.api.knative import names
 from ingressctl.api.refs import Raw, kind_of, ref_of
+from ingressctl.core.snapshot import Snapshot
 from ingressctl.plan.manifests import overlay
+from ingressctl.plan.manifests.overlay import Overlay
 from ingressctl.reconcile.resources import kinds
 
 
-def is_canary_step(before: Raw | None, after: Raw | None) -> bool:
-    """Return whether a change between two manifests starts, moves or ends a canary."""
-    if before is None or after is None or overlay.is_live(before) or overlay.is_live(after):
+def needs_history(before: Raw | None, after: Raw) -> bool:
+    """Return whether either version of a manifest has a canary."""
+    if before is None or overlay.is_live(before) or overlay.is_live(after):
         return False
-    has_canary = any(list_canaries(before)) or any(list_canaries(after))
-    return has_canary and before.get("spec") != after.get("spec")
+    return any(list_canaries(before)) or any(list_canaries(after))
 
 
 def assume_stable_revision(obj: Raw) -> Raw:
@@ -32,6 +33,19 @@ def inherit(obj: Raw, simulated: Raw | None) -> Raw:
     """Return the manifest with the revisions of its simulated predecessor."""
     components = ((simulated or {}).get("status") or {}).get("components")
     return {**obj, "status": {"components": components}} if components else obj
+
+
+def add_to_other_services(overlaid: Overlay) -> Snapshot:
+    """Return the overlay's snapshot, with the revisions of the canaries that only the base has."""
+    base, snapshot = overlaid.base_simulation, overlaid.snapshot
+    if base is None:
+        return snapshot
+    inputs = {item.ref for item in overlaid.inputs}
+    others = (snapshot.get(ref) for ref in base.reviews if ref not in inputs)
+    canaries = [obj for obj in others if obj and any(list_canaries(obj))]
+    if not canaries:
+        return snapshot
+    return snapshot.overlay(inherit(obj, base.end.get(ref_of(obj))) for obj in canaries)
 
 
 def list_canaries(obj: Raw) -> Iterator[str]:

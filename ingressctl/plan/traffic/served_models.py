@@ -193,7 +193,8 @@ class ServedModels:
                 written = get_list(obj.get("spec"), "canary")
                 for canary, spec in zip(service.canaries, written, strict=False):
                     if service.canary_name(canary) == target.name:
-                        return get_mapping(spec, "predictor")
+                        stable = get_mapping(obj, "spec", "predictor")
+                        return _inherit_model(get_mapping(spec, "predictor"), stable)
         return None
 
     def _iter_prefixes(self, kind: Kind, target: Service) -> Iterator[Raw]:
@@ -224,6 +225,15 @@ class ServedModels:
         return found.pop() if len(found) == 1 else ""
 
 
+def _inherit_model(canary: Raw, stable: Raw) -> Raw:
+    """Return a canary's spec, with the stable model and image if it names none of its own."""
+    if not _describe_spec(canary):
+        return stable
+    if any(_list_models(canary)):
+        return canary
+    return {**canary, "storageUris": [{"uri": model} for model in _list_models(stable)]}
+
+
 def _get_latest_revision(service: Raw) -> str:
     """Return the revision that a Knative Service's template describes."""
     created = get_text(service, "status", "latestCreatedRevisionName")
@@ -239,13 +249,19 @@ def _describe_template(template: Raw) -> str:
 
 def _describe_spec(spec: Raw) -> str:
     """List the models and the image of a component or a pod spec, as far as it names them."""
-    # A component has its container under `model` or under the name of a framework.
-    frameworks = [value for value in spec.values() if isinstance(value, dict)]
-    containers = [*frameworks, *map(get_mapping, get_list(spec, "containers")[:1])]
+    images = (get_text(container, "image") for container in _list_containers(spec))
+    return ", ".join(dict.fromkeys(filter(None, (*_list_models(spec), *images))))
+
+
+def _list_models(spec: Raw) -> list[str]:
     models = [get_text(item, "uri") for item in get_list(spec, "storageUris")]
-    models += (model for container in containers for model in _iter_models(container))
-    images = (get_text(container, "image") for container in containers)
-    return ", ".join(dict.fromkeys(filter(None, (*models, *images))))
+    return models + [model for item in _list_containers(spec) for model in _iter_models(item)]
+
+
+def _list_containers(spec: Raw) -> list[Raw]:
+    """A component has its container under `model` or under the name of a framework."""
+    frameworks = [value for value in spec.values() if isinstance(value, dict)]
+    return [*frameworks, *map(get_mapping, get_list(spec, "containers")[:1])]
 
 
 def _iter_models(container: Raw) -> Iterator[str]:

@@ -161,11 +161,11 @@ def test_split_shows_desired_and_served_shares() -> None:
                  status={"parents": [ready("True", kind="Accepted")]})  # fmt: skip
     told = describe(objects[0], *objects[1:], route, gateway)
     shown = text(told)
-    place = shown.index("Split (desired, actual):")
-    assert shown[place + 1 : place + 4] == [
-        "    90%  100% % m-predictor",
-        "    10%    0% ! m-two-predictor (canary)",
-        "                Error: ImagePullBackOff: container storage-initializer: no such image",
+    place = shown.index("Split:")
+    assert [" ".join(line.split()) for line in shown[place + 2 : place + 5]] == [
+        "stable m-predictor 90% 100% Ready",
+        "two m-two-predictor 10% 0% Failed (ImagePullBackOff)",
+        "two: ImagePullBackOff: container storage-initializer: no such image",
     ]
     route["status"] = {"parents": [ready("False", "NoMatchingParent", kind="Accepted")]}
     refused = describe(objects[0], *objects[1:], route, gateway)
@@ -194,11 +194,11 @@ def test_knative_traffic_shows_desired_and_served_shares() -> None:
         KNATIVE, "Revision", "s-2", owner=ksvc, status=ready("False", "ExitCode1")
     )
     shown = text(describe(ksvc, failed))
-    place = shown.index("Split (desired, actual):")
-    assert shown[place + 1 : place + 4] == [
-        "    70%   80% ? s-1",
-        "    30%   20% ! @latest (s-2) #next",
-        "                Error: ExitCode1",
+    place = shown.index("Split:")
+    assert [" ".join(line.split()) for line in shown[place + 2 : place + 5]] == [
+        "s-1 s-1 70% 80% -",
+        "next s-2 30% 20% Failed (ExitCode1)",
+        "next: ExitCode1",
     ]
     assert "  http://next-s.x.org (#next)" in shown
 

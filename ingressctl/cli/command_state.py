@@ -1,0 +1,61 @@
+"""The predicted state as `get`, `describe`, `explain`, `graph`, `canary` and `wait` query it."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from ingressctl.api.records import replace
+from ingressctl.api.refs import Raw
+from ingressctl.cli.inputs.command_context import CommandContext
+from ingressctl.core.model import Service, WeightedBackend
+from ingressctl.core.snapshot import Reader
+from ingressctl.plan.describe import inspector
+from ingressctl.plan.describe.inspector import Description
+from ingressctl.plan.describe.traffic_splits import Share, TrafficSplit
+from ingressctl.plan.routing import effective_state
+from ingressctl.plan.routing.effective_state import EffectiveState
+from ingressctl.plan.traffic.served_models import ServedModels
+
+
+def predict(context: CommandContext, *, after_rollout: bool = True) -> EffectiveState:
+    """Return the state once the inputs are applied. Without inputs, that is the stored state."""
+    return effective_state.compute(
+        context.overlay,
+        context.settings,
+        now=context.now,
+        providers=context.providers,
+        after_rollout=after_rollout,
+    )
+
+
+def find_models(state: EffectiveState, context: CommandContext) -> ServedModels:
+    """Return the models of the backends. Only the base knows that of an earlier revision."""
+    settings, providers = context.settings, context.providers
+    earlier = ServedModels(Reader(context.overlay.base, settings, providers=providers))
+    return ServedModels(Reader(state.snapshot, settings, providers=providers), earlier)
+
+
+def describe(obj: Raw, state: EffectiveState, context: CommandContext) -> Description:
+    """Describe an object of a state, with the model of each traffic share."""
+    description = inspector.describe(
+        obj,
+        state.snapshot,
+        context.settings,
+        now=context.now,
+        providers=context.providers,
+        extra_tables=state.extra_tables,
+        forbidden=context.forbidden,
+        predicted=state.simulation,
+        written=context.overlay.snapshot,
+    )
+    models = find_models(state, context)
+    splits = (
+        replace(split, shares=tuple(_name_models(split, models))) for split in description.splits
+    )
+    return replace(description, splits=tuple(splits))
+
+
+def _name_models(split: TrafficSplit, models: ServedModels) -> Iterator[Share]:
+    for share in split.shares:
+        backend = WeightedBackend(Service(split.owner.namespace, share.backend), port=80)
+        yield replace(share, model=models.find(backend))

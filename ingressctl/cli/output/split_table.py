@@ -1,0 +1,42 @@
+"""The table of a traffic split, which `describe` and `canary status` print."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping, Sequence
+from types import MappingProxyType
+
+from ingressctl.cli.output import table_format
+from ingressctl.cli.output.printer_columns import TextTable
+from ingressctl.plan.describe.route_rows import UNKNOWN
+from ingressctl.plan.describe.traffic_splits import Share
+
+_STATES = {"True": "Ready", "False": "Failed", "Unknown": "Starting", "": "-"}
+
+
+def format_lines(
+    shares: Sequence[Share], measured: Mapping[str, Sequence[str]] = MappingProxyType({})
+) -> Iterable[str]:
+    """Format a row for each share. `measured` has further columns, by their titles."""
+    columns = {
+        "VARIANT": [share.variant for share in shares],
+        "BACKEND": [share.backend or "-" for share in shares],
+        "DESIRED": [format_percent(share.desired) for share in shares],
+        "CONFIGURED": [format_percent(share.served) for share in shares],
+        **measured,
+        "STATE": [_format_state(share) for share in shares],
+    }
+    if any(share.model for share in shares):
+        columns["MODEL"] = [share.model or UNKNOWN for share in shares]
+    rows = tuple(zip(*columns.values(), strict=True))
+    return table_format.format_lines(TextTable(tuple(columns), rows), titles=True)
+
+
+def format_percent(value: float | None) -> str:
+    """Format a percentage, or "-" if it is unknown."""
+    return "-" if value is None else f"{value:g}%"
+
+
+def _format_state(share: Share) -> str:
+    state = share.state
+    reason = f" ({state.reason})" if state.status == "False" and state.reason else ""
+    return _STATES[state.status] + reason

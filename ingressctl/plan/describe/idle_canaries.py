@@ -1,0 +1,58 @@
+"""Find what a canary at 0% still lacks before its tag reaches its current model.
+
+A canary that has failed is not awaited, so that a wait after `canary abort` ends.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from ingressctl.api.kserve.inferenceservices import TAG_ANNOTATION
+from ingressctl.api.refs import Ref, annotations_of
+from ingressctl.core.kinds import DEPLOYMENT
+from ingressctl.plan.describe import rollout_state, update_failures
+from ingressctl.plan.describe.inspector import Description
+from ingressctl.plan.describe.traffic_splits import Share
+
+
+def list_pending(description: Description) -> Iterator[str]:
+    """Yield the reasons to keep waiting for a service's Standard-mode canaries at 0%."""
+    if annotations_of(description.obj).get(TAG_ANNOTATION) != "true":
+        return
+    for split in description.splits:
+        for share in split.shares:
+            is_idle = share.role == "canary" and share.desired == 0
+            if is_idle and (reason := _find_reason(share, description)):
+                yield reason
+
+
+def _find_reason(share: Share, description: Description) -> str:
+    ref = Ref(*DEPLOYMENT, description.ref.namespace, share.backend)
+    node = next((child for child in description.node.children if child.ref == ref), None)
+    if node is None:
+        # A canary that cannot be built has no desired Service, and never gets a Deployment.
+        desired = description.step.outcome.children if description.step else ()
+        is_expected = any(child.ref.name == ref.name for child in desired)
+        return f"{ref} does not exist yet" if is_expected else ""
+    if share.state.status == "False" or update_failures.has_failing_pods(node):
+        return ""
+    if rollout_state.is_updating(node):
+        return f"{ref} is still replacing its pods"
+    if share.state.is_unready:
+        return f"{share.variant} has no ready pod yet"
+    if not _is_tag_routed(share, description):
+        return f"no accepted route has the tag {share.variant} yet"
+    return ""
+
+
+def _is_tag_routed(share: Share, description: Description) -> bool:
+    """Return whether each public host of the canary's tag has a rule that leads only to it."""
+    routed = {
+        row.host
+        for row in description.rows
+        if row.backend.partition(":")[0].partition(".")[0] == share.backend
+        and row.weight == 1
+        and row.ready not in ("False", "Unknown")
+    }
+    tags = (tag for tag in description.tags if tag.tag == share.variant and not tag.is_local)
+    return all(tag.host in routed for tag in tags)

@@ -1,0 +1,99 @@
+"""Predict the state of a cluster after the inputs are applied. Every command starts from this.
+
+The inputs are admitted, they and the objects that depend on them are reconciled, and the pods that
+they start become ready. Everything else stays as it is stored.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from datetime import datetime
+
+from ingressctl.api.records import Record, replace
+from ingressctl.api.refs import Ref, controller_of, ref_of
+from ingressctl.core.provider import Provider
+from ingressctl.core.results.outcome import Finding
+from ingressctl.core.settings import Settings
+from ingressctl.core.snapshot import Reader
+from ingressctl.plan.manifests.overlay import Overlay
+from ingressctl.plan.simulate import dry_run, engine, revision_history, rollout
+from ingressctl.plan.simulate.engine import Simulation
+from ingressctl.reconcile.resources.kind_names import REFERRING_KINDS
+from ingressctl.sources import registry
+
+
+class Prediction(Record):
+    """The admitted inputs, the findings of their admission, and the state that they lead to."""
+
+    overlay: Overlay
+    rejections: tuple[Finding, ...]
+    warnings: tuple[Finding, ...]
+    simulation: Simulation
+
+
+def predict(
+    overlaid: Overlay,
+    settings: Settings,
+    *,
+    now: datetime,
+    providers: Mapping[str, Provider],
+    whole: bool = False,
+) -> Prediction:
+    """Apply the overlay. `whole` also reconciles the objects that the inputs do not affect."""
+    admitted, rejections, warnings = dry_run.admit(overlaid, settings)
+    only = None if whole else _select_sources(overlaid, admitted, settings)
+    snapshot = revision_history.add_to_other_services(admitted)
+    if only == frozenset():
+        simulation = Simulation(snapshot, (), 0, snapshot, now, providers)
+    else:
+        simulation = rollout.run(
+            admitted, settings, now=now, providers=providers, only=only, snapshot=snapshot
+        )
+    return Prediction(admitted, rejections, warnings, simulation)
+
+
+def inspect(
+    refs: frozenset[Ref], predicted: Simulation | None, reader: Reader, now: datetime
+) -> Simulation:
+    """Return a simulation of the reader's snapshot that has a step for each of these objects.
+
+    The prediction's own steps are used where it has them, since reconciling its result again would
+    describe a later state. A stored object is reconciled once, and its writes are not followed.
+    """
+    known = tuple(step for step in predicted.steps if step.ref in refs) if predicted else ()
+    missing = refs - {step.ref for step in known}
+    if predicted and not missing:
+        return replace(predicted, steps=known)
+    observed = engine.run(
+        reader.snapshot,
+        reader.settings,
+        now=now,
+        providers=reader.providers,
+        only=missing,
+        passes=1,
+    )
+    return replace(observed, steps=(*known, *observed.steps))
+
+
+def _select_sources(
+    written: Overlay, admitted: Overlay, settings: Settings
+) -> frozenset[Ref] | None:
+    """Return the inputs and the graphs in their namespaces, which may call them.
+
+    Return None, meaning all sources, if a non-source object changed, since any source may read
+    it. The same applies after a deletion, which may release a host.
+    """
+    sources = engine.select_sources(settings)
+    inputs = frozenset(item.ref for item in admitted.inputs)
+    edited = {item.ref for item in written.inputs if item.obj != item.before}
+    changed = (edited & inputs) - written.unread
+    if written.deleted or any(ref.group_kind not in sources for ref in changed):
+        return None
+    return inputs.union(
+        ref_of(obj)
+        for namespace in {ref.namespace for ref in changed}
+        for kind, source in registry.BY_KIND.items()
+        if source.refers_to_sources or (kind in sources and kind in REFERRING_KINDS)
+        for obj in admitted.snapshot.list(kind, namespace)
+        if source.refers_to_sources or not controller_of(obj)
+    )

@@ -171,6 +171,10 @@ async def test_compare_confirms_the_models_before_and_after_its_requests(server,
         assert (await cli(f"{WAIT} 30s")).code == 0
     done = await compare(predict)
     assert done.code == 0, done.err
+    server.forbidden |= {("list", "clusterservingruntimes"), ("list", "configmaps")}
+    done = await compare(predict)
+    assert done.code == 0, done.err
+    server.forbidden.clear()
     done = await compare(replace_model)
     assert (done.code, done.out) == (2, "")
     assert "stable does not have the latest spec yet" in done.err

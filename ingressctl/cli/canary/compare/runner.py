@@ -114,7 +114,8 @@ def _list_paths(
         )
     list_known = registry.BY_KIND[state.ref.group_kind].list_api_paths
     known = list_known(state.obj, side.component, target.read()) if list_known else {}
-    return {"": side.route.path} | {api: prefix + path for api, path in known.items()}
+    paths = {api: prefix + path for api, path in known.items()}
+    return {"": side.route.path or paths.get("v1", "/"), **paths}
 
 
 def _require_unchanged(selection: Selection, fingerprint: tuple[object, ...]) -> None:

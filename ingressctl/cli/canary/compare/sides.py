@@ -5,14 +5,14 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from ingressctl.api.formats.mappings import get_mapping, get_text
-from ingressctl.api.kserve.inferenceservices import PREVIOUS_TAG, TAG_ANNOTATION, InferenceService
+from ingressctl.api.kserve.inferenceservices import PREVIOUS_TAG, InferenceService
 from ingressctl.api.records import Record, replace
 from ingressctl.api.refs import Raw, Ref, annotations_of, uid_of
 from ingressctl.cli.canary import changes
+from ingressctl.cli.canary.compare import routes
 from ingressctl.cli.canary.target import Target
 from ingressctl.cli.exit_status import CommandError
 from ingressctl.core.kinds import DEPLOYMENT, KNATIVE_REVISION
-from ingressctl.core.model import VARIANT_HEADER, Service
 from ingressctl.core.second_hop import envoy_hop
 from ingressctl.core.source.canary_edits import Request
 from ingressctl.plan.describe import update_failures
@@ -67,7 +67,7 @@ def select(
             _require_settled(share, split, state)
     stable, canary = (
         Side(
-            _select_route(target, state, share, component),
+            routes.select(target, state, share, component),
             share.backend,
             target.find_model(share.backend, state.snapshot),
             component,
@@ -164,40 +164,6 @@ def _require_settled(share: Share, split: TrafficSplit, state: Description) -> N
         return
     remedy = f"run ingressctl wait {kind_names.format_arguments(ref)} --for rollout"
     raise CommandError.of(f"{ref}: {share.variant} {problem}", remedy)
-
-
-def _select_route(target: Target, state: Description, share: Share, component: str) -> TagRoute:
-    """Prefer a header whose route names the variant in its response, and else the tag's host.
-
-    Any other header route is of no use: a gateway that ignores the header splits by weight.
-    """
-    is_entry = target.is_inference_service and InferenceService(state.obj).entry == component
-    backend = Service(target.ref.namespace, share.backend)
-    usable = []
-    for route in (route for route in state.tags if route.tag == share.variant):
-        is_labeled = VARIANT_HEADER in dict(route.backend.response_headers)
-        # In Knative mode, the service's own routes forward to the entry component's tag.
-        is_forwarded = is_labeled and is_entry and not share.role
-        if route.header and not is_labeled:
-            continue
-        if is_forwarded or route.backend.target == backend:
-            usable.append(route)
-    if not usable:
-        cause = f"{target.ref}: no tag leads to {share.variant}"
-        raise CommandError.of(cause, _suggest_tags(target, share))
-    return min(usable, key=lambda route: (route.is_local, not route.header))
-
-
-def _suggest_tags(target: Target, share: Share) -> str:
-    if not target.is_inference_service:
-        return "give both targets a tag in spec.traffic"
-    if share.role and target.context.settings.kserve_alone:
-        return (
-            "KServe has tags only in Knative mode; install ingressctl beside it for Standard mode"
-        )
-    if TAG_ANNOTATION in annotations_of(target.obj):
-        return f"see ingressctl describe {kind_names.format_arguments(target.ref)}"
-    return f'add the annotation {TAG_ANNOTATION}: "true"'
 
 
 def _is_same_version(target: Target, state: Description, stable: Side, canary: Side) -> bool:

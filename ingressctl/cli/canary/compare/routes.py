@@ -1,0 +1,97 @@
+"""Choose the host and the header through which a comparison reaches a tag."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from urllib.parse import urlsplit
+
+from ingressctl.api.annotations.keys import TAG_HEADER
+from ingressctl.api.formats.mappings import get_text
+from ingressctl.api.kserve.inferenceservices import (
+    DEFAULT_TAG_HEADER,
+    TAG_ANNOTATION,
+    InferenceService,
+)
+from ingressctl.api.refs import annotations_of
+from ingressctl.cli.canary.target import Target
+from ingressctl.cli.exit_status import CommandError
+from ingressctl.core.kinds import CONFIG_MAP
+from ingressctl.core.model import VARIANT_HEADER, Service, WeightedBackend
+from ingressctl.plan.describe.inspector import Description
+from ingressctl.plan.describe.tag_routes import TagRoute
+from ingressctl.plan.describe.traffic_splits import Share
+from ingressctl.reconcile.resources import kind_names
+
+
+def select(target: Target, state: Description, share: Share, component: str) -> TagRoute:
+    """Prefer a public route, and then one that uses the tag header. Raises CommandError."""
+    usable = list(_list_computed(target, state, share, component))
+    if target.context.on_cluster:
+        # A host that was computed from an assumed configuration must not receive credentials.
+        is_assumed = CONFIG_MAP in target.context.forbidden
+        served = set() if is_assumed else {row.host for row in state.rows}
+        usable = [route for route in usable if route.host in served]
+        usable = usable or list(_list_published(target, state, share))
+    if not usable:
+        cause = f"{target.ref}: no tag leads to {share.variant}"
+        raise CommandError.of(cause, _suggest_tags(target, share))
+    return min(usable, key=lambda route: (route.is_local, not route.header))
+
+
+def _list_computed(
+    target: Target, state: Description, share: Share, component: str
+) -> Iterator[TagRoute]:
+    """Yield the tag's hosts, and those header routes whose responses name the variant.
+
+    Any other header route is of no use: a gateway that ignores the header splits by weight.
+    """
+    is_entry = target.is_inference_service and InferenceService(state.obj).entry == component
+    backend = Service(target.ref.namespace, share.backend)
+    for route in (route for route in state.tags if route.tag == share.variant):
+        is_labeled = VARIANT_HEADER in dict(route.backend.response_headers)
+        if route.header and not is_labeled:
+            continue
+        # In Knative mode, the service's own routes forward to the entry component's tag.
+        is_forwarded = is_labeled and is_entry and not share.role
+        if is_forwarded or route.backend.target == backend:
+            yield route
+
+
+def _list_published(target: Target, state: Description, share: Share) -> Iterator[TagRoute]:
+    """Yield a route from the status, for a user who cannot read the runtimes or configuration."""
+    annotations = annotations_of(state.obj)
+    has_tags = (
+        annotations.get(TAG_ANNOTATION) == "true" and not target.context.settings.kserve_alone
+    )
+    address, header = share.url, ""
+    if share.role and has_tags:
+        is_entry = InferenceService(state.obj).entry == "predictor"
+        field = ("url",) if is_entry else ("components", "predictor", "url")
+        address = get_text(state.obj, "status", *field)
+        header = annotations.get(TAG_HEADER, DEFAULT_TAG_HEADER)
+    url = urlsplit(address)
+    if url.netloc:
+        yield TagRoute(
+            service=target.ref,
+            source=target.ref,
+            tag=share.variant,
+            host=url.netloc,
+            header=header,
+            backend=WeightedBackend(Service(target.ref.namespace, share.backend), port=80),
+            is_local=False,
+            scheme=url.scheme,
+            path="",
+            grpc_method="",
+        )
+
+
+def _suggest_tags(target: Target, share: Share) -> str:
+    if not target.is_inference_service:
+        return "give both targets a tag in spec.traffic"
+    if share.role and target.context.settings.kserve_alone:
+        return (
+            "KServe has tags only in Knative mode; install ingressctl beside it for Standard mode"
+        )
+    if TAG_ANNOTATION in annotations_of(target.obj):
+        return f"see ingressctl describe {kind_names.format_arguments(target.ref)}"
+    return f'add the annotation {TAG_ANNOTATION}: "true"'

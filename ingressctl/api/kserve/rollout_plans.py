@@ -191,9 +191,12 @@ def _validate_gate(gate: Gate, field: str) -> None:
 def _validate_metric(gate: Gate, field: str) -> None:
     if gate.min != -math.inf:
         raise PlanError(f"{field}.min", "a built-in metric has no lower bound", "set only max")
-    if gate.metric != "latency" and not 0 <= gate.max < 1:
+    if gate.metric == "error-rate" and not 0 <= gate.max < 1:
         problem = "it must be a fraction of the requests, from 0 to below 1"
         raise PlanError(f"{field}.max", problem, "write 0.01 for 1%")
+    if gate.metric == "client-error-rate" and not 0 <= gate.max <= 1:
+        problem = "it must be a fraction of the requests, from 0 to 1"
+        raise PlanError(f"{field}.max", problem, "write 0.05 for 5 percentage points")
     if gate.metric == "latency" and not 0 < gate.max < math.inf:
         raise PlanError(f"{field}.max", "it must be a positive duration", "write one such as 500ms")
     if gate.window is not None and gate.window < MIN_INTERVAL:

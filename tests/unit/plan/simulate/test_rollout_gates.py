@@ -130,6 +130,15 @@ def test_gates_know_the_stable_version_and_the_timeout():
     assert reconcile(cluster).outcome.rollout.request_timeout == 5
 
 
+@pytest.mark.parametrize(
+    ("own", "limit"), [("", 0.5), (", {metric: client-error-rate, max: 1}", 1)]
+)
+def test_a_limit_on_errors_implies_one_on_client_errors(own, limit):
+    cluster = start("envoy", BUILT_IN.removesuffix("]") + own + "]")
+    _, gate = reconcile(cluster).outcome.rollout.plan.gates
+    assert (gate.metric, gate.max) == ("client-error-rate", limit)
+
+
 def test_series_of_a_revision():
     cluster = Simulation(service("Knative"))
     annotate(cluster, BUILT_IN)

@@ -8,7 +8,7 @@ from collections.abc import Iterator
 from ingressctl.api.formats import durations
 from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.formats.request_metrics import Series
-from ingressctl.api.kserve.rollout_plans import MAX_DURATION, Plan
+from ingressctl.api.kserve.rollout_plans import MAX_DURATION, Gate, Plan
 from ingressctl.api.kserve.rollouts import PLAN_PATH, RolloutState
 from ingressctl.api.refs import Ref
 from ingressctl.core import backend_metrics, backend_series
@@ -23,6 +23,7 @@ from ingressctl.sources.kserve.common import deployment_modes
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
 from ingressctl.sources.kserve.inferenceservice.workloads.grace_periods import DEFAULT_TIMEOUT
 
+_DEFAULT_CLIENT_ERRORS = 0.5
 _KNATIVE_TIMEOUT = 300
 """Knative's default `timeoutSeconds`."""
 
@@ -92,11 +93,22 @@ def add_series(
         timeout = _find_revision_timeout(scope, component, backend)
     return replace(
         state,
+        plan=_add_default_gate(state.plan),
         series=series,
         stable_series=_locate(scope, component, state.names["stable"]).series,
         request_timeout=min(timeout, MAX_DURATION.total_seconds()),
         waiting_for="" if series else "a route whose metrics count the canary",
     )
+
+
+def _add_default_gate(plan: Plan) -> Plan:
+    """Keep a plan that limits errors from promoting a canary that rejects most requests."""
+    gates = {gate.metric: gate for gate in plan.gates}
+    if "error-rate" not in gates or "client-error-rate" in gates:
+        return plan
+    window = gates["error-rate"].window
+    default = Gate(metric="client-error-rate", max=_DEFAULT_CLIENT_ERRORS, window=window)
+    return replace(plan, gates=(*plan.gates, default))
 
 
 def _is_mirror_counted(backend: Service, rules: list[Rule], series: tuple[Series, ...]) -> bool:

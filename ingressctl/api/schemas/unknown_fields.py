@@ -87,7 +87,8 @@ def find_home(field: UnknownField, tree: FieldTree) -> str:
         shared = sum(path[: end + 1] == written[: end + 1] for end in range(len(path)))
         return len(path) + len(written) - 2 * shared
 
-    return ".".join(min(_iter_paths(tree, field.name), key=count_moves, default=[]))
+    nearest = min(_iter_paths(tree, field.name), key=count_moves, default=None)
+    return ".".join(nearest or ())
 
 
 def _iter_paths(level: FieldTree, name: str) -> Iterator[list[str]]:

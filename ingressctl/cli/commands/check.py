@@ -230,7 +230,7 @@ def _check_traffic(
         *runner.check_deletions(context.overlay.deleted, preview.simulation, settings),
         *traffic.failures,
         *traffic.risks,
-        *harms.iter_findings(traffic),
+        *harms.iter_findings(traffic.changes, traffic.before, traffic.after),
         *unchecked.find(
             context,
             preview.simulation.snapshot,

@@ -193,7 +193,7 @@ def _collect_findings(
         *url_traces.find_failures(result.simulation, context.settings, result.findings, shown),
         *traffic.failures,
         *traffic.risks,
-        *harms.iter_findings(traffic),
+        *harms.iter_findings(traffic.changes, traffic.before, traffic.after),
         *unchecked.find(
             context,
             result.simulation.snapshot,

@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator
 
-from ingressctl.api.formats.mappings import get_text, list_items
+from ingressctl.api.formats.mappings import get_mapping, get_text, list_items
 from ingressctl.api.kserve.inferenceservices import InferenceService
 from ingressctl.api.refs import Raw, Ref
 from ingressctl.core.kinds import SERVICE
@@ -15,7 +16,10 @@ from ingressctl.core.table import Hop, Request
 from ingressctl.plan.explain.hints import backend_containers
 from ingressctl.plan.explain.hints.hint import Hint
 from ingressctl.plan.explain.model import Leaf
-from ingressctl.sources.kserve.common import servers
+from ingressctl.sources.kserve.common import models, servers
+
+_OPENAI_PATH = re.compile(r"(.*?)(/v1/(?:chat/completions|completions|embeddings|rerank))")
+_PREFIX_VARIABLE = "KSERVE_OPENAI_ROUTE_PREFIX"
 
 
 def explain_port(
@@ -71,9 +75,31 @@ def explain_openai_path(
     """Compare the path that a Hugging Face server receives with the prefix of its OpenAI API."""
     last = leaf.attempts[-1].answer
     received = last.path.partition("?")[0] if isinstance(last, Hop) else ""
-    if right := servers.correct_openai_path(received, service.raw, snapshot):
+    if right := correct_openai_path(received, service.raw, snapshot):
         cause = f"{service.ref} serves this API at {right}, so it responds to {received} with 404"
         if received in request.path:
             yield Hint(cause, f"use the path {request.path.replace(received, right, 1)}")
         else:
             yield Hint(cause, f"make the route rewrite the path to {right}")
+
+
+def correct_openai_path(path: str, service: Raw, snapshot: Snapshot) -> str:
+    """Return the right path if KServe's Hugging Face server has this API elsewhere, or else ""."""
+    found = _OPENAI_PATH.fullmatch(path)
+    predictor = get_mapping(service, "spec", "predictor")
+    key, model = models.find_model_spec(predictor)
+    if not (found and model) or get_mapping(service, "spec", "transformer"):
+        return ""
+    containers = servers.list_containers(service, predictor, snapshot)
+    server = containers[0]
+    # The image identifies the server best, and the format least.
+    identity = server.get("image") or model.get("runtime")
+    identity = identity or f"{get_text(model, 'modelFormat', 'name') or key}server"
+    if "huggingfaceserver" not in str(identity) or containers[1:] or model.get("command"):
+        return ""
+    variables = [item for item in list_items(server, "env") if item.get("name") == _PREFIX_VARIABLE]
+    if variables and "valueFrom" in variables[0]:
+        return ""
+    prefix = get_text(variables[0], "value") if variables else "openai"
+    right = f"/{prefix.lstrip('/')}".rstrip("/") + found[2]
+    return "" if path == right else right

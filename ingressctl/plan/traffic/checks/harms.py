@@ -13,7 +13,7 @@ from ingressctl.core.finding_codes import codes
 from ingressctl.core.results.outcome import Finding
 from ingressctl.plan.traffic import affected_requests, llm_selectors
 from ingressctl.plan.traffic.model import ChangeKind, TrafficChange
-from ingressctl.plan.traffic.report import TrafficReport
+from ingressctl.plan.traffic.routing_state import RoutingState
 
 FINDING_CODES: Mapping[ChangeKind, str] = {
     "lost": codes.URL_STOPS_ANSWERING,
@@ -24,17 +24,19 @@ MAX_SEPARATE_FINDINGS = 5
 """Above this many owners, their findings share one message and are printed once."""
 
 
-def iter_findings(traffic: TrafficReport) -> Iterator[Finding]:
+def iter_findings(
+    changes: tuple[TrafficChange, ...], before: RoutingState, after: RoutingState
+) -> Iterator[Finding]:
     """Yield one finding for each owner and each kind of harm that it suffers."""
     for kind, code in FINDING_CODES.items():
         by_owner: dict[Ref, list[TrafficChange]] = {}
-        for change in traffic.changes:
+        for change in changes:
             if change.kind == kind:
                 by_owner.setdefault(change.owner, []).append(change)
         is_summarized = len(by_owner) > MAX_SEPARATE_FINDINGS
         for owner, own in by_owner.items():
             urls = f"URLs of {len(by_owner)} objects" if is_summarized else _summarize(own)
-            is_routine = all(_ends_canary(change, traffic) for change in own)
+            is_routine = all(_ends_canary(change, before, after) for change in own)
             yield Finding.of(code, owner, urls=urls).lower_if(is_routine)
 
 
@@ -65,12 +67,12 @@ def _is_redirect(change: TrafficChange) -> bool:
     return bool(change.before and change.before.rule.status)
 
 
-def _ends_canary(change: TrafficChange, traffic: TrafficReport) -> bool:
+def _ends_canary(change: TrafficChange, before: RoutingState, after: RoutingState) -> bool:
     """Return whether the change only removes the host of a tag whose canary has ended."""
     owner = change.owner
     if change.kind != "lost" or owner.group_kind != inferenceservices.KIND:
         return False
-    old, new = traffic.before.reader.get(owner), traffic.after.reader.get(owner)
+    old, new = before.reader.get(owner), after.reader.get(owner)
     tags = {inferenceservices.PREVIOUS_TAG, *(_list_canaries(old) - _list_canaries(new))}
     # A template can put the tag on either side of the name, as in v2-iris-predictor.
     name = owner.name

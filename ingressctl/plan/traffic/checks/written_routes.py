@@ -15,11 +15,11 @@ from ingressctl.core.results.outcome import Finding
 from ingressctl.core.source.checks import CheckContext
 from ingressctl.core.table import Hop, Request
 from ingressctl.core.values import replace
+from ingressctl.plan.explain.hints import protocols
 from ingressctl.plan.explain.model import Leaf, iter_leaves
 from ingressctl.plan.explain.tracer import Tracer
 from ingressctl.plan.traffic.checks.traced_urls import TracedUrl
 from ingressctl.sources import registry
-from ingressctl.sources.kserve.common import servers
 
 FindModel = Callable[[Leaf], Raw | None]
 """Return the top-level object that a request ends at, if it is a model."""
@@ -131,7 +131,7 @@ class WrittenRoutes:
                 for leaf in iter_leaves(attempt):
                     is_reached = self._find_model(leaf) is model
                     path = _get_received_path(leaf) if is_reached else ""
-                    right = servers.correct_openai_path(path, model, self._context.snapshot)
+                    right = protocols.correct_openai_path(path, model, self._context.snapshot)
                     if attempt.unknown or (_is_served(path, model) and not right):
                         return True
                     key = _ModelAtHost(url.request.host, ref_of(model))

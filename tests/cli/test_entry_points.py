@@ -179,3 +179,26 @@ def test_the_report_says_that_a_new_graph_makes_a_private_model_public(tmp_path)
     private = service(labels=PRIVATE)
     output = compare("preview", tmp_path, "Standard", [private], [private, graph()])
     assert "warning [IC3502] (InferenceGraph ns/chain" in output
+
+
+def test_an_export_without_its_routes_is_not_called_unreachable(tmp_path):
+    exported = service() | {"status": {"url": "http://iris-ns.example.com"}}
+    dump = write(tmp_path, "Standard", [exported])
+    output = run("describe", "isvc/iris", "-n", "ns", "--against", dump).out
+    assert "no way found\n  not checked: InferenceService ns/iris: the input has none" in output
+
+
+def test_a_kingress_counts_without_its_route_objects(tmp_path):
+    split = {"serviceName": "iris-predictor", "serviceNamespace": "ns", "servicePort": 80}
+    rule = {"hosts": ["api.example.org"], "http": {"paths": [{"splits": [split]}]}}
+    annotations = {"networking.knative.dev/ingress.class": "istio.ingress.networking.knative.dev"}
+    ingress = {
+        "apiVersion": "networking.internal.knative.dev/v1alpha1",
+        "kind": "Ingress",
+        "metadata": {"name": "api", "namespace": "ns", "annotations": annotations},
+        "spec": {"rules": [rule | {"visibility": "ExternalIP"}]},
+        "status": {"conditions": [{"type": "Ready", "status": "True"}]},
+    }
+    dump = write(tmp_path, "Standard", [service(labels=PRIVATE), ingress])
+    output = run("describe", "isvc/iris", "-n", "ns", "--against", dump).out
+    assert "through KIngress ns/api" in output

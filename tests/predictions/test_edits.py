@@ -9,10 +9,16 @@ import yaml
 
 from ingressctl.api.kserve.configmaps import KSERVE_DEFAULTS
 from ingressctl.api.records import replace
+from ingressctl.api.refs import Ref, ref_of
+from ingressctl.core.kinds import VIRTUAL_SERVICE
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Reader, Snapshot
+from ingressctl.plan.routing import predicted_routes
 from ingressctl.plan.simulate import engine, ready_workloads
+from ingressctl.plan.traffic import entry_points
+from ingressctl.reconcile import registry
 from ingressctl.reconcile.admission import admission_review
+from ingressctl.sources.kserve.inferencegraph import service_urls
 from tests import builders
 from tests.cli.cli_runner import run
 from tests.cli.traffic_reports import DOMAIN, service
@@ -241,3 +247,47 @@ def test_a_promotion_beside_kserve_warns_the_clients_of_the_previous_tag(tmp_pat
         (tmp_path / f"{name}.yaml").write_text(yaml.safe_dump_all(objects))
     files = ("-f", tmp_path / "new.yaml", "--against", tmp_path / "old.yaml")
     assert "[IC7410]" in run("check", *files, "--setup", "beside").out
+
+
+@pytest.mark.parametrize("classes", [(), ("istio.ingress.networking.knative.dev",)])
+def test_kserves_label_works_only_if_ingressctl_is_the_network_layer(classes):
+    private = service(labels=KSERVE_LABEL)
+    snapshot = Snapshot.of(deploy([*build_configuration("beside", "Knative"), private], "beside"))
+    settings = Settings(ingress_classes=frozenset(classes)).with_setup("beside")
+    reader = Reader(snapshot, settings, providers=registry.load_providers())
+    addresses = [point.address for point in entry_points.find({ref_of(private)}, reader, ()).points]
+    assert addresses == ([] if classes else ["http://iris-predictor.ns.example.com/"])
+
+
+@both_setups
+def test_knatives_own_network_layer_withdraws_no_host_for_a_key(setup):
+    protected = builders.annotate(service(), {"ingressctl.dev/api-keys": "keys"})
+    snapshot = Snapshot.of(deploy([*build_configuration(setup, "Knative"), protected], setup))
+    settings = Settings().with_setup(setup)
+    reader = Reader(snapshot, settings, providers=registry.load_providers())
+    routed = predicted_routes.complete(reader).reader.snapshot
+    route = Ref(*VIRTUAL_SERVICE, "ns", "iris-predictor-ingress")
+    hosts = engine.run(routed, settings, now=NOW).snapshot.get(route)["spec"]["hosts"]
+    assert "iris-predictor.ns.example.com" in hosts
+
+
+@both_setups
+def test_kserve_moves_a_port_before_any_pod_listens_on_it(tmp_path, setup):
+    deployed = deploy([*build_configuration(setup, "Standard"), service()], setup)
+    edited = service()
+    edited["spec"]["predictor"]["model"]["ports"] = [{"containerPort": 9000}]
+    dump = {"apiVersion": "v1", "kind": "List", "items": list(deployed)}
+    (tmp_path / "dump.json").write_text(json.dumps(dump))
+    flags = ("--against", tmp_path / "dump.json", "--setup", setup)
+    assert "[IC7292]" in run("preview", "-f", "-", *flags, stdin=json.dumps(edited).encode()).err
+
+
+def test_removing_kserve_gives_a_router_its_final_address_at_once():
+    address = {"url": "http://iris.ns.svc.cluster.local"}
+    status = {
+        "address": {"url": "http://iris-predictor.ns.svc.cluster.local"},
+        "annotations": {"ingressctl.dev/route-status": json.dumps({"address": address})},
+    }
+    snapshot = Snapshot.of([service() | {"status": status}])
+    reader = Reader(snapshot, Settings().with_setup("ingressctl"), providers={})
+    assert service_urls.resolve_url("ns", "iris", "/", reader) == f"{address['url']}/"

@@ -12,7 +12,6 @@ from collections.abc import Container, Iterable, Iterator, Mapping
 from ingressctl.api.kserve import configmaps
 from ingressctl.api.records import Record
 from ingressctl.api.refs import Raw, Ref, controller_ref, kind_of, owner_of, ref_of
-from ingressctl.core import extensions
 from ingressctl.core.access import policy
 from ingressctl.core.finding_codes import codes
 from ingressctl.core.kinds import CONFIG_MAP, KNATIVE_SERVICE, VIRTUAL_SERVICE
@@ -131,8 +130,7 @@ def is_served_by_ingressctl(source: Raw, reader: Reader) -> bool:
         return False
     if reader.settings.ingress_classes is None:
         return is_routed_by_proxy(source, reader)
-    provider = network_objects.find_provider(source, reader)
-    return provider in extensions.list_enabled_adapters(reader)
+    return network_objects.is_served(source, reader)
 
 
 def _needs_prediction(source: Raw, reader: Reader, followed: Container[Ref] | None) -> bool:

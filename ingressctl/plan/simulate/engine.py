@@ -185,7 +185,12 @@ def run(
     changes: ChangeSet | None = None
     for number in range(1, passes + 1):
         due = _list_pending(snapshot, sources, only, steps, changes)
-        pending = [obj for obj in due if ref_of(obj) not in skip]
+        pending = [
+            obj
+            for obj in due
+            if ref_of(obj) not in skip
+            and not kserve_controller.is_left_unprotected(obj, snapshot, settings)
+        ]
         before = snapshot
         snapshot, changes = _run_pass(
             pending, snapshot, settings, now=now, sources=sources, steps=steps, providers=providers

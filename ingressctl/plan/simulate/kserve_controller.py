@@ -11,11 +11,12 @@ from datetime import datetime
 from functools import partial
 
 from ingressctl.api.formats.mappings import get_mapping
-from ingressctl.api.kserve import inferencegraphs
+from ingressctl.api.kserve import inferencegraphs, route_labels
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, annotations_of, kind_of, labels_of, ref_of
+from ingressctl.core.access import policy
 from ingressctl.core.finding_codes import codes
-from ingressctl.core.kinds import DEPLOYMENT, KNATIVE_SERVICE, SERVICE
+from ingressctl.core.kinds import DEPLOYMENT, KNATIVE_INGRESS, KNATIVE_SERVICE, SERVICE
 from ingressctl.core.results.outcome import Finding, Outcome
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Reader, Snapshot
@@ -30,6 +31,18 @@ WORKLOADS = (DEPLOYMENT, KNATIVE_SERVICE)
 def is_reconciled(obj: Raw, settings: Settings) -> bool:
     """Return whether KServe reconciles an object."""
     return settings.has_kserve and route_status.is_kserve_kind(obj)
+
+
+def is_left_unprotected(obj: Raw, snapshot: Snapshot, settings: Settings) -> bool:
+    """Return whether an object is a KIngress whose network layer ignores its service's policy.
+
+    Otherwise the KIngress reconciler predicts that layer too, but it would enforce the policy.
+    """
+    if not settings.has_kserve or settings.replaces_serving or settings.ingress_classes:
+        return False
+    owner = route_labels.find_owner(obj) if kind_of(obj) == KNATIVE_INGRESS else None
+    service = snapshot.get(owner) if owner else None
+    return service is not None and policy.read_declared(service) is not None
 
 
 def adapt(obj: Raw, reconcile: Reconcile, settings: Settings) -> tuple[Raw, Reconcile]:

@@ -12,14 +12,14 @@ from collections.abc import Collection, Iterable, Iterator
 from ingressctl.api.formats.mappings import get_mapping, get_text
 from ingressctl.api.kserve import inferencegraphs, inferenceservices, route_labels
 from ingressctl.api.records import Record, replace
-from ingressctl.api.refs import Kind, Raw, Ref, group_of, ref_of
+from ingressctl.api.refs import Kind, Raw, Ref, group_of, kind_of, owner_of, ref_of
 from ingressctl.core.access import policy
 from ingressctl.core.kinds import DOMAIN_MAPPING, KNATIVE_SERVICE, LLM_INFERENCE_SERVICE, SERVICE
 from ingressctl.core.model import Access, Service
 from ingressctl.core.provider import list_route_kinds
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.table import Hop, Request, Table, VirtualHost, host_matches
-from ingressctl.plan.routing import predicted_routes
+from ingressctl.plan.routing import knative_ingresses, predicted_routes
 from ingressctl.plan.routing.host_tables import HostTables
 from ingressctl.plan.simulate import serving_storage
 from ingressctl.plan.traffic import backend_owners, probes
@@ -78,14 +78,18 @@ def find(
     Without `with_own`, the hosts that InferenceServices publish themselves are left out.
     `forbidden` has the kinds that the user may not list.
     """
-    tables = HostTables(_omit_other_services(services, reader), carried)
+    tables = HostTables(_add_missing_routes(_omit_other_services(services, reader)), carried)
     state = RoutingState(tables.build_all(), tables.reader)
     finder = _Finder(state, services, with_own=with_own)
     # Many requests take the same way. The first one is the simplest.
     points: dict[tuple[object, ...], EntryPoint] = {}
     for point in finder.iter_points():
         points.setdefault(_identify(point), point)
-    unknown = {*_iter_unknown_routes(state, tables), *_iter_unread_kinds(forbidden, reader)}
+    unknown = {
+        *_iter_unknown_routes(state, tables),
+        *_iter_unread_kinds(forbidden, reader),
+        *_iter_bare_exports(services, reader),
+    }
     return Survey(tuple(sorted(points.values(), key=_get_sort_key)), tuple(sorted(unknown)))
 
 
@@ -103,6 +107,14 @@ def _iter_unread_kinds(forbidden: Collection[Kind], reader: Reader) -> Iterator[
         publishing.update(list_route_kinds(provider))
     if names := sorted({name for _, name in publishing.intersection(forbidden)}):
         yield f"{', '.join(names)}: no permission to list them"
+
+
+def _iter_bare_exports(services: Collection[Ref], reader: Reader) -> Iterator[str]:
+    """Report the services that a dump has with a URL, but without any of their objects."""
+    for obj in filter(None, map(reader.get, services)):
+        is_kserve = kind_of(obj) in route_labels.BY_KIND
+        if is_kserve and get_text(obj, "status", "url") and not reader.owned(owner_of(obj)):
+            yield f"{ref_of(obj)}: the input has none of its routes or workloads"
 
 
 def _identify(point: EntryPoint) -> tuple[object, ...]:
@@ -128,6 +140,17 @@ def _omit_other_services(services: Collection[Ref], reader: Reader) -> Reader:
         (), without=serving_storage.list_orphaned_routes(snapshot, narrowed)
     )
     return Reader(narrowed, reader.settings, providers=reader.providers)
+
+
+def _add_missing_routes(reader: Reader) -> Reader:
+    """Add the route objects of the KIngresses that the snapshot has without them."""
+    by_host = knative_ingresses.index_childless(reader)
+    ingresses = {ref_of(obj): obj for listed in by_host.values() for obj in listed}
+    if not ingresses:
+        return reader
+    outputs = (knative_ingresses.emit(obj, reader) for obj in ingresses.values())
+    completed = reader.snapshot.overlay(obj for output in outputs for obj in output.objects)
+    return Reader(completed, reader.settings, providers=reader.providers)
 
 
 class _Finder:

@@ -14,6 +14,7 @@ from typing import Any
 from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.knative import ingress_validation, ingresses, keys
 from ingressctl.api.kserve import configmaps
+from ingressctl.api.kserve.inferenceservices import CLUSTER_LOCAL
 from ingressctl.api.records import Record
 from ingressctl.api.refs import (
     Raw,
@@ -34,6 +35,7 @@ from ingressctl.core.results.outcome import Finding, Outcome
 from ingressctl.core.serving import resources
 from ingressctl.core.serving.resources import KINGRESS, REVISION, ROUTE, SERVICE
 from ingressctl.core.snapshot import Reader, Snapshot
+from ingressctl.core.source import cluster_local
 from ingressctl.sources.knative.common import child_ingress
 from ingressctl.sources.knative.common.resolution import TrafficTarget
 from ingressctl.sources.knative.domain_mapping import claims, reference
@@ -72,6 +74,13 @@ def find_provider(source: Raw, reader: Reader) -> str:
         configured = ""
     name = configured or classes.select_default(ingresses.get_class(stored), None)
     return extensions.find_class_translator(name, reader)
+
+
+def is_served(source: Raw, reader: Reader) -> bool:
+    """Return whether a known ingressctl controller serves an object's ingress class."""
+    if not reader.settings.ingress_classes:
+        return False
+    return find_provider(source, reader) in extensions.list_enabled_adapters(reader)
 
 
 def get_ingress_ref(source: Raw) -> Ref:
@@ -195,10 +204,14 @@ def _build_route(service: Raw, targets: Iterable[TrafficTarget], reader: Reader)
     route = _build_object(ROUTE, ref.namespace, ref.name)
     stored_ingress = reader.get(get_ingress_ref(service)) or {}
     stored_route = controller_of(stored_ingress) or {}
+    labels = {**labels_of(service), keys.SERVICE: ref.name}
+    # As the network layer, ingressctl also reads the labels that KServe does not pass on.
+    if is_served(service, reader) and cluster_local.has_private_parent(service, reader):
+        labels[keys.VISIBILITY] = CLUSTER_LOCAL
     route["metadata"] |= {
         # Certificates and their Secrets are named after the UID.
         "uid": stored_route.get("uid", ""),
-        "labels": {**labels_of(service), keys.SERVICE: ref.name},
+        "labels": labels,
         "annotations": annotations_of(service),
         "ownerReferences": [owner_of(service).reference()],
     }

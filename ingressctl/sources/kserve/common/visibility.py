@@ -24,6 +24,13 @@ def has_local_label(service: RoutableObject, mode: str, reader: Reader) -> bool:
     return service.labels.get(label) == CLUSTER_LOCAL
 
 
+def has_local_workloads(service: RoutableObject, reader: Reader) -> bool:
+    """Return whether the Knative Services get Knative's label. KServe passes on only that one."""
+    if reader.settings.has_kserve:
+        return service.labels.get(KNATIVE_VISIBILITY) == CLUSTER_LOCAL
+    return has_local_label(service, "Knative", reader)
+
+
 def is_local_in_standard_mode(
     service: RoutableObject, ingress: IngressConfig, reader: Reader
 ) -> bool:

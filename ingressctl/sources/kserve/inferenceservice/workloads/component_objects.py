@@ -296,7 +296,7 @@ def _build_knative_service(
     scope: ServiceScope, work: Workload, table: list[knative_traffic.Target]
 ) -> Raw:
     typed = dict(scope.service.components)[work.component]
-    private = visibility.has_local_label(scope.service, "Knative", scope.reader)
+    private = visibility.has_local_workloads(scope.service, scope.reader)
     return knative_services.build_service(work, typed, table, config=scope.config, private=private)
 
 

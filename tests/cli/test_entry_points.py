@@ -202,3 +202,17 @@ def test_a_kingress_counts_without_its_route_objects(tmp_path):
     dump = write(tmp_path, "Standard", [service(labels=PRIVATE), ingress])
     output = run("describe", "isvc/iris", "-n", "ns", "--against", dump).out
     assert "through KIngress ns/api" in output
+
+
+@pytest.mark.parametrize("command", ["preview", "check"])
+def test_a_mapping_stays_a_way_in_where_ingressctl_runs_knative_serving(tmp_path, command):
+    claim = {
+        "apiVersion": "networking.internal.knative.dev/v1alpha1",
+        "kind": "ClusterDomainClaim",
+        "metadata": {"name": "api.example.org"},
+        "spec": {"namespace": "ns"},
+    }
+    old = write(tmp_path / "old", "Knative", [service(), claim, MAPPING])
+    new = write(tmp_path / "new", "Knative", [service(labels=PRIVATE)])
+    result = run(command, "-f", new, "--against", old, "--setup=ingressctl", "--knative-serving")
+    assert f"warning [IC3602] ({name(MAPPING)}" in result.out + result.err

@@ -44,6 +44,7 @@ NOT_DENIED = {
     "it is denied only where ingressctl manages the workloads": "IC8006",
     "only the webhook reports it, for an update; `check` reports IC8004": "IC8052",
     "only the webhook reports it, beside KServe; `check` reports IC8007": "IC8053",
+    "it is about a cluster without ingressctl, or about routes that KServe has left": "IC74*",
     "only the controller reports it, after a write": "IC7104",
 }
 KINGRESS = objects.obj(

@@ -5,10 +5,9 @@ from pathlib import Path
 
 import pytest
 
-from e2e.bed.bed import CRDS
 from e2e.terminal import Terminal
 
-PARTS = (CRDS,)
+PARTS = ()
 AUTOSCALING = "--set gateway.autoscaling.enabled=true"
 MAX_REPLICAS = 10
 
@@ -43,7 +42,9 @@ class Release:
 
 @pytest.fixture(scope="module")
 def shell(bed):
-    return Terminal(bed)
+    shell = Terminal(bed)
+    shell.run("kubectl apply --server-side -f crds/")
+    return shell
 
 
 @pytest.fixture(params=[3, 4], ids="helm-{}".format)

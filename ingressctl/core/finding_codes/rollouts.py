@@ -128,6 +128,8 @@ STABLE_REVISION_NOT_RESTORED = define(
 )
 """Cause: A service was restored from a backup during a canary, but its stable Revision was not. The
 latest revision gets all traffic instead of its share. If its share was 0%, nothing is served.
+A service that KServe stopped has also lost that Revision, and resumes with all traffic on its
+canary.
 
 Example: The backup included InferenceServices, but not Knative's Revisions. A canary at 10% now
 gets 100%.

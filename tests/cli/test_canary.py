@@ -328,6 +328,11 @@ def test_a_promotion_beside_kserve_takes_two_edits(path):
     assert path.read_text() == PROMOTED
 
 
+@pytest.mark.parametrize("flags", ["", "--setup ingressctl"])
+def test_a_promotion_mentions_the_two_edits_if_the_setup_is_unknown(path, flags):
+    assert ("two edits" in canary(path, f"promote blue {flags}").err) == (not flags)
+
+
 def test_a_promotion_does_not_copy_the_container_name(path):
     path.write_text(STANDARD.replace('"gs://iris/2"', '"gs://iris/2", name: blue'))
     assert canary(path, "promote blue").code == 0

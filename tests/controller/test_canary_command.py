@@ -178,3 +178,8 @@ async def test_compare_confirms_the_models_before_and_after_its_requests(server,
     done = await compare(replace_model)
     assert (done.code, done.out) == (2, "")
     assert "stable does not have the latest spec yet" in done.err
+
+
+async def test_no_flag_hides_that_kserve_runs_the_workloads(server, cli):
+    server.patch(SERVICE, "m", {"metadata": {"finalizers": ["inferenceservice.finalizers"]}})
+    assert "several edits" in (await cli("canary m promote --provider istio --dry-run")).err

@@ -16,7 +16,9 @@ from ingressctl.cli.output import describe_format, preview_format
 from ingressctl.cli.output.console import Printer
 from ingressctl.core import control_annotations, findings
 from ingressctl.core.results.outcome import Origin
+from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.canary_edits import CanaryError, Edit, Request, format_split
+from ingressctl.plan.installation import setup_detection
 from ingressctl.plan.manifests import overlay
 from ingressctl.plan.manifests.loader import Document
 from ingressctl.plan.preview import builder, redaction
@@ -96,9 +98,21 @@ def compute(obj: Raw, target: Target, request: Request) -> Edit:
         find_model=target.find_model,
     )
     try:
-        return edit_canaries(obj, request, stored=target.obj, reader=target.read())
+        return edit_canaries(obj, request, stored=target.obj, reader=_read_actual_setup(target))
     except CanaryError as error:
         raise CommandError.of(f"{target.ref}: {error}", error.remedy) from None
+
+
+def _read_actual_setup(target: Target) -> Reader:
+    """A flag such as --provider asks for a prediction of ingressctl, but an edit is real."""
+    reader, context = target.read(), target.context
+    if reader.settings.has_kserve or not context.on_cluster:
+        return reader
+    evidence = setup_detection.detect(context.overlay.base)
+    if evidence is None or evidence.setup is None or evidence.setup == "ingressctl":
+        return reader
+    settings = reader.settings.with_setup(evidence.setup)
+    return Reader(reader.snapshot, settings, providers=context.providers)
 
 
 def _locate(problems: Iterable[Problem], target: Target, effect: str) -> list[Problem]:

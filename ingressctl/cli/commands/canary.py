@@ -177,6 +177,8 @@ def _edit(
         request, edit = promotion.select_file_edit(service, request, edit, printer)
     if flags.dry_run:
         changes.preview(service, edit, flags.output_format, printer)
+        if edit.staged_canary and cluster is not None:
+            printer.info("promote takes several edits here, which avoids the risks of a single one")
         return
     if edit.staged_canary and cluster is not None:
         staged = promotion.ClusterPromotion(service, request, cluster, printer)

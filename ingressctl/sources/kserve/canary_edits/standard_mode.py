@@ -28,9 +28,7 @@ def apply(obj: Raw, service: InferenceService, request: Request, reader: Reader)
             return _prepare_promotion(obj, service, name, request)
         edit = _promote(obj, service, name)
         may_have_traffic = current[name] > 0 or overrides.is_overridden(service, name)
-        if may_have_traffic and _deletes_canary_at_once(reader):
-            return replace(edit, staged_canary=name)
-        return edit
+        return _check_handover(edit, name, reader) if may_have_traffic else edit
     if request.action == "abort":
         names = [canary_weights.resolve_name(word, current) for word in request.words] or list(
             current
@@ -80,8 +78,18 @@ def _name_stable_model(
     return replace(edit, warnings=tuple(warnings), returns_to=returns_to)
 
 
-def _deletes_canary_at_once(reader: Reader) -> bool:
-    return reader.settings.has_kserve or not reader.is_enabled(Switch.GRACEFUL_PROMOTION)
+def _check_handover(edit: Edit, name: str, reader: Reader) -> Edit:
+    """Ask for a promotion in stages if the controller would delete the canary at once."""
+    if reader.settings.has_kserve or not reader.is_enabled(Switch.GRACEFUL_PROMOTION):
+        return replace(edit, staged_canary=name)
+    if "workloads" in reader.settings.write:
+        return edit
+    warning = (
+        f"if KServe runs the workloads, the old model gets the share of {name} until the new pods "
+        "are ready; with --setup kserve or beside, promote takes two edits: copy the model, and "
+        "remove the canary after that has rolled out"
+    )
+    return replace(edit, warnings=(*edit.warnings, warning))
 
 
 def _prepare_promotion(obj: Raw, service: InferenceService, name: str, request: Request) -> Edit:

@@ -142,6 +142,7 @@ BENCHMARKS = (
             ("preview_to_routes", "preview of one edit on that dump / get routes", "", "<= 2"),
             ("check_to_routes", "check of the same / get routes", "", "<= 2"),
             ("json_to_routes", "preview as JSON, with switches / get routes", "", "<= 3"),
+            ("istio_to_routes", "preview of that edit on Istio / get routes", "", "<= 2"),
         ),
         runs=1,
     ),

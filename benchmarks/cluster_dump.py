@@ -1,4 +1,4 @@
-"""Generate the dump of a small cluster on Gateway API, with ingressctl in place of Knative Serving.
+"""Generate the dump of a small cluster with ingressctl in place of Knative Serving.
 
 It has seven services in both modes, two graphs and five DomainMappings, with everything that the
 controller derives from them.
@@ -21,7 +21,7 @@ from ingressctl.reconcile.admission import admission_review
 from tests import builders
 
 NAMESPACE = "models"
-FLAGS = ("--knative-serving", "--write", "routes,workloads", "--provider", "gateway_api")
+FLAGS = ("--knative-serving", "--write", "routes,workloads")
 _MODES = ("Knative", "Knative", "Knative", "Knative", "Standard", "Standard", "Standard")
 _KNATIVE = "knative-serving"
 
@@ -46,23 +46,31 @@ def _build_service(number: int) -> dict[str, Any]:
     return obj
 
 
-def _build_gateway(name: str) -> dict[str, Any]:
+def _build_gateway(name: str, provider: str) -> dict[str, Any]:
+    if provider == "istio":
+        server = {"hosts": ["*"], "port": {"name": "http", "number": 80, "protocol": "HTTP"}}
+        servers = {"selector": {"istio": name}, "servers": [server]}
+        return _build("networking.istio.io/v1", "Gateway", name, "gateways", spec=servers)
     everyone = {"namespaces": {"from": "All"}}
     listener = {"name": "http", "port": 80, "protocol": "HTTP", "allowedRoutes": everyone}
     spec = {"gatewayClassName": "eg", "listeners": [listener]}
     return _build("gateway.networking.k8s.io/v1", "Gateway", name, "gateways", spec=spec)
 
 
-def _build_manifests() -> list[dict[str, Any]]:
+def _build_manifests(provider: str) -> list[dict[str, Any]]:
     def describe(name: str) -> str:
         features = {"supported-features": ["HTTPRouteRequestTimeout"]}
         return json.dumps([{"class": "eg", "gateway": f"gateways/{name}", **features}])
 
     network = {
-        "ingress-class": "gateway-api.ingress.networking.knative.dev",
+        "ingress-class": f"{provider.replace('_', '-')}.ingress.networking.knative.dev",
         "autocreate-cluster-domain-claims": "true",
     }
     gateways = {"external-gateways": describe("public"), "local-gateways": describe("local")}
+    istio = {
+        "gateway.gateways.public": "public.gateways.svc.cluster.local",
+        "local-gateway.gateways.local": "local.gateways.svc.cluster.local",
+    }
     ingress = {
         "kserveIngressGateway": "gateways/public",
         "ingressGateway": "gateways/public",
@@ -82,7 +90,8 @@ def _build_manifests() -> list[dict[str, Any]]:
         _build("v1", "ConfigMap", "config-network", _KNATIVE, data=network),
         _build("v1", "ConfigMap", "config-gateway", _KNATIVE, data=gateways),
         _build("v1", "ConfigMap", "config-domain", _KNATIVE, data={"example.com": ""}),
-        *map(_build_gateway, ("public", "local")),
+        _build("v1", "ConfigMap", "config-istio", _KNATIVE, data=istio),
+        *(_build_gateway(name, provider) for name in ("public", "local")),
         *map(_build_service, range(len(_MODES))),
     ]
     for number in (4, 6):
@@ -98,11 +107,14 @@ def _build_manifests() -> list[dict[str, Any]]:
     return objects
 
 
-def build_dump() -> list[Raw]:
-    """Return the objects as the API server would list them once all are ready."""
+def build_dump(provider: str) -> list[Raw]:
+    """Return the objects as the API server would list them once all are ready.
+
+    `provider` is gateway_api or istio.
+    """
     parts = frozenset({"routes", "workloads", "serving"})
-    settings = Settings(provider="gateway_api", write=parts, assume="ready")
-    written = Snapshot.of(map(_add_uids, _build_manifests()))
+    settings = Settings(provider=provider, write=parts, assume="ready")
+    written = Snapshot.of(map(_add_uids, _build_manifests(provider)))
     stored = (
         admission_review.review(obj, old=None, snapshot=written, settings=settings).stored
         for obj in written

@@ -43,15 +43,25 @@ def write_inputs(folder: Path, count: int) -> dict[str, list[str]]:
     deployed = write("deployed/all.yaml", [*config, *services])
     services[count // 2]["spec"]["predictor"]["timeout"] = 7
     edit = compare(write("edited.yaml", [*config, *services]), deployed)
-    dump = write("dump/objects.json", cluster_dump.build_dump())
-    private = compare(write("private.yaml", [cluster_dump.build_edit()]), dump)
+
+    def list_dump_cases(provider: str) -> tuple[list[str], list[str]]:
+        """Return the command that lists a dump's routes, and the flags that apply the edit."""
+        dump = write(f"{provider}/objects.json", cluster_dump.build_dump(provider))
+        flags = ["--against", str(dump.parent), *cluster_dump.FLAGS, "--provider", provider]
+        manifest = write("private.yaml", [cluster_dump.build_edit()])
+        return ["get", "routes", "-A", *flags], ["-f", str(manifest), *flags]
+
+    routes, private = list_dump_cases("gateway_api")
+    istio_routes, istio_private = list_dump_cases("istio")
     return {
         "one": ["preview", *one],
         "edit": ["preview", *edit],
-        "routes": ["get", "routes", "-A", "--against", str(dump.parent), *cluster_dump.FLAGS],
-        "preview": ["preview", *private, *cluster_dump.FLAGS],
-        "check": ["check", *private, *cluster_dump.FLAGS],
-        "json": ["preview", *private, *cluster_dump.FLAGS, "-o", "json"],
+        "routes": routes,
+        "preview": ["preview", *private],
+        "check": ["check", *private],
+        "json": ["preview", *private, "-o", "json"],
+        "istio_routes": istio_routes,
+        "istio": ["preview", *istio_private],
     }
 
 
@@ -67,6 +77,7 @@ def run(count: int) -> dict[str, float]:
         cpu = commands.measure_fastest(runs, ROUNDS)
     return {
         **cpu,
+        "istio_to_routes": cpu["istio"] / cpu["istio_routes"],
         **{f"{case}_ratio": cpu[case] / cpu[f"{case}_released"] for case in ("one", "edit")},
         **{f"{case}_to_routes": cpu[case] / cpu["routes"] for case in ("preview", "check", "json")},
     }

@@ -185,7 +185,7 @@ class Accounting:
         if not (change.before and change.after):
             return []
         edits = selectors.list_label_edits(change.before, change.after)
-        if not (edits and self.related.has(change.ref)):
+        if not edits:
             return []
         found = []
         for policy in self._policies:
@@ -194,7 +194,8 @@ class Accounting:
                 continue
             if any(selectors.is_selection_changed(policy, edit.old, edit.new) for edit in edits):
                 found.append(ref)
-        return found
+        # Finding the related objects reads the whole snapshot, so it comes last.
+        return found if found and self.related.has(change.ref) else []
 
     @cached_property
     def _policies(self) -> list[Raw]:

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from datetime import datetime
 
+from ingressctl.api.kserve import route_labels
 from ingressctl.api.refs import Kind, Raw, Ref, kind_of, owner_of, ref_of, uid_of
 from ingressctl.core.drift import managed_fields
 from ingressctl.core.provider import Provider
@@ -49,7 +50,11 @@ def adopt_orphans(
 def _may_be_orphan(obj: Raw) -> bool:
     if not uid_of(obj) or obj["metadata"].get("ownerReferences"):
         return False
-    return adoption.is_restored(obj) or managed_fields.get_last_write_time(obj) is not None
+    if adoption.is_restored(obj):
+        return True
+    if kind_of(obj) in route_labels.BY_KIND:  # `ingressctl canary` edits these, but none is a child
+        return False
+    return managed_fields.get_last_write_time(obj) is not None
 
 
 def _set_owner(obj: Raw, owner: Raw) -> Raw:

@@ -27,13 +27,15 @@ class Exposure:
         """Return whether the destination includes something that only the cluster could reach."""
         for service in destination.services or (destination.owner,):
             owner = _find_owner(self._after, service)
+            if owner in self._public:
+                continue
             stored = self._before.reader.snapshot.get(owner)
             is_private = (
                 owner in self._private
                 or (stored is not None and "cluster-local" in labels_of(stored).values())
                 or (stored is not None and is_new_url and owner.group_kind == SERVICE)
             )
-            if is_private and owner not in self._public:
+            if is_private:
                 return True
         return is_new_url and self._publishes_private_step(destination.owner)
 
@@ -58,6 +60,7 @@ class Exposure:
 
     def _iter_owners(self, *, is_public: bool) -> Iterator[Ref]:
         state = self._before
+        targets: set[Ref] = set()
         for host, virtual_hosts in state.hosts.items():
             for item in virtual_hosts:
                 gateways = {
@@ -67,8 +70,8 @@ class Exposure:
                 }
                 for rule in item.rules if gateways else ():
                     if _is_bound(rule, gateways):
-                        targets = self._iter_targets(rule, host)
-                        yield from (_find_owner(state, target) for target in targets)
+                        targets.update(self._iter_targets(rule, host))
+        return (_find_owner(state, target) for target in targets)
 
     def _iter_targets(self, rule: TableRule, host: str) -> Iterator[Ref]:
         later = (

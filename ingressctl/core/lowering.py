@@ -43,6 +43,8 @@ class Limits(Value, frozen=True):
     backends: int = 0
     mesh_ports: bool = False
     """Whether a route can attach to a Service port, even without the "mesh" capability."""
+    remedy: str = emitting.USE_ANOTHER_PROVIDER
+    """How to get a feature that the provider lacks."""
 
     def can(self, capability: Capability) -> bool:
         """Return whether the provider has the capability."""
@@ -82,7 +84,7 @@ def lower(
         lowered.append(_lower_public_access(route.with_groups(tuple(groups)), limits, lost))
         for what, is_minor in lost.items():
             has_alternative = limits.provider != "gateway_api" or is_lost_split(what)
-            remedy = emitting.USE_ANOTHER_PROVIDER if has_alternative else ""
+            remedy = limits.remedy if has_alternative else ""
             findings[emitting.loss(route, limits.provider, what, remedy).lower_if(is_minor)] = None
     return tuple(lowered), tuple(findings)
 

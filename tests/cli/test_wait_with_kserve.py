@@ -144,3 +144,9 @@ def test_kserve_alone_has_no_tags_in_standard_mode(ask, command):
     assert result.code == 0
     assert "curl" not in result.out + result.err
     assert "they need the annotation" not in result.err
+
+
+def test_kserve_alone_is_advised_to_split_with_its_own_setting(ask):
+    result = ask(deploy("kserve"), "canary m --setup kserve")
+    assert "set enableGatewayApi" in result.out
+    assert "--provider" not in result.out + result.err

@@ -12,7 +12,7 @@ from ingressctl.api.records import Record
 from ingressctl.api.refs import Raw, uid_of
 from ingressctl.cli.canary.target import Target
 from ingressctl.cli.exit_status import Problem
-from ingressctl.core import emitting, findings, lowering
+from ingressctl.core import findings, lowering
 from ingressctl.core.finding_codes import codes
 from ingressctl.core.results.outcome import Finding
 from ingressctl.plan.checks import finding_report
@@ -89,10 +89,10 @@ def explain_unsupported_weights(reported: Iterable[Finding]) -> Iterator[str]:
     """Yield a message if the provider drops canaries from the split."""
     unsupported = (dict(item.args) for item in reported if item.code == _UNSUPPORTED)
     splits = (args for args in unsupported if lowering.is_lost_split(str(args["what"])))
-    for provider in {args["provider"] for args in splits}:
+    for provider, remedy in {args["provider"]: args["remedy"] for args in splits}.items():
         yield (
             f"provider {provider} cannot express this split, so a canary gets no traffic "
-            f"regardless of its weight; {emitting.USE_ANOTHER_PROVIDER}"
+            f"regardless of its weight; {remedy}"
         )
 
 

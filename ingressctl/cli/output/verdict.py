@@ -75,6 +75,6 @@ def _format_lost_splits(findings: Sequence[Finding]) -> list[str]:
     losses = filter(ignored_settings.is_lost_split, findings)
     providers = {str(dict(finding.args)["provider"]) for finding in losses}
     return [
-        f"A canary gets no traffic with provider {provider}; choose another with --provider."
+        f"A canary gets no traffic with provider {provider}, which cannot split it."
         for provider in sorted(providers)
     ]

@@ -27,6 +27,8 @@ from ingressctl.providers.ingress.route_format import IngressFormat
 REQUEUE_SECONDS = 30.0
 """Requeue delay while the IngressClass is missing."""
 
+_KSERVE_REMEDY = "set enableGatewayApi to true in the ingress key of inferenceservice-config"
+
 
 class Ingress(Extensions):
     """A provider that writes one Ingress per owner."""
@@ -47,6 +49,8 @@ class Ingress(Extensions):
     def emit(self, routes: tuple[Route, ...], *, reads: Reader) -> ProviderOutput:
         """Return one Ingress for all of the owner's routes, and report dropped features."""
         limits = lowering.Limits(self.name, self.capabilities, backends=1)
+        if reads.settings.kserve_alone:
+            limits = replace(limits, remedy=_KSERVE_REMEDY)
         lowered, losses = lowering.lower(routes, limits)
         findings = emit.merge_findings(losses)
         if not any(route.groups for route in lowered):

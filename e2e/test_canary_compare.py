@@ -1,5 +1,6 @@
 """`canary compare` finds the rows on which two sklearn models in KServe's model server disagree."""
 
+import base64
 import json
 import shlex
 import subprocess
@@ -110,7 +111,10 @@ def test_on_istio(kserve, models, bed, shell, mode):
         second_hop.deploy(shell, name, mode, predictor={"model": old})
         second_hop.deploy(shell, name, mode, predictor={"model": new, "canaryTrafficPercent": 0})
     shell.run(f"ingressctl wait isvc/{name} -n default --for rollout")
-    cluster = ("-n", "default", "--kubeconfig", bed.kubeconfig)
-    check_comparison(name, models, *cluster, "--gateway", manifests.LOAD_BALANCER)
-    passing = f"-d @{models}/requests.jsonl --gateway {manifests.LOAD_BALANCER} --min-agreement 98%"
-    assert "Passed" in shell.run(f"ingressctl canary {name} compare -n default {passing}")
+    secret = ("secret/ingressctl-ingressctl-self-signed", "-n", istio_mesh.NAMESPACE)
+    encoded = bed.kubectl("get", *secret, r"-o=jsonpath={.data.tls\.crt}")
+    (models / "gateway.crt").write_bytes(base64.b64decode(encoded))
+    flags = f"-n default --gateway {manifests.LOAD_BALANCER} --cacert {models}/gateway.crt"
+    check_comparison(name, models, "--kubeconfig", bed.kubeconfig, *flags.split())
+    passing = f"-d @{models}/requests.jsonl --min-agreement 98%"
+    assert "Passed" in shell.run(f"ingressctl canary {name} compare {flags} {passing}")

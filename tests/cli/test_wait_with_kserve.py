@@ -150,3 +150,11 @@ def test_kserve_alone_is_advised_to_split_with_its_own_setting(ask):
     result = ask(deploy("kserve"), "canary m --setup kserve")
     assert "set enableGatewayApi" in result.out
     assert "--provider" not in result.out + result.err
+
+
+def test_describe_reports_a_private_service_that_kserve_leaves_public(ask):
+    objects = deploy("kserve")
+    labels = {"networking.kserve.io/visibility": "cluster-local"}
+    objects["InferenceService", "m"]["metadata"]["labels"] = labels
+    result = ask(objects, "describe m --setup kserve")
+    assert (result.code, "error [IC7409]" in result.out) == (1, True), result.out

@@ -18,8 +18,11 @@ from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader
 from ingressctl.plan.describe import probe_failures
 from ingressctl.plan.describe.inspector import Description
+from ingressctl.plan.explain.tracer import Tracer
 from ingressctl.plan.routing import effective_state
+from ingressctl.plan.routing.host_tables import HostTables
 from ingressctl.plan.traffic import entry_points
+from ingressctl.plan.traffic.checks import exposed_services
 
 
 @options.command
@@ -68,8 +71,10 @@ def command(
             target, context, input_flags.namespace, printer, exit_flags, with_ignored=False
         )
         description = _add_probe_failure(command_state.describe(obj, state, context), context, base)
-        findings = diagnostics.prepare_findings(description.findings, context, exit_flags)
         survey = _find_entry_points(description, context, state)
+        exposed = _check_exposure(description, context, state) if survey and survey.points else ()
+        found = (*exposed, *description.findings)
+        findings = diagnostics.prepare_findings(found, context, exit_flags)
         _print(description, findings, output_format, context, printer, survey=survey)
         diagnostics.exit_command(
             failed=failed, has_changes=False, findings=findings, exit_flags=exit_flags
@@ -86,6 +91,18 @@ def _find_entry_points(
     return entry_points.find(
         {description.ref}, reader, state.extra_tables, forbidden=context.forbidden
     )
+
+
+def _check_exposure(
+    description: Description, context: CommandContext, state: effective_state.EffectiveState
+) -> tuple[Finding, ...]:
+    """Return what `check` reports about the ways to a private or protected service."""
+    reader = Reader(description.snapshot, context.settings, providers=context.providers)
+    if not exposed_services.is_restricted(description.ref, reader):
+        return ()
+    tables = state.extra_tables
+    tracer = Tracer(HostTables(reader, tables), context.now, has_credentials=True)
+    return tuple(exposed_services.check({description.ref}, tracer, tables, description.findings))
 
 
 def _add_probe_failure(

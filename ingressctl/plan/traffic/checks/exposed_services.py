@@ -31,12 +31,17 @@ def list_restricted(context: CheckContext, changed: Collection[Ref] | None) -> s
     restricted = {
         backend_owners.find_root(ref, context.reader)
         for kind in entry_points.KINDS
-        for ref, obj in context.list_objects(kind)
-        if is_marked_private(obj) or _is_protected(ref, context.reader)
+        for ref, _ in context.list_objects(kind)
+        if is_restricted(ref, context.reader)
     }
     if changed is not None and all(ref.group_kind == inferenceservices.KIND for ref in changed):
         return restricted.intersection(changed)
     return restricted
+
+
+def is_restricted(ref: Ref, reader: Reader) -> bool:
+    """Return whether a service is labeled private, or needs credentials."""
+    return _is_private(ref, reader) or _is_protected(ref, reader)
 
 
 def check(

@@ -189,3 +189,20 @@ def test_keys_are_enforced_only_in_the_controllers_classes(tmp_path, classes, is
     (tmp_path / "model.yaml").write_text(yaml.safe_dump(model))
     result = run("preview", "-f", "model.yaml", "--against", "dump.yaml")
     assert ("IC8004" in result.err or "IC8007" in result.err) != is_enforced, result.err
+
+
+@pytest.mark.parametrize("source", ["cluster", "dump without autoscalers"])
+def test_a_detected_controller_creates_no_existing_workload(api, tmp_path, source):
+    recorded_cluster.load(api)
+    api.manifests.append(controller("--write=routes,workloads", "--compat=kserve"))
+    api.groups += ("autoscaling",)
+    baseline = ("--kubeconfig", api.kubeconfig(tmp_path / "config"))
+    if source != "cluster":
+        items = [obj for obj in api.manifests if obj["kind"] != "HorizontalPodAutoscaler"]
+        dump = json.dumps({"apiVersion": "v1", "kind": "List", "items": items}, default=str)
+        (tmp_path / "dump.json").write_text(dump)
+        baseline = ("--against", "dump.json")
+    services = recorded_cluster.TAKEOVER / "inferenceservices.yaml"
+    result = run("preview", "-f", services, *baseline, "-o", "summary")
+    assert "set-up: ingressctl alone" in result.err
+    assert result.out.splitlines()[-1].startswith("0 to create"), result.out

@@ -92,8 +92,6 @@ def read(
 
     `with_descendants` also lists Pods, Revisions and similar kinds in `namespace`.
     """
-    from ingressctl.cluster.client import lister
-
     queries = (*build_queries(settings), *(build_descendant_queries() if with_descendants else ()))
     result = list_objects(queries, base, namespace)
     if any(item.resource.identity == DEPLOYMENT for item in result.refused):
@@ -105,10 +103,7 @@ def read(
         result.namespace,
         result.absent,
         forbidden=_list_forbidden(result),
-        listed=frozenset(
-            item.resource.identity for item in queries if item == lister.ListRequest(item.resource)
-        )
-        - {item.resource.identity for item in result.refused},
+        listed=_list_complete(queries, result),
     )
 
 
@@ -149,7 +144,18 @@ def read_more(
         return baseline
     result = list_objects(sorted(queries, key=str), base, baseline.namespace)
     # The user did not ask for these kinds, and no route depends on them.
-    return extend(baseline, replace(result, refused=()), printer)
+    extended = extend(baseline, replace(result, refused=()), printer)
+    return replace(extended, listed=baseline.listed | _list_complete(queries, result))
+
+
+def _list_complete(queries: Iterable[ListRequest], result: ListResult) -> frozenset[Kind]:
+    """Return the kinds that were read from all namespaces, without a selector."""
+    from ingressctl.cluster.client.lister import ListRequest
+
+    broad = frozenset(
+        item.resource.identity for item in queries if item == ListRequest(item.resource)
+    )
+    return broad - {item.resource.identity for item in result.refused}
 
 
 def extend(baseline: BaseSnapshot, result: ListResult, printer: Printer) -> BaseSnapshot:

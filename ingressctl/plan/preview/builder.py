@@ -18,7 +18,7 @@ from ingressctl.core.compat.differences import Compat
 from ingressctl.core.drift import managed_fields
 from ingressctl.core.provider import Provider
 from ingressctl.core.results.outcome import Finding, Origin, ReconcileFailure
-from ingressctl.core.serving.resources import KSERVICE
+from ingressctl.core.serving.resources import DEPLOYMENT, HPA, KSERVICE
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.plan.checks import inputs, runner
@@ -287,14 +287,16 @@ class _PreviewRun:
     def _is_unexported(self, obj: Raw | None) -> bool:
         """Return whether a dump lacks the whole kind of an object that its owner must have."""
         base, owner = self.overlay.base, controller_ref(obj or {})
-        return bool(
-            obj
-            and owner
-            and uid_of(base.get(owner) or {})
-            and source_registry.is_serving(owner.group_kind, self.settings)
-            and not (base.has_any(kind_of(obj)) or kind_of(obj) in self.settings.listed)
-            and not is_routing(obj, self.kinds)
-        )
+        if not (obj and owner and uid_of(base.get(owner) or {})):
+            return False
+        kind = kind_of(obj)
+        if base.has_any(kind) or kind in self.settings.listed or is_routing(obj, self.kinds):
+            return False
+        if source_registry.is_serving(owner.group_kind, self.settings):
+            return True
+        # The autoscaler of a running Deployment has its name.
+        deployment = Ref(*DEPLOYMENT.identity, owner.namespace, ref_of(obj).name)
+        return kind == HPA.identity and base.get(deployment) is not None
 
     def collect_desired(self, owners: Iterable[Ref]) -> tuple[Raw, ...]:
         """Return the inputs and the owners' managed objects, sorted by kind and name."""

@@ -10,6 +10,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from datetime import datetime
 from functools import partial
+from typing import NamedTuple
 
 from ingressctl.api.refs import Kind, Raw, Ref, ref_of, uid_of, version_of
 from ingressctl.core import control_annotations, waits
@@ -36,12 +37,30 @@ from ingressctl.reconcile.writes import (
     status_writes,
 )
 from ingressctl.reconcile.writes.propagation import ApplyContext as ApplyContext  # noqa: PLC0414 - re-export
-from ingressctl.reconcile.writes.safe_pruning import PruneSet
+from ingressctl.reconcile.writes.safe_pruning import Delete, PruneSet
 from ingressctl.reconcile.writes.usage import Usage
 from ingressctl.reconcile.writes.write_plan import Apply as Apply  # noqa: PLC0414 - re-export
 from ingressctl.reconcile.writes.write_plan import WritePlan as WritePlan  # noqa: PLC0414 - re-export
 
 SETTLED = conditions.TRAFFIC_SETTLED
+
+
+class _ObjectWrites(NamedTuple):
+    """The writes to an owner's routes and children that are safe now, and what has to wait."""
+
+    applies: list[Apply]
+    deletes: tuple[Delete, ...]
+    deferred_deletes: tuple[Ref, ...]
+    defers_updates: bool
+    writes_routes: bool
+    """Whether a route is created or updated now, or its update needs further writes."""
+    deletes_routes: bool
+    is_pruning: bool
+    """Whether stale objects are deleted now, or may exist among those that cannot be listed."""
+    delay: float
+    """The seconds until the gateways serve the routes, or 0 if they do."""
+    is_report_due: bool
+    """Whether the gateways have had the settle time to report on the routes."""
 
 
 def build_plan(
@@ -108,8 +127,10 @@ def _add_route_record(plan: WritePlan, obj: Raw, step: ReconcileResult) -> Write
     record = route_record.build_update(obj, step.output.routes) if step.records_routes else None
     if record is None:
         return plan
-    stored = route_status.decode(obj, beside_kserve=True) if plan.beside_kserve else obj
-    status = (stored.get("status") or {}) if plan.status is None else plan.status
+    status = plan.status
+    if status is None:
+        stored = route_status.decode(obj, beside_kserve=True) if plan.beside_kserve else obj
+        status = stored.get("status") or {}
     return replace(plan, status=route_record.with_text(status, record), is_transient=False)
 
 
@@ -134,7 +155,7 @@ def _plan_translated(
     status = status_writes.build_status(
         obj, result.status, (), context, now, is_pruning=False, restart_wait=False
     )
-    # Without `answers_for`, a False condition can be routine, such as Active at zero replicas.
+    # Without `ready_condition`, a False condition can be routine, such as Active at zero replicas.
     warns = bool(result.outcome.ready_condition) and not result.errors
     return WritePlan(
         stages=_order_creates_first(applies, result),
@@ -171,10 +192,11 @@ def _order_creates_first(
     While public routes are removed there is one stage, so that a rejected create cannot keep a
     route public.
     """
-    updates = () if _removes_public_routes(result) else applies
-    second = tuple(apply for apply in updates if apply.uid and apply.method == "apply")
-    first = tuple(apply for apply in applies if apply not in second)
-    return tuple(filter(None, (first, second)))
+    if _removes_public_routes(result):
+        return (tuple(applies),) if applies else ()
+    updates = tuple(apply for apply in applies if apply.uid and apply.method == "apply")
+    others = tuple(apply for apply in applies if apply not in updates)
+    return tuple(stage for stage in (others, updates) if stage)
 
 
 def _plan_beside_kserve(
@@ -223,88 +245,121 @@ def _plan(
             events=events, findings=findings, ready_condition=result.outcome.ready_condition
         )
 
-    # Find the objects to create or update.
-    paused_refs = frozenset(paused)
-    applies = [
-        apply
-        for apply in _list_applies(
-            result, desired, snapshot, has_external_weights=control_annotations.is_external(obj)
-        )
-        if apply.ref not in paused_refs and not apply.is_unsafe_create(context)
-    ]
-    routed = result.has_more_stages or _has_route_writes(result, applies)
-
-    # Select the stale routes to delete. Deleting one also restarts the wait for the gateways.
+    # Select the writes first, because the status reports those that have to wait.
     reader = Reader(snapshot, settings, providers=result.providers)
-    prune_set = PruneSet(result, reader, kinds)
-    timer = propagation.RouteTimer(obj, result, snapshot, context, now)
-    pruned_routes = prune_set.select_routes(
-        paused_refs, context, timer.compute_delay(routed=routed)
+    writes = _select_object_writes(
+        obj, result, desired, frozenset(paused), reader, kinds=kinds, context=context, now=now
     )
-    delay = timer.compute_delay(routed=routed or bool(pruned_routes))
-
-    # Hold back the updates and deletions of backends that may still receive requests.
-    usage = Usage(obj, result, reader, kinds, context, is_propagating=delay > 0)
-    allowed = list(_substitute_interim(applies, result, usage, reader))
-    traffic_pending = routed or delay or paused or result.errors or result.outcome.keep.names
-    if traffic_pending:
-        allowed = list(scale_downs.defer(obj, allowed, settings))
-    deletes, waiting = prune_set.partition(pruned_routes, paused_refs, context, usage)
-
-    # Build the status, which reports only what the gateways already serve.
-    is_due = not (routed or timer.is_within_settle_time())
-    reported = status_writes.adjust_for_propagation(
-        obj, result, settings, context, delay, routed=routed, is_report_due=is_due
-    )
-    if not settings.beside_kserve and "generation" in obj["metadata"]:
-        pending = routed or bool(delay)
-        reported = _add_progress(obj, reported, result, snapshot, are_routes_pending=pending)
-    is_waiting = reported.is_waiting or waiting or allowed != applies
-    is_pruning = bool(deletes) or prune_set.has_incomplete_input(context)
+    reported = _limit_status_to_served(obj, result, writes, reader, context)
     status = status_writes.build_status(
         obj,
         reported.status,
-        waiting,
+        writes.deferred_deletes,
         context,
         now,
-        is_pruning=is_pruning,
-        restart_wait=bool(pruned_routes),
+        is_pruning=writes.is_pruning,
+        restart_wait=writes.deletes_routes,
     )
+
+    # Whatever was held back needs another reconcile once the gateways have the routes.
+    is_waiting = reported.is_waiting or writes.deferred_deletes or writes.defers_updates
+    requeue_after = writes.delay if is_waiting else None
+
     is_starting = status_writes.is_starting(obj, status, result)
-    is_transient = is_starting or status_writes.is_transient(obj, status, result)
+    reports_only_progress = is_starting or status_writes.is_transient(obj, status, result)
+    has_stale_objects = bool(writes.deletes or writes.deferred_deletes)
     return WritePlan(
-        stages=tuple(_order_stages(result, allowed)),
+        stages=tuple(_order_stages(result, writes.applies)),
         patches=result.patches,
         status=status,
-        deletes=deletes,
+        deletes=writes.deletes,
         events=event_selection.select_events(obj, result, status),
         findings=findings,
-        waiting=waiting,
-        requeue_after=delay if is_waiting and delay else None,
+        waiting=writes.deferred_deletes,
+        requeue_after=requeue_after or None,
         ready_condition=result.outcome.ready_condition,
         delays_ready=reported.delays_ready,
-        writes_routes=routed,
-        is_transient=is_transient and not (deletes or waiting),
+        writes_routes=writes.writes_routes,
+        is_transient=reports_only_progress and not has_stale_objects,
         is_starting=is_starting,
     )
 
 
-def _add_progress(
+def _select_object_writes(
     obj: Raw,
-    reported: status_writes.PropagatedStatus,
     result: ReconcileResult,
-    snapshot: Snapshot,
+    desired: Mapping[Ref, Raw],
+    paused: frozenset[Ref],
+    reader: Reader,
     *,
-    are_routes_pending: bool,
+    kinds: tuple[Kind, ...],
+    context: ApplyContext,
+    now: datetime,
+) -> _ObjectWrites:
+    """Select the creates, updates and deletions that fail no request if they are sent now."""
+    # Find the objects to create or update.
+    changes = _list_applies(
+        result, desired, reader.snapshot, has_external_weights=control_annotations.is_external(obj)
+    )
+    needed = [
+        apply
+        for apply in changes
+        if apply.ref not in paused and not apply.is_unsafe_create(context)
+    ]
+    writes_routes = result.has_more_stages or _has_route_writes(result, needed)
+
+    # Select the stale routes to delete. Deleting one also restarts the wait for the gateways.
+    prune_set = PruneSet(result, reader, kinds)
+    timer = propagation.RouteTimer(obj, result, reader.snapshot, context, now)
+    delay = timer.compute_delay(routed=writes_routes)
+    stale_routes = prune_set.select_routes(paused, context, delay)
+    if stale_routes:
+        delay = timer.compute_delay(routed=True)
+
+    # Hold back the updates and deletions of backends that may still receive requests.
+    usage = Usage(obj, result, reader, kinds, context, is_propagating=delay > 0)
+    applies = list(_substitute_interim(needed, result, usage, reader))
+    is_traffic_moving = writes_routes or delay > 0
+    may_keep_old_routes = paused or result.errors or result.outcome.keep.names
+    if is_traffic_moving or may_keep_old_routes:
+        applies = list(scale_downs.defer(obj, applies, reader.settings))
+    deletes, deferred_deletes = prune_set.partition(stale_routes, paused, context, usage)
+
+    return _ObjectWrites(
+        applies=applies,
+        deletes=deletes,
+        deferred_deletes=deferred_deletes,
+        defers_updates=applies != needed,
+        writes_routes=writes_routes,
+        deletes_routes=bool(stale_routes),
+        is_pruning=bool(deletes) or prune_set.has_incomplete_input(context),
+        delay=delay,
+        is_report_due=not writes_routes and not timer.is_within_settle_time(),
+    )
+
+
+def _limit_status_to_served(
+    obj: Raw, result: ReconcileResult, writes: _ObjectWrites, reader: Reader, context: ApplyContext
 ) -> status_writes.PropagatedStatus:
-    """Report an unfinished update in the status. The owner must then be reconciled again."""
+    """Return a status that reports only what the gateways serve, and any unfinished update."""
+    reported = status_writes.adjust_for_propagation(
+        obj,
+        result,
+        reader.settings,
+        context,
+        writes.delay,
+        routed=writes.writes_routes,
+        is_report_due=writes.is_report_due,
+    )
+    # Progress is tracked by observedGeneration, which KServe copies from a workload.
+    if reader.settings.beside_kserve or "generation" not in obj["metadata"]:
+        return reported
+    are_routes_pending = writes.writes_routes or writes.delay > 0
     status = progress.report(
-        obj, reported.status, result, snapshot, are_routes_pending=are_routes_pending
+        obj, reported.status, result, reader.snapshot, are_routes_pending=are_routes_pending
     )
     is_updating = bool(conditions.get_status(status or {}, progress.CONDITION))
-    return status_writes.PropagatedStatus(
-        status, delays_ready=reported.delays_ready, is_waiting=reported.is_waiting or is_updating
-    )
+    return reported._replace(status=status, is_waiting=reported.is_waiting or is_updating)
 
 
 def _substitute_interim(
@@ -329,11 +384,13 @@ def _substitute_interim(
 def _is_up_to_date(obj: Raw, result: ReconcileResult) -> bool:
     """Return whether objects and status match and no deletion is pending."""
     stored = obj.get("status") or {}
-    is_written = result.changes.is_empty and not (result.patches or result.has_more_stages)
-    is_closing = propagation.is_closing_unreported(obj, result)
-    same = is_written and result.status == stored and not is_closing
+    if not result.changes.is_empty or result.patches or result.has_more_stages:
+        return False
+    if result.status != stored or propagation.is_closing_unreported(obj, result):
+        return False
     is_updating = conditions.get_status(stored, progress.CONDITION)
-    return same and not is_updating and conditions.get_status(stored, SETTLED) != "False"
+    has_deferred_deletes = conditions.get_status(stored, SETTLED) == "False"
+    return not is_updating and not has_deferred_deletes
 
 
 def _report_paused(ref: Ref) -> Finding:
@@ -379,18 +436,25 @@ def _order_stages(result: ReconcileResult, applies: Iterable[Apply]) -> Iterator
     Few updates of an existing object block its dependents. An update is therefore usually one
     stage, with routes sent first because their latency is the most visible.
     """
-    after = {child.ref: child.after for child in result.outcome.children}
+    dependencies = {child.ref: child.after for child in result.outcome.children}
     remaining = {apply.ref: apply for apply in applies}
-    if _removes_public_routes(result):  # a rejected new child must not keep a route public
-        after |= {ref: () for ref, apply in remaining.items() if apply.uid and ref not in after}
+    if _removes_public_routes(result):
+        # A rejected new child must not keep a route public, so an existing route is ordered like
+        # a child without dependencies.
+        for ref, apply in remaining.items():
+            if apply.uid:
+                dependencies.setdefault(ref, ())
     while remaining:
-        blocking = {
-            ref for ref, apply in remaining.items() if ref in after and apply.blocks_dependents
-        }
-        # A child waits for its own dependencies, and a route for every child.
-        ready = [ref for ref in remaining if not blocking.intersection(after.get(ref, blocking))]
-        group = sorted(ready or remaining, key=after.__contains__)
-        yield tuple(remaining.pop(ref) for ref in group)
+        routes = [ref for ref in remaining if ref not in dependencies]
+        children = [ref for ref in remaining if ref in dependencies]
+        blocking = {ref for ref in children if remaining[ref].blocks_dependents}
+        unblocked = [ref for ref in children if blocking.isdisjoint(dependencies[ref])]
+        if not blocking or not unblocked:
+            # Nothing has to wait, or the children wait for each other in a cycle.
+            yield tuple(remaining[ref] for ref in (*routes, *children))
+            return
+        # A child waits for its own dependencies, and a route for every blocking child.
+        yield tuple(remaining.pop(ref) for ref in unblocked)
 
 
 def _has_route_writes(result: ReconcileResult, applies: Iterable[Apply]) -> bool:

@@ -3,6 +3,9 @@
 Three things wait: an owner's first Ready, a URL or address with a new host, and the deletion of old
 backends. A successful probe only shows that the gateway knows the host, so it ends the first wait.
 The others wait for an xDS acknowledgement, or for the gateway's report and the settle time.
+
+An owner is "closing" from the edit that makes its public routes demand credentials until every
+gateway enforces that. It is not Ready in that time.
 """
 
 from __future__ import annotations
@@ -28,19 +31,18 @@ from ingressctl.reconcile.writes.gateway_probes import ProbeResult
 
 
 class ApplyContext(Value, frozen=True):
-    """Controller state that write planning needs in addition to the snapshot.
-
-    `settle` is the number of seconds a route may take to reach a gateway. `incomplete` holds the
-    lists that are forbidden, still syncing, or whose CRD was removed. `unacknowledged` holds the
-    owners whose routes a proxy has not acknowledged, and `held` the (namespace, name) of backends a
-    proxy still uses. `probed` is the latest gateway probe result for the owner.
-    """
+    """Controller state that write planning needs in addition to the snapshot."""
 
     settle: float = 0.0
+    """The seconds that a route may take to reach a gateway."""
     incomplete: frozenset[KindScope] = frozenset()
+    """The lists that are forbidden, still syncing, or whose CRD was removed."""
     unacknowledged: frozenset[Ref] = frozenset()
+    """The owners whose routes a proxy has not acknowledged."""
     held: frozenset[tuple[str, str]] = frozenset()
+    """The namespace and name of each backend that a proxy still uses."""
     probed: ProbeResult | None = None
+    """The latest result of probing the gateway for the owner's host."""
     removed: frozenset[KindScope] = frozenset()
     """The part of `incomplete` whose CRD was removed, so that no such object can exist."""
     started: datetime | None = None
@@ -108,7 +110,8 @@ class RouteTimer:
         if result.outcome.keep.retains_any and result.served.obj:
             others = stored_routes.OtherKinds({*result.served.kinds} - {SERVICE})
             return list(self._snapshot.owned(owner_of(result.served.obj), but=others))
-        return list(filter(None, map(self._snapshot.get, map(ref_of, result.output.objects))))
+        stored = (self._snapshot.get(ref_of(route)) for route in result.output.objects)
+        return [route for route in stored if route]
 
 
 def should_delay_ready(
@@ -120,27 +123,34 @@ def should_delay_ready(
     *,
     routed: bool,
 ) -> bool:
-    """Return whether the first Ready must wait for a probe or for the settle time.
-
-    A probe result does not count for routes that are only being written now, nor for forwarded
-    ones, whose host the gateway may still serve directly. Closing such a route waits in the same
-    way, so that no anonymous request succeeds while the owner is Ready.
-    """
+    """Return whether Ready must wait for a probe or for the settle time."""
     kind = result.outcome.ready_condition
     if not kind or not settings.compat.is_enabled(Switch.WAIT_FOR_GATEWAY):
         return False
     if conditions.get_status(result.status or {}, kind) != "True":
         return False
-    if conditions.get_status(obj.get("status") or {}, kind) == "True":
+    if _was_ready(obj, result):
         # An owner that is Ready already waits again only if it is closing or loses its host.
         is_closing = _is_closing(obj, result)
         return delay > 0 and (is_closing or _replaces_knative_host(obj, result, settings))
-    # For the first Ready, a probe result decides. Without one, the settle time does.
-    probed = None if routed or result.served.is_forwarded else context.probed
-    is_served = probed.follows if probed else None
-    if is_served is None or result.ref in context.unacknowledged:
+    # For the first Ready, a conclusive probe decides. Without one, the settle time does.
+    is_served = _read_probe(result, context, writes_routes=routed)
+    if is_served is None:
         return delay > 0
     return not is_served
+
+
+def _read_probe(
+    result: ReconcileResult, context: ApplyContext, *, writes_routes: bool
+) -> bool | None:
+    """Return whether the gateway serves the current routes, or None if no probe shows that."""
+    if context.probed is None:
+        return None
+    if writes_routes or result.ref in context.unacknowledged:
+        return None  # the probe may have met the previous routes
+    if result.served.is_forwarded:
+        return None  # the gateway may still serve the host directly, without the second hop
+    return context.probed.follows
 
 
 def _replaces_knative_host(obj: Raw, result: ReconcileResult, settings: Settings) -> bool:
@@ -169,15 +179,26 @@ def _is_closing(obj: Raw, result: ReconcileResult) -> bool:
 
 def is_closing_unreported(obj: Raw, result: ReconcileResult) -> bool:
     """Return whether the routes demand credentials, but the record in the status does not yet."""
-    return _is_guarded(result) and result.records_routes and not route_record.is_protected(obj)
+    return (
+        _is_public_with_credentials(result)
+        and result.records_routes
+        and not route_record.is_protected(obj)
+    )
 
 
 def _may_be_closing(obj: Raw, result: ReconcileResult) -> bool:
-    is_ready = conditions.get_status(obj.get("status") or {}, result.outcome.ready_condition)
-    return is_closing_unreported(obj, result) or (_is_guarded(result) and is_ready != "True")
+    """Return whether the stored status leaves open that a gateway admits anonymous requests."""
+    if not _is_public_with_credentials(result):
+        return False
+    return not _was_ready(obj, result) or is_closing_unreported(obj, result)
 
 
-def _is_guarded(result: ReconcileResult) -> bool:
+def _was_ready(obj: Raw, result: ReconcileResult) -> bool:
+    """Return whether the stored status reports the routes as ready."""
+    return conditions.get_status(obj.get("status") or {}, result.outcome.ready_condition) == "True"
+
+
+def _is_public_with_credentials(result: ReconcileResult) -> bool:
     return result.served.is_protected and result.served.is_exposed
 
 
@@ -193,7 +214,7 @@ def should_stay_ready(obj: Raw, result: ReconcileResult, delay: float) -> bool:
     because its old routes still admit anonymous requests.
     """
     kind = result.outcome.ready_condition
-    if not kind or not delay or conditions.get_status(obj.get("status") or {}, kind) != "True":
+    if not kind or not delay or not _was_ready(obj, result):
         return False
     if _is_closing(obj, result):
         return False
@@ -226,7 +247,7 @@ def keep_old_urls(
     """
     stored = obj.get("status") or {}
     served = {host.name for route in result.outcome.routes for host in route.hosts()}
-    is_ready = conditions.get_status(stored, result.outcome.ready_condition) == "True"
+    is_ready = _was_ready(obj, result)
     local = f".svc.{settings.cluster_domain}"
 
     def should_keep(old_host: str | None, new_host: str) -> bool:
@@ -235,20 +256,21 @@ def keep_old_urls(
         becomes_public = old_host.endswith(local) and not new_host.endswith(local)
         return old_host in served or (is_ready and becomes_public)
 
-    parts = {
-        name: _keep_old_url(part, get_mapping(stored.get("components"), name), should_keep)
-        for name, part in get_mapping(status, "components").items()
+    components = {
+        name: _keep_old_url(component, get_mapping(stored.get("components"), name), should_keep)
+        for name, component in get_mapping(status, "components").items()
     }
-    status = _keep_old_address(_keep_old_url(status, stored, should_keep), stored, served)
-    return {**status, "components": parts} if parts else status
+    status = _keep_old_url(status, stored, should_keep)
+    status = _keep_old_address(status, stored, served)
+    return {**status, "components": components} if components else status
 
 
 def _keep_old_address(
     new: Mapping[str, Any], stored: Mapping[str, Any], served: Container[str]
 ) -> Mapping[str, Any]:
-    """Hold back an address that only a gateway answers, because callers use it at once."""
+    """Hold back an address that only a gateway serves, because callers use it at once."""
     address, old = get_mapping(new, "address"), get_mapping(stored, "address")
-    if address == old or urlsplit(str(address.get("url") or "")).hostname not in served:
+    if address == old or _get_url_host(address) not in served:
         return new
     return _restore(new, stored, "address")
 
@@ -260,13 +282,14 @@ def _keep_old_url(
 ) -> Mapping[str, Any]:
     if new.get("url") == stored.get("url"):
         return new
-    new_host, old_host = (urlsplit(str(part.get("url") or "")).hostname for part in (new, stored))
+    new_host, old_host = _get_url_host(new), _get_url_host(stored)
     if not new_host or new_host == old_host or not should_keep(old_host, new_host):
         return new
     return _restore(new, stored, "url")
 
 
 def _restore(new: Mapping[str, Any], stored: Mapping[str, Any], key: str) -> Mapping[str, Any]:
+    """Return `new` with the stored value of a field, or without the field if none is stored."""
     if stored.get(key):
         return {**new, key: stored[key]}
     return {name: value for name, value in new.items() if name != key}

@@ -65,23 +65,21 @@ class Admit(Protocol):
 
 
 class Source(Record, kw_only=True):
-    """A reconciled kind, registered in `sources.registry`. All its functions must be pure."""
+    """A reconciled kind, registered in `sources.registry`. All its functions must be pure.
+
+    The fields are grouped by concern. A new source needs the first group, and can skip any other
+    whose heading does not apply to it.
+    """
+
+    # Required: every source declares these.
 
     resource: Resource
     reconcile: Reconcile
     permissions: tuple[PolicyRule, ...]
     """The RBAC rules for `resource` and its children. Readable resources are watched."""
 
-    simulate: Reconcile | None = None
-    """Replaces `reconcile` in a simulation, to predict what another controller writes."""
-    list_foreign_workloads: Callable[[Raw, Reader], Iterable[Raw]] | None = None
-    """Outlines the Deployments that the other controller creates, for the checks of selectors."""
+    # Inputs: what is loaded and watched, and when the kind is reconciled.
 
-    write_policy: WritePolicy = ROUTED
-    write_policy_by_part: Mapping[Part, WritePolicy] = msgspec.field(default_factory=dict)
-    """Policies that replace `write_policy` when the part is in `Settings.write`."""
-
-    short_names: tuple[str, ...] = ()
     related: tuple[Resource, ...] = ()
     """Other resources that the reconciler reads. They are loaded, watched and granted in RBAC."""
     watch_labels: Mapping[Kind, str] = msgspec.field(default_factory=dict)
@@ -90,14 +88,26 @@ class Source(Record, kw_only=True):
         default_factory=dict
     )
     """Functions that reduce a watched object to what is read, or to None if nothing is."""
-    unsupported: tuple[Resource, ...] = ()
-    """Resources that only the replaced controller serves. They are listed for the checks."""
+    refers_to_sources: bool = False
+    """Whether an object can depend on any other source object in its namespace."""
     feature: str = ""
     """A feature without which the controller neither watches nor reconciles the kind."""
     is_proxy_only: bool = False
     """Whether the kind is reconciled only when ingressctl's own proxies serve the routes."""
-    refers_to_sources: bool = False
-    """Whether an object can depend on any other source object in its namespace."""
+    reports_type_errors: bool = False
+    """Whether malformed objects reach the reconciler instead of being skipped."""
+
+    # Writes and status: for a kind that differs from the defaults.
+
+    write_policy: WritePolicy = ROUTED
+    write_policy_by_part: Mapping[Part, WritePolicy] = msgspec.field(default_factory=dict)
+    """Policies that replace `write_policy` when the part is in `Settings.write`."""
+    transient_reasons: frozenset[str] = frozenset()
+    """The reasons of False conditions that healthy objects pass through. They emit no Warning."""
+    tracks_generation: bool = True
+    """Whether the Ready condition counts only if status.observedGeneration is current."""
+
+    # Hosts and routes: for a kind that publishes hosts.
 
     claimant: Claimant | None = None
     """Computes host claims, which ensure that each host has one owner."""
@@ -111,14 +121,15 @@ class Source(Record, kw_only=True):
     """Returns the names of the Services that may leave a route temporarily."""
     join_model_host: Join | None = None
     """Adds the object's models to the xDS routes that it serves."""
-    find_protection: FindProtection | None = None
-    """Returns the authentication and rate limits for the object's routes."""
-    select_gateways: Callable[[Raw, Reader], Gateways] | None = None
-    """Returns what would publish the object, if not only its ingress class. Raises ConfigError."""
-    choose_gateways: Callable[[Raw, Reader], GatewayChoice | None] | None = None
-    """Returns the public gateways that the object is limited to, or None if it is not limited."""
+
+    # Restrictions: for a kind whose objects can limit who reaches them.
+
     find_visibility: Callable[[Raw, Reader], Visibility] | None = None
     """Returns what the object keeps private. It runs even if `reconcile` fails or is skipped."""
+    find_protection: FindProtection | None = None
+    """Returns the authentication and rate limits for the object's routes."""
+    choose_gateways: Callable[[Raw, Reader], GatewayChoice | None] | None = None
+    """Returns the public gateways to which the user has limited the object, or None for all."""
     withdraw: Callable[[Raw, Reader], tuple[Patch, ...]] | None = None
     """Returns the patches that end public access through the object's stored KIngress.
 
@@ -127,35 +138,53 @@ class Source(Record, kw_only=True):
     own_route_kinds: tuple[Kind, ...] = ()
     """The kinds of its route objects that no provider declares. They are closed after a crash."""
 
+    # Admission: for a kind that the webhooks default or validate.
+
     admission: Mapping[Kind, Admit] = msgspec.field(default_factory=dict)
     """Admission for `resource` and the related kinds."""
-    simulated_admission: Mapping[Kind, Admit] = msgspec.field(default_factory=dict)
-    """Admission that another project's webhook performs in a cluster. It is never registered."""
     find_spec_errors: Callable[[Raw, Reader], Iterable[FieldError]] | None = None
     """Returns the errors for which `reconcile` rejects an object, so the webhook can deny it."""
-    pod_mutator: PodMutator | None = None
-    """Completes the pods of this source's workloads when they are created."""
-    reports_type_errors: bool = False
-    """Whether malformed objects reach the reconciler instead of being skipped."""
-    transient_reasons: frozenset[str] = frozenset()
-    """The reasons of False conditions that healthy objects pass through. They emit no Warning."""
-    checks: tuple[Check, ...] = ()
-    """Checks of a simulation. A check that several sources list runs once."""
-    check_manifest: Callable[[Raw], Iterable[Finding]] | None = None
-    """Checks one object as it was written."""
+    select_gateways: Callable[[Raw, Reader], Gateways] | None = None
+    """Returns which implementations would serve the object. Raises ConfigError.
+
+    The webhook asks whether they can enforce its policy. The default is its ingress class alone.
+    """
     check_visibility: Callable[[Raw, Reader], Iterable[Finding]] | None = None
     """Finds ineffective visibility settings, for the webhook and for Events."""
     check_references: Callable[[Raw, Reader], Iterable[Finding]] | None = None
     """Finds the webhook's warnings that depend on other source objects, which it fetches."""
     check_configuration: Callable[[Raw, Reader], Iterable[Finding]] | None = None
     """Checks inferenceservice-config for the webhook. Errors deny the change."""
+    pod_mutator: PodMutator | None = None
+    """Completes the pods of this source's workloads when they are created."""
 
+    # Prediction: for a kind that another project's controller reconciles.
+
+    simulate: Reconcile | None = None
+    """Replaces `reconcile` in a simulation, to predict what another controller writes."""
+    simulated_admission: Mapping[Kind, Admit] = msgspec.field(default_factory=dict)
+    """Admission that another project's webhook performs in a cluster. It is never registered."""
+    list_foreign_workloads: Callable[[Raw, Reader], Iterable[Raw]] | None = None
+    """Outlines the Deployments that the other controller creates, for the checks of selectors."""
+
+    # Checks: the findings of `check` and `preview`.
+
+    checks: tuple[Check, ...] = ()
+    """Checks of a simulation. A check that several sources list runs once."""
+    check_manifest: Callable[[Raw], Iterable[Finding]] | None = None
+    """Checks one object as it was written."""
+    unsupported: tuple[Resource, ...] = ()
+    """Resources that only the replaced controller serves. They are listed for the checks."""
+
+    # Commands: how the command line names, shows, calls and edits an object.
+
+    short_names: tuple[str, ...] = ()
+    """The abbreviations of the kind, such as "isvc"."""
     columns: tuple[Column | ReadinessColumn, ...] = ("READY", "REASON")
+    """The columns of `ingressctl get`."""
     list_api_paths: Callable[[Raw, str, Reader], Mapping[str, str]] | None = None
     """Returns the path at which a component serves each request format, such as "v2"."""
     get_sample_request: Callable[[Raw, SimulationView], tuple[str, str]] | None = None
     """Returns the path ("" for no sample) and gRPC method to suggest. The default path is "/"."""
     edit_canaries: EditCanaries | None = None
     """Computes the edits of `ingressctl canary`."""
-    tracks_generation: bool = True
-    """Whether the Ready condition counts only if status.observedGeneration is current."""

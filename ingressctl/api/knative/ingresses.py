@@ -12,6 +12,7 @@ from typing import Any, Literal
 import msgspec
 
 from ingressctl.api import kinds
+from ingressctl.api.observed_generation import get_generation, is_observed
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Kind, Owner, Raw, Ref, annotations_of, labels_of, owner_of
 
@@ -200,17 +201,6 @@ def is_ready(obj: Raw) -> bool:
         item.get("type") == "Ready" and item.get("status") == "True"
         for item in status.get("conditions") or ()
     )
-
-
-def is_observed(obj: Raw) -> bool:
-    """Return whether the status describes the current generation."""
-    return ((obj.get("status") or {}).get("observedGeneration") or 0) == get_generation(obj)
-
-
-def get_generation(obj: Raw) -> int:
-    """Return metadata.generation, or 0 for an object that exists only in a file."""
-    generation = (obj.get("metadata") or {}).get("generation")
-    return generation if isinstance(generation, int) else 0
 
 
 def parse(obj: Raw) -> KIngress:

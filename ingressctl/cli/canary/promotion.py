@@ -13,6 +13,7 @@ import typer
 
 from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.kserve.inferenceservices import InferenceService
+from ingressctl.api.observed_generation import is_observed
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Ref
 from ingressctl.cli import exit_status, options
@@ -119,7 +120,7 @@ class ClusterPromotion:
         status = get_mapping(deployment, "status")
         if self._predictor in state.pending_workloads:
             return False
-        if status.get("observedGeneration") != self._get_generation(state.snapshot):
+        if not is_observed(deployment or {}):
             return False
         if status.get("replicas", 0) > status.get("updatedReplicas", 0):
             return False

@@ -6,21 +6,16 @@ from datetime import datetime
 
 from ingressctl.api.formats.mappings import get_mapping, list_items
 from ingressctl.api.formats.timestamps import parse_timestamp
+from ingressctl.api.observed_generation import is_outdated
 from ingressctl.api.refs import Raw, kind_of
 from ingressctl.core.kinds import KNATIVE_SERVICE
 from ingressctl.core.status import conditions
 
 
-def is_observed(workload: Raw) -> bool:
-    """Return whether the status, if it has a generation, describes the current spec."""
-    observed = get_mapping(workload, "status").get("observedGeneration")
-    return observed is None or observed >= (workload["metadata"].get("generation") or 0)
-
-
 def is_rolled_out(workload: Raw) -> bool:
     """Return whether no pod of an earlier template is left, or Knative has moved the traffic."""
     status = get_mapping(workload, "status")
-    if not is_observed(workload):
+    if is_outdated(workload):
         return False
     if kind_of(workload) == KNATIVE_SERVICE:
         return conditions.get_status(status, "Ready") in ("True", "")

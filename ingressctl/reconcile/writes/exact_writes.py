@@ -9,6 +9,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 
+from ingressctl.api.observed_generation import is_observed
 from ingressctl.api.refs import Raw, Ref, version_of
 from ingressctl.core.status import conditions
 from ingressctl.core.values import replace
@@ -37,8 +38,7 @@ def report_rejection(obj: Raw, status: Mapping[str, Any], ref: Ref, text: str) -
     An owner that is ready stays so: its objects still serve, and Routes would stop following it.
     """
     stored: Mapping[str, Any] = obj.get("status") or {}
-    is_current = stored.get("observedGeneration") == obj["metadata"].get("generation")
-    if is_current and conditions.get_status(stored, "Ready") == "True":
+    if is_observed(obj) and conditions.get_status(stored, "Ready") == "True":
         return stored
     message = f"cannot write {ref}: {text}"
     ready = {"type": "Ready", "status": "False", "reason": "WriteRefused", "message": message}

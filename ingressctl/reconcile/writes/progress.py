@@ -10,6 +10,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import Any
 
+from ingressctl.api.observed_generation import is_observed
 from ingressctl.api.refs import Raw, ref_of
 from ingressctl.core.kinds import DEPLOYMENT, KNATIVE_SERVICE
 from ingressctl.core.snapshot import Snapshot
@@ -54,7 +55,7 @@ def is_served(obj: Raw) -> bool:
     """
     stored = obj.get("status") or {}
     return (
-        stored.get("observedGeneration") == obj["metadata"].get("generation")
+        is_observed(obj)
         and conditions.get_status(stored, "Ready") == "True"
         and not conditions.get_status(stored, CONDITION)
     )

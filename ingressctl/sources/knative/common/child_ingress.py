@@ -7,6 +7,7 @@ from typing import Any
 from urllib.parse import urlsplit
 
 from ingressctl.api.knative import ingresses, keys, names
+from ingressctl.api.observed_generation import is_observed
 from ingressctl.api.records import Record
 from ingressctl.api.refs import Raw, Ref, annotations_of, owner_of, ref_of
 from ingressctl.core import findings
@@ -23,7 +24,6 @@ from ingressctl.sources.knative.common.reconciliation import (
     Reconciliation,
     get_annotation,
     get_readiness,
-    is_observed,
 )
 
 INGRESS_READY = "IngressReady"

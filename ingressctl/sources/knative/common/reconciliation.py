@@ -6,6 +6,7 @@ from collections.abc import Mapping
 from datetime import datetime
 from typing import Any
 
+from ingressctl.api.observed_generation import is_observed
 from ingressctl.api.refs import Raw, Ref, annotations_of, owner_of
 from ingressctl.core.kinds import Resource
 from ingressctl.core.results.outcome import Child, Event, Finding, Outcome, Patch, ReconcileFailure
@@ -133,12 +134,6 @@ def get_annotation(obj: Raw, spellings: tuple[str, ...]) -> str:
     """Return the value of the first of several equivalent annotations that is present."""
     annotations = annotations_of(obj)
     return next((annotations[key] for key in spellings if key in annotations), "")
-
-
-def is_observed(obj: Raw) -> bool:
-    """Return whether the object's status describes its current spec."""
-    observed = (obj.get("status") or {}).get("observedGeneration") or 0
-    return bool(observed == (obj["metadata"].get("generation") or 0))
 
 
 def get_readiness(obj: Raw) -> str:

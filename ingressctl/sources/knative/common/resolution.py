@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Hashable, Iterable
 
 from ingressctl.api.knative import keys
+from ingressctl.api.observed_generation import is_observed
 from ingressctl.api.records import Record, replace
 from ingressctl.api.refs import Kind, Raw, labels_of
 from ingressctl.core.kinds import KNATIVE_CONFIGURATION, KNATIVE_REVISION
@@ -133,8 +134,7 @@ def _get(kind: Kind, name: str, find: Find) -> Raw:
 def _build_target(entry: Raw, name: str, revision: Raw) -> TrafficTarget:
     status = revision.get("status") or {}
     ready = conditions.get_status(status, "Ready")
-    generation = (revision.get("metadata") or {}).get("generation")
-    if ready != "True" or (status.get("observedGeneration") or 0) != (generation or 0):
+    if ready != "True" or not is_observed(revision):
         has_failed = ready == "False"
         problem = "failed to become ready" if has_failed else "is not yet ready"
         raise TargetError("RevisionMissing", f'Revision "{name}" {problem}.', is_failure=has_failed)

@@ -6,6 +6,7 @@ from datetime import datetime
 
 from ingressctl.api.knative import names
 from ingressctl.api.kserve.configmaps import ConfigError
+from ingressctl.api.observed_generation import is_observed
 from ingressctl.api.refs import Raw, is_terminating, ref_of
 from ingressctl.core.results.outcome import Outcome, ReconcileFailure
 from ingressctl.core.results.shared_objects import Finalizers
@@ -23,7 +24,6 @@ from ingressctl.sources.knative.common.child_ingress import (
 from ingressctl.sources.knative.common.reconciliation import (
     NotOwnedError,
     Reconciliation,
-    is_observed,
 )
 from ingressctl.sources.knative.domain_mapping import claims, kingress, reference
 from ingressctl.sources.knative.domain_mapping.reference import ResolveError

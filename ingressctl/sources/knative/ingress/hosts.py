@@ -8,6 +8,7 @@ from ingressctl.api import limits
 from ingressctl.api.knative import ingresses, names
 from ingressctl.api.knative.ingresses import CLUSTER_LOCAL, EXTERNAL, KIngress, Rule
 from ingressctl.api.kserve import configmaps
+from ingressctl.api.observed_generation import is_observed
 from ingressctl.api.refs import Raw, Ref, owner_of
 from ingressctl.api.switches import Switch
 from ingressctl.core import kinds
@@ -53,7 +54,7 @@ def list_claims(obj: Raw, reader: Reader) -> tuple[Claim, ...]:
     reason = conditions.get_reason(stored, "Ready")
     was_served = status.was_served(stored) and reason != problems.DOMAIN_CONFLICT
     is_configured = (
-        ingresses.is_observed(obj)
+        is_observed(obj)
         and conditions.get_status(stored, status.CONFIGURED) == "True"
         and reason != problems.DOMAIN_CONFLICT
     )

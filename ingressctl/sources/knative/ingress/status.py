@@ -9,7 +9,7 @@ from collections.abc import Mapping
 from typing import Any, NamedTuple
 
 from ingressctl.api import limits
-from ingressctl.api.knative import ingresses
+from ingressctl.api.observed_generation import get_generation
 from ingressctl.api.refs import Raw, Ref
 from ingressctl.core.kingress.adapter import LoadBalancer, Pending, Translation
 from ingressctl.core.status import conditions
@@ -99,7 +99,7 @@ def _build(obj: Raw, configured: _Condition, balancer: _Condition, ready: _Condi
         }
         for kind, condition in by_type.items()
     ]
-    if generation := ingresses.get_generation(obj):
+    if generation := get_generation(obj):
         status["observedGeneration"] = generation
     return status
 

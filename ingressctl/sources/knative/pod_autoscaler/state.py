@@ -8,6 +8,7 @@ from typing import Literal
 
 from ingressctl.api.knative import autoscaling
 from ingressctl.api.knative.autoscaler_config import AutoscalerConfig
+from ingressctl.api.observed_generation import is_observed
 from ingressctl.api.refs import Raw, Ref, annotations_of, group_of, labels_of
 from ingressctl.core.autoscaling import spec
 from ingressctl.core.autoscaling.runtime import ScalingRequest
@@ -86,8 +87,7 @@ class AutoscalerReconciliation(Reconciliation):
         self.status["serviceName"] = status.get("serviceName") or ""
         self.status["metricsServiceName"] = status.get("privateServiceName") or ""
         ready = conditions.get_condition(status, "Ready")
-        generation = (sks.get("metadata") or {}).get("generation") or 0
-        if ready.get("status") == "True" and generation == (status.get("observedGeneration") or 0):
+        if ready.get("status") == "True" and is_observed(sks):
             self.conditions.set(SKS_READY, "True")
         elif ready.get("status") != "True" or not self.conditions.is_true(SKS_READY):
             # A ready ServerlessService that is only changing its mode keeps the revision ready.

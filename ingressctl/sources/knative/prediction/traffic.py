@@ -13,6 +13,7 @@ from functools import partial
 from ingressctl.api.knative import ingresses
 from ingressctl.api.knative.admission import defaulting
 from ingressctl.api.knative.names import predict_latest_revision
+from ingressctl.api.observed_generation import is_observed
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, controller_ref, owner_of, ref_of
 from ingressctl.core import model
@@ -69,7 +70,8 @@ def resolve_targets(obj: Raw, *, reader: Reader) -> tuple[TrafficTarget, ...]:
     """Resolve a Service's traffic targets to revisions, skipping those that have none."""
     status, meta = obj.get("status") or {}, obj.get("metadata") or {}
     served = status.get("traffic") or ()
-    is_current = status.get("observedGeneration") == meta.get("generation", object())
+    # Without a generation, nothing shows that the status belongs to this spec.
+    is_current = "generation" in meta and is_observed(obj)
     is_refused = conditions.get_status(status, "RoutesReady") == "False"
     desired = defaulting.default_service_traffic(get_spec(obj))
     entries = (

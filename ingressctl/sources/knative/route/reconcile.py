@@ -9,6 +9,7 @@ from ingressctl.api import backups
 from ingressctl.api.formats import go_values
 from ingressctl.api.knative import ingresses, keys
 from ingressctl.api.kserve.configmaps import ConfigError
+from ingressctl.api.observed_generation import is_observed
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, annotations_of, is_terminating, labels_of
 from ingressctl.core import naming
@@ -25,7 +26,6 @@ from ingressctl.sources.knative.common.reconciliation import (
     NotOwnedError,
     Reconciliation,
     get_annotation,
-    is_observed,
 )
 from ingressctl.sources.knative.common.resolution import Resolution, TrafficTarget
 from ingressctl.sources.knative.route import (

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from ingressctl.api.observed_generation import is_outdated
 from ingressctl.api.refs import Raw
 from ingressctl.sources.kserve.inferencegraph import graph_checksum, graph_json, router_status
 from ingressctl.sources.kserve.inferencegraph.router_status import ConditionState
@@ -29,7 +30,7 @@ def check_progress(
     may_be_edited = previous_reason in (UPDATING.reason, _FAILED) or (is_unseen and router.ready)
     if not may_be_edited:
         return router
-    if _is_unobserved(workload):
+    if is_outdated(workload):
         return UPDATING
     return _check_deployment(workload, router) if scope.is_standard else _check_knative(router)
 
@@ -54,8 +55,3 @@ def _has_current_graph(scope: GraphScope, workload: Raw) -> bool:
         desired = graph_checksum.build_annotations(scope).get(graph_checksum.CHECKSUM)
         return graph_checksum.read_checksum(workload) == desired
     return graph_json.get_stored_argument(workload) == graph_json.serialize(scope.spec, workload)
-
-
-def _is_unobserved(workload: Raw) -> bool:
-    observed = (workload.get("status") or {}).get("observedGeneration")
-    return observed is not None and observed < (workload["metadata"].get("generation") or 0)

@@ -11,13 +11,14 @@ from contextlib import suppress
 
 from ingressctl.api.formats.mappings import get_mapping, list_items
 from ingressctl.api.kserve.inferenceservices import PREVIOUS_TAG
+from ingressctl.api.observed_generation import is_outdated
 from ingressctl.api.refs import Ref
 from ingressctl.api.traffic import FULL_PERCENT
 from ingressctl.core import naming
 from ingressctl.core.kinds import KNATIVE_SERVICE
 from ingressctl.core.model import RewriteHost, Rule
 from ingressctl.core.routing import knative_hosts
-from ingressctl.core.status import conditions, stored_routes, workload_progress
+from ingressctl.core.status import conditions, stored_routes
 from ingressctl.core.values import replace
 from ingressctl.sources.kserve.inferenceservice.reconcile_state import RoutingContext
 from ingressctl.sources.kserve.inferenceservice.routes import variant_options, variant_rules
@@ -77,7 +78,7 @@ def _is_lasting(tag: str, host: str, component: str, context: RoutingContext) ->
     if stored is None or tag not in _list_tags(stored.get("spec")):
         return False
     is_ready = conditions.get_status(get_mapping(stored, "status"), "RoutesReady") == "True"
-    return (is_ready and workload_progress.is_observed(stored)) or _is_routed(host, context)
+    return (is_ready and not is_outdated(stored)) or _is_routed(host, context)
 
 
 def _is_routed(host: str, context: RoutingContext) -> bool:

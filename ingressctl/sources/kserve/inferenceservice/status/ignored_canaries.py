@@ -7,11 +7,12 @@ condition exists only while it is True, since Argo CD counts every False conditi
 from __future__ import annotations
 
 from ingressctl.api.formats.mappings import get_mapping
+from ingressctl.api.observed_generation import is_outdated
 from ingressctl.api.refs import Ref
 from ingressctl.api.traffic import FULL_PERCENT
 from ingressctl.core.drift import workloads
 from ingressctl.core.kinds import KNATIVE_SERVICE
-from ingressctl.core.status import conditions, workload_progress
+from ingressctl.core.status import conditions
 from ingressctl.sources.kserve.inferenceservice.phase_result import ComponentsResult
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
 from ingressctl.sources.kserve.inferenceservice.status import saved_revisions
@@ -51,4 +52,4 @@ def _has_one_revision(scope: ServiceScope, result: ComponentsResult, component: 
     if not (stored and desired and workloads.has_desired_template(stored, desired)):
         return False
     is_created = conditions.get_status(get_mapping(stored, "status"), "ConfigurationsReady")
-    return is_created == "True" and workload_progress.is_observed(stored)
+    return is_created == "True" and not is_outdated(stored)

@@ -10,8 +10,9 @@ from typing import Any
 
 from ingressctl.api.formats.mappings import get_mapping, list_items
 from ingressctl.api.kserve.inferenceservices import PREVIOUS_TAG
+from ingressctl.api.observed_generation import is_outdated
 from ingressctl.api.refs import Raw
-from ingressctl.core.status import conditions, workload_progress
+from ingressctl.core.status import conditions
 
 Status = Mapping[str, Any]
 
@@ -28,7 +29,7 @@ def select_served(
     status = get_mapping(stored, "status")
     usable = _list_tags(desired["spec"]) & _list_tags(stored.get("spec"))
     is_routed = conditions.get_status(status, "RoutesReady") in ("True", "")
-    if not (is_routed and workload_progress.is_observed(stored)):
+    if not is_routed or is_outdated(stored):
         usable &= _list_tags(previous)
     served: list[Raw] = []
     for target in list_items(previous if stays_ready else status, "traffic"):

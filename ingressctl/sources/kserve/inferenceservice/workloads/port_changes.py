@@ -18,6 +18,7 @@ from __future__ import annotations
 from typing import NamedTuple
 
 from ingressctl.api.formats.mappings import get_mapping, list_items
+from ingressctl.api.observed_generation import is_outdated
 from ingressctl.api.refs import Raw, annotations_of
 from ingressctl.core.drift import workloads
 from ingressctl.core.routing.headless import is_headless
@@ -142,8 +143,9 @@ def _can_share_name(desired: Raw, stored: Raw) -> bool:
 
 def _are_most_pods_new(deployment: Raw) -> bool:
     old = workload_progress.count_old_pods(deployment)
-    is_observed = workload_progress.is_observed(deployment)
-    return is_observed and workload_progress.count_pods(deployment) - old >= old
+    if is_outdated(deployment):
+        return False
+    return workload_progress.count_pods(deployment) - old >= old
 
 
 def _get_template(deployment: Raw) -> Raw:

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Collection
 
+from ingressctl.api.observed_generation import is_observed
 from ingressctl.api.refs import Raw, Ref, is_alias, kind_of, labels_of, ref_of
 from ingressctl.api.switches import Switch
 from ingressctl.core.kinds import (
@@ -104,5 +105,4 @@ def _is_used_by_old_nodes(obj: Raw, scope: ServiceScope) -> bool:
 
 def _is_rolling(deployment: Raw) -> bool:
     status = deployment.get("status") or {}
-    is_observed = status.get("observedGeneration") == deployment["metadata"].get("generation")
-    return not is_observed or status.get("replicas") != status.get("updatedReplicas")
+    return not is_observed(deployment) or status.get("replicas") != status.get("updatedReplicas")

@@ -1,8 +1,10 @@
 """Keep a stale backend, tag or alias while a caller may still send requests to it.
 
-A caller uses the Services that its stored objects name. While an earlier version of it is serving,
-it may also use any address that it was given before. The planner adds the service's own routes to
-this rule, in `reconcile.writes.usage`.
+The callers of an InferenceService are its transformer and explainer, the routers of graphs, and the
+KIngresses of DomainMappings. A caller uses the Services that its stored objects name. While an
+earlier version of it is serving, it may also use any address that it was given before.
+
+The planner applies the same rule to the service's own routes, in `reconcile.writes.usage`.
 """
 
 from __future__ import annotations
@@ -17,6 +19,7 @@ from ingressctl.api.formats import urls
 from ingressctl.api.formats.mappings import get_mapping, list_items
 from ingressctl.api.formats.timestamps import parse_timestamp
 from ingressctl.api.knative import ingresses
+from ingressctl.api.observed_generation import get_generation, is_outdated
 from ingressctl.api.refs import Raw, annotations_of, kind_of, labels_of, owner_of, ref_of
 from ingressctl.core import waits
 from ingressctl.core.drift import managed_fields
@@ -37,7 +40,7 @@ _URL_HOST = re.compile(r"https?://([\w.-]+)")
 """Finds `iris.ml` in a graph's ``"serviceUrl": "http://iris.ml:8080/v1"``."""
 
 
-class _Address(NamedTuple):
+class _StaleService(NamedTuple):
     """A Service that the spec no longer needs."""
 
     component: str | None
@@ -54,23 +57,24 @@ class _RunningCaller(NamedTuple):
     """Its stored objects, whose timestamps show when the update last made progress."""
     former_components: tuple[str, ...] = ("predictor", "transformer")
     """The components whose addresses an earlier version may have had."""
-    is_known: bool = True
-    """False for a graph whose spec does not call this service, although it may have."""
+    is_declared: bool = True
+    """Whether its current spec calls this service. If not, an earlier spec still may have."""
 
 
 def list_used(scope: ServiceScope, stale: Iterable[Raw], now: datetime) -> set[str]:
     """Return the names of the stale objects that a caller or the published address still needs."""
-    addresses: dict[str, _Address] = {}
+    addresses: dict[str, _StaleService] = {}
     tag_owners: dict[str, str] = {}
     for obj in stale:
         name, component = ref_of(obj).name, labels_of(obj).get(COMPONENT_LABEL)
-        addresses[name] = _Address(component, is_default=not _is_canary(name, scope))
+        addresses[name] = _StaleService(component, is_default=not _is_canary(name, scope))
         for tag_name in removed_tags.find({}, obj, scope.reader):
-            addresses[tag_name] = _Address(component, is_default=False)
+            addresses[tag_name] = _StaleService(component, is_default=False)
             tag_owners[tag_name] = name
     if not addresses:
         return set()
     used = _select_used(scope, addresses, now, is_handover=not has_timed_out(scope, now))
+    # A tag that is in use keeps the Knative Service that defines it.
     return {tag_owners.get(name, name) for name in used}
 
 
@@ -80,7 +84,7 @@ def keep_called_tags(scope: ServiceScope, child: Child, now: datetime) -> Child:
     if stored is None:
         return child
     removed = removed_tags.find(child.body, stored, scope.reader)
-    address = _Address(labels_of(stored).get(COMPONENT_LABEL), is_default=False)
+    address = _StaleService(labels_of(stored).get(COMPONENT_LABEL), is_default=False)
     used = _select_used(scope, dict.fromkeys(removed, address), now)
     targets = (target for name, target in removed.items() if name in used)
     return replace(child, body=removed_tags.keep(child.body, targets))
@@ -91,7 +95,7 @@ def is_alias_used(scope: ServiceScope, now: datetime) -> bool:
     alias = in_cluster.get_alias_ref(scope.service)
     if in_cluster.ANNOTATION in scope.service.annotations or not scope.reader.exists(alias):
         return False
-    return bool(_select_used(scope, {alias.name: _Address("predictor", is_default=True)}, now))
+    return bool(_select_used(scope, {alias.name: _StaleService("predictor", is_default=True)}, now))
 
 
 def has_timed_out(scope: ServiceScope, now: datetime) -> bool:
@@ -101,9 +105,16 @@ def has_timed_out(scope: ServiceScope, now: datetime) -> bool:
 
 
 def _select_used(
-    scope: ServiceScope, stale: Mapping[str, _Address], now: datetime, *, is_handover: bool = False
+    scope: ServiceScope,
+    stale: Mapping[str, _StaleService],
+    now: datetime,
+    *,
+    is_handover: bool = False,
 ) -> set[str]:
-    """Return the names of the stale Services to which a request may still be sent."""
+    """Return the names of the stale Services to which a request may still be sent.
+
+    `is_handover` means that the service's own wait for its callers has not timed out yet.
+    """
     if not stale:
         return set()
     # Unknown clients use the published address.
@@ -115,10 +126,10 @@ def _select_used(
         if not caller.is_updating:
             continue
         former = {name for name in stale if stale[name].component in caller.former_components}
-        # An update may never end. Only a known caller's default addresses wait without a limit.
+        # An update may never end. Only a declared caller's default addresses wait indefinitely.
         if is_handover or _is_progressing(caller, scope.reader, now):
             used |= former
-        elif caller.is_known:
+        elif caller.is_declared:
             used |= {name for name in former if stale[name].is_default}
     return used.intersection(stale)
 
@@ -147,20 +158,28 @@ def _list_running_callers(
             hosts = map(callers.read_predictor_host, _list_containers(workload))
             is_updating = _is_updating(workload, reader, now)
             services = _parse_services(hosts, scope)
-            yield _RunningCaller(services, is_updating, [workload], ("predictor",))
-    # Any other graph that is being updated may have called the service before its edit.
+            yield _RunningCaller(
+                services, is_updating, [workload], former_components=("predictor",)
+            )
+
     names = (service.object_name(service.entry), *stale)
-    known = {caller.ref for name in names for caller in callers.list_callers(service, name, reader)}
+    declared = {
+        caller.ref for name in names for caller in callers.list_callers(service, name, reader)
+    }
+
+    # A graph that is being updated may have called the service before its edit.
     for graph in callers.list_graphs(service.namespace, reader):
-        if ref_of(graph) in known or not _is_settled(graph, reader, now):
-            yield _read_router(graph, scope, now)._replace(is_known=ref_of(graph) in known)
-    # A DomainMapping calls the service through its KIngress.
-    known_names = {ref.name for ref in known}
+        is_declared = ref_of(graph) in declared
+        if is_declared or not _is_settled(graph, reader, now):
+            yield _read_router(graph, scope, now)._replace(is_declared=is_declared)
+
+    # A DomainMapping calls the service through its KIngress, which has the same name.
+    declared_names = {ref.name for ref in declared}
     for ingress in callers.list_mapping_ingresses(service.namespace, reader):
         is_updating = _is_reloading(ingress, reader, now)
-        is_known = ref_of(ingress).name in known_names
+        is_declared = ref_of(ingress).name in declared_names
         services = callers.list_backend_names(ingress)
-        yield _RunningCaller(services, is_updating, [ingress], is_known=is_known)
+        yield _RunningCaller(services, is_updating, [ingress], is_declared=is_declared)
 
 
 def _read_router(graph: Raw, scope: ServiceScope, now: datetime) -> _RunningCaller:
@@ -171,20 +190,24 @@ def _read_router(graph: Raw, scope: ServiceScope, now: datetime) -> _RunningCall
     texts = [str(obj.get("data")) for obj in config_maps]
     texts += (str(item.get("args")) for router in routers for item in _list_containers(router))
     # The ConfigMap is written first, so the routers may not have begun to update yet.
-    checksums = {annotations_of(obj).get(GRAPH_CHECKSUM) for obj in config_maps}
     is_updating = any(
-        _is_updating(router, scope.reader, now)
-        or not checksums <= {annotations_of(_get_template(router)).get(GRAPH_CHECKSUM)}
+        _is_updating(router, scope.reader, now) or not _has_current_graph(router, config_maps)
         for router in routers
     )
     services = _parse_services(_URL_HOST.findall(" ".join(texts)), scope)
     return _RunningCaller(services, is_updating, [*routers, *config_maps])
 
 
+def _has_current_graph(router: Raw, config_maps: Iterable[Raw]) -> bool:
+    """Return whether a router's pod template has the checksum of the graph in the ConfigMap."""
+    checksum = annotations_of(_get_template(router)).get(GRAPH_CHECKSUM)
+    return all(annotations_of(obj).get(GRAPH_CHECKSUM) == checksum for obj in config_maps)
+
+
 def _is_settled(graph: Raw, reader: Reader, now: datetime) -> bool:
-    """Return whether a graph's routers have all been following its spec for the settle time."""
+    """Return whether a graph's routers have all been serving its spec for the settle time."""
     ready = conditions.get_condition(get_mapping(graph, "status"), "Ready")
-    if ready.get("status") != "True" or not workload_progress.is_observed(graph):
+    if ready.get("status") != "True" or is_outdated(graph):
         return False
     return not waits.wait_for_settling(
         parse_timestamp(ready.get("lastTransitionTime")), reader, now
@@ -207,7 +230,7 @@ def _is_reloading(ingress: Raw, reader: Reader, now: datetime) -> bool:
     Ready is not enough: a probe shows which route is loaded only if it ends at a revision.
     A KIngress that was never edited has no earlier version, and may stay unready for good.
     """
-    is_edited = ingresses.get_generation(ingress) != 1
+    is_edited = get_generation(ingress) != 1
     if is_edited and not ingresses.is_ready(ingress):
         return True
     if waits.wait_for_settling(managed_fields.get_last_status_time(ingress), reader, now):

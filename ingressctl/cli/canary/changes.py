@@ -31,24 +31,43 @@ from ingressctl.sources import registry
 def prepare(target: Target, request: Request, printer: Printer, *, on_cluster: bool) -> Edit:
     """Compute and validate the edit, and print its warnings. Raises CommandError."""
     if request.action == "promote":  # malformed predictors cannot be merged
-        _refuse(validation.predict(target.obj, target).rejections, target, "is invalid")
+        _raise_if_any(validation.predict(target.obj, target).rejections, target, "is invalid")
     edit = compute(target.obj, target, request)
     after = validation.predict(edit.obj, target)
-    warnings = list(edit.warnings)
-    if request.action == "abort":  # an unrelated mistake must not block a rollback
-        warnings += (f"traffic may not move yet: {problem.cause}" for problem in after.failures)
-    else:
+    if request.action != "abort":  # an unrelated mistake must not block a rollback
         problems = after.rejections or after.failures or _check_canaries(target, edit, after)
-        _refuse(problems, target, "was not changed")
-        warnings += (
-            item.cause for item in (*after.broken_canaries.values(), *_find_pauses(target))
-        )
-        warnings += after.warnings if any(_get_weights(edit.obj).values()) else ()
-    warnings += deployers.list_warnings(target.obj, edit.obj) if on_cluster else ()
+        _raise_if_any(problems, target, "was not changed")
+
+    warnings = [*edit.warnings, *_iter_predicted_warnings(target, request, edit, after)]
+    if on_cluster:
+        warnings += deployers.list_warnings(target.obj, edit.obj)
     for warning in warnings:
         printer.warn(f"{printer.paint_stderr('yellow', 'warning:')} {warning}")
+
+    if request.action == "promote":
+        return edit
+    return _summarize_rollout(edit, after)
+
+
+def _iter_predicted_warnings(
+    target: Target, request: Request, edit: Edit, after: validation.Prediction
+) -> Iterator[str]:
+    """Yield the reasons why an accepted edit may not have the effect that the user expects."""
+    if request.action == "abort":
+        for problem in after.failures:
+            yield f"traffic may not move yet: {problem.cause}"
+        return
+    for problem in (*after.broken_canaries.values(), *_find_pauses(target)):
+        yield problem.cause
+    has_canary_traffic = any(_get_weights(edit.obj).values())
+    if has_canary_traffic:
+        yield from after.warnings
+
+
+def _summarize_rollout(edit: Edit, after: validation.Prediction) -> Edit:
+    """If a rollout plan sets a canary's weight, show that in the summary instead of the spec's."""
     weights, progress = _get_weights(edit.obj), after.progress
-    if request.action == "promote" or progress is None or progress.canary not in weights:
+    if progress is None or progress.canary not in weights:
         return edit
     split = format_split({**weights, progress.canary: progress.weight})
     return replace(edit, summary=f"{split} ({progress.canary} follows the rollout plan)")
@@ -68,7 +87,9 @@ def _check_canaries(target: Target, edit: Edit, after: validation.Prediction) ->
     old, new = _get_weights(target.obj), _get_weights(edit.obj)
     is_promotion = old.keys() != new.keys()
     for name, problem in after.broken_canaries.items():
-        if new[name] > old[name] or (is_promotion and name not in already_broken):
+        gains_traffic = new[name] > old[name]
+        is_broken_by_edit = is_promotion and name not in already_broken
+        if gains_traffic or is_broken_by_edit:
             yield problem
 
 
@@ -104,7 +125,10 @@ def compute(obj: Raw, target: Target, request: Request) -> Edit:
 
 
 def _read_actual_setup(target: Target) -> Reader:
-    """A flag such as --provider asks for a prediction of ingressctl, but an edit is real."""
+    """Return a reader for the controller that runs the cluster, whatever the flags say.
+
+    A flag such as --provider asks for a prediction of ingressctl, but KServe may act on the edit.
+    """
     reader, context = target.read(), target.context
     if reader.settings.has_kserve or not context.on_cluster:
         return reader
@@ -115,7 +139,8 @@ def _read_actual_setup(target: Target) -> Reader:
     return Reader(reader.snapshot, settings, providers=context.providers)
 
 
-def _locate(problems: Iterable[Problem], target: Target, effect: str) -> list[Problem]:
+def _attribute_to_target(problems: Iterable[Problem], target: Target, effect: str) -> list[Problem]:
+    """Add the target's name, its position in the input and the `effect` to each problem."""
     inputs = target.context.overlay.inputs
     where = next((str(item.origin) for item in inputs if item.ref == target.ref), "")
     return [
@@ -123,12 +148,14 @@ def _locate(problems: Iterable[Problem], target: Target, effect: str) -> list[Pr
     ]
 
 
-def _refuse(problems: Iterable[Problem], target: Target, effect: str) -> None:
-    if located := _locate(problems, target, effect):
+def _raise_if_any(problems: Iterable[Problem], target: Target, effect: str) -> None:
+    """Raise CommandError if there are any problems."""
+    if located := _attribute_to_target(problems, target, effect):
         raise CommandError(located)
 
 
 def _find_pauses(target: Target) -> Iterator[Problem]:
+    """Yield a problem for the service and for each of its routing objects, if it is paused."""
     context = target.context
     kinds = list_routing_kinds(context.providers)
     owned = context.overlay.snapshot.owned(owner_of(target.obj))
@@ -143,7 +170,7 @@ def _find_pauses(target: Target) -> Iterator[Problem]:
 def check_effective(target: Target, edit: Edit) -> None:
     """Raise CommandError if the controller will not act on a saved edit."""
     rejections = validation.predict(edit.obj, target).rejections
-    errors = _locate(rejections, target, "is invalid, so traffic does not move yet")
+    errors = _attribute_to_target(rejections, target, "is invalid, so traffic does not move yet")
     if problems := [*errors, *_find_pauses(target)]:
         raise CommandError(problems)
 
@@ -151,6 +178,7 @@ def check_effective(target: Target, edit: Edit) -> None:
 def preview(target: Target, edit: Edit, output_format: str, printer: Printer) -> None:
     """Print what the edit would change, compared with the service as it is now."""
     context = target.context
+    # Apply the edit to the reconciled state, so that the diff shows no other change.
     origins = {item.ref: item.origin for item in context.overlay.inputs}
     document = Document(edit.obj, origins.get(target.ref, Origin("cluster")))
     before = effective_state.compute(
@@ -162,6 +190,8 @@ def preview(target: Target, edit: Edit, output_format: str, printer: Printer) ->
     result = builder.build_preview(
         overlaid, context.settings, now=context.now, providers=context.providers, switches="never"
     )
+
+    # Report the findings first, because an invalid edit gets no diff.
     context = replace(context, overlay=overlaid)
     severe = filter(findings.is_warning_or_error, (*result.rejections, *result.findings))
     reported = diagnostics.prepare_findings(severe, context, options.ExitFlags())
@@ -175,7 +205,7 @@ def preview(target: Target, edit: Edit, output_format: str, printer: Printer) ->
         objects = [redaction.redact(obj, everything=False) for obj in result.desired]
         printer.print_objects(objects, output_format)
     printer.info(f"{target.ref}: {edit.summary} (dry run)")
-    for line in _format_returns(edit):
+    for line in _format_rollback_targets(edit):
         printer.info(line)
 
 
@@ -202,14 +232,14 @@ def save_to_cluster(target: Target, request: Request, cluster: options.BaselineF
 
 def require_unchanged(target: Target, current: Raw) -> None:
     """Raise CommandError if another client has edited the service."""
-    if _get_intent(current) != _get_intent(target.obj):
+    if _get_edit_inputs(current) != _get_edit_inputs(target.obj):
         raise CommandError.of(
             f"{target.ref} was edited by another client, so the command stopped",
             "review its status and run the command again",
         )
 
 
-def _get_intent(obj: Raw) -> tuple[object, ...]:
+def _get_edit_inputs(obj: Raw) -> tuple[object, ...]:
     """Return what an edit depends on. Status updates also change the resourceVersion."""
     return uid_of(obj), obj.get("spec"), annotations_of(obj)
 
@@ -218,8 +248,9 @@ def report(target: Target, edit: Edit, output_format: str, printer: Printer) -> 
     """Print the result of a saved edit."""
     changed = edit.obj != target.obj
     if output_format == "text":
-        printer.print_lines([f"{target.ref}: {edit.summary}{'' if changed else ' (unchanged)'}"])
-        printer.print_lines(_format_returns(edit))
+        suffix = "" if changed else " (unchanged)"
+        printer.print_lines([f"{target.ref}: {edit.summary}{suffix}"])
+        printer.print_lines(_format_rollback_targets(edit))
         return
     ref = describe_format.ref_to_json(target.ref)
     value = {"object": ref, "changed": changed, "summary": edit.summary}
@@ -228,5 +259,5 @@ def report(target: Target, edit: Edit, output_format: str, printer: Printer) -> 
     printer.print_objects([value], output_format)
 
 
-def _format_returns(edit: Edit) -> list[str]:
+def _format_rollback_targets(edit: Edit) -> list[str]:
     return [f"traffic returns to {backend}" for backend in edit.returns_to]

@@ -42,6 +42,11 @@ class ModelChange(NamedTuple):
     old: str
     new: str
 
+    @property
+    def is_known(self) -> bool:
+        """Whether the model is known before or after the change."""
+        return bool(self.old or self.new)
+
     def __str__(self) -> str:
         """Format the model, or ``old -> new`` if the backend gets another one."""
         if self.old and self.new and self.old != self.new:
@@ -82,7 +87,8 @@ class ServedModels:
             found = {workload.name: model} if model.old != model.new else {}
         else:
             return {}
-        return found if any(map(any, found.values())) else {}
+        has_known_model = any(model.is_known for model in found.values())
+        return found if has_known_model else {}
 
     def _compare_backends(self, change: TrafficChange) -> dict[str, ModelChange]:
         found = {}
@@ -90,8 +96,8 @@ class ServedModels:
             for name, backend in destination.targets:
                 old = self.earlier.find(backend) if self.earlier else ""
                 model = ModelChange(old, self.find(backend))
-                is_news = change.kind != "new" or model.old != model.new
-                if is_news or not any(model):
+                is_worth_showing = change.kind != "new" or model.old != model.new
+                if is_worth_showing or not model.is_known:
                     found[name] = model
         return found
 

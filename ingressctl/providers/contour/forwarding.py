@@ -21,7 +21,10 @@ from ingressctl.providers.contour.http_proxy import NO_TIMEOUT
 
 
 def name_service(service: Ref, reader: Reader) -> str:
-    """Return the name of a backend. That of the hop is a placeholder, which `delegate` replaces."""
+    """Return the name of a backend.
+
+    For the second hop, return a placeholder, which `delegate` later replaces with an include.
+    """
     is_hop = envoy_hop.is_hop(service, reader)
     return f"{service.namespace}/{service.name}" if is_hop else service.name
 

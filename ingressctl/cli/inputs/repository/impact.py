@@ -1,7 +1,7 @@
 """Decide, without building the whole repository, whether a change can affect routing.
 
-Only the units that changed, and those with deployers, are built. When in doubt the answer
-is yes, and the change is then simulated as usual.
+A unit is a file, kustomization or chart. Only the units that changed are built, and those with
+deployers, such as an Argo CD Application. When in doubt, the change is simulated as usual.
 """
 
 from __future__ import annotations
@@ -27,40 +27,43 @@ _VARIABLE = re.compile(r"\$\{(\w+)(?::?[=-]([^}]*))?\}")
 
 def may_affect_routing(old: Repository, new: Repository) -> bool:
     """Return False only if no check and no request can differ between two versions."""
-    # Find the units whose input differs. One with deployers also reads files outside its own.
-    old_digests, new_digests = _group_digests(old), _group_digests(new)
-    keys = old_digests.keys() | new_digests.keys()
-    changed = {key for key in keys if old_digests.get(key) != new_digests.get(key)}
+    changed = _find_changed_units(old, new)
     before, after = _render(old, changed), _render(new, changed)
-    if _describe_problems(before) != _describe_problems(after):
-        return True
-    if any(_has_problems(side[key]) for side in (before, after) for key in changed & side.keys()):
-        return True
 
-    # Collect the objects, and the inputs without known objects, that differ.
-    pairs = [
-        pair
-        for key in before.keys() | after.keys()
-        for pair in _pair_changed(before.get(key), after.get(key))
-    ]
+    # Only the full run reports problems in the input.
+    if _collect_findings(before) != _collect_findings(after):
+        return True
+    for key, loaded in (*before.items(), *after.items()):
+        if key in changed and _has_problems(loaded):
+            return True
+
+    # Collect both versions of what differs: objects, and inputs that could not be rendered.
+    objects = list(_iter_changed_objects(before, after))
     changes = unrendered.find_changes(
         _list_unrendered(old, before), _list_unrendered(new, after), prunes=True
     )
-    items = [item for versions in changes for item in versions]
-    pairs = [pair for pair in pairs if not screening.is_inert(*pair)]
-    if not (pairs or items):
+    unrendered_inputs = [version for versions in changes for version in versions]
+    if not objects and not unrendered_inputs:
         return False
-    if any(screening.is_evaluated(obj) for pair in pairs for obj in pair if obj):
+    if any(screening.is_evaluated(obj) for obj in objects):
         return True
 
-    # Those that remain matter only if they name a model, or the routing objects name them.
+    # Anything else matters only if it names a model, or a routing object names it.
     screen = Screen(
         _iter_model_objects(new),
         "\n".join(_iter_routing_texts(new)),
         new.settings.namespace or "default",
     )
-    objects = (obj for pair in pairs for obj in pair if obj)
-    return any(map(screen.may_relate, objects)) or any(map(screen.may_relate_unrendered, items))
+    if any(screen.may_relate(obj) for obj in objects):
+        return True
+    return any(screen.may_relate_unrendered(item) for item in unrendered_inputs)
+
+
+def _find_changed_units(old: Repository, new: Repository) -> set[UnitKey]:
+    """Return the units that were added or removed, or whose input differs."""
+    old_digests, new_digests = _group_digests(old), _group_digests(new)
+    keys = old_digests.keys() | new_digests.keys()
+    return {key for key in keys if old_digests.get(key) != new_digests.get(key)}
 
 
 def _group_digests(version: Repository) -> dict[UnitKey, list[bytes]]:
@@ -72,7 +75,7 @@ def _group_digests(version: Repository) -> dict[UnitKey, list[bytes]]:
 
 
 def _render(version: Repository, changed: set[UnitKey]) -> dict[UnitKey, LoadedManifests]:
-    """Build the changed units and those with deployers, and return their objects by key."""
+    """Build the changed units and those with deployers, which read files of other units too."""
     units = [
         unit
         for unit in version.units
@@ -99,10 +102,22 @@ def _has_problems(loaded: LoadedManifests) -> bool:
     )
 
 
-def _describe_problems(side: dict[UnitKey, LoadedManifests]) -> set[object]:
+def _collect_findings(rendered: dict[UnitKey, LoadedManifests]) -> set[object]:
     return {
-        (item.code, item.refs, item.args) for loaded in side.values() for item in loaded.findings
+        (item.code, item.refs, item.args)
+        for loaded in rendered.values()
+        for item in loaded.findings
     }
+
+
+def _iter_changed_objects(
+    before: dict[UnitKey, LoadedManifests], after: dict[UnitKey, LoadedManifests]
+) -> Iterator[Raw]:
+    """Yield the old and the new version of each object whose change may have an effect."""
+    for key in before.keys() | after.keys():
+        for old, new in _pair_changed(before.get(key), after.get(key)):
+            if not screening.is_inert(old, new):
+                yield from (obj for obj in (old, new) if obj)
 
 
 def _pair_changed(
@@ -123,7 +138,10 @@ def _group_objects(loaded: LoadedManifests | None) -> dict[Ref, list[Raw]]:
 
 
 def _iter_model_objects(version: Repository) -> Iterator[Raw]:
-    """Yield the models and the objects beside them, from the files if a build keeps their names."""
+    """Yield the models, and the other objects in their files.
+
+    Parsing the files is cheaper than a build, so a unit is built only if that may rename a model.
+    """
     for unit in version.units:
         files = relevance.list_model_files(unit.build)
         if files and relevance.may_rename_models(unit.build):
@@ -141,10 +159,12 @@ def _iter_routing_texts(version: Repository) -> Iterator[str]:
         texts = [data.decode(errors="replace") for data in contents if screening.may_route(data)]
         if texts:
             settings = [*build.kustomizations.values(), unit.default_namespace]
-            yield from _substitute([*texts, json.dumps(list(_list_names(settings)))], unit)
+            yield from _substitute(
+                [*texts, json.dumps(list(_iter_placement_settings(settings)))], unit
+            )
 
 
-def _list_names(settings: Iterable[object]) -> Iterator[object]:
+def _iter_placement_settings(settings: Iterable[object]) -> Iterator[object]:
     """Yield the settings of kustomizations that can place or edit an object."""
     for item in settings:
         if isinstance(item, dict):
@@ -156,5 +176,10 @@ def _list_names(settings: Iterable[object]) -> Iterator[object]:
 def _substitute(texts: list[str], unit: Unit) -> Iterator[str]:
     """Yield the texts with the unit's variables replaced. Unknown ones stay as they are."""
     values = unit.substitution.values if unit.substitution else {}
+
+    def resolve(variable: re.Match[str]) -> str:
+        name, default = variable.groups()
+        return values.get(name, default or variable[0])
+
     for text in texts:
-        yield _VARIABLE.sub(lambda found: values.get(found[1], found[2] or found[0]), text)
+        yield _VARIABLE.sub(resolve, text)

@@ -1,5 +1,8 @@
 """Find the units from which deployment starts, and everything that they reach.
 
+A unit is a file, kustomization or chart. A "top" is a unit as it is found in the input folders, and
+a deployer is an object that deploys other units: a Flux Kustomization or an Argo CD Application.
+
 A root is applied by a person or a bootstrap tool. Unless the user declares the roots, they are
 Flux's bootstrap and the Kustomizations and Applications that nothing else deploys.
 """
@@ -38,35 +41,44 @@ def select(
     deployments: Deployments, declared: Sequence[str], baseline: UnitIndex | None
 ) -> Selection:
     """Return what the `declared` roots reach, or else what the inferred ones do."""
+    if not declared:
+        return _infer_selection(deployments, baseline)
+    roots = {top for path in declared for top in _find_units_at(path, deployments.tops)}
+    reached = _find_deployed(roots, deployments)
+    return Selection(reached, deployed=frozenset(reached), is_complete=True)
+
+
+def _infer_selection(deployments: Deployments, baseline: UnitIndex | None) -> Selection:
+    # Infer the roots from the units that contain deployers.
     tops = deployments.tops
-    abandoned: set[Unit] = set()
-    if declared:
-        reached = _reach({top for path in declared for top in _match(path, tops)}, deployments)
-        is_complete = True
-    else:
-        # Infer the roots from the units that contain deployers.
-        candidates = [top for top in tops if SAMPLE_DIRECTORIES.isdisjoint(top.location)]
-        deployments.build_all(filter(deployments.has_deployers, candidates))
-        entries = [top for top in candidates if _is_entry(top, deployments)]
-        abandoned = {top for top in entries if _is_abandoned(top, deployments, baseline)}
-        roots = set(_iter_roots(entries, deployments)) - abandoned
-        reached = _reach(roots, deployments)
-        if leftovers := _list_leftovers(roots, reached, deployments):
-            reached = _reach(roots - leftovers, deployments)
-        is_complete = _is_complete(reached, deployments)
+    candidates = [top for top in tops if SAMPLE_DIRECTORIES.isdisjoint(top.location)]
+    deployments.build_all(filter(deployments.has_deployers, candidates))
+    deploying = [top for top in candidates if _may_have_deployers(top, deployments)]
+    abandoned = {top for top in deploying if _is_abandoned(top, deployments, baseline)}
+    roots = set(_iter_roots(deploying, deployments)) - abandoned
+
+    # Find what they deploy. Only then can a leftover file be told from a root.
+    reached = _find_deployed(roots, deployments)
+    if leftovers := _list_leftovers(roots, reached, deployments):
+        reached = _find_deployed(roots - leftovers, deployments)
+
+    is_complete = _is_complete(reached, deployments)
+    if baseline is not None and baseline.is_complete is not None:
         # Both versions are read by one rule, or else adding a deployer would look like a deletion.
-        if baseline is not None and baseline.is_complete is not None:
-            is_complete = baseline.is_complete and (bool(entries) or not baseline.is_directory)
+        is_complete = baseline.is_complete
+        if baseline.is_directory and not deploying:
+            is_complete = False  # plain manifests that are compared with a repository
     if is_complete:
-        return Selection(reached, frozenset(reached), True)
+        return Selection(reached, deployed=frozenset(reached), is_complete=True)
+
     # Not everything that is deployed is known, so also read the units that no root reaches.
     others = {top for top in tops if _FIXTURE_DIRECTORIES.isdisjoint(top.location)} - abandoned
     units = deployments.resolve([top for top in tops if top in reached or top in others])
     has_roots = any(deployments.deploys_paths(unit) for unit in reached)
-    return Selection(units, frozenset(reached if has_roots else ()), False)
+    return Selection(units, deployed=frozenset(reached if has_roots else ()), is_complete=False)
 
 
-def _match(path: str, tops: Sequence[Unit]) -> list[Unit]:
+def _find_units_at(path: str, tops: Sequence[Unit]) -> list[Unit]:
     """Return the file, kustomization or chart at a path, or else the units below it."""
     exact = [
         top
@@ -76,7 +88,7 @@ def _match(path: str, tops: Sequence[Unit]) -> list[Unit]:
     return exact or [top for top in tops if folder_filter.is_below(top.path, {path})]
 
 
-def _is_entry(top: Unit, deployments: Deployments) -> bool:
+def _may_have_deployers(top: Unit, deployments: Deployments) -> bool:
     """Return whether a unit has Kustomizations or Applications, or may have but is unreadable."""
     return bool(deployments.list_deployers(top)) or deployments.may_hide_deployers(top)
 
@@ -92,18 +104,21 @@ def _is_abandoned(top: Unit, deployments: Deployments, baseline: UnitIndex | Non
     return bool(names) and names <= baseline.managed_deployers
 
 
-def _iter_roots(entries: Sequence[Unit], deployments: Deployments) -> Iterator[Unit]:
-    """Yield the entries. If Flux is bootstrapped, its other Kustomizations must be reached."""
+def _iter_roots(deploying: Sequence[Unit], deployments: Deployments) -> Iterator[Unit]:
+    """Yield the units with deployers that are applied from outside the repository.
+
+    If Flux is bootstrapped, its other Kustomizations count only if the bootstrap reaches them.
+    """
     bootstraps = {
         top: directory
-        for top in entries
+        for top in deploying
         for name, directory in deployments.list_own_paths(top)
         if name == "flux-system"
     }
     directories = set(bootstraps.values())
     # A cluster beside a bootstrapped one may be set up by other means, such as Terraform.
     parents = {path for path in map(os.path.dirname, directories) if path.endswith("/clusters")}
-    for top in entries:
+    for top in deploying:
         kinds = {ref.group_kind for ref in deployments.list_deployers(top)}
         is_in_bootstrap = folder_filter.is_below(top.path, directories)
         is_other_cluster = folder_filter.is_below(top.path, parents) and not is_in_bootstrap
@@ -121,8 +136,11 @@ def _list_leftovers(
     return {top for top in broken if folder_filter.is_below(top.build.directory, directories)}
 
 
-def _reach(roots: set[Unit], deployments: Deployments) -> dict[Unit, Unit]:
-    """Follow the deployers. One that deploys its own directory makes roots of the units in it."""
+def _find_deployed(roots: set[Unit], deployments: Deployments) -> dict[Unit, Unit]:
+    """Return the units that the roots deploy, directly or through other deployers.
+
+    A deployer of its own directory makes roots of the units in it, so repeat until none is added.
+    """
     while True:
         units = deployments.resolve([top for top in deployments.tops if top in roots])
         managed = {top for unit in units for top in deployments.managed.get(unit, ())}

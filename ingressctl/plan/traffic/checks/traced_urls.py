@@ -40,6 +40,11 @@ class TracedUrl(Record):
     """The user-written rule that the request matches, or None for a published URL."""
 
     @property
+    def is_published(self) -> bool:
+        """Whether the URL is from an object's status, and not from a user-written rule."""
+        return self.rule is None
+
+    @property
     def url(self) -> str:
         """The request's URL, with the port only if it is not the scheme's."""
         request = self.request

@@ -1,4 +1,7 @@
-"""Trace one URL as its clients would call it, and report what fails or is exposed."""
+"""Trace one URL as its clients would call it, and report why the request fails.
+
+A URL is either published in the status of an object, or a sample request for a user-written rule.
+"""
 
 from __future__ import annotations
 
@@ -66,21 +69,20 @@ class UrlChecker:
         request, explanation = self._trace(url)
         attempts = self._select_attempts(url, explanation.attempts)
         leaves = [leaf for attempt in attempts for leaf in iter_leaves(attempt) if leaf.share]
-        models = [found for leaf in leaves if (found := self._find_model(leaf))]
-        is_written = url.rule is not None
-        if is_written:
+        is_for_model = url.is_published or any(self._find_model(leaf) for leaf in leaves)
+        if not url.is_published:
             self.written.add(url, leaves)
 
         # Keep the trace's own findings about failures. A denial matters only in front of a model.
         for finding in explanation.findings:
             if finding.code == codes.POLICY_DENIES_REQUEST:
-                if models or not is_written:
-                    yield finding.lower_if(self._can_pass(url, request))
+                if is_for_model:
+                    yield finding.lower_if(self._is_allowed_with_credentials(url, request))
             elif _is_failure(finding, url):
                 yield finding
 
         # Check where the request ends.
-        if is_written or self._is_expected_to_answer(url.subject):
+        if not url.is_published or self._should_be_serving(url.subject):
             yield from self._report_first_failure(url, request, leaves)
 
     def _report_first_failure(
@@ -93,7 +95,7 @@ class UrlChecker:
             answers = [attempt.answer for attempt in leaf.attempts]
             routes = (answer.rule.source for answer in answers if isinstance(answer, Hop))
             # A failure of the whole host stays the same finding if the model's path changes.
-            is_whole_host = url.rule is None and not answers[-1].virtual_host
+            is_whole_host = url.is_published and not answers[-1].virtual_host
             yield Finding.of(
                 codes.REQUEST_FAILS,
                 *dict.fromkeys((url.subject, *routes)),
@@ -106,15 +108,15 @@ class UrlChecker:
     def _select_attempts(self, url: TracedUrl, attempts: Sequence[Attempt]) -> Sequence[Attempt]:
         """Return the attempts at the gateways that a URL's clients reach."""
         # For an in-cluster URL, explain also shows why the public gateways do not serve it.
-        if private := [
-            attempt for attempt in attempts if attempt.entry in self._tracer.topology.private
-        ]:
+        private_gateways = self._tracer.topology.private
+        private = [attempt for attempt in attempts if attempt.entry in private_gateways]
+        if private:
             return private
         # A model's host resolves to a Service or to a gateway that names it, not to a catch-all.
         host = url.request.bare_host
         is_named = any(attempt.answer.virtual_host == host for attempt in attempts)
         is_in_cluster = host.endswith(f".svc.{self._context.reader.settings.cluster_domain}")
-        if url.rule is None and (is_named or is_in_cluster):
+        if url.is_published and (is_named or is_in_cluster):
             return [attempt for attempt in attempts if attempt.answer.virtual_host != "*"]
         return attempts
 
@@ -124,13 +126,16 @@ class UrlChecker:
         A load balancer may map a published URL's port to another, and terminate its TLS.
         """
         request = url.request
-        if url.rule is not None:
+        if not url.is_published:
             return request, self._tracer.trace(request, request.entry)
         is_related = partial(self._leads_to, url.subject)
         explanation = self._tracer.trace(request, request.entry, is_related)
-        listeners = self._iter_listeners(url) if explanation.missed else ()
-        for scheme, port in sorted(listeners, reverse=True):
-            if request.scheme in (scheme, "https"):
+        if not explanation.missed:
+            return request, explanation
+        # Try the listener that a load balancer would forward to, preferring HTTPS.
+        may_terminate_tls = request.scheme == "https"
+        for scheme, port in sorted(self._iter_listeners(url), reverse=True):
+            if scheme == request.scheme or may_terminate_tls:
                 request = replace(request, scheme=scheme, port=port)
                 return request, self._tracer.trace(request, is_related=is_related)
         return request, explanation
@@ -139,31 +144,36 @@ class UrlChecker:
         """Yield the scheme and port of each public listener that serves a URL's host."""
         request, private = url.request, self._tracer.topology.private
         for table in self._tracer.tables.get_for_host(request.bare_host):
-            for entry in (entry for entry in table.entries if entry not in private):
+            public_entries = [entry for entry in table.entries if entry not in private]
+            for entry in public_entries:
                 for _, host in table.candidates(replace(request, entry=entry, port=0)):
                     if request.bare_host in host.hosts or self._leads_to(url.subject, host):
                         yield from ((host.scheme or request.scheme, port) for port in host.ports)
 
     def _leads_to(self, subject: Ref, host: VirtualHost) -> bool:
-        """A wildcard host that serves other applications or models says nothing about a URL."""
+        """Return whether a virtual host may route to the subject, directly or through a gateway.
+
+        A wildcard host that serves only other applications or models is unrelated to its URL.
+        """
         targets = {split.target for rule in host.rules for split, _ in rule.shares()}
         if any(map(self._tracer.topology.find_gateway, targets)):
             return True
         routes = map(self._snapshot.get, {rule.source for rule in host.rules})
-        return any(
-            obj and ref_of(owner_chain.find_root(obj, self._snapshot)) == subject
-            for obj in chain(routes, map(self._find_backend_model, targets))
+        models = map(self._find_backend_model, targets)
+        owners = (
+            owner_chain.find_root(obj, self._snapshot) for obj in chain(routes, models) if obj
         )
+        return any(ref_of(owner) == subject for owner in owners)
 
-    def _is_expected_to_answer(self, subject: Ref) -> bool:
-        """An object that is stopped, unready or invalid is reported as that."""
-        step = self._context.steps.get(subject)
-        is_unready = ready_state.get_condition(
-            self._snapshot.get(subject) or {}, "Ready"
-        ).is_unready
-        return not (is_unready or (step and step.errors))
+    def _should_be_serving(self, subject: Ref) -> bool:
+        """Return False for a stopped, unready or invalid object, which other checks report."""
+        result = self._context.steps.get(subject)
+        if result and result.errors:
+            return False
+        ready = ready_state.get_condition(self._snapshot.get(subject) or {}, "Ready")
+        return not ready.is_unready
 
-    def _can_pass(self, url: TracedUrl, request: Request) -> bool:
+    def _is_allowed_with_credentials(self, url: TracedUrl, request: Request) -> bool:
         """Return whether the policies admit a client with credentials, on some path of the URL."""
         request = replace(request, headers={**request.headers, **_CREDENTIALS})
         for candidate in (request, *self._iter_allowed_operations(url, request)):
@@ -178,10 +188,13 @@ class UrlChecker:
         """Yield a request for each operation that a policy names, if the real one is unknown."""
         spec = (self._snapshot.get(url.subject) or {}).get("spec") or {}
         has_runtime = "predictor" in spec and "containers" not in spec["predictor"]
-        if url.rule is None and has_runtime:
-            return
+        if url.is_published and has_runtime:
+            return  # the traced request already has the runtime's inference path
         # A policy on the model sees the path after a user-written rule has removed its prefix.
-        prefixes = dict.fromkeys(("", request.path.rstrip("/") if url.rule else ""))
+        prefixes = [""]
+        rule_prefix = request.path.rstrip("/")
+        if rule_prefix and not url.is_published:
+            prefixes.append(rule_prefix)
         operations = islice(policy_rules.list_operations(self._context.reader), _MAX_OPERATIONS)
         for (method, path), prefix in product(operations, prefixes):
             full_path = prefix + path if path else request.path
@@ -196,21 +209,25 @@ class UrlChecker:
         return model and owner_chain.find_root(model, self._snapshot)
 
     def _find_backend_model(self, target: Target) -> Raw | None:
+        """Return the model behind an InferencePool, a Knative revision or a plain Service."""
         if pool := pool_members.find(target, self._context.reader):
-            owner = owner_chain.find_root(self._snapshot.get(pool.ref) or {}, self._snapshot)
-            return owner if kind_of(owner) in registry.BY_KIND else None
+            return self._find_source_owner(pool.ref)
         if not isinstance(target, Service):
             return None
-        if found := knative_services.find_revision_owner(
-            target.namespace, target.name, self._snapshot
-        ):
-            return found
-        service = self._snapshot.get(Ref(*SERVICE, target.namespace, target.name))
-        root = service and owner_chain.find_root(service, self._snapshot)
-        return root if root and kind_of(root) in registry.BY_KIND else None
+        namespace, name = target.namespace, target.name
+        knative_service = knative_services.find_revision_owner(namespace, name, self._snapshot)
+        return knative_service or self._find_source_owner(Ref(*SERVICE, namespace, name))
+
+    def _find_source_owner(self, ref: Ref) -> Raw | None:
+        """Return an object's top-level owner, if ingressctl reconciles its kind."""
+        obj = self._snapshot.get(ref)
+        if not obj:
+            return None
+        owner = owner_chain.find_root(obj, self._snapshot)
+        return owner if kind_of(owner) in registry.BY_KIND else None
 
 
 def _is_failure(finding: Finding, url: TracedUrl) -> bool:
     if finding.code == codes.BACKEND_NOT_IN_INPUT:  # other checks read only some kinds of routes
-        return url.rule is not None and finding.refs[0] == url.subject
+        return not url.is_published and finding.refs[0] == url.subject
     return finding.code in FAILURE_CODES or findings.get_level(finding) == "error"

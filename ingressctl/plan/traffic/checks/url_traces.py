@@ -34,7 +34,7 @@ from ingressctl.plan.traffic.checks.traced_urls import TracedUrl
 from ingressctl.plan.traffic.checks.url_checker import UrlChecker
 from ingressctl.reconcile import pipeline
 
-_CAUSES = frozenset(
+_CAUSE_CODES = frozenset(
     {
         codes.GATEWAY_NOT_FOUND,
         codes.NO_MATCHING_LISTENER,
@@ -51,6 +51,8 @@ _CAUSES = frozenset(
     }
 )
 """The findings of other checks that already say why an object's requests fail."""
+_SYMPTOM_CODES = frozenset({codes.REQUEST_FAILS, codes.BACKEND_NOT_IN_INPUT})
+"""The findings of a trace that are omitted if their cause is reported."""
 
 _PATH_CHECKS = (
     mesh_checks.check,
@@ -71,24 +73,27 @@ def find_failures(
     """Trace the URLs of a simulation's result. `only` limits the objects that are reported."""
     context = runner.build_context(simulation, base=simulation.start, settings=settings)
 
-    def include(ref: Ref) -> bool:
-        """A policy or a gateway among `only` can break the URLs of any reconciled object."""
+    def is_in_scope(ref: Ref) -> bool:
+        # A policy or a gateway among `only` can break the URLs of any reconciled object.
         return only is None or ref in only or ref in context.steps
 
+    def is_any_in_scope(refs: Iterable[Ref]) -> bool:
+        return only is None or any(is_in_scope(ref) for ref in refs)
+
     # Select the URLs, and run the checks that need no trace.
-    is_near = _select_near(only, context)
+    is_affected = _build_url_filter(only, context)
     urls = (
-        *filter(is_near, traced_urls.list_published(context, include)),
-        *traced_urls.list_written(context, include),
+        *filter(is_affected, traced_urls.list_published(context, is_in_scope)),
+        *traced_urls.list_written(context, is_in_scope),
     )
     found = [
-        item
+        finding
         for check in _PATH_CHECKS
-        for item in check(context)
-        if only is None or any(map(include, map(context.get_owner, item.refs)))
+        for finding in check(context)
+        if is_any_in_scope(context.get_owner(ref) for ref in finding.refs)
     ]
     reader, now = context.reader, simulation.now or datetime.now(UTC)
-    graphs = [ref for ref, _ in context.list_objects(inferencegraphs.KIND) if include(ref)]
+    graphs = [ref for ref, _ in context.list_objects(inferencegraphs.KIND) if is_in_scope(ref)]
     subjects = {*(only or ()), *graphs, *(url.subject for url in urls)}
     sources = _list_knative_sources(subjects, context)
     restricted = exposed_services.list_restricted(context, only)
@@ -96,35 +101,34 @@ def find_failures(
         return found
 
     # Build the route tables only now, since they are the expensive part.
-    carried = proxy_routes.build_tables(simulation, settings, reader.providers)
-    tables = HostTables(reader, carried, sources if only is not None else None)
+    proxy_tables = proxy_routes.build_tables(simulation, settings, reader.providers)
+    tables = HostTables(reader, proxy_tables, sources if only is not None else None)
     tracer = Tracer(tables, now, has_credentials=True)
-    found += (item for item in tables.knative.iter_findings() if include(item.refs[0]))
+    found += (finding for finding in tables.knative.iter_findings() if is_in_scope(finding.refs[0]))
 
-    # Trace the ways to restricted services, the steps of the graphs, and then the URLs.
+    # Trace the paths to restricted services, the steps of the graphs, and then the URLs.
     known = tuple(known)
-    for finding in exposed_services.check(restricted, tracer, carried, known):
-        if only is None or any(map(include, finding.refs)):
+    for finding in exposed_services.check(restricted, tracer, proxy_tables, known):
+        if is_any_in_scope(finding.refs):
             found.append(finding)
     for graph in filter(None, map(context.snapshot.get, graphs)):
         found += graph_steps.check(graph, tracer)
-    return found + [
-        finding
-        for subject, finding in _check_urls(urls, tracer, context, (*known, *found))
-        if only is None or any(ref in only for ref in (subject, *finding.refs))
-    ]
+    for subject, finding in _check_urls(urls, tracer, context, (*known, *found)):
+        if only is None or any(ref in only for ref in (subject, *finding.refs)):
+            found.append(finding)
+    return found
 
 
 def _list_knative_sources(subjects: Collection[Ref], context: CheckContext) -> list[Raw]:
     """Return Knative's Services and DomainMappings, without the components of unrelated models."""
     sources = predicted_routes.list_sources(context.reader)
-    named = references.list_names(context.snapshot) if sources else set()
+    referenced_names = references.list_names(context.snapshot) if sources else set()
     has_graphs = any(ref.group_kind == inferencegraphs.KIND for ref in subjects)
 
     def is_related(owner: Ref | None) -> bool:
         if owner is None or has_graphs:
             return True
-        return owner in subjects or owner.name in named or not _has_url(owner, context)
+        return owner in subjects or owner.name in referenced_names or not _has_url(owner, context)
 
     return [obj for obj in sources if is_related(controller_ref(obj))]
 
@@ -133,7 +137,7 @@ def _has_url(ref: Ref, context: CheckContext) -> bool:
     return bool(get_mapping(context.snapshot.get(ref) or {}, "status").get("url"))
 
 
-def _select_near(
+def _build_url_filter(
     only: Collection[Ref] | None, context: CheckContext
 ) -> Callable[[TracedUrl], bool]:
     """Return a test for whether a URL's requests can meet one of the objects in `only`.
@@ -141,35 +145,35 @@ def _select_near(
     One InferenceService's requests meet the routes of another only if both have the same host.
     """
     if only is None or any(ref.group_kind not in pipeline.SOURCES for ref in only):
-        return lambda _: True
+        return lambda _: True  # a gateway, a policy or a route can affect any URL
     steps = filter(None, map(context.steps.get, only))
     routes = (route for step in steps for route in (*step.outcome.routes, *step.output.routes))
     hosts = {host.name for route in routes for host in route.hosts()}
     has_wildcard = any(not name or "*" in name for name in hosts)
-    return lambda url: (
-        has_wildcard
-        or url.subject in only
-        or url.subject.group_kind != inferenceservices.KIND
-        or url.request.bare_host in hosts
-    )
+
+    def is_affected(url: TracedUrl) -> bool:
+        if url.subject in only or url.subject.group_kind != inferenceservices.KIND:
+            return True
+        return has_wildcard or url.request.bare_host in hosts
+
+    return is_affected
 
 
 def _check_urls(
     urls: Iterable[TracedUrl], tracer: Tracer, context: CheckContext, known: Iterable[Finding]
 ) -> Iterator[tuple[Ref, Finding]]:
     """Yield each URL's subject with its findings, except those that the `known` ones cover."""
-    causes = [item for item in known if item.code in _CAUSES and not item.is_minor]
-    explained = {ref for item in causes for ref in item.refs}
-    reported: set[tuple[str, Ref]] = set()
+    causes = [finding for finding in known if finding.code in _CAUSE_CODES and not finding.is_minor]
+    explained = {ref for finding in causes for ref in finding.refs}
+    failing_subjects: set[Ref] = set()
     checker = UrlChecker(tracer, context)
     for url in urls:
         for finding in checker.check(url):
-            # One URL stands for all that fail at the same route.
+            # Report only the first failing URL of each object.
             if finding.code == codes.REQUEST_FAILS:
-                if (finding.code, url.subject) in reported:
+                if url.subject in failing_subjects:
                     continue
-                reported.add((finding.code, url.subject))
-            is_symptom = finding.code in (codes.REQUEST_FAILS, codes.BACKEND_NOT_IN_INPUT)
-            if not is_symptom or explained.isdisjoint(finding.refs):
+                failing_subjects.add(url.subject)
+            if finding.code not in _SYMPTOM_CODES or explained.isdisjoint(finding.refs):
                 yield url.subject, finding
     yield from ((finding.refs[0], finding) for finding in checker.written.iter_findings())

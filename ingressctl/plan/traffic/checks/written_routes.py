@@ -46,12 +46,20 @@ _DEFAULT_TIMEOUTS = {
 }
 """The defaults that route tables leave out, because an administrator can change them."""
 
-_NAMED_FORMATS = ("sklearn", "xgboost", "lightgbm", "pmml", "paddle", "tensorflow", "huggingface")
+_SINGLE_MODEL_FORMATS = (
+    "sklearn",
+    "xgboost",
+    "lightgbm",
+    "pmml",
+    "paddle",
+    "tensorflow",
+    "huggingface",
+)
 """The formats whose servers have one model, with the service's name."""
-_KNOWN_FORMATS = (*_NAMED_FORMATS, "pytorch", "onnx", "triton", "tensorrt", "mlflow")
-"""Any other server may have paths of its own."""
+_KNOWN_FORMATS = (*_SINGLE_MODEL_FORMATS, "pytorch", "onnx", "triton", "tensorrt", "mlflow")
+"""The formats whose inference paths are known. Any other server may have paths of its own."""
 
-_INFERENCE = re.compile(
+_INFERENCE_PATH = re.compile(
     # /v1/models/iris:predict and /v1/models/iris/versions/2:classify
     r"/v1/models/(?P<v1>[^/]+)(/(versions|labels)/[^/]+)?:(predict|explain|classify|regress)"
     # /v2/models/iris/infer
@@ -61,7 +69,7 @@ _INFERENCE = re.compile(
     # /invocations, /predictions/iris and /inference.GRPCInferenceService/ModelInfer
     r"|/invocations|/predictions/.+|/\w+(\.\w+)+/\w+"
 )
-_OPERATIONAL = re.compile(
+_OPERATIONAL_PATH = re.compile(
     r"/(?:metrics|health(?:z|y|check)?|ready(?:z)?|readiness|live(?:z|ness)?|ping|docs|openapi"
     r"|repository)(?:[/._-]|$)|/models/?$"
 )
@@ -69,33 +77,39 @@ _OPERATIONAL = re.compile(
 
 
 class WrittenRoutes:
-    """Collects the rules that lead to models, since one rule of a host may complete another."""
+    """Collects the user-written rules that lead to models, and then checks them by host.
+
+    A host may have several rules for one model, and only one has to carry inference requests.
+    """
 
     def __init__(self, tracer: Tracer, context: CheckContext, find_model: FindModel) -> None:
         self._tracer, self._context, self._find_model = tracer, context, find_model
         self._urls: dict[_ModelAtHost, list[TracedUrl]] = {}
         self._fixes: dict[_ModelAtHost, str] = {}
         """How to correct a path that is nearly right."""
-        self._too_short: dict[tuple[Ref, Ref], Finding] = {}
+        self._timeout_findings: dict[tuple[Ref, Ref], Finding] = {}
         """The first finding about a timeout, by route and model."""
 
     def add(self, url: TracedUrl, leaves: Sequence[Leaf]) -> None:
         """Record where the sample request of a rule ends."""
         for leaf in leaves:
-            model, first = self._find_model(leaf), leaf.attempts[0].answer
-            is_own = isinstance(first, Hop) and first.rule.source == url.subject
-            if not (model and is_own) or kind_of(model) != inferenceservices.KIND:
+            model = self._find_model(leaf)
+            if not model or kind_of(model) != inferenceservices.KIND:
                 continue
+            first_hop = leaf.attempts[0].answer
+            if not isinstance(first_hop, Hop) or first_hop.rule.source != url.subject:
+                continue  # the request did not take the route that is being checked
             # A rule for probes or metrics is not expected to carry inference requests.
-            if _OPERATIONAL.search(_get_received_path(leaf)) and not self._can_infer(url, model):
+            is_operational = _OPERATIONAL_PATH.search(_get_received_path(leaf))
+            if is_operational and not self._can_infer(url, model):
                 continue
             self._urls.setdefault(_ModelAtHost(url.request.host, ref_of(model)), []).append(url)
             if finding := _check_timeout(url.subject, leaf, model):
-                self._too_short.setdefault((url.subject, ref_of(model)), finding)
+                self._timeout_findings.setdefault((url.subject, ref_of(model)), finding)
 
     def iter_findings(self) -> Iterator[Finding]:
         """Report the routes that end requests too early, or that no inference request passes."""
-        yield from self._too_short.values()
+        yield from self._timeout_findings.values()
         for key, urls in self._urls.items():
             model = self._context.snapshot.get(key.model) or {}
             if _get_format(model) not in _KNOWN_FORMATS:
@@ -125,37 +139,54 @@ class WrittenRoutes:
         return get_sample(model, self._context.simulation)[0] if get_sample else "/"
 
     def _can_infer(self, url: TracedUrl, model: Raw) -> bool:
-        """Return whether an inference request may pass a rule. Record a near miss."""
-        for request in _list_attempts(url, ref_of(model).name, self._get_sample_path(model)):
-            for attempt in self._tracer.trace(request, request.entry).attempts:
-                for leaf in iter_leaves(attempt):
-                    is_reached = self._find_model(leaf) is model
-                    path = _get_received_path(leaf) if is_reached else ""
-                    right = protocols.correct_openai_path(path, model, self._context.snapshot)
-                    if attempt.unknown or (_is_served(path, model) and not right):
-                        return True
-                    key = _ModelAtHost(url.request.host, ref_of(model))
-                    if path.startswith("//") and _is_served(path[1:], model):
-                        fix = f"the rewrite yields {path}; end the matched prefix with a slash"
-                        self._fixes.setdefault(key, fix)
-                    elif right:
-                        self._fixes.setdefault(key, f"rewrite {path} to {right}")
+        """Return whether an inference request may pass a rule. Record a fix if one nearly does."""
+        key = _ModelAtHost(url.request.host, ref_of(model))
+        for path in self._iter_received_paths(url, model):
+            if path is None:
+                return True
+            corrected = protocols.correct_openai_path(path, model, self._context.snapshot)
+            if _is_served(path, model) and not corrected:
+                return True
+            if path.startswith("//") and _is_served(path[1:], model):
+                fix = f"the rewrite yields {path}; end the matched prefix with a slash"
+                self._fixes.setdefault(key, fix)
+            elif corrected:
+                self._fixes.setdefault(key, f"rewrite {path} to {corrected}")
         return False
 
+    def _iter_received_paths(self, url: TracedUrl, model: Raw) -> Iterator[str | None]:
+        """Yield the path at which each candidate request reaches the model, or None if unknown."""
+        for request in _iter_candidates(url, ref_of(model).name, self._get_sample_path(model)):
+            for attempt in self._tracer.trace(request, request.entry).attempts:
+                for leaf in iter_leaves(attempt):
+                    if attempt.unknown:
+                        yield None
+                    elif self._find_model(leaf) is model:
+                        yield _get_received_path(leaf)
 
-def _list_attempts(url: TracedUrl, name: str, sample: str) -> Iterator[Request]:
-    """Yield requests that may be inferences: a rule's path, followed by any end of the model's."""
-    paths: tuple[str, ...] = (sample, f"/v1/models/{name}:predict", f"/v2/models/{name}/infer")
-    paths += ("/openai/v1/chat/completions", "/inference.GRPCInferenceService/ModelInfer")
+
+def _iter_candidates(url: TracedUrl, name: str, sample: str) -> Iterator[Request]:
+    """Yield the requests that a client of a rule might send for an inference.
+
+    The rule may rewrite its prefix to any start of the model's path, so each prefix is combined
+    with each end of that path.
+    """
+    model_paths = (
+        sample,
+        f"/v1/models/{name}:predict",
+        f"/v2/models/{name}/infer",
+        "/openai/v1/chat/completions",
+        "/inference.GRPCInferenceService/ModelInfer",
+    )
     matched = (item.match.path for item in url.rule.matches) if url.rule else ()
-    own, mark, query = url.request.path.partition("?")
-    prefixes = (own, *(path.value for path in matched if path and path.kind != "regex"))
+    traced_path, separator, query = url.request.path.partition("?")
+    prefixes = (traced_path, *(path.value for path in matched if path and path.kind != "regex"))
     # /v1/models/iris:predict also ends in /models/iris:predict, /iris:predict and :predict.
-    suffixes = [path[cut.start() :] for path in paths for cut in re.finditer("[/:]", path)]
-    joined = (prefix.rstrip("/") + suffix for prefix in prefixes for suffix in suffixes)
-    for path in dict.fromkeys((*paths, *prefixes, *joined)):
+    suffixes = [path[cut.start() :] for path in model_paths for cut in re.finditer("[/:]", path)]
+    combined = (prefix.rstrip("/") + suffix for prefix in prefixes for suffix in suffixes)
+    for path in dict.fromkeys((*model_paths, *prefixes, *combined)):
         if path.startswith("/"):
-            yield replace(url.request, method="POST", path=path + mark + query)
+            yield replace(url.request, method="POST", path=path + separator + query)
 
 
 def _has_regex(url: TracedUrl) -> bool:
@@ -168,6 +199,7 @@ def _has_filters(url: TracedUrl) -> bool:
 
 
 def _get_received_path(leaf: Leaf) -> str:
+    """Return the path that the backend receives after all rewrites, or "" if none is reached."""
     last = leaf.attempts[-1]
     if not isinstance(last.answer, Hop) or leaf.branch is None:
         return ""
@@ -179,20 +211,23 @@ def _get_format(model: Raw) -> str:
     if get_mapping(model, "spec", "transformer"):
         return ""
     predictor = get_mapping(model, "spec", "predictor")
-    keyed = next((name for name in _KNOWN_FORMATS if name in predictor), "")
-    return get_text(predictor, "model", "modelFormat", "name").lower() or keyed
+    legacy_format = next((name for name in _KNOWN_FORMATS if name in predictor), "")
+    return get_text(predictor, "model", "modelFormat", "name").lower() or legacy_format
 
 
 def _is_served(path: str, model: Raw) -> bool:
     """Return whether a model's server may answer an inference request for a path."""
-    if (found := _INFERENCE.fullmatch(path)) is None:
+    if (found := _INFERENCE_PATH.fullmatch(path)) is None:
         return False
     name = found["v1"] or found["v2"]
-    if name in (None, ref_of(model).name) or _get_format(model) not in _NAMED_FORMATS:
+    if name in (None, ref_of(model).name) or _get_format(model) not in _SINGLE_MODEL_FORMATS:
         return True
     # The path names another model. A runtime of the user's own may serve that.
     fields = get_mapping(model, "spec", "predictor", "model")
-    if fields.get("runtime") or fields.keys().isdisjoint(("storageUri", "storage", "args")):
+    if fields.get("runtime"):
+        return True
+    # A server without a model of its own loads others, under any name.
+    if fields.keys().isdisjoint(("storageUri", "storage", "args")):
         return True
     # An argument or a variable may give the model that name.
     return name in str((fields.get("args"), fields.get("env")))

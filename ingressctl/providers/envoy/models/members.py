@@ -18,7 +18,8 @@ _FIELD_HEADER = "x-ingressctl-model-field"
 """Tells the script on the last hop where the body has its model."""
 
 _REWRITE_BUFFER_BYTES = 16 << 20
-"""That script needs the whole body. This is the model host's default limit."""
+"""The largest body whose model name can be rewritten. The script buffers all of it.
+This is also the model host's default limit."""
 
 
 def configure_route(

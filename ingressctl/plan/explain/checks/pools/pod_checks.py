@@ -24,11 +24,14 @@ _SHADOW_SERVICE_LABEL = "istio.io/inferencepool-name"
 
 
 def check(pool: Pool, reader: Reader) -> Iterator[Finding]:
-    """A pool whose pods may come from elsewhere is reported at level info."""
+    """Report an InferencePool that selects no running pods, or a port that they lack.
+
+    If its pods may belong to a workload that is not in the input, the level is only info.
+    """
     if not pod_templates.can_evaluate(pool.selector):
         return
     servers = pool_members.list_servers(pool, reader)
-    if servers and not all(_is_scaled_to_zero(server, reader) for server in servers):
+    if any(not _is_scaled_to_zero(server, reader) for server in servers):
         yield from _check_ports(pool, servers, reader)
         return
     remedy = (
@@ -52,6 +55,15 @@ def _is_scaled_to_zero(template: PodTemplate, reader: Reader) -> bool:
 
 def _suggest_selector(pool: Pool, reader: Reader) -> str:
     """Return the fix for a selector that matches no workload, or "" if it may match other pods."""
+    if intended := _find_intended_workload(pool, reader):
+        return service_checks.describe_labels(intended)
+    if _are_all_workloads_known(pool.ref.namespace, reader):
+        return "correct the selector, or deploy the model"
+    return ""
+
+
+def _find_intended_workload(pool: Pool, reader: Reader) -> PodTemplate | None:
+    """Guess which workload the pool was meant to select: by its name, its labels, then its port."""
     namespace = pool.ref.namespace
     pickers = pool_members.list_pickers(pool.picker, reader) if pool.picker else []
     templates = [
@@ -59,39 +71,46 @@ def _suggest_selector(pool: Pool, reader: Reader) -> str:
         for template in pod_templates.list_templates(reader, namespace)
         if template not in pickers
     ]
+    names = {pool.ref.name}
     owner = controller_ref(reader.get(pool.ref) or {})
-    name = owner.name if owner and owner.group_kind == LLM_INFERENCE_SERVICE else ""
-    meant = [
-        template for template in templates if template.ref.name in (pool.ref.name, f"{name}-kserve")
-    ]
-    if not presence.may_be_installed(namespace, reader.snapshot):
-        meant += (
-            template for template in templates if service_checks.is_similar(pool.selector, template)
-        )
-        meant += (template for template in templates if _lacks_pool(template, pool, reader))
-    if meant:
-        return service_checks.describe_labels(meant[0])
-    return "correct the selector, or deploy the model" if _has_all_pods(namespace, reader) else ""
+    if owner and owner.group_kind == LLM_INFERENCE_SERVICE:
+        names.add(f"{owner.name}-kserve")
+    for template in templates:
+        if template.ref.name in names:
+            return template
+
+    # A resemblance is too little evidence if the real workload may be missing from the input.
+    if presence.may_be_installed(namespace, reader.snapshot):
+        return None
+    for template in templates:
+        if service_checks.is_similar(pool.selector, template):
+            return template
+    for template in templates:
+        has_pool_port = any(port.get("containerPort") in pool.ports for port in template.ports)
+        if has_pool_port and not _is_in_any_pool(template, namespace, reader):
+            return template
+    return None
 
 
-def _lacks_pool(template: PodTemplate, pool: Pool, reader: Reader) -> bool:
-    """Return whether a workload listens on the pool's port, and is in no other pool."""
-    others = (obj for kind in POOLS for obj in reader.list(kind, pool.ref.namespace))
-    return any(port.get("containerPort") in pool.ports for port in template.ports) and not any(
-        template in pool_members.list_servers(inference_pools.parse(obj), reader) for obj in others
-    )
+def _is_in_any_pool(template: PodTemplate, namespace: str, reader: Reader) -> bool:
+    pools = (inference_pools.parse(obj) for kind in POOLS for obj in reader.list(kind, namespace))
+    return any(template in pool_members.list_servers(pool, reader) for pool in pools)
 
 
-def _has_all_pods(namespace: str, reader: Reader) -> bool:
-    """Only Deployments are listed. StatefulSets and LeaderWorkerSets have a headless Service."""
-    return presence.is_complete(DEPLOYMENT, namespace, reader) and not any(
-        is_headless(obj) and _SHADOW_SERVICE_LABEL not in labels_of(obj)
-        for obj in reader.list(SERVICE, namespace)
-    )
+def _are_all_workloads_known(namespace: str, reader: Reader) -> bool:
+    """Return whether the input has every workload of a namespace.
+
+    Only Deployments are listed. A headless Service reveals a StatefulSet or a LeaderWorkerSet,
+    unless Istio created it for a pool.
+    """
+    if not presence.is_complete(DEPLOYMENT, namespace, reader):
+        return False
+    headless = (obj for obj in reader.list(SERVICE, namespace) if is_headless(obj))
+    return all(_SHADOW_SERVICE_LABEL in labels_of(obj) for obj in headless)
 
 
 def _check_ports(pool: Pool, servers: list[PodTemplate], reader: Reader) -> Iterator[Finding]:
-    """Pods that declare no port may listen on any."""
+    """Report a target port that the pods do not declare. Pods that declare none may use any."""
     declared = {str(port.get("containerPort")) for server in servers for port in server.ports}
     if declared and pool.ports and declared.isdisjoint(map(str, pool.ports)):
         yield Finding.of(

@@ -53,8 +53,9 @@ def _locate(scope: ServiceScope, component: str, backend: str) -> Measurement:
 
 
 def check(scope: ServiceScope, plan: Plan, component: str) -> tuple[tuple[Finding, ...], str]:
-    """Return the findings for gates that will find no data, and why no rollout may start, or "".
+    """Check that each gate has a metric.
 
+    Return the findings, and the reason that blocks the rollout, or "" if there is none.
     The stable version stands for the canary, so that a plan is checked before it has one.
     """
     if not any(gate.metric or _OWN_CLUSTER.search(gate.query) for gate in plan.gates):

@@ -17,6 +17,7 @@ hooks: [tools/docs/site_hooks.py]
 nav:
   - Overview: index.md
   - concepts.md
+  - guarantees.md
   - Getting started:
       - getting-started/local.md
       - getting-started/cluster.md
@@ -34,14 +35,13 @@ nav:
       - install/from-knative.md
   - Guides:
       - guides/canaries.md
-      - guides/canary-command.md
       - guides/tag-routing.md
-      - guides/in-cluster-traffic.md
       - guides/rollouts.md
       - guides/preview.md
       - guides/gitops.md
       - guides/deployers.md
       - guides/explain.md
+      - guides/hosts.md
       - guides/choose-gateways.md
       - guides/tls.md
       - guides/private-models.md
@@ -84,12 +84,10 @@ nav:
           - reference/tracing.md
           - reference/pull-request-gate.md
           - reference/repositories.md
-          - reference/canary-command.md
           - reference/knative-commands.md
           - reference/kubeconfig.md
       - Models:
           - reference/canaries.md
-          - reference/rollouts.md
           - reference/authentication.md
           - reference/model-host.md
           - reference/llm-services.md

@@ -53,25 +53,10 @@ def read_block(heading: str, language: str = "console", page: Path | None = None
 
 
 def read_commands(heading: str, page: Path | None = None) -> tuple[str, str]:
-    """Return the script and the documented output of a section's first console block.
-
-    For a section that only gives flags for the install commands, return those commands.
-    """
-    text = " ".join("".join(_read_section(heading, page)).split())
-    if "```sh -f " in text:
-        flags = read_block(heading, "sh", page).replace("\\\n", "").strip()
-        return _build_install_script(flags, has_knative="including Knative's CRDs" in text), ""
+    """Return the script and the documented output of a section's first console block."""
     lines = read_block(heading, page=page).replace("\\\n", "").splitlines()
     script = "\n".join(line.removeprefix("$ ") for line in lines if line.startswith("$ "))
     return script, "\n".join(line for line in lines if not line.startswith("$ "))
-
-
-def _build_install_script(flags: str, *, has_knative: bool) -> str:
-    """Adapt the standalone commands as the section "Other setups" describes."""
-    crds, install, wait = read_commands("Standalone")[0].splitlines()
-    knative_crds = [read_commands("Other setups")[0]] if has_knative else []
-    before, _, after = install.partition("-f templates/chart/values/standalone.yaml")
-    return "\n".join([crds, *knative_crds, before + flags + after, wait])
 
 
 def read_helm_install(heading: str) -> str:

@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 import yaml
 
-from ingressctl.core import installed
+from ingressctl.core import installed, lowering
 from tests.cli.cli_runner import run
 
 ROOT = Path(__file__).parents[2]
@@ -41,6 +41,14 @@ def test_the_example_writes_routes_that_can_be_checked_and_explained(install):
     out = run("explain", f"http://{host}/v1/models/iris:predict", *FLAGS).out
     assert "at my-gateway (my_gateway)" in out
     assert "100 %  iris-predictor." in out
+
+
+def test_the_example_reports_the_weights_that_it_drops(install):
+    install(EXAMPLE)
+    done = run("check", "-f", str(ROOT / "examples/canary.yaml"), *FLAGS[2:], "-o", "json")
+    findings = yaml.safe_load(done.out)["findings"]
+    losses = [finding["message"] for finding in findings if finding["code"] == "IC4001"]
+    assert any(map(lowering.is_lost_split, losses)), losses
 
 
 @pytest.mark.parametrize(

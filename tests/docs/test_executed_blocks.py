@@ -44,13 +44,14 @@ def test_the_block_exists(module, reader, arguments):
         assert "standalone" not in terminal.read_helm_install(evaluate(arguments[0]))
 
 
-def test_a_setup_adapts_the_one_copy_of_the_install_commands():
+def test_a_setup_has_complete_install_commands():
     script, _ = terminal.read_commands("Install", terminal.SCALE_TO_ZERO)
     crds, knative_crds, install, wait = script.splitlines()
     assert crds.endswith("-f crds/")
     assert knative_crds.endswith("-f crds/knative/")
     assert install.count(" -f ") == 1
-    assert "-f templates/chart/values/scale-to-zero.yaml --set image.repository=" in install
+    assert " -f templates/chart/values/scale-to-zero.yaml " in install
+    assert " --set image.repository=" in install
     assert " wait deployment " in wait
     assert "crds/knative/" not in terminal.read_commands("On Istio")[0]
 

@@ -30,7 +30,10 @@ from ingressctl.core import findings
 ROOT = Path(__file__).resolve().parents[2]
 PUBLIC_MODULES = {
     "api": "admission dns refs",
-    "core": "emitting lowering model naming passes provider results.outcome snapshot table values",
+    "core": (
+        "emitting lowering model naming passes provider results.outcome settings snapshot table "
+        "values"
+    ),
     "plan": "explain",
     "providers": "envoy gateway_api ingress istio",
 }

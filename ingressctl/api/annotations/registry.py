@@ -216,7 +216,7 @@ ANNOTATIONS = (
         parse=values.parse_boolean,
         example="true",
         description="Split in-cluster traffic too",
-        page="guides/in-cluster-traffic.md",
+        page="guides/canaries.md#split-in-cluster-traffic",
         switch=Switch.PRUNE_STALE_ROUTES,
     ),
     Annotation(

@@ -251,7 +251,7 @@ REDIRECT_NEEDS_STANDARD_PORTS = define(
     "redirect off",
 )
 """Cause: To redirect to HTTPS, routes must bind to the Gateway's HTTP and HTTPS listeners
-separately. A controller that serves no KIngresses does not read Gateways, and assumes ports 80 and
+separately. Unless another feature makes the controller read Gateways, it assumes ports 80 and
 443. This Gateway has other ports, so the routes are not served.
 
 Example: `ingress.httpsRedirect` is on, and the Gateway listens on 8080 and 8443.

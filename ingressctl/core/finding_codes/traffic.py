@@ -142,7 +142,7 @@ spec:
 ```
 
 Fix: Add the annotation `ingressctl.dev/split-in-cluster: "true"`. It needs the `istio`,
-`gateway_api` or `envoy` provider. See docs/guides/in-cluster-traffic.md.
+`gateway_api` or `envoy` provider. See docs/guides/canaries.md.
 """
 
 TAG_ROUTING_IGNORED = define(
@@ -324,7 +324,7 @@ spec:
 ```
 
 Fix: Add the annotation `ingressctl.dev/split-in-cluster: "true"`. It needs the `istio`,
-`gateway_api` or `envoy` provider. See docs/guides/in-cluster-traffic.md.
+`gateway_api` or `envoy` provider. See docs/guides/canaries.md.
 """
 
 IN_CLUSTER_SPLIT_UNAVAILABLE = define(
@@ -361,6 +361,6 @@ spec:
 ingressctl check -f example.yaml --against none --provider ingress
 ```
 
-Fix: Remove the obstacle that the message names. See docs/guides/in-cluster-traffic.md for what each
+Fix: Remove the obstacle that the message names. See docs/guides/canaries.md for what each
 provider needs.
 """

@@ -90,6 +90,7 @@
   inert: As in KServe, it applies only if a component other than the predictor has the logger.
 
 # Knative's ConfigMaps
+- {settings: "config-network:namespace-wildcard-cert-selector", cells: "*", reported: true}
 - settings: "config-*:*"
   cells: Standard
   inert: Standard mode does not use Knative.
@@ -129,9 +130,6 @@
 - settings: "config-network:mesh-compatibility-mode"
   cells: Knative
   inert: It decides how the autoscaler and the activator reach running pods.
-- settings: "config-network:namespace-wildcard-cert-selector"
-  cells: Knative
-  reported: true
 
 # ingressctl's annotations
 - {settings: "annotation:ingressctl.dev/approve-change", cells: "*", reported: true}

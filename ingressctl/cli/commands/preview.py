@@ -108,25 +108,7 @@ def _preview(
     show_all: bool,
 ) -> int:
     """Print the preview of one environment, and return its exit code."""
-    with Progress(
-        f"Reconciling {len(context.overlay.inputs):,} objects", quiet=printer.quiet
-    ) as progress:
-        result = builder.build_preview(
-            context.overlay,
-            context.settings,
-            now=context.now,
-            providers=context.providers,
-            everything=show_all,
-            switches=_choose_switches(output_format, show_all=show_all),
-        )
-        progress.step = "Comparing routes"
-        traffic = report.build_report(
-            result,
-            context.settings,
-            now=context.now,
-            providers=context.providers,
-            with_all_routes=output_format == "html",
-        )
+    result, traffic = _simulate(context, output_format, printer, show_all=show_all)
     if context.environment and output_format == "github":
         printer.print_lines(("", f"## Environment {markdown.format_code(context.environment)}", ""))
     elif context.environment:
@@ -172,6 +154,36 @@ def _preview(
         findings=findings,
         exit_flags=exit_flags,
     )
+
+
+def _simulate(
+    context: command_context.CommandContext,
+    output_format: OutputFormat,
+    printer: console.Printer,
+    *,
+    show_all: bool,
+) -> tuple[Preview, report.TrafficReport]:
+    """Predict the objects, and compare the traffic before and after the change."""
+    with Progress(
+        f"Reconciling {len(context.overlay.inputs):,} objects", quiet=printer.quiet
+    ) as progress:
+        result = builder.build_preview(
+            context.overlay,
+            context.settings,
+            now=context.now,
+            providers=context.providers,
+            everything=show_all,
+            switches=_choose_switches(output_format, show_all=show_all),
+        )
+        progress.step = "Comparing routes"
+        traffic = report.build_report(
+            result,
+            context.settings,
+            now=context.now,
+            providers=context.providers,
+            with_all_routes=output_format == "html",
+        )
+    return result, traffic
 
 
 def _collect_findings(
@@ -322,7 +334,7 @@ def _print(
 
 def _omit_repetitions(
     findings: tuple[Finding, ...],
-    result: builder.Preview,
+    result: Preview,
     traffic: report.TrafficReport,
     threshold: options.Level,
 ) -> Iterator[Finding]:

@@ -181,6 +181,20 @@ class Description(Record):
                 yield _to_cause(pod)
 
 
+class _RootState(Record, kw_only=True):
+    """The top owner of a described object, after it was reconciled."""
+
+    root: Raw
+    reader: Reader
+    """Reads the objects as they are shown."""
+    simulation: engine.Simulation
+    result: ReconcileResult | None
+    is_live: bool
+    """Whether it is shown as a cluster stores it."""
+    written: Snapshot | None
+    """The inputs of the command's prediction, if the simulation is a part of that."""
+
+
 def describe(
     obj: Raw,
     snapshot: Snapshot,
@@ -198,58 +212,23 @@ def describe(
     `forbidden` lists the kinds that the user may not read. Their absence is not an error.
     If the snapshot is a prediction, `predicted` is its simulation and `written` has its inputs.
     """
-    # Reconcile the top owner. A KIngress is reconciled by itself, although it has an owner.
-    root = obj if kind_of(obj) == ingresses.KIND else owner_chain.find_root(obj, snapshot)
-    if predicted and any(step.ref == ref_of(root) for step in predicted.steps):
-        is_live = False
-        related = {ref_of(root), *overlay.list_dependents(snapshot, ref_of(root))}
-        steps = tuple(step for step in predicted.steps if step.ref in related)
-        simulation = replace(predicted, steps=steps)
-    else:
-        is_live, written = overlay.is_live(root), None
-        simulation = engine.run(
-            snapshot,
-            settings,
-            now=now,
-            providers=providers,
-            only=frozenset((ref_of(root),)),
-            passes=1 if is_live else engine.MAX_PASSES,
-        )
-    result = next((step for step in simulation.steps if step.ref == ref_of(root)), None)
+    stored = Reader(snapshot, settings, providers=providers)
+    state = _reconcile_root(obj, stored, now, predicted, written)
+    reader, shown, result = state.reader, state.reader.snapshot, state.result
+    obj = shown.get(ref_of(obj)) or obj
 
-    # Show a live object as it is stored, and one from a file as the controller would leave it.
-    shown = snapshot if is_live else simulation.snapshot
-    if is_live and settings.beside_kserve and result and result.status:
-        shown = shown.overlay((route_status.mark_pending(root, result.status),))
-    obj, root = (shown.get(ref_of(item)) or item for item in (obj, root))
-
-    # Build the tree. Children that were never created may explain why the owner is not Ready.
-    is_unready = is_live and ready_state.get_state(root).is_unready
-    missing = result.changes.created if result and is_unready else ()
-    node = owner_chain.build_tree(obj, shown, missing=missing)
-    reported = _collect_findings(node, root, simulation, written or snapshot, settings)
+    node = owner_chain.build_tree(obj, shown, missing=_list_missing_children(state))
+    inputs = state.written or snapshot
+    reported = _collect_findings(node, state.root, state.simulation, inputs, settings)
     if result and unreadable.lacks_runtime(result, forbidden):
         reported = tuple(item for item in reported if item.code != codes.NO_USABLE_RUNTIME)
 
     # List the routes, including the xDS routes, which no object holds.
-    reader = Reader(shown, settings, providers=providers)
-    if written is not None:
-        tables = extra_tables
-    elif is_live and (recorded := route_record.read(root)):
-        stored = engine.Simulation(snapshot, (), 0, snapshot)
-        tables = proxy_routes.build_tables(
-            stored, settings, providers, recorded={ref_of(root): recorded}
-        )
-    else:
-        tables = _compute_proxy_tables(root, result, simulation, reader, given=extra_tables)
+    tables = _select_proxy_tables(state, snapshot, given=extra_tables)
     rows = _list_routes(node, reader, tables)
-    tags = tag_routes.find(simulation, reader, now=now, only=(node.ref,))
-
+    tags = tag_routes.find(state.simulation, reader, now=now, only=(node.ref,))
     urls = tuple(dict.fromkeys(_list_urls(obj, rows)))
-    # ingressctl's controller reports a URL only once it is routed.
-    is_verified = bool(uid_of(root)) and not settings.kserve_alone
-    can_read_routes = forbidden.isdisjoint(registry.list_routing_kinds(providers))
-    if route_status.is_kserve_kind(obj) and can_read_routes and not is_verified:
+    if route_status.is_kserve_kind(obj) and _should_verify_urls(state, forbidden):
         by_host = HostTables(reader, tables)
         urls = tuple(_mark_unrouted(url, by_host) for url in urls)
 
@@ -262,9 +241,9 @@ def describe(
 
     # Find out why the object is not Ready, or why its stored status may be outdated.
     is_partial = bool(forbidden - kind_names.DETAIL_KINDS)
-    own_result = result if ref_of(root) == node.ref else None
+    own_result = result if ref_of(state.root) == node.ref else None
     outage = ""
-    if is_live or uid_of(root):
+    if state.is_live or uid_of(state.root):
         outage = installation_outages.find(node.ref.namespace, snapshot, uses_gateway=bool(tables))
     return Description(
         obj=obj,
@@ -287,6 +266,63 @@ def describe(
     )
 
 
+def _reconcile_root(
+    obj: Raw,
+    stored: Reader,
+    now: datetime,
+    predicted: engine.Simulation | None,
+    written: Snapshot | None,
+) -> _RootState:
+    """Reconcile an object's top owner, unless the prediction has done so."""
+    snapshot, settings = stored.snapshot, stored.settings
+    # A KIngress is reconciled by itself, although it has an owner.
+    root = obj if kind_of(obj) == ingresses.KIND else owner_chain.find_root(obj, snapshot)
+    ref = ref_of(root)
+    if predicted and any(step.ref == ref for step in predicted.steps):
+        is_live = False
+        related = {ref, *overlay.list_dependents(snapshot, ref)}
+        steps = tuple(step for step in predicted.steps if step.ref in related)
+        simulation = replace(predicted, steps=steps)
+    else:
+        is_live, written = overlay.is_live(root), None
+        simulation = engine.run(
+            snapshot,
+            settings,
+            now=now,
+            providers=stored.providers,
+            only=frozenset((ref,)),
+            passes=1 if is_live else engine.MAX_PASSES,
+        )
+    result = next((step for step in simulation.steps if step.ref == ref), None)
+
+    # Show a live object as it is stored, and one from a file as the controller would leave it.
+    shown = snapshot if is_live else simulation.snapshot
+    if is_live and settings.beside_kserve and result and result.status:
+        shown = shown.overlay((route_status.mark_pending(root, result.status),))
+    return _RootState(
+        root=shown.get(ref) or root,
+        reader=Reader(shown, settings, providers=stored.providers),
+        simulation=simulation,
+        result=result,
+        is_live=is_live,
+        written=written,
+    )
+
+
+def _list_missing_children(state: _RootState) -> tuple[Raw, ...]:
+    """Return the children that were never created, if they may explain an unready owner."""
+    if state.is_live and state.result and ready_state.get_state(state.root).is_unready:
+        return state.result.changes.created
+    return ()
+
+
+def _should_verify_urls(state: _RootState, forbidden: frozenset[Kind]) -> bool:
+    """Return whether a reported URL may lack a route, and the user can read the routes."""
+    if uid_of(state.root) and not state.reader.settings.kserve_alone:
+        return False  # ingressctl's controller reports a URL only once it is routed
+    return forbidden.isdisjoint(registry.list_routing_kinds(state.reader.providers))
+
+
 def _predict_traffic(node: OwnerNode, reader: Reader) -> OwnerNode:
     """Give the Knative Services that no cluster has seen the split that their routes have."""
     if node.obj and node.ref.group_kind == KSERVICE.identity and not overlay.is_live(node.obj):
@@ -294,20 +330,25 @@ def _predict_traffic(node: OwnerNode, reader: Reader) -> OwnerNode:
     return replace(node, children=tuple(_predict_traffic(item, reader) for item in node.children))
 
 
-def _compute_proxy_tables(
-    root: Raw,
-    result: ReconcileResult | None,
-    simulation: engine.Simulation,
-    reader: Reader,
-    *,
-    given: tuple[Table, ...],
+def _select_proxy_tables(
+    state: _RootState, snapshot: Snapshot, *, given: tuple[Table, ...]
 ) -> tuple[Table, ...]:
-    """Compute the xDS routes as the controller does, or return `given` if it would not."""
+    """Return the xDS routes: those of the prediction, the recorded ones, or computed ones."""
+    root, result = state.root, state.result
+    settings, providers = state.reader.settings, state.reader.providers
+    if state.written is not None:
+        return given
+    if state.is_live and (recorded := route_record.read(root)):
+        stored = engine.Simulation(snapshot, (), 0, snapshot)
+        return proxy_routes.build_tables(
+            stored, settings, providers, recorded={ref_of(root): recorded}
+        )
+    # Compute the routes only if the controller would serve them.
     if result is None or (given and not result.output.routes):
         return given
-    if not rollout_state.is_acknowledged(root, result, reader.settings):
+    if not rollout_state.is_acknowledged(root, result, settings):
         return given
-    return proxy_routes.build_tables(simulation, reader.settings, reader.providers)
+    return proxy_routes.build_tables(state.simulation, settings, providers)
 
 
 def _list_owner_nodes(obj: Raw, snapshot: Snapshot) -> Iterator[OwnerNode]:

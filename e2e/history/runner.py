@@ -26,7 +26,7 @@ from e2e.load.loop import BackgroundLoop
 from e2e.mesh import scenarios
 from e2e.terminal import Terminal
 from ingressctl.api.knative.names import build_revision_name
-from ingressctl.plan.traffic.checks.traced_urls import ANY_HOST
+from ingressctl.plan.traffic.probes import WILDCARD_LABEL
 
 SAMPLES = 100
 TOLERANCE = 20
@@ -155,7 +155,7 @@ class History:
         for change in (one for group in report["groups"] for one in group["changes"]):
             if (request := change.get("request")) and not request["headers"]:
                 address = re.sub(r"^\w+://|:\d+|/$", "", request["url"])
-                address = re.sub(rf"^{ANY_HOST}[^/]*/", "example.com/", address)
+                address = re.sub(rf"^{WILDCARD_LABEL}[^/]*/", "example.com/", address)
                 self._predicted[address] = (change["after"] or {}).get("backends", {})
 
     def _get_latest_revision(self) -> str:

@@ -7,7 +7,6 @@ from collections.abc import Iterator
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw
 from ingressctl.cli.inputs.command_context import CommandContext
-from ingressctl.core.model import Service, WeightedBackend
 from ingressctl.core.snapshot import Reader
 from ingressctl.plan.describe import inspector
 from ingressctl.plan.describe.inspector import Description
@@ -57,5 +56,4 @@ def describe(obj: Raw, state: EffectiveState, context: CommandContext) -> Descri
 
 def _name_models(split: TrafficSplit, models: ServedModels) -> Iterator[Share]:
     for share in split.shares:
-        backend = WeightedBackend(Service(split.owner.namespace, share.backend), port=80)
-        yield replace(share, model=models.find(backend))
+        yield replace(share, model=models.find_by_name(split.owner.namespace, share.backend))

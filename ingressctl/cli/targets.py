@@ -83,10 +83,12 @@ def find_object(text: str, context: CommandContext, snapshot: Snapshot, *, names
 
     Offline and without `namespace`, a unique name matches in any namespace.
     """
+    if "/" in text:
+        return _find_in_kind(text, context, snapshot, namespace)
     errors = []
-    for name in (text,) if "/" in text else (f"{kind}/{text}" for kind in SERVICE_KINDS):
+    for kind in SERVICE_KINDS:
         try:
-            return _find_in_kind(name, context, snapshot, namespace)
+            return _find_in_kind(f"{kind}/{text}", context, snapshot, namespace)
         except NotFoundError as error:
             errors.append(error)
     raise next((error for error in errors if error.has_candidates), errors[0])

@@ -13,7 +13,6 @@ from ingressctl.cli.inputs import command_context
 from ingressctl.cli.inputs.command_context import CommandContext
 from ingressctl.cli.output.console import Printer
 from ingressctl.core import findings
-from ingressctl.core.model import Service, WeightedBackend
 from ingressctl.core.serving.resources import REVISION
 from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.plan.checks import ignored_settings
@@ -47,9 +46,8 @@ class Target(Record):
 
     def find_model(self, backend: str, snapshot: Snapshot | None = None) -> str:
         """Return the model of one of the service's Services or Revisions, or "" if unknown."""
-        service = Service(self.ref.namespace, backend)
         earlier = ServedModels(self.read(self.context.overlay.base))
-        return ServedModels(self.read(snapshot), earlier).find(WeightedBackend(service, port=80))
+        return ServedModels(self.read(snapshot), earlier).find_by_name(self.ref.namespace, backend)
 
     def reconcile(self, printer: Printer) -> Description:
         """Reconcile the inputs, print warnings and describe the service. Raises CommandError."""

@@ -54,7 +54,7 @@ def _format_no_changes(preview: Preview) -> str:
     fields = list(dict.fromkeys(uncompared.iter_fields(preview.overlay.inputs)))
     if not fields:
         return "No traffic changes."
-    more = f", and {len(fields) - 1} more" if fields[1:] else ""
+    more = f", and {len(fields) - 1} more" if len(fields) > 1 else ""
     return f"Hosts, backends and shares stay the same. Not compared: {fields[0]}{more}."
 
 

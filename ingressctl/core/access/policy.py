@@ -25,6 +25,12 @@ BEARER_JWT = r"Bearer e[wy][^.]*\.[^.]+\.[^.]*"
 """Tells a JWT from an API key in the Authorization header, where a policy accepts both."""
 
 
+def requires_credentials(obj: Raw) -> bool:
+    """Return whether the object's own policy keeps anonymous requests out."""
+    access = read_declared(obj)
+    return access is not None and access.requires_credentials
+
+
 def read_declared(obj: Raw) -> Access | None:
     """Return the object's own policy, or None. Invalid settings give a policy with an `error`."""
     annotations = get_mapping(obj.get("metadata"), "annotations")

@@ -105,7 +105,9 @@ def _load_shared_hosts(reader: Reader) -> frozenset[str]:
         config = configmaps.parse_ingress(text, gateway_optional=True)
     except configmaps.ConfigError:
         return frozenset()
-    hosts = (config.pathTemplateHosts or (config.ingressDomain,)) if config.pathTemplate else ()
+    if not config.pathTemplate:
+        return frozenset()
+    hosts = config.pathTemplateHosts or (config.ingressDomain,)
     return frozenset(map(str.lower, hosts))
 
 

@@ -7,7 +7,7 @@ records an offset in its status, together with its UID, because a status can be 
 
 from __future__ import annotations
 
-from ingressctl.api.formats.mappings import get_mapping
+from ingressctl.api.formats.mappings import get_mapping, get_text
 from ingressctl.api.knative import keys
 from ingressctl.api.refs import Raw, labels_of, uid_of
 
@@ -40,6 +40,12 @@ def get_observed(configuration: Raw) -> int:
     """Return the number of the Revision that the status describes, or 0."""
     observed: int = get_mapping(configuration, "status").get("observedGeneration") or 0
     return observed + (get_offset(configuration) or 0)
+
+
+def get_revision_number(revision: Raw) -> int:
+    """Return the generation of the Configuration that a Revision was created from, or 0."""
+    text = get_text(revision, "metadata", "labels", keys.CONFIGURATION_GENERATION)
+    return int(text) if text.isdecimal() else 0
 
 
 def is_inherited(revision: Raw, configuration: Raw) -> bool:

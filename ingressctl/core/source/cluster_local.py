@@ -61,10 +61,9 @@ def is_component_private(obj: Raw, component: str, reader: Reader) -> bool:
     """
     if _has_label(obj, KNATIVE_VISIBILITY, reader):
         return True
-    spec = get_mapping(obj, "spec", component) or get_mapping(
-        obj, "spec", _get_entry_component(obj)
-    )
-    return get_mapping(spec, "labels").get(KNATIVE_VISIBILITY) == CLUSTER_LOCAL
+    if not get_mapping(obj, "spec", component):
+        component = _get_entry_component(obj)
+    return get_mapping(obj, "spec", component, "labels").get(KNATIVE_VISIBILITY) == CLUSTER_LOCAL
 
 
 def has_private_parent(obj: Raw, reader: Reader) -> bool:

@@ -27,14 +27,13 @@ def report(obj: Raw, tree: FieldTree, kind: str = "") -> Iterator[Finding]:
         else:
             guess = f" (did you mean {field.known}?)" if field.known else ""
             home = unknown_fields.find_home(field, tree)
+            remedy = f"move it to {home}" if home else "correct the name of the field, or remove it"
             yield Finding.of(
                 codes.UNKNOWN_FIELD,
                 ref,
                 path=field.path,
                 guess=guess,
-                remedy=f"move it to {home}"
-                if home
-                else "correct the name of the field, or remove it",
+                remedy=remedy,
                 kind=kind or ref.kind,
                 name=field.name,
             )

@@ -60,6 +60,11 @@ class Share(Record):
     """The backend's model or image, or "" if it is unknown."""
 
     @property
+    def is_revision(self) -> bool:
+        """Whether the backend is a Knative revision. Only Standard-mode shares have a role."""
+        return not self.role
+
+    @property
     def marker(self) -> str:
         """The `kn` marker: ``%`` serving, ``+`` ready but idle, ``!`` unready, ``?`` unknown."""
         if self.state.status == "False" or self.is_unavailable:

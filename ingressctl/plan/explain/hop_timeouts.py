@@ -38,7 +38,7 @@ def get_rule_timeout(provider: str, entry: str, rule: TableRule) -> HopTimeout:
 
 
 def get_revision_timeout(split: WeightedBackend, route: Ref, reader: Reader) -> HopTimeout | None:
-    """Return the first timeout of a revision and of the predictor behind it, or else None."""
+    """Return the shorter timeout of a revision and of the predictor behind it, or else None."""
     if split.role not in ("revision", "tag") or not isinstance(split.target, Service):
         return None
     spec = _find_revision_spec(split.target, route, reader)

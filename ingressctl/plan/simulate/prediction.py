@@ -6,15 +6,15 @@ they start become ready. Everything else stays as it is stored.
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Container, Iterator, Mapping
 from datetime import datetime
 
 from ingressctl.api.records import Record, replace
-from ingressctl.api.refs import Ref, controller_of, ref_of
+from ingressctl.api.refs import Kind, Raw, Ref, controller_of, ref_of
 from ingressctl.core.provider import Provider
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.settings import Settings
-from ingressctl.core.snapshot import Reader
+from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.plan.manifests.overlay import Overlay
 from ingressctl.plan.simulate import dry_run, engine, revision_history, rollout
 from ingressctl.plan.simulate.engine import Simulation
@@ -89,11 +89,18 @@ def _select_sources(
     changed = (edited & inputs) - written.unread
     if written.deleted or any(ref.group_kind not in sources for ref in changed):
         return None
-    return inputs.union(
-        ref_of(obj)
-        for namespace in {ref.namespace for ref in changed}
-        for kind, source in registry.BY_KIND.items()
-        if source.refers_to_sources or (kind in sources and kind in REFERRING_KINDS)
-        for obj in admitted.snapshot.list(kind, namespace)
-        if source.refers_to_sources or not controller_of(obj)
-    )
+    selected = set(inputs)
+    for namespace in {ref.namespace for ref in changed}:
+        selected.update(map(ref_of, _iter_referrers(namespace, admitted.snapshot, sources)))
+    return frozenset(selected)
+
+
+def _iter_referrers(
+    namespace: str, snapshot: Snapshot, simulated: Container[Kind]
+) -> Iterator[Raw]:
+    """Yield the objects that may refer to another source object in their namespace."""
+    for kind, source in registry.BY_KIND.items():
+        if source.refers_to_sources:
+            yield from snapshot.list(kind, namespace)
+        elif kind in simulated and kind in REFERRING_KINDS:
+            yield from (obj for obj in snapshot.list(kind, namespace) if not controller_of(obj))

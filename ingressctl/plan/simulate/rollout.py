@@ -190,7 +190,9 @@ class _Cluster:
         """
         owners = set(self._list_kserve_owners(simulation))
         outdated, self._outdated = self._outdated, frozenset()
-        for obj in filter(None, map(self._base.get, sorted(outdated) if owners else ())):
+        if not owners:
+            return
+        for obj in filter(None, map(self._base.get, sorted(outdated))):
             if controller_ref(obj) in owners and simulation.snapshot.get(ref_of(obj)) is None:
                 yield obj
 

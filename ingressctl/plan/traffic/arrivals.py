@@ -74,7 +74,9 @@ class Arrivals:
             return self._calls[graph]
         calls = self._calls[graph] = []
         spec = inferencegraphs.parse_lenient(self._reader.get(graph) or {})
-        for target in inferencegraphs.iter_targets(spec) if spec else ():
+        if spec is None:
+            return calls
+        for target in inferencegraphs.iter_targets(spec):
             if target.nodeName:
                 continue
             if target.serviceUrl:

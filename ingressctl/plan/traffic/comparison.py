@@ -68,7 +68,6 @@ class _ChangeKey(NamedTuple):
     """The language model that the request names, since one rule may match several."""
 
 
-_WILDCARD_LABEL = "any-host"
 _MODEL_KINDS = frozenset({inferenceservices.KIND, inferencegraphs.KIND, KNATIVE_SERVICE})
 
 
@@ -137,7 +136,7 @@ class _Comparison:
         matches = probes.list_matches(old + new)
         model_paths = {*_iter_model_paths(self.before, old), *_iter_model_paths(self.after, new)}
         samples = probes.list_probes(matches, frozenset(model_paths))
-        name = host.replace("*", _WILDCARD_LABEL)
+        name = host.replace("*", probes.WILDCARD_LABEL)
         # Send them to each listener.
         for is_public in (True, False):
             old_hosts = self.gateways.group(self.before, host, is_public)

@@ -30,7 +30,6 @@ KINDS = (*route_labels.BY_KIND, KNATIVE_SERVICE, LLM_INFERENCE_SERVICE)
 """The kinds that have entry points."""
 
 _EXTERNAL_TYPES = ("LoadBalancer", "NodePort")
-_WILDCARD_LABEL = "any-host"
 
 
 class EntryPoint(Record):
@@ -193,9 +192,11 @@ class _Finder:
             for name in virtual_host.entries or ("",)
             if state.is_public(name) and not state.topology.is_second_hop(name)
         ]
-        for host in self._list_hosts(pattern, virtual_host) if gateways else ():
+        if not gateways:
+            return
+        for host in self._list_hosts(pattern, virtual_host):
             matches = probes.list_matches(state.collect_hops(host))
-            name = host.replace("*", _WILDCARD_LABEL)
+            name = host.replace("*", probes.WILDCARD_LABEL)
             for scheme, port in probes.list_listeners([virtual_host], matches):
                 yield from (
                     replace(probe, host=name, entry=gateway, scheme=scheme, port=port)
@@ -281,5 +282,5 @@ def _find_inherited(publisher: Ref, target: Ref, reader: Reader) -> Access | Non
 def _format_url(request: Request) -> str:
     is_default = (request.scheme, request.port) in probes.DEFAULT_LISTENERS
     port = "" if is_default else f":{request.port}"
-    host = request.host.replace(_WILDCARD_LABEL, "*")
+    host = request.host.replace(probes.WILDCARD_LABEL, "*")
     return f"{request.scheme}://{host}{port}{request.path}"

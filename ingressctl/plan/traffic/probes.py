@@ -36,6 +36,9 @@ class Listener(NamedTuple):
     port: int
 
 
+WILDCARD_LABEL = "any-host"
+"""The label that stands for a wildcard in a request's host."""
+
 DEFAULT_LISTENERS = (Listener("http", 80), Listener("https", 443))
 
 

@@ -69,6 +69,10 @@ class ServedModels:
             self._found[key] = masking.mask_text(self._describe(backend))
         return self._found[key]
 
+    def find_by_name(self, namespace: str, name: str) -> str:
+        """Return the model of a Service or a Revision, or "" if it is unknown."""
+        return self.find(WeightedBackend(Service(namespace, name), port=80))
+
     def compare(self, change: TrafficChange) -> dict[str, ModelChange]:
         """Return the models of the backends whose share or model a change alters, by name.
 

@@ -60,8 +60,10 @@ def review(
 
 def _has_open_hosts(obj: Raw, reader: Reader) -> bool:
     """Return whether an object needs credentials, but Knative would serve it without them."""
-    access, source = policy.read_declared(obj), registry.find_source(obj)
-    if not (access and access.requires_credentials and source and source.select_gateways):
+    if not policy.requires_credentials(obj):
+        return False
+    source = registry.find_source(obj)
+    if source is None or source.select_gateways is None:
         return False
     with suppress(ConfigError, FieldTypeError):
         if not enforceability.has_foreign_hosts(obj, reader) or kind_of(obj) not in KSERVE:

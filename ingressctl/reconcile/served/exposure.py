@@ -56,24 +56,26 @@ def _close_object(served: Served, stored: Raw, desired: Raw | None, reader: Read
 
     if desired is None:
         # Nothing replaces the object. If it is retained, it keeps whatever is still allowed.
-        served = _record(served, ref, None)
+        served = _record(served, ref, fallback=None)
         remainder = _build_closed_spec(served, served.edited.get(ref, stored), hosts, reader)
         if remainder is None or not served.outcome.keep.retains(ref):
             return served.exclude((ref,))
         edited = {**served.edited, ref: domains.build_apply_body(stored, remainder)}
         return replace(served, edited=edited)
-    if spec is None:
-        return _record(served, ref, None)
+    if spec is None:  # no patch can close it, so its update must
+        return _record(served, ref, fallback=None)
     body = {"spec": build_merge_patch(spec, stored["spec"])}
     patch = Patch(ref, body, version=version_of(stored))
     if hosts.isdisjoint(route_format.search_hosts(desired)):
+        # The update drops these hosts too. A patch of its own cannot fail for another field.
         withdrawals = (*served.outcome.withdrawals, patch)
-        return _record(served.with_outcome(withdrawals=withdrawals), ref, None)
+        return _record(served.with_outcome(withdrawals=withdrawals), ref, fallback=None)
     # The hosts stay, behind the keys. Removing them would fail the clients that have a key.
-    return _record(served, ref, patch)
+    return _record(served, ref, fallback=patch)
 
 
-def _record(served: Served, ref: Ref, fallback: Patch | None) -> Served:
+def _record(served: Served, ref: Ref, *, fallback: Patch | None) -> Served:
+    """Mark an object as exposing. `fallback` is the patch to try if its update is rejected."""
     return replace(served, exposing={**served.exposing, ref: fallback})
 
 
@@ -124,7 +126,7 @@ def _build_closed_spec(served: Served, obj: Raw, hosts: set[str], reader: Reader
     if not visibility.private_tags:
         return spec
     if visibility.has_forwarded_requests:
-        return route_format.remove_tags(spec, visibility.private_tags, None)
+        return route_format.remove_tags(spec, visibility.private_tags, hosts=None)
     if public := _list_public_hosts(obj, reader):
         return route_format.remove_tags(spec, visibility.private_tags, public)
     return spec

@@ -52,7 +52,7 @@ def _list_computed(
         if route.header and not is_labeled:
             continue
         # In Knative mode, the service's own routes forward to the entry component's tag.
-        is_forwarded = is_labeled and is_entry and not share.role
+        is_forwarded = is_labeled and is_entry and share.is_revision
         if is_forwarded or route.backend.target == backend:
             yield route
 
@@ -64,7 +64,7 @@ def _list_published(target: Target, state: Description, share: Share) -> Iterato
         annotations.get(TAG_ANNOTATION) == "true" and not target.context.settings.kserve_alone
     )
     address, header = share.url, ""
-    if share.role and has_tags:
+    if not share.is_revision and has_tags:
         is_entry = InferenceService(state.obj).entry == "predictor"
         field = ("url",) if is_entry else ("components", "predictor", "url")
         address = get_text(state.obj, "status", *field)
@@ -88,7 +88,7 @@ def _list_published(target: Target, state: Description, share: Share) -> Iterato
 def _suggest_tags(target: Target, share: Share) -> str:
     if not target.is_inference_service:
         return "give both targets a tag in spec.traffic"
-    if share.role and target.context.settings.kserve_alone:
+    if not share.is_revision and target.context.settings.kserve_alone:
         return (
             "KServe has tags only in Knative mode; install ingressctl beside it for Standard mode"
         )

@@ -82,7 +82,7 @@ def run(
 def _check_usage(selection: Selection, flags: CompareFlags) -> None:
     if not flags.data:
         raise CommandError.of("compare needs requests", "add -d @requests.jsonl")
-    if selection.names[2:]:
+    if len(selection.names) > 2:
         raise CommandError.of("compare takes at most two variants", "quote each value of -H and -d")
     if not math.isfinite(flags.tolerance):
         raise CommandError.of("--tolerance is not a finite number", "use one such as 0.001")

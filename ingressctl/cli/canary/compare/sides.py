@@ -71,7 +71,7 @@ def select(
             share.backend,
             target.find_model(share.backend, state.snapshot),
             component,
-            is_revision=not share.role,
+            is_revision=share.is_revision,
         )
         for share in shares
     )
@@ -143,8 +143,11 @@ def _select_shares(target: Target, split: TrafficSplit, names: Sequence[str]) ->
 def _require_settled(share: Share, split: TrafficSplit, state: Description) -> None:
     """Raise CommandError if an earlier model may still respond to a tag."""
     ref = state.ref
-    backend = Ref(*(DEPLOYMENT if share.role else KNATIVE_REVISION), ref.namespace, share.backend)
-    workload = backend if share.role else split.owner
+    if share.is_revision:
+        backend = Ref(*KNATIVE_REVISION, ref.namespace, share.backend)
+        workload = split.owner
+    else:
+        backend = workload = Ref(*DEPLOYMENT, ref.namespace, share.backend)
     node = next((node for node in state.node.walk() if node.ref == workload), None)
     if node is None or state.snapshot.get(backend) is None:
         raise CommandError.of(
@@ -156,7 +159,7 @@ def _require_settled(share: Share, split: TrafficSplit, state: Description) -> N
         problem = "does not have the latest spec yet"
     elif share.name.startswith("@latest") and share.backend != newest:
         problem = f"still leads to {share.backend}, not to {newest}"
-    elif share.state.is_unready or (not share.role and node.state.status == "Unknown"):
+    elif share.state.is_unready or (share.is_revision and node.state.status == "Unknown"):
         problem = "is not ready"
     elif update_failures.has_old_pods(node):
         problem = "still has pods of an earlier version"

@@ -233,9 +233,8 @@ class Deployments:
 
         def read(name: str) -> list[bytes]:
             for root in tree.list_roots():
-                if paths := argo_sources.list_matches(
-                    os.path.normpath(f"{root}/{name}"), root, tree
-                ):
+                pattern = os.path.normpath(f"{root}/{name}")
+                if paths := argo_sources.list_matches(pattern, root, tree):
                     return [tree.read(path) or b"" for path in paths]
             return []
 
@@ -433,9 +432,8 @@ class Deployments:
     ) -> dict[str, Any]:
         """Return the unread sources that may define a variable in the files of a path's models."""
         text = b"\n".join(relevance.list_model_files(found.build)).decode(errors="replace")
-        used = {
-            match["name"] for match in variables.VARIABLE.finditer(text)
-        } - settings.inline.keys()
+        mentioned = {match["name"] for match in variables.VARIABLE.finditer(text)}
+        used = mentioned - settings.inline.keys()
         if not used:
             return {}
         unread = {}

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from contextlib import suppress
 from typing import NamedTuple
 
@@ -34,23 +34,28 @@ class ServedRule(NamedTuple):
 
     def name_matches(self) -> list[str]:
         """Name the matches by what a client sends."""
-        return list(dict.fromkeys(map(rule_names.name_match, self.matches))) or [
-            rule_names.ANY_REQUEST
-        ]
+        names = list(dict.fromkeys(map(rule_names.name_match, self.matches)))
+        return names or [rule_names.ANY_REQUEST]
 
 
 def iter_rules(state: RoutingState) -> Iterator[ServedRule]:
     """Yield the rules that clients can match, without the short forms of in-cluster hosts."""
     for host, virtual_hosts in state.hosts.items():
-        for virtual_host in () if state.is_short_form(host) else virtual_hosts:
+        if state.is_short_form(host):
+            continue
+        for virtual_host in virtual_hosts:
             for gateway in virtual_host.entries or ("",):
-                for rule in virtual_host.rules:
-                    matches = tuple(
-                        match for match in rule.matches if _is_applicable(match, gateway, host)
-                    )
-                    is_probe = any(map(route_rows.is_knative_probe, rule.matches))
-                    if not is_probe and (matches or not rule.matches):
-                        yield ServedRule(gateway, host, rule, matches)
+                yield from _iter_applicable(virtual_host.rules, gateway, host)
+
+
+def _iter_applicable(rules: Iterable[TableRule], gateway: str, host: str) -> Iterator[ServedRule]:
+    for rule in rules:
+        if any(map(route_rows.is_knative_probe, rule.matches)):
+            continue
+        matches = tuple(match for match in rule.matches if _is_applicable(match, gateway, host))
+        is_unconditional = not rule.matches
+        if matches or is_unconditional:
+            yield ServedRule(gateway, host, rule, matches)
 
 
 def _is_applicable(match: TableMatch, gateway: str, host: str) -> bool:

@@ -92,7 +92,8 @@ def _compare(owner: Ref, before: dict[str, Backend], after: dict[str, Backend]) 
     for name in before | after:
         absent = Backend(name, 0, "")
         old, new = before.get(name, absent), after.get(name, absent)
-        model = str(ModelChange(old.model, new.model)) if old.model or new.model else ""
+        change = ModelChange(old.model, new.model)
+        model = str(change) if change.is_known else ""
         yield _build_line(name, owner, model, old.percent, new.percent)
 
 

@@ -19,7 +19,6 @@ from ingressctl.plan.explain.model import Leaf
 from ingressctl.sources.kserve.common import models, servers
 
 _OPENAI_PATH = re.compile(r"(.*?)(/v1/(?:chat/completions|completions|embeddings|rerank))")
-_PREFIX_VARIABLE = "KSERVE_OPENAI_ROUTE_PREFIX"
 
 
 def explain_port(
@@ -95,9 +94,15 @@ def correct_openai_path(path: str, service: Raw, snapshot: Snapshot) -> str:
     # The image identifies the server best, and the format least.
     identity = server.get("image") or model.get("runtime")
     identity = identity or f"{get_text(model, 'modelFormat', 'name') or key}server"
-    if "huggingfaceserver" not in str(identity) or containers[1:] or model.get("command"):
+    if "huggingfaceserver" not in str(identity):
         return ""
-    variables = [item for item in list_items(server, "env") if item.get("name") == _PREFIX_VARIABLE]
+    if len(containers) > 1 or model.get("command"):
+        return ""  # a sidecar or another program may serve any path
+    variables = [
+        item
+        for item in list_items(server, "env")
+        if item.get("name") == servers.OPENAI_PREFIX_VARIABLE
+    ]
     if variables and "valueFrom" in variables[0]:
         return ""
     prefix = get_text(variables[0], "value") if variables else "openai"

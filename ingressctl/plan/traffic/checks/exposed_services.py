@@ -106,8 +106,7 @@ def _is_private(ref: Ref, reader: Reader) -> bool:
 
 
 def _is_protected(ref: Ref, reader: Reader) -> bool:
-    access = policy.read_declared(reader.get(ref) or {})
-    return access is not None and access.requires_credentials
+    return policy.requires_credentials(reader.get(ref) or {})
 
 
 def _report(code: str, point: EntryPoint, tracer: Tracer) -> Finding:

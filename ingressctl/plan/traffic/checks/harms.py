@@ -73,6 +73,8 @@ def _ends_canary(change: TrafficChange, before: RoutingState, after: RoutingStat
     if change.kind != "lost" or owner.group_kind != inferenceservices.KIND:
         return False
     old, new = before.reader.get(owner), after.reader.get(owner)
+    if new is None:
+        return False
     tags = {inferenceservices.PREVIOUS_TAG, *(_list_canaries(old) - _list_canaries(new))}
     # A template can put the tag on either side of the name, as in v2-iris-predictor.
     name = owner.name
@@ -81,9 +83,7 @@ def _ends_canary(change: TrafficChange, before: RoutingState, after: RoutingStat
         for tag in tags
         for form in (f"{tag}-{name}", f"{name}-{tag}-predictor", f"{name}-predictor-{tag}")
     )
-    return new is not None and any(
-        re.search(build_word_pattern(form), change.host) for form in forms
-    )
+    return any(re.search(build_word_pattern(form), change.host) for form in forms)
 
 
 def _list_canaries(service: Raw | None) -> set[str]:

@@ -21,8 +21,10 @@ def check(
     changes: Iterable[TrafficChange], models: ServedModels, after: Reader
 ) -> tuple[Finding, ...]:
     """Return the findings for InferenceServices, once for each backend."""
+    if not after.settings.has_kserve:
+        return ()
     found: dict[tuple[str, Ref, object], Finding] = {}
-    for change in changes if after.settings.has_kserve else ():
+    for change in changes:
         obj = after.get(change.owner)
         if obj is None or change.owner.group_kind != inferenceservices.KIND:
             continue

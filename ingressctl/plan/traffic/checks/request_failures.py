@@ -14,8 +14,8 @@ from ingressctl.core.values import replace
 from ingressctl.plan.explain import dead_ends
 from ingressctl.plan.explain.model import Branch, Leaf, iter_leaves
 from ingressctl.plan.explain.tracer import Tracer
-from ingressctl.plan.traffic.checks import traced_urls
 from ingressctl.plan.traffic.checks.traced_urls import TracedUrl
+from ingressctl.plan.traffic.probes import WILDCARD_LABEL
 
 _MAX_REDIRECTS = 5
 
@@ -65,7 +65,7 @@ class FailureFinder:
         return self._check_missing_host(Request("GET", branch.host, "/", {}, entry))
 
     def _check_missing_host(self, request: Request) -> Failure | None:
-        if request.host.startswith(traced_urls.ANY_HOST):
+        if request.host.startswith(WILDCARD_LABEL):
             return None
         remedy = dead_ends.find_remedy(request, self._tracer.tables, self._tracer.topology)
         problem = (

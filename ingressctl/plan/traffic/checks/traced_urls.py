@@ -25,9 +25,6 @@ from ingressctl.plan.simulate import ready_workloads
 from ingressctl.plan.traffic import probes
 from ingressctl.sources import registry
 
-ANY_HOST = "any-host"
-"""The label that stands for a wildcard in a request's host."""
-
 Filter = Callable[[Ref], bool]
 
 
@@ -122,7 +119,7 @@ def _is_generated(obj: Raw) -> bool:
 
 
 def _list_rule_requests(host: VirtualHost) -> Iterator[TracedUrl]:
-    name = (host.hosts[0] or "*").replace("*", ANY_HOST)
+    name = (host.hosts[0] or "*").replace("*", probes.WILDCARD_LABEL)
     entry, port = next(iter(host.entries), ""), next(iter(host.ports), 0)
     seen: set[tuple[Ref, str]] = set()
     for rule, match in rule_coverage.list_applicable(host):

@@ -43,9 +43,8 @@ def list_clusters(
             continue
         name = f"httproute/{ref.namespace}/{ref.name}/rule/{position}"
         for index, item in enumerate(list_items(rule, "filters")):
-            if _is_backend(
-                get_mapping(item, "requestMirror", "backendRef"), backend, ref.namespace
-            ):
+            mirror = get_mapping(item, "requestMirror", "backendRef")
+            if _is_backend(mirror, backend, ref.namespace):
                 clusters.append(f"{name}-mirror-{index}")
         active = {
             index: ref

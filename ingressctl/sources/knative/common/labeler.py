@@ -64,12 +64,6 @@ def get_routing_state(revision: Raw) -> str:
     return labels_of(revision).get(keys.ROUTING_STATE, "")
 
 
-def get_configuration_generation(revision: Raw) -> int:
-    """Return the generation of the Configuration that a Revision was created from, or 0."""
-    text = labels_of(revision).get(keys.CONFIGURATION_GENERATION, "")
-    return int(text) if text.isdecimal() else 0
-
-
 def list_traffic(obj: Raw) -> list[Raw]:
     """Return the traffic targets in the status and the spec of a Route or Service."""
     parts = (obj.get("status") or {}, obj.get("spec") or {})
@@ -130,7 +124,9 @@ def _is_next(revision: Reconciliation, configuration: Raw) -> bool:
     if controller_ref(revision.obj) != ref_of(configuration):
         return False
     status = configuration.get("status") or {}
-    is_new = get_configuration_generation(revision.obj) >= generations.get_observed(configuration)
+    is_new = generations.get_revision_number(revision.obj) >= generations.get_observed(
+        configuration
+    )
     return is_new or status.get("latestReadyRevisionName") == revision.name
 
 

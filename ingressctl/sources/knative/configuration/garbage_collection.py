@@ -11,6 +11,7 @@ from ingressctl.api.knative.gc_config import GcConfig
 from ingressctl.api.knative.serving_config import ConfigKeyError
 from ingressctl.api.refs import Raw, annotations_of, is_terminating, ref_of
 from ingressctl.core.results.outcome import Event
+from ingressctl.core.serving import generations
 from ingressctl.core.serving.resources import KSERVICE, ROUTE
 from ingressctl.sources.knative.common import labeler
 from ingressctl.sources.knative.common.reconciliation import Reconciliation, read_config_map
@@ -80,7 +81,7 @@ def _compute_expiry(revision: Raw, config: GcConfig) -> float:
 
 
 def _get_age_key(revision: Raw) -> tuple[float, int]:
-    return _get_last_active_time(revision), labeler.get_configuration_generation(revision)
+    return _get_last_active_time(revision), generations.get_revision_number(revision)
 
 
 def _get_last_active_time(revision: Raw) -> float:

@@ -9,6 +9,7 @@ from typing import Any
 
 from ingressctl.api.refs import Raw, Ref, controller_ref, is_terminating, kind_of, ref_of
 from ingressctl.core.results.outcome import Event, Outcome
+from ingressctl.core.serving import generations
 from ingressctl.core.serving.resources import REVISION
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.status import conditions
@@ -109,7 +110,7 @@ def _report_latest_ready(state: Reconciliation, current: Raw, owned: Sequence[Ra
 
 def _list_fallbacks(state: Reconciliation, owned: Sequence[Raw]) -> list[Raw]:
     """Return the Revisions, newest first, that are not older than the latest ready one."""
-    get_generation = labeler.get_configuration_generation
+    get_generation = generations.get_revision_number
     latest_ready = state.status.get(LATEST_READY)
     oldest = next((get_generation(item) for item in owned if ref_of(item).name == latest_ready), 0)
     eligible = restore.select_fallbacks(state, owned)

@@ -22,8 +22,8 @@ def resume_numbering(state: Reconciliation, revisions: Sequence[Raw]) -> None:
     """
     if generations.get_offset(state.obj) is not None or not _is_restored(state, revisions):
         return
-    newest = max(revisions, key=labeler.get_configuration_generation, default={})
-    highest = labeler.get_configuration_generation(newest)
+    newest = max(revisions, key=generations.get_revision_number, default={})
+    highest = generations.get_revision_number(newest)
     number = max((highest, *_list_routed_numbers(state)))
     is_current = newest and number == highest and _has_template(state, newest)
     state.obj = generations.with_offset(state.obj, number if is_current else number + 1)

@@ -23,7 +23,7 @@ def choose_name(state: Reconciliation, revisions: Sequence[Raw]) -> str:
     existing = (
         str(revision["metadata"]["name"])
         for revision in revisions
-        if labeler.get_configuration_generation(revision) == generation
+        if generations.get_revision_number(revision) == generation
     )
     generated = names.build_revision_name(state.name, generation)
     return templates.get_revision_name(state.obj) or next(existing, generated)
@@ -31,7 +31,7 @@ def choose_name(state: Reconciliation, revisions: Sequence[Raw]) -> str:
 
 def is_reusable(state: Reconciliation, configuration: Raw, revision: Raw) -> bool:
     """Return whether one of a Configuration's Revisions matches it. Raises TemplateError."""
-    if labeler.get_configuration_generation(revision) == generations.get_current(configuration):
+    if generations.get_revision_number(revision) == generations.get_current(configuration):
         return True
     spec = templates.get_template(configuration).get("spec")
     return templates.is_equivalent(state, {"spec": spec}, {"spec": revision.get("spec")})

@@ -25,12 +25,14 @@ def find_visibility(obj: Raw, reader: Reader) -> Visibility:
         return Visibility(is_private=is_private)
     rules = private_rules.remove(obj, ingresses.parse_rules(obj), reader, is_private=is_private)
     tags = private_rules.list_private_tags(obj, rules, reader)
+    is_forwarded = False
+    if tags:
+        is_forwarded = private_rules.is_header_forwarded(obj, rules[0].hosts, tags, reader)
     return Visibility(
         is_private=is_private,
         public_hosts=_list_public_hosts(rules),
         private_tags=tags,
-        has_forwarded_requests=bool(tags)
-        and private_rules.is_header_forwarded(obj, rules[0].hosts, tags, reader),
+        has_forwarded_requests=is_forwarded,
     )
 
 

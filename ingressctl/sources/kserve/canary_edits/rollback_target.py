@@ -17,6 +17,7 @@ from ingressctl.api.knative import keys
 from ingressctl.api.kserve.inferenceservices import InferenceService
 from ingressctl.api.refs import Raw, ref_of
 from ingressctl.core.kinds import KNATIVE_REVISION
+from ingressctl.core.serving import generations
 from ingressctl.core.snapshot import Reader
 from ingressctl.sources.kserve.inferenceservice.status import revisions
 
@@ -47,7 +48,8 @@ def find(
     is_status_reliable = "workloads" in reader.settings.write and revisions.holds_traffic(reader)
     if not is_abandoned and not is_status_reliable:
         labels = {keys.CONFIGURATION: service.object_name(component)}
-        history = sorted(reader.list(KNATIVE_REVISION, service.namespace, labels), key=_get_number)
+        stored = reader.list(KNATIVE_REVISION, service.namespace, labels)
+        history = sorted(stored, key=generations.get_revision_number)
         is_abandoned = _was_replaced_before_rollout(revision, history)
     return RollbackTarget(revision, find_model(revision), is_abandoned)
 
@@ -87,8 +89,3 @@ def _get_retirement(revision: Raw) -> datetime | None:
     if get_text(metadata, "labels", keys.ROUTING_STATE) != "reserve":
         return None
     return parse_timestamp(get_text(metadata, "annotations", keys.ROUTING_STATE_MODIFIED))
-
-
-def _get_number(revision: Raw) -> int:
-    text = get_text(revision, "metadata", "labels", keys.CONFIGURATION_GENERATION)
-    return int(text) if text.isdecimal() else 0

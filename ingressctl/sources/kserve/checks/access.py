@@ -37,7 +37,7 @@ def check_ignored_annotations(obj: Raw, reader: Reader) -> Iterator[Finding]:
     """Report annotations that look as if they required authentication."""
     is_managed = "workloads" in reader.settings.write and not reader.settings.beside_kserve
     is_enabled = str(annotations_of(obj).get(_ENABLE_AUTH, "")).lower() == "true"
-    if is_managed and is_enabled and not _requires_credentials(obj):
+    if is_managed and is_enabled and not policy.requires_credentials(obj):
         yield Finding.of(
             codes.ENABLE_AUTH_HAS_NO_EFFECT, ref_of(obj), path=format_annotation_path(_ENABLE_AUTH)
         )
@@ -46,7 +46,7 @@ def check_ignored_annotations(obj: Raw, reader: Reader) -> Iterator[Finding]:
 def check_references(obj: Raw, reader: Reader) -> Iterator[Finding]:
     """Report the protected services that an open graph calls, or the open graphs that call one."""
     ref = ref_of(obj)
-    if not _requires_credentials(obj):
+    if not policy.requires_credentials(obj):
         yield from _check_graph(obj, reader) if ref.group_kind == inferencegraphs.KIND else ()
         return
     updated = reader.over([obj])
@@ -56,18 +56,15 @@ def check_references(obj: Raw, reader: Reader) -> Iterator[Finding]:
             yield from (replace(finding, path="") for finding in islice(calls, 1))
 
 
-def _requires_credentials(obj: Raw | None) -> bool:
-    access = policy.read_declared(obj) if obj else None
-    return access is not None and access.requires_credentials
-
-
 def _check_graph(graph: Raw, reader: Reader) -> Iterator[Finding]:
     """A router calls its steps inside the cluster, where they need no credentials."""
-    if is_marked_private(graph) or _requires_credentials(graph) or _is_unpublished(graph, reader):
+    if is_marked_private(graph) or policy.requires_credentials(graph):
+        return
+    if _is_unpublished(graph, reader):
         return
     ref, protected = ref_of(graph), dict[str, Ref]()
     for path, called in callees.iter_called(graph, reader):
-        if _requires_credentials(called):
+        if policy.requires_credentials(called):
             protected.setdefault(path, ref_of(called))
     for path, target in protected.items():
         code = codes.GRAPH_CALLS_PROTECTED_SERVICE

@@ -34,21 +34,13 @@ def check(context: KServeContext) -> Iterator[Finding]:
 
 def _find_url_errors(ingress: IngressConfig) -> Iterator[InvalidKey]:
     """Yield the settings that give no service a valid URL, by rendering that of a sample."""
-    if any(
-        "${" in text
-        for text in (
-            ingress.ingressDomain,
-            ingress.domainTemplate,
-            ingress.pathTemplate,
-            ingress.urlScheme,
-        )
-    ):
+    texts = (ingress.ingressDomain, ingress.domainTemplate, ingress.pathTemplate, ingress.urlScheme)
+    if any("${" in text for text in texts):
         return  # an unsubstituted variable has its own finding
     # The sample has every label and annotation that the template may read.
-    keys = re.findall(r"\w+", ingress.domainTemplate) + re.findall(
-        r'["`](.+?)["`]', ingress.domainTemplate
-    )
-    metadata = dict.fromkeys(keys, "sample.value")
+    plain_keys = re.findall(r"\w+", ingress.domainTemplate)
+    quoted_keys = re.findall(r'["`](.+?)["`]', ingress.domainTemplate)
+    metadata = dict.fromkeys((*plain_keys, *quoted_keys), "sample.value")
     try:
         naming.render_host(
             ingress.domainTemplate,

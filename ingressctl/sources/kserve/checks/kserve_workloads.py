@@ -18,7 +18,9 @@ from ingressctl.sources.kserve.inferenceservice.workloads import callers
 
 def check(context: KServeContext) -> Iterator[Finding]:
     """Check each service whose workloads KServe manages."""
-    for service in context.services if context.settings.has_kserve else ():
+    if not context.settings.has_kserve:
+        return
+    for service in context.services:
         yield from _check_leftovers(service, context)
         if service.stopped:
             continue
@@ -83,9 +85,11 @@ def _check_routers(
 ) -> Iterator[Finding]:
     """Report the graphs whose routers lack a service's current address."""
     address = get_text(after.status, "address", "url")
+    if not address:
+        return
     entry = after.object_name(after.entry)
     has_moved = entry != before.object_name(before.entry) and f"//{entry}." in address
-    for caller in callers.list_callers(after, entry, context.reader) if address else ():
+    for caller in callers.list_callers(after, entry, context.reader):
         if caller.kind != "graph" or caller.host:
             continue
         steps = _read_router(caller.ref, context)

@@ -13,6 +13,7 @@ from ingressctl.sources.kserve.common import models
 
 HTTP_PORT_FLAGS = ("http_port", "http-port", "rest_api_port", "rest_port")
 GRPC_PORT_FLAGS = ("grpc_port", "grpc-port")
+OPENAI_PREFIX_VARIABLE = "KSERVE_OPENAI_ROUTE_PREFIX"
 
 _NAME_TEMPLATE = re.compile(r"\{\{\s*\.Name\s*\}\}")
 """The service's name in a runtime's arguments, as in ``--model_name={{.Name}}``."""

@@ -19,7 +19,9 @@ _COMPONENTS = ("predictor", "transformer", "explainer")
 def iter_called(graph: Raw, reader: Reader) -> Iterator[tuple[str, Raw]]:
     """Yield the field path of each step, with each existing object that it may call."""
     spec, namespace = inferencegraphs.parse_lenient(graph), ref_of(graph).namespace
-    for path, target in locations.iter_targets(spec) if spec else ():
+    if spec is None:
+        return
+    for path, target in locations.iter_targets(spec):
         for ref in dict.fromkeys(_iter_candidates(target, namespace, reader)):
             if ref.name and (obj := reader.get(ref)):
                 yield path, obj

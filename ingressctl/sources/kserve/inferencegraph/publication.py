@@ -30,7 +30,7 @@ REASON = "NotPublished"
 def find_obstacle(graph: Raw, reader: Reader) -> Ref | None:
     """Return the restricted object for whose sake a Standard-mode graph gets no route, or None."""
     is_requested = labels_of(graph).get(KSERVE_VISIBILITY) == EXPOSED
-    if is_requested or _requires_credentials(graph) or not _is_left_unrouted(graph, reader):
+    if is_requested or policy.requires_credentials(graph) or not _is_left_unrouted(graph, reader):
         return None
     seen, pending = {ref_of(graph)}, [graph]
     while pending:
@@ -74,15 +74,10 @@ def _is_written_by_kserve(status: Raw) -> bool:
 
 
 def _is_restricted(obj: Raw, reader: Reader) -> bool:
-    if cluster_local.is_marked_private(obj) or _requires_credentials(obj):
+    if cluster_local.is_marked_private(obj) or policy.requires_credentials(obj):
         return True
     # In Knative mode, a component's label or the domain can make a service private too.
     status = get_mapping(obj, "status")
     components = (get_mapping(status, "components", name) for name in get_mapping(obj, "spec"))
     hosts = (urls.get_host(str(part.get("url") or "")) for part in (status, *components))
     return any(host.endswith(f".svc.{reader.settings.cluster_domain}") for host in hosts)
-
-
-def _requires_credentials(obj: Raw) -> bool:
-    access = policy.read_declared(obj)
-    return access is not None and access.requires_credentials

@@ -13,11 +13,10 @@ from ingressctl.api.refs import MAPPINGS, Raw
 from ingressctl.core.model_host import membership
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.model_host import Joined, Routes
+from ingressctl.sources.kserve.common import servers
 
 _HUGGING_FACE_PREFIX = "/openai"
 """KServe's Hugging Face server has its OpenAI endpoints below this path by default."""
-
-_PREFIX_VARIABLE = "KSERVE_OPENAI_ROUTE_PREFIX"
 
 
 def join(obj: Raw, routes: Routes, reader: Reader) -> Joined:
@@ -50,7 +49,11 @@ def _iter_prefix_variables(obj: Raw, reader: Reader) -> Iterator[Raw]:
     """Yield the definitions of the variable, with the one that takes effect first."""
     for container in _iter_containers(obj, reader):
         variables = reversed(_list_mappings(container, "env"))
-        yield from (variable for variable in variables if variable.get("name") == _PREFIX_VARIABLE)
+        yield from (
+            variable
+            for variable in variables
+            if variable.get("name") == servers.OPENAI_PREFIX_VARIABLE
+        )
 
 
 def _iter_containers(obj: Raw, reader: Reader) -> Iterator[Raw]:

@@ -174,12 +174,15 @@ def test_backend_is_deleted_once_no_route_targets_it() -> None:
 
 
 def in_place(**told: Any) -> WritePlan:
-    """Remove a canary while the predictor's Deployment has this status."""
+    """Promote a canary while the predictor's Deployment has this status."""
     canary = {"name": "next", "ready": True, "trafficPercent": 100}
+    predictor = deployment("iris-predictor", builders.service(SPEC), **told)
     return planned(
         served(**status(NEW), canaryStatuses=[canary]),
-        deployment("iris-predictor", builders.service(SPEC), **told),
-        builders.owned("Deployment", "iris-next-predictor", builders.AVAILABLE),
+        predictor,
+        builders.owned(
+            "Deployment", "iris-next-predictor", builders.AVAILABLE, spec=predictor["spec"]
+        ),
         builders.owned("Service", "iris-next-predictor"),
         route("iris", "iris-next-predictor"),
         route("iris-predictor", "iris-next-predictor"),

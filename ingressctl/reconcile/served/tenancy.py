@@ -36,10 +36,18 @@ def select_denied(served: Served, hosts: Iterable[str], reader: Reader) -> set[s
     if not limits_hosts(served, reader):
         return set()
     namespace, shared = ref_of(served.obj).namespace, tenancy.list_shared_hosts(reader)
-    own_suffixes = (f".{namespace}", f".{namespace}.svc", f".{namespace}.{CONTOUR_PROBE_DOMAIN}")
     return {
         host
         for host in hosts
-        if host.lower() not in shared and not host.endswith(own_suffixes)
+        if host.lower() not in shared and not _is_in_cluster_name(host, namespace)
         if not tenancy.can_claim(host, namespace, reader)
     }
+
+
+def _is_in_cluster_name(host: str, namespace: str) -> bool:
+    """Return whether a host is a short name of a Service in the namespace, or a probe's host."""
+    if host.endswith((f".{namespace}.svc", f".{namespace}.{CONTOUR_PROBE_DOMAIN}")):
+        return True
+    # A namespace can be named like a top-level domain, so `iris.example.dev` must not match `dev`.
+    _, _, domain = host.partition(".")
+    return domain == namespace

@@ -90,6 +90,18 @@ def test_an_invalid_policy_freezes_the_routes():
     assert cluster.specs == before
 
 
+@pytest.mark.parametrize("provider", ["ingress", "istio", "gateway_api"])
+@pytest.mark.parametrize("namespace", ["team-a", "dev"])
+def test_a_kept_host_is_closed_even_if_its_domain_ends_in_the_namespace(provider, namespace):
+    obj = service()
+    obj["metadata"]["namespace"] = namespace
+    cluster = Simulation(obj, provider, ingressDomain="example.dev")
+    cluster.patch({"spec": {"canary": canaries(70, 70)}})  # invalid, so the routes are kept
+    assert cluster.mentions("example.dev")
+    cluster.configure(ingressDomain="example.dev", tenants=OWN_HOSTS)
+    assert not cluster.mentions("example.dev")
+
+
 def test_a_forbidden_host_cannot_be_reserved():
     settings = config(
         domainTemplate="{{ .Annotations.host }}.{{ .Name }}.example.com",

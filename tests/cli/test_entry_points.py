@@ -58,6 +58,7 @@ WAYS = {
     "route-to-alias": ("Standard", [route("front"), ALIAS]),
     "route-to-pods": ("Standard", [route("front"), own_service(selector=PODS)]),
     "any-host-to-local-gateway": ("Knative", [route(LOCAL_GATEWAY, "*")]),
+    "external-ip": ("Standard", [own_service(externalIPs=["203.0.113.1"], selector=PODS)]),
     "load-balancer": ("Standard", [own_service(type="LoadBalancer", selector=PODS)]),
 }
 """Each way's deployment mode and objects. The first object is the one that publishes the model."""

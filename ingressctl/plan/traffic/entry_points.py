@@ -235,11 +235,15 @@ class _Finder:
     def _iter_unrouted(self, service: Raw) -> Iterator[EntryPoint]:
         """Yield the entry points of a Service that has an external address of its own."""
         ref, kind = ref_of(service), get_text(service, "spec", "type")
-        if kind not in _EXTERNAL_TYPES:
+        if kind in _EXTERNAL_TYPES:
+            address = f"{kind} {ref.name}"
+        elif get_mapping(service, "spec").get("externalIPs"):
+            address = f"externalIPs of {ref.name}"
+        else:
             return
         workloads = backend_owners.list_workloads(Service(ref.namespace, ref.name), self._reader)
         for arrival in self._select_arrivals([Arrival(ref_of(obj)) for obj in workloads]):
-            yield self._build_point(arrival, ref, f"{kind} {ref.name}")
+            yield self._build_point(arrival, ref, address)
 
     def _iter_mapped(self, mapping: Raw) -> Iterator[EntryPoint]:
         """Go by the spec of a DomainMapping whose routes are neither stored nor predicted."""

@@ -142,5 +142,5 @@ def _suggest_fix(publisher: Ref) -> str:
     if publisher.kind == "DomainMapping":
         return "delete the DomainMapping, which is always public"
     if publisher.kind == "Service":
-        return "give the Service the type ClusterIP"
+        return "give the Service the type ClusterIP, without externalIPs"
     return "bind the route to a cluster-local gateway"

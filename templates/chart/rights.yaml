@@ -823,7 +823,7 @@ reader:
     resources: [events]
     verbs: [get, list, watch]
   - apiGroups: [extensions.istio.io]
-    resources: [wasmplugins]
+    resources: [trafficextensions, wasmplugins]
     verbs: [get, list, watch]
   - apiGroups: [gateway.envoyproxy.io]
     resources: [backendtrafficpolicies, clienttrafficpolicies, envoyextensionpolicies, envoypatchpolicies,

@@ -205,7 +205,7 @@ def test_a_kustomization_needs_a_program_that_is_named_when_missing(
         ),
         (["preview", "-f", GOOD, "--provider", "nginx"], "unknown provider 'nginx'"),
         (["preview", "-f", GOOD, "--templates", "/nowhere"], "no such directory"),
-        (["preview", "-f", GOOD, "--against", "/nowhere"], "is not a directory"),
+        (["preview", "-f", GOOD, "--against", "/nowhere"], "is not a file or directory"),
         (["preview", "-f", GOOD, "--set", "x"], "is not CONFIGMAP"),
         (
             ["preview", "-f", GOOD, "--set", "inferenceservice-config.ingres.ingressDomain=x.org"],
@@ -269,7 +269,7 @@ def test_usage_mistakes_end_with_two() -> None:
 @pytest.mark.parametrize(
     ("words", "says"),
     [
-        (["describe", "isvc", "model"], "Specify an object as KIND/NAME"),
+        (["describe", "isvc", "model", "more"], "Specify an object as KIND/NAME"),
         (["preview", "model.yaml"], "Pass files with -f"),
     ],
 )

@@ -21,7 +21,7 @@ from ingressctl.plan.explain.model import iter_leaves
 from ingressctl.plan.manifests import overlay
 from ingressctl.plan.manifests.loader import Document
 from ingressctl.plan.preview import builder
-from ingressctl.plan.routing import effective_state, proxy_routes
+from ingressctl.plan.routing import effective_state
 from ingressctl.plan.traffic import report
 from ingressctl.plan.traffic.routing_state import format_backend
 from ingressctl.reconcile import registry
@@ -98,7 +98,7 @@ def list_served(snapshot, requests):
         Settings(),
         now=datetime.now(UTC),
         providers=PROVIDERS,
-        recorded=proxy_routes.read_recorded(overlaid),
+        after_rollout=False,
     )
     found = {}
     for request in requests:

@@ -275,6 +275,7 @@ INTERNAL_KEYS = frozenset(
         "rollout-progress",
         "route-ready",
         "route-status",
+        "router-update",
         "scale-reason",
         "second-hop",
         "secret-namespaces",
@@ -282,6 +283,7 @@ INTERNAL_KEYS = frozenset(
         "stable-revisions",
         "start-timeout",
         "steered-weights",
+        "unpublished",
         "url",
     )
 )

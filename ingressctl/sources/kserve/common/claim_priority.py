@@ -50,7 +50,8 @@ def build_claims(
 
 def _is_exclusive(host: str, owner: Ref) -> bool:
     """Route objects do not mark shared hosts, but only a service's own hosts have its name."""
-    is_in_cluster = host.endswith((f".{owner.namespace}", ".svc")) or ".svc." in host
+    _, _, domain = host.partition(".")
+    is_in_cluster = domain == owner.namespace or host.endswith(".svc") or ".svc." in host
     return owner.name in host and not is_in_cluster
 
 

@@ -4,11 +4,14 @@ import os
 import pty
 import subprocess
 import sys
+from types import SimpleNamespace
 
 import pytest
 import yaml
 
+from ingressctl.api.refs import ref_of
 from ingressctl.cli.output import progress
+from ingressctl.plan.traffic.checks import harms
 from tests import builders
 from tests.cli.cli_runner import run
 from tests.cli.traffic_reports import DOMAIN, PRIVATE, preview, report, service, virtual_service
@@ -154,3 +157,13 @@ def test_progress_appears_on_a_terminal(monkeypatch):
 def test_no_progress_in_a_pipe(tmp_path, monkeypatch):
     monkeypatch.setattr(progress, "DELAY_SECONDS", 0)
     assert "\x1b" not in preview(tmp_path, [], [service()]).err
+
+
+@pytest.mark.parametrize(("percent", "is_routine"), [(None, True), (100, True), (10, False)])
+def test_losing_the_prev_host_is_routine_only_if_the_canary_ends(percent, is_routine):
+    old, new = service(canaryTrafficPercent=10), service(canaryTrafficPercent=percent)
+    before, after = (SimpleNamespace(reader={ref_of(obj): obj}) for obj in (old, new))
+    lost = SimpleNamespace(
+        kind="lost", owner=ref_of(old), host="prev-iris-predictor.ns.example.com"
+    )
+    assert harms._ends_canary(lost, before, after) == is_routine

@@ -75,7 +75,9 @@ def _ends_canary(change: TrafficChange, before: RoutingState, after: RoutingStat
     old, new = before.reader.get(owner), after.reader.get(owner)
     if new is None:
         return False
-    tags = {inferenceservices.PREVIOUS_TAG, *(_list_canaries(old) - _list_canaries(new))}
+    tags = _list_canaries(old) - _list_canaries(new)
+    if not any(component in change.host for component in _list_split_components(new)):
+        tags.add(inferenceservices.PREVIOUS_TAG)
     # A template can put the tag on either side of the name, as in v2-iris-predictor.
     name = owner.name
     forms = (
@@ -89,3 +91,10 @@ def _ends_canary(change: TrafficChange, before: RoutingState, after: RoutingStat
 def _list_canaries(service: Raw | None) -> set[str]:
     canaries = list_items(get_mapping(service, "spec"), "canary")
     return {get_text(canary, "predictor", "name") for canary in canaries}
+
+
+def _list_split_components(service: Raw) -> list[str]:
+    """Return the Knative-mode components whose previous revision still gets traffic."""
+    spec = get_mapping(service, "spec")
+    percents = {name: get_mapping(spec, name).get("canaryTrafficPercent") for name in spec}
+    return [name for name, percent in percents.items() if percent not in (None, 100)]

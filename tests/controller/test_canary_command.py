@@ -149,6 +149,12 @@ async def test_beside_kserve_a_canary_stays_until_the_predictor_has_its_model(
     assert (stalled.code, get_weight(server)) == (3, 10)
     assert server.get(SERVICE, "m")["spec"]["predictor"]["model"]["storageUri"] == "s3://2"
     async with running_replica(kubeconfig):
+        assert (await cli(f"{WAIT} 30s")).code == 0
+    for _ in range(2):  # the second run finds the canary at 0% already
+        undrained = await cli("canary m promote --beside kserve --timeout 3s")
+        assert (undrained.code, get_weight(server)) == (3, 0)
+        assert "the routes still send traffic" in undrained.err
+    async with running_replica(kubeconfig):
         done = await cli("canary m promote --beside kserve")
     assert done.code == 0, done.err
     assert "waiting for the traffic to leave" in done.err

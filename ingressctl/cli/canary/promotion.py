@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import time
 from collections.abc import Callable
+from typing import NoReturn
 
 import typer
 
@@ -67,7 +68,7 @@ class ClusterPromotion:
         self._predictor = Ref(*DEPLOYMENT, target.ref.namespace, name)
 
     def run(self, canary: str, seconds: float) -> None:
-        """Promote the canary. Raises CommandError, or exits if new pods take over `seconds`."""
+        """Promote the canary. Raises CommandError, or exits if a step takes over `seconds`."""
         # 1. Give the predictor the canary's model, while the canary keeps its share.
         generation = self._get_generation(self._target.context.overlay.snapshot)
         is_copied = self._save(replace(self._request, stage="copy"))
@@ -78,12 +79,17 @@ class ClusterPromotion:
                 min(seconds, REACTION_SECONDS),
             )
         if not self._wait(self._has_new_pods, seconds):
-            self._report_timeout(canary, seconds)
-            raise typer.Exit(exit_status.NOT_READY)
+            self._give_up(
+                f"{self._predictor} has not replaced its pods after {seconds:g}s. spec.predictor "
+                f"has the new model, and {canary} keeps its share"
+            )
         # 2. Take the canary out of the routes, because KServe deletes its Service before that.
-        if self._save(replace(self._request, stage="drain")):
+        drain = replace(self._request, stage="drain")
+        self._save(drain)
+        if changes.compute(self._target.obj, self._target, drain).drains_canary:
             self._printer.info(f"waiting for the traffic to leave {canary}")
-            self._wait(lambda state: not _has_traffic(canary, state), REACTION_SECONDS)
+            if not self._wait(lambda state: not _has_traffic(canary, state), seconds):
+                self._give_up(f"the routes still send traffic to {canary} after {seconds:g}s")
             time.sleep(PROPAGATION_SECONDS)
         # 3. Remove it.
         self._save(self._request)
@@ -127,14 +133,11 @@ class ClusterPromotion:
         replicas = get_mapping(deployment, "spec").get("replicas", 1)
         return bool(status.get("availableReplicas", 0) >= replicas)
 
-    def _report_timeout(self, canary: str, seconds: float) -> None:
+    def _give_up(self, reason: str) -> NoReturn:
         ref = self._target.ref
-        cause = (
-            f"{ref} is not promoted yet: {self._predictor} has not replaced its pods after "
-            f"{seconds:g}s. spec.predictor has the new model, and {canary} keeps its share"
-        )
         remedy = f"see ingressctl describe isvc/{ref.name} -n {ref.namespace}, then promote again"
-        self._printer.print_error(Problem(cause, remedy))
+        self._printer.print_error(Problem(f"{ref} is not promoted yet: {reason}", remedy))
+        raise typer.Exit(exit_status.NOT_READY)
 
 
 def _has_traffic(canary: str, state: Description) -> bool:

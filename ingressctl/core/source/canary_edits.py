@@ -43,6 +43,8 @@ class Edit(Record):
     obj: Raw
     summary: str
     warnings: tuple[str, ...] = ()
+    drains_canary: bool = False
+    """Whether a promotion has set the canary to 0%, and no plan or other tool overrides that."""
     returns_to: tuple[str, ...] = ()
     """The backends that get the traffic after a rollback, each with its model."""
     staged_canary: str = ""

@@ -12,6 +12,7 @@ from ingressctl.api.switches import Switch
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source import canary_weights
 from ingressctl.core.source.canary_edits import CanaryError, Edit, Request, format_split
+from ingressctl.core.status import stored_routes
 from ingressctl.sources.kserve.canary_edits import overrides
 from ingressctl.sources.kserve.inferenceservice.podspec import predictor_pod
 from ingressctl.sources.kserve.pods import strategic_merge
@@ -27,8 +28,9 @@ def apply(obj: Raw, service: InferenceService, request: Request, reader: Reader)
         if request.stage != "remove":
             return _prepare_promotion(obj, service, name, request)
         edit = _promote(obj, service, name)
-        may_have_traffic = current[name] > 0 or overrides.is_overridden(service, name)
-        return _check_handover(edit, name, reader) if may_have_traffic else edit
+        if _may_have_traffic(service, name, reader):
+            return _check_handover(edit, name, reader)
+        return edit
     if request.action == "abort":
         names = [canary_weights.resolve_name(word, current) for word in request.words] or list(
             current
@@ -92,13 +94,24 @@ def _check_handover(edit: Edit, name: str, reader: Reader) -> Edit:
     return replace(edit, warnings=(*edit.warnings, warning))
 
 
+def _may_have_traffic(service: InferenceService, name: str, reader: Reader) -> bool:
+    """A canary at 0% has traffic until the routes have followed the spec."""
+    canary = next(item for item in service.canaries if (item.predictor.name or "") == name)
+    if canary.trafficPercent > 0 or overrides.is_overridden(service, name):
+        return True
+    return bool(stored_routes.get_weight(service.owner, service.canary_name(canary), reader))
+
+
 def _prepare_promotion(obj: Raw, service: InferenceService, name: str, request: Request) -> Edit:
     """Copy a canary's model to the predictor, but keep the canary."""
     predictor = _promote(obj, service, name).obj["spec"]["predictor"]
     obj = {**obj, "spec": {**obj["spec"], "predictor": predictor}}
-    if request.stage == "drain" and not overrides.is_overridden(service, name):
+    drains = request.stage == "drain" and not overrides.is_overridden(service, name)
+    if drains:
         obj = _set_weights(obj, {}, {name: 0}).obj
-    return Edit(obj, f"copied the model of {name} to the predictor (edit 1 of 2)")
+    return Edit(
+        obj, f"copied the model of {name} to the predictor (edit 1 of 2)", drains_canary=drains
+    )
 
 
 def _promote(obj: Raw, service: InferenceService, name: str) -> Edit:

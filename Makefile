@@ -78,12 +78,12 @@ e2e-build: $(STAMP)
 	nice -n 19 $(BIN)/python -m e2e.node $(PROGRAMS)
 
 E2E = $(BIN)/python -m e2e.pods.private $(BIN)/python -m pytest -rsfE -m '$(MARKERS)'
-NODE_TESTS = $(wildcard e2e/test_node_*.py)
-HISTORY_TESTS = $(wildcard e2e/test_history*.py)
-PAIR_TEST = e2e/test_history.py::test_every_pair_of_steps
-CONFORMANCE_TESTS = $(wildcard e2e/test_*_conformance*.py)
-TRAFFIC_TESTS = $(filter-out $(CONFORMANCE_TESTS),$(wildcard $(patsubst %,e2e/test_%*.py,load router progressive inference chaos pods worlds knative install istio_mesh kubeflow envoy_gateway)))
-KNATIVE_TESTS = $(wildcard $(patsubst %,e2e/test_%*.py,ingress_conformance knative serving activator scale_to_zero install_scale))
+NODE_TESTS = e2e/tests/node
+HISTORY_TESTS = e2e/tests/history
+PAIR_TEST = $(HISTORY_TESTS)/test_history.py::test_every_pair_of_steps
+CONFORMANCE_TESTS = e2e/tests/conformance
+TRAFFIC_TESTS = $(addprefix e2e/tests/,load rollouts inference harness knative install)
+KNATIVE_TESTS = $(addprefix e2e/tests/,conformance knative serving)
 
 e2e-node:
 	$(E2E) $(NODE_TESTS)
@@ -105,6 +105,7 @@ e2e-conformance:
 e2e-traffic:
 	$(E2E) $(TRAFFIC_TESTS)
 
+# Every folder that no other group names, so a new one needs no entry here.
 e2e-rest:
 	$(E2E) e2e $(addprefix --ignore=,$(NODE_TESTS) $(HISTORY_TESTS) $(CONFORMANCE_TESTS) $(TRAFFIC_TESTS))
 
@@ -114,7 +115,7 @@ e2e-knative: $(STAMP)
 	$(E2E) $(KNATIVE_TESTS) $(ARGS)
 
 e2e-llama: llama-files
-	$(E2E) e2e/test_llama.py $(ARGS)
+	$(E2E) e2e/tests/inference/test_llama.py $(ARGS)
 
 llama-files: $(STAMP)
 	$(BIN)/python -m e2e.llama
@@ -145,11 +146,12 @@ soak-controller: $(STAMP)
 
 soak-chaos: $(STAMP)
 	$(BIN)/python -m e2e.bed build
-	INGRESSCTL_CHAOS_SECONDS=$(SOAK_SECONDS) INGRESSCTL_CHAOS_SEED=$(SOAK_SEED) $(BIN)/python -m pytest -rs -m '' e2e/test_chaos.py
+	INGRESSCTL_CHAOS_SECONDS=$(SOAK_SECONDS) INGRESSCTL_CHAOS_SEED=$(SOAK_SEED) $(BIN)/python -m pytest -rs -m '' e2e/tests/load/test_chaos.py
 
+CRASH_TESTS = $(addprefix e2e/tests/load/,test_load.py test_load_delayed.py test_load_envoy.py)
 soak-crashes: $(STAMP)
 	$(BIN)/python -m e2e.bed build
-	INGRESSCTL_EVERY_WRITE=1 $(E2E) e2e/test_load*.py e2e/test_install_upgrade.py
+	INGRESSCTL_EVERY_WRITE=1 $(E2E) $(CRASH_TESTS) e2e/tests/install/test_install_upgrade.py
 
 e2e-shell: $(STAMP)
 	@$(BIN)/python -m e2e.bed shell

@@ -34,3 +34,10 @@ def test_tracing_and_comparing_create_findings_only_in_their_checks_packages():
         if "Finding.of(" in path.read_text()
     ]
     assert found == []
+
+
+def test_each_e2e_test_module_has_a_topic_and_a_unique_name():
+    """The folder decides in which group a module runs, and the name where its logs are kept."""
+    modules = list((ROOT / "e2e").rglob("test_*.py"))
+    assert [path for path in modules if path.parents[1] != ROOT / "e2e" / "tests"] == []
+    assert len({path.name for path in modules}) == len(modules)

@@ -11,25 +11,24 @@ from e2e import terminal
 
 def list_calls():
     """Yield each e2e call that reads a block by a literal heading."""
-    for file in sorted(terminal.ROOT.glob("e2e/test_*.py")):
+    for file in sorted(terminal.ROOT.glob("e2e/tests/*/test_*.py")):
         source = file.read_text("utf-8")
         if "terminal.read_" not in source:
             continue
+        module = f"e2e.tests.{file.parent.name}.{file.stem}"
         readers = {"terminal.read_block", "terminal.read_commands"}
         if "terminal.read_helm_install(heading)" in source:
             readers.add("install")  # a fixture that passes its first argument on
         for node in ast.walk(ast.parse(source)):
             name = ast.unparse(node.func) if isinstance(node, ast.Call) else None
             if name in readers and node.args and isinstance(node.args[0], ast.Constant):
-                yield pytest.param(
-                    file.stem, name, node.args, id=f"{file.stem}-{node.args[0].value}"
-                )
+                yield pytest.param(module, name, node.args, id=f"{file.stem}-{node.args[0].value}")
 
 
 def evaluate_in(module, node):
     if isinstance(node, ast.Constant):
         return node.value
-    holder = importlib.import_module(f"e2e.{module}") if isinstance(node, ast.Name) else terminal
+    holder = importlib.import_module(module) if isinstance(node, ast.Name) else terminal
     return getattr(holder, ast.unparse(node).removeprefix("terminal."))
 
 

@@ -1,4 +1,4 @@
-"""Kubeconfigs and what the server must see. e2e/test_kubeconfig.py runs kubectl on the same."""
+"""Kubeconfigs and what the server must see. e2e/tests/cli runs kubectl on the same."""
 
 import base64
 import json

@@ -91,7 +91,7 @@ def test_the_rank_of_expressions_is_the_implementations(
 
 
 def test_istio_ranks_a_root_prefix_above_a_regex() -> None:
-    """Unlike in VirtualServices such a rule does not come last (e2e/test_precedence.py)."""
+    """Unlike in VirtualServices such a rule does not come last (see e2e/tests/explain)."""
     given = route(rule("regex", regex("/a/.*")), rule("root", prefix("/")))
     table = read(provider, gateway(class_name="istio"), given)
     assert get_destination(route_request(table, EDGE, "shop.example.com/a/b")) == "root"

@@ -164,7 +164,7 @@ def test_nothing_is_left_of_a_run_that_was_killed() -> None:
         stdin=subprocess.PIPE,
         stdout=subprocess.PIPE,
         text=True,
-        cwd=Path(__file__).resolve().parents[1],
+        cwd=Path(__file__).resolve().parents[3],
     ) as run:
         assert run.stdout is not None
         folder = Path(run.stdout.readline().strip())

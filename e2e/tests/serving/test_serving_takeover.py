@@ -15,7 +15,7 @@ from e2e.pods import objects
 from ingressctl.api.refs import ref_of
 
 PARTS = ()
-DUMP = Path(__file__).parents[1] / "tests" / "takeover" / "knative-serving"
+DUMP = Path(__file__).parents[3] / "tests" / "takeover" / "knative-serving"
 FLAGS = ("--config-namespace=kserve", "--providers=istio", "--knative-serving")
 VALUES = {
     "providers": ["istio"],

@@ -25,7 +25,7 @@ from ingressctl.core.source.permissions import WRITES
 from ingressctl.plan.installation import controllers
 from tests.cli import cli_runner
 
-DOCS = Path(__file__).resolve().parents[1] / "docs"
+DOCS = Path(__file__).resolve().parents[3] / "docs"
 PARTS = (beds.CRDS,)
 
 each_set = pytest.mark.parametrize("values", charts.SETS.values(), ids=charts.SETS)

@@ -29,7 +29,7 @@ PARTS = (beds.CRDS,)
 
 SUITES = ("kserve-ingress", "isvc-status")
 PARTS_IN_CI = 3
-EXCLUSIONS = yaml.safe_load((Path(__file__).parent / "replay" / "left_out.yaml").read_text())
+EXCLUSIONS = yaml.safe_load((Path(__file__).parents[2] / "replay" / "left_out.yaml").read_text())
 LEFT_OUT: Mapping[str, str] = EXCLUSIONS["repository"] | (
     EXCLUSIONS["upstream"] if case_loader.get_upstream_folder() else {}
 )

@@ -19,7 +19,7 @@ from tests.prometheus import running_prometheus
 
 pytestmark = pytest.mark.full
 
-EXAMPLE = Path(__file__).parents[1] / "examples/rollout.yaml"
+EXAMPLE = Path(__file__).parents[3] / "examples/rollout.yaml"
 DOMAIN = runs.DOMAINS[0]
 
 

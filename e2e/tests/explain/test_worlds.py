@@ -1,7 +1,7 @@
 """Requests to random worlds, through istiod and Envoy, arrive where `explain` predicts.
 
 The worlds of the property tests are loaded into one API server, with stubs as models. `pytest
-e2e/test_worlds.py --istiod-worlds 1000` tries more of them.
+e2e/tests/explain/test_worlds.py --istiod-worlds 1000` tries more of them.
 """
 
 from __future__ import annotations

@@ -1,0 +1,1 @@
+"""`explain` compared with real gateways."""

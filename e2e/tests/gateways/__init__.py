@@ -1,0 +1,1 @@
+"""Routes served by each real gateway."""

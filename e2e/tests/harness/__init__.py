@@ -1,0 +1,1 @@
+"""The test cluster itself and its simulated pods."""

@@ -1,0 +1,1 @@
+"""Sequences of changes to a service under load."""

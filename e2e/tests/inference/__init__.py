@@ -1,0 +1,1 @@
+"""Downloading models and sending requests to model servers."""

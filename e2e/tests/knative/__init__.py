@@ -1,0 +1,1 @@
+"""Working with real Knative, its CRDs and the output of its test suites."""

@@ -1,0 +1,1 @@
+"""Taking over the objects of KServe and net-istio."""

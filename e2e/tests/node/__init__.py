@@ -1,0 +1,1 @@
+"""The installation guides, upgrades and incidents on a real node."""

@@ -1,0 +1,1 @@
+"""Canary commands and progressive rollouts."""

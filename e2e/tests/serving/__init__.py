@@ -1,0 +1,1 @@
+"""The built-in Knative Serving: scaling to zero, and replacing Knative."""

@@ -12,6 +12,7 @@ import typer
 
 from ingressctl.api.kserve.inferenceservices import TAG_ANNOTATION
 from ingressctl.api.records import replace
+from ingressctl.api.refs import annotations_of
 from ingressctl.cli import diagnostics, name_completion, options
 from ingressctl.cli.canary import changes, promotion, status, target
 from ingressctl.cli.canary.compare.flags import CompareFlags
@@ -247,6 +248,10 @@ def _print_tags(service: Target, output_format: str, printer: Printer) -> None:
         printer.info(
             f"{service.ref} has no tags; KServe alone routes them only in Knative mode, "
             f'with {TAG_ANNOTATION}: "true"'
+        )
+    elif annotations_of(service.obj).get(TAG_ANNOTATION) == "true":
+        printer.info(
+            f"found no tags of {service.ref}; they need a ready predictor whose runtime can be read"
         )
     else:
         printer.info(

@@ -10,6 +10,11 @@ import pytest_asyncio
 
 from tests.apiserver import builders
 from tests.apiserver.server import ApiServer
+from tests.simulator.clock import select_loop_factories
+
+
+def pytest_asyncio_loop_factories(item):
+    return select_loop_factories(item)
 
 
 @pytest_asyncio.fixture

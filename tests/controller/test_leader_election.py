@@ -25,6 +25,8 @@ from tests.apiserver.server import ApiServer, too_many_requests
 from tests.controller.objects import service as foreign_service
 from tests.controller.steps import PRIVATE, list_kind, wait_until_ready
 
+pytestmark = pytest.mark.virtual_clock
+
 SLOW = replace(TERMS, duration=2.0, deadline=1.0)
 
 

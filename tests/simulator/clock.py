@@ -6,13 +6,16 @@ import selectors
 import time
 from unittest import mock
 
+_DELIVERY_SECONDS = 0.001
+"""Real time for the kernel to deliver what the loop has sent to itself."""
+
 
 class VirtualLoop(asyncio.SelectorEventLoop):
     """Runs code that does no real I/O. Computation takes no time."""
 
-    def __init__(self):
+    def __init__(self, selector=None):
         self.seconds = 0.0
-        super().__init__(_SkippingSelector(self))
+        super().__init__(selector or _SkippingSelector(self))
 
     def time(self):
         return self.seconds
@@ -22,6 +25,38 @@ class VirtualLoop(asyncio.SelectorEventLoop):
         """Make the process's own clocks virtual. CPU time would make runs differ."""
         with mock.patch.multiple(time, monotonic=self.time, thread_time=lambda: 0.0):
             yield
+
+
+class LoopbackLoop(VirtualLoop):
+    """Also serves sockets whose two ends are on this loop. Time passes only while they are idle."""
+
+    def __init__(self):
+        super().__init__(_LoopbackSelector(self))
+
+    def run_forever(self):
+        with self.replace_clocks():
+            super().run_forever()
+
+
+def select_loop_factories(item):
+    """Choose pytest-asyncio's loop for a test, by its `virtual_clock` marker."""
+    if item.get_closest_marker("virtual_clock"):
+        return {"virtual": LoopbackLoop}
+    return {"asyncio": asyncio.new_event_loop}
+
+
+class _LoopbackSelector(selectors.DefaultSelector):
+    def __init__(self, loop):
+        super().__init__()
+        self._loop = loop
+
+    def select(self, timeout=None):
+        if timeout is None:  # there is no timer to jump to
+            return super().select()
+        events = super().select(min(timeout, _DELIVERY_SECONDS))
+        if not events:
+            self._loop.seconds += timeout
+        return events
 
 
 class _SkippingSelector(selectors.SelectSelector):

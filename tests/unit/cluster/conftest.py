@@ -12,6 +12,11 @@ from ingressctl.cluster.client.connection import KubeOptions
 from ingressctl.cluster.client.rest import RestClient
 from tests.apiserver import builders
 from tests.apiserver.server import ApiServer
+from tests.simulator.clock import select_loop_factories
+
+
+def pytest_asyncio_loop_factories(item):
+    return select_loop_factories(item)
 
 
 @pytest_asyncio.fixture

@@ -9,6 +9,8 @@ import pytest
 from ingressctl.api.refs import Ref
 from ingressctl.cluster.workqueue import Priority, WorkQueue
 
+pytestmark = pytest.mark.virtual_clock
+
 
 def ref(name: str) -> Ref:
     return Ref("g", "Kind", "ns", name)
@@ -178,7 +180,7 @@ async def test_every_item_is_processed_without_lost_wakeups() -> None:
             await asyncio.sleep(0)
     async with asyncio.timeout(5):
         while not queue.idle:
-            await asyncio.sleep(0)
+            await asyncio.sleep(0.01)
     assert seen == names
     for worker in workers:
         worker.cancel()

@@ -19,6 +19,8 @@ from tests.apiserver.server import ApiServer
 from tests.simulator.api import Api, Client
 from tests.simulator.clock import VirtualLoop
 
+pytestmark = pytest.mark.virtual_clock
+
 TERMS = LeaseTiming(duration=1.0, deadline=0.5, period=0.05)
 
 

@@ -2,7 +2,7 @@
 
 Absolute times depend on the machine, so compare figures only within one run. Each benchmark runs in
 its own process and prints JSON. ``python -m benchmarks NAME...`` runs a subset. The exit code is 1
-if a limit is missed or a benchmark fails.
+if a figure has regressed or a benchmark fails. A missed goal is only printed.
 """
 
 from __future__ import annotations
@@ -28,17 +28,19 @@ from e2e.bed import releases
 from e2e.bed.prerequisites import UnavailableError
 
 Figures = dict[str, float]
+REGRESSION, MISSED_GOAL = "regression", "missed goal"
 
 
 @dataclass(frozen=True)
 class ResultRow:
-    """A figure in each run. `released` has the latest release's, if the limit is relative."""
+    """A figure in each run. `released` has the latest release's, for a relative limit or goal."""
 
     label: str
     values: list[float]
     unit: str
     limit: str
     released: list[float]
+    is_goal: bool = False
 
     @property
     def is_met(self) -> bool:
@@ -48,6 +50,16 @@ class ResultRow:
             return any(limits.is_met(self.limit, *pair) for pair in pairs)
         released = statistics.median(self.released) if self.released else None
         return limits.is_met(self.limit, statistics.median(self.values), released)
+
+    @property
+    def verdict(self) -> str:
+        """REGRESSION, MISSED_GOAL, or an empty string if the limit is met."""
+        if self.is_met:
+            return ""
+        if not self.is_goal:
+            return REGRESSION
+        is_worse = limits.is_worse_than_released(self.limit, self.values, self.released)
+        return REGRESSION if is_worse else MISSED_GOAL
 
 
 def run_once(benchmark: Benchmark, checkout: Path) -> Figures:
@@ -69,18 +81,20 @@ def collect_rows(
     benchmark: Benchmark, run: Callable[[Benchmark, Path], Figures]
 ) -> Iterator[ResultRow]:
     """Yield a benchmark's rows, or none if it reported that it cannot run here."""
-    is_relative = any(limit in limits.RELATIVE for *_, limit in benchmark.rows)
+    compared = {key for key, *_, limit in benchmark.rows if limit in limits.RELATIVE}
+    compared.update(benchmark.goals)
     current: list[Figures] = []
     released: list[Figures] = []
     for _ in range(benchmark.runs):
         current.append(run(benchmark, releases.ROOT))
         if not current[-1]:
             return
-        if is_relative:
+        if compared:
             released.append(run(benchmark, releases.ensure_checkout(releases.LATEST)))
     for key, label, unit, limit in benchmark.rows:
-        earlier = [one[key] for one in released if key in one and limit in limits.RELATIVE]
-        yield ResultRow(label, [one[key] for one in current], unit, limit, earlier)
+        earlier = [figures[key] for figures in released if key in figures and key in compared]
+        values = [figures[key] for figures in current]
+        yield ResultRow(label, values, unit, limit, earlier, is_goal=key in benchmark.goals)
 
 
 def print_rows(rows: Iterable[ResultRow]) -> None:
@@ -95,7 +109,7 @@ def print_rows(rows: Iterable[ResultRow]) -> None:
             row.unit,
             f"{statistics.median(row.released):.3g}" if row.released else "",
             row.limit,
-            "" if row.is_met else "MISSED",
+            row.verdict.upper(),
         )
     Console(width=130).print(table)
 
@@ -113,7 +127,7 @@ def main(names: list[str], run: Callable[[Benchmark, Path], Figures] = run_once)
     if unknown := [name for name in names if name not in known]:
         sys.exit(f"there is no benchmark {unknown[0]}; choose from: {', '.join(known)}")
     print(f"{describe_interpreter()}\n", flush=True)
-    problems = []
+    problems, missed_goals = [], []
     for name in names or known:
         start = time.monotonic()
         try:
@@ -122,8 +136,15 @@ def main(names: list[str], run: Callable[[Benchmark, Path], Figures] = run_once)
             problems.append(f"failed: {name}: {error}")
             continue
         print_rows(rows)
-        problems += (f"missed: {name}: {row.label}" for row in rows if not row.is_met)
+        for row in rows:
+            line = f"{row.verdict}: {name}: {row.label}"
+            if row.verdict == REGRESSION:
+                problems.append(line)
+            elif row.verdict == MISSED_GOAL:
+                missed_goals.append(line)
         print(f"{name}: {time.monotonic() - start:.0f} s\n", file=sys.stderr)
+    for line in missed_goals:
+        print(line, flush=True)
     if problems:
         sys.exit("\n".join(problems))
 

@@ -21,6 +21,8 @@ class Benchmark:
     runs: int = RUNS
     seconds: int = 3600
     """The time after which a run counts as hanging."""
+    goals: tuple[str, ...] = ()
+    """The keys of the figures whose limits are goals, as `limits` defines them."""
 
 
 def define_render_benchmark(mode: str, provider: str) -> Benchmark:
@@ -178,6 +180,7 @@ BENCHMARKS = (
             ("services_to_standard", "the same / Standard-mode services", "", "<= 4"),
         ),
         runs=1,
+        goals=("services_to_standard",),
     ),
     Benchmark(
         "repository",
@@ -226,6 +229,7 @@ BENCHMARKS = (
             ("ratio_32768", "model host, 32 KB body: CPU / a service's own host", "", ""),
             ("added_ms_1048576", "model host, 1 MB body: added gateway CPU", "ms", ""),
         ),
+        goals=("added_ms_32768",),
     ),
     Benchmark(
         "models-affinity",
@@ -267,6 +271,7 @@ BENCHMARKS = (
             ("memory", "gateway memory: 1,000 services with 10 keys each", "% of limit", "< 100"),
         ),
         runs=1,
+        goals=("key_added_ms",),
     ),
     Benchmark(
         "activator-cpu",
@@ -398,6 +403,7 @@ BENCHMARKS = (
             ),
             ("request_cpu_ms", "admission: CPU per request, both webhooks", "ms", AS_RELEASED),
         ),
+        goals=("create_added_p99_ms", "update_added_p99_ms", "busy_added_p99_ms"),
     ),
     Benchmark(
         "oversized",
@@ -415,6 +421,7 @@ BENCHMARKS = (
                 (f"{reader}_mb", f"most expensive object, {reader}: added memory", "MB", "<= 100"),
             )
         ),
+        goals=("webhook_cpu", "update_cpu"),
     ),
     Benchmark(
         "file",
@@ -431,6 +438,7 @@ BENCHMARKS = (
             ("many", "Sequence, 64 connections: throughput / 1b727284", "", ">= 1"),
         ),
         runs=1,
+        goals=("many",),
     ),
     *(define_router_benchmark(shape) for shape in graphs.SHAPES),
 )

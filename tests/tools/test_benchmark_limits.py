@@ -1,4 +1,4 @@
-"""`make bench` fails if a figure misses its limit."""
+"""`make bench` fails on a regression, and only prints a missed goal."""
 
 from pathlib import Path
 
@@ -46,7 +46,7 @@ def test_a_regression_against_the_release_fails_the_command(monkeypatch, capsys)
 
     run_with(1.1)
     assert capsys.readouterr().out.startswith("CPython 3.")
-    with pytest.raises(SystemExit, match="missed: resync: reconcile of a service"):
+    with pytest.raises(SystemExit, match="regression: resync: reconcile of a service"):
         run_with(1.2)
 
 
@@ -61,3 +61,46 @@ def test_a_regression_against_the_release_fails_the_command(monkeypatch, capsys)
 )
 def test_a_tail_latency_misses_only_in_every_pair_of_runs(limit, values, released, expected):
     assert bench.ResultRow("p99", values, "ms", limit, released).is_met == expected
+
+
+@pytest.mark.parametrize(
+    ("goal", "values", "released", "expected"),
+    [
+        ("<= 1", [0.9], [0.5], ""),
+        ("<= 1", [1.6], [1.5], bench.MISSED_GOAL),
+        ("<= 1", [1.8], [1.5], bench.REGRESSION),
+        ("<= 1", [1.6], [], bench.REGRESSION),
+        (">= 1", [0.85], [0.9], bench.MISSED_GOAL),
+        (">= 1", [0.7], [0.9], bench.REGRESSION),
+        (limits.TAIL_AS_RELEASED, [25, 19, 25], [10, 10, 10], bench.MISSED_GOAL),
+        (limits.TAIL_AS_RELEASED, [25, 21, 25], [10, 10, 10], bench.REGRESSION),
+    ],
+)
+def test_a_missed_goal_is_compared_with_the_release(goal, values, released, expected):
+    assert bench.ResultRow("", values, "", goal, released, is_goal=True).verdict == expected
+
+
+def test_a_missed_limit_that_is_no_goal_is_always_a_regression():
+    assert bench.ResultRow("failures", [1], "", "0", [1]).verdict == bench.REGRESSION
+
+
+def test_a_missed_goal_is_printed_and_fails_only_if_the_release_was_better(monkeypatch, capsys):
+    monkeypatch.setattr(releases, "ensure_checkout", Path)
+
+    def run_with(released_ms):
+        def run(benchmark, checkout):
+            value = 0.8 if checkout == releases.ROOT else released_ms
+            return {key: value for key, *_ in benchmark.rows}
+
+        bench.main(["models-cpu"], run)
+
+    run_with(0.8)
+    assert "missed goal: models-cpu: model host, 32 KB" in capsys.readouterr().out
+    with pytest.raises(SystemExit, match="regression: models-cpu: model host, 32 KB"):
+        run_with(0.6)
+
+
+def test_every_goal_names_a_figure_with_a_limit():
+    for benchmark in BENCHMARKS:
+        limited = {key for key, *_, limit in benchmark.rows if limit}
+        assert limited.issuperset(benchmark.goals), benchmark.name

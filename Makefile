@@ -18,6 +18,7 @@ help:
 	@echo "make e2e-full  also run every provider, Knative's conformance suites and the long scenarios"
 	@echo "make e2e-llama  serve a small language model with llama.cpp (downloads 500 MB)"
 	@echo "make soak   run the long fuzz, load and fault tests"
+	@echo "make release-check  run what a release needs beyond .ci/run"
 	@echo "make bench  run the benchmarks"
 	@echo "make docs   regenerate the generated parts of the documentation"
 	@echo "make site   build the manual as a searchable site in build/site"
@@ -152,6 +153,37 @@ CRASH_TESTS = $(addprefix e2e/tests/load/,test_load.py test_load_delayed.py test
 soak-crashes: $(STAMP)
 	$(BIN)/python -m e2e.bed build
 	INGRESSCTL_EVERY_WRITE=1 $(E2E) $(CRASH_TESTS) e2e/tests/install/test_install_upgrade.py
+
+# The parts run one at a time, because most of them send load. Each can be repeated alone.
+RELEASE_CHECKS = release-upgrade release-conformance release-pairs release-histories release-fuzz release-chaos
+.PHONY: release-check $(RELEASE_CHECKS)
+release-check: $(STAMP)
+	$(MAKE) --jobs=1 --keep-going $(RELEASE_CHECKS)
+
+# A missing tool fails its tests instead of skipping them.
+$(RELEASE_CHECKS): export CI = true
+
+release-upgrade: $(STAMP)
+	$(BIN)/python -m e2e.bed build
+	$(E2E) $(HISTORY_TESTS)/test_history_upgrade.py $(ARGS)
+
+release-conformance: $(STAMP)
+	$(BIN)/python -m e2e.bed build-all
+	$(E2E) $(CONFORMANCE_TESTS) -k 'envoy and not envoy_gateway' $(ARGS)
+
+release-pairs: $(STAMP)
+	$(BIN)/python -m e2e.bed build
+	INGRESSCTL_HISTORY_SEED=$(SOAK_SEED) $(E2E) --capture=no $(HISTORY_TESTS)/test_history.py::test_a_sample_of_pairs -k istio $(ARGS)
+
+release-histories: $(STAMP)
+	INGRESSCTL_HISTORY_STEPS=2400 INGRESSCTL_HISTORY_SEED=$(SOAK_SEED) $(BIN)/python -m pytest -n 2 --dist worksteal -m soak tests/simulator
+
+release-fuzz: $(STAMP)
+	INGRESSCTL_FUZZ=20000 INGRESSCTL_FUZZ_SEED=$(SOAK_SEED) $(BIN)/python -m pytest -n 2 --dist worksteal \
+	    tests/oversized tests/envoy/models/test_scanner.py tests/envoy/models/test_multipart.py
+
+release-chaos:
+	$(MAKE) SOAK_SECONDS=300 soak-chaos
 
 e2e-shell: $(STAMP)
 	@$(BIN)/python -m e2e.bed shell

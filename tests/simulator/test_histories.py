@@ -29,7 +29,7 @@ def list_quick_seeds():
 
 QUICK_SEEDS = list_quick_seeds()
 SLOW_SEEDS = [seed for seed in range(10, 18) if seed not in QUICK_SEEDS]
-SOAK_STEPS = 20_000
+SOAK_STEPS = int(os.environ.get("INGRESSCTL_HISTORY_STEPS", "20000"))
 SOAK_SEED = int(os.environ.get("INGRESSCTL_HISTORY_SEED", "1"))
 _SOAK_COUNT = -(-SOAK_STEPS // LENGTH)
 _BATCH = 50

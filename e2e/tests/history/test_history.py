@@ -1,5 +1,7 @@
 """No sequence of valid changes fails a request or opens a protected model, on any gateway."""
 
+import os
+
 import pytest
 
 from e2e.bed import bed as beds
@@ -14,6 +16,8 @@ LAYERS = (
     pytest.param(installations.ENVOY, marks=pytest.mark.full),
 )
 MAPPED = steps.State(has_domain=True)
+SAMPLE_SEED = int(os.environ.get("INGRESSCTL_HISTORY_SEED", "1"))
+SAMPLE_STEPS = 12
 
 
 @pytest.fixture(scope="module")
@@ -49,3 +53,9 @@ def test_every_step_in_seeded_orders(run):
 @pytest.mark.full
 def test_every_pair_of_steps(run):
     run("pairs", {seed: steps.cover_pairs(steps.STEPS[seed - 1 :: 3], seed) for seed in (1, 2, 3)})
+
+
+@pytest.mark.soak
+def test_a_sample_of_pairs(run):
+    seeds = [3 * SAMPLE_SEED + offset for offset in range(3)]
+    run("pairs", {seed: steps.cover_pairs(steps.STEPS, seed)[:SAMPLE_STEPS] for seed in seeds})

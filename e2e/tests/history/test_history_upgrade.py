@@ -27,6 +27,8 @@ def released():
     try:
         return releases.ensure_checkout(releases.LATEST)
     except prerequisites.UnavailableError as error:
+        if prerequisites.is_failure():
+            raise
         pytest.skip(str(error))
 
 

@@ -71,15 +71,20 @@ class Authority:
         self.certificate.write_bytes(_encode_certificate(builder.sign(self._key, hashes.SHA256())))
 
     def issue(
-        self, name: str, *, group: str | None = None, addresses: tuple[str, ...] = ()
+        self,
+        name: str,
+        *,
+        group: str | None = None,
+        addresses: tuple[str, ...] = (),
+        hosts: tuple[str, ...] = (),
     ) -> KeyPairFiles:
-        """Issue a client certificate, or a server certificate if `addresses` are given."""
+        """Issue a client certificate, or a server certificate for `addresses` and `hosts`."""
         key = ec.generate_private_key(ec.SECP256R1())
         builder = _create_builder(_build_subject(name, group), self._name, key)
         usage = ExtendedKeyUsageOID.CLIENT_AUTH
-        if addresses:
+        if addresses or hosts:
             usage = ExtendedKeyUsageOID.SERVER_AUTH
-            builder = builder.add_extension(_build_alt_names(addresses), critical=False)
+            builder = builder.add_extension(_build_alt_names(addresses, hosts), critical=False)
         issuer = x509.AuthorityKeyIdentifier.from_issuer_public_key(self._key.public_key())
         for extension in (x509.ExtendedKeyUsage([usage]), issuer):
             builder = builder.add_extension(extension, critical=False)
@@ -132,9 +137,11 @@ def _build_subject(common: str, group: str | None = None) -> x509.Name:
     return x509.Name(parts)
 
 
-def _build_alt_names(addresses: tuple[str, ...]) -> x509.SubjectAlternativeName:
+def _build_alt_names(
+    addresses: tuple[str, ...], hosts: tuple[str, ...]
+) -> x509.SubjectAlternativeName:
     ips = [x509.IPAddress(ipaddress.ip_address(item)) for item in addresses]
-    return x509.SubjectAlternativeName([*map(x509.DNSName, NAMES), *ips])
+    return x509.SubjectAlternativeName([*map(x509.DNSName, (*NAMES, *hosts)), *ips])
 
 
 def _encode_certificate(certificate: x509.Certificate) -> bytes:

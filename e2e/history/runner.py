@@ -43,6 +43,8 @@ class History:
         self._bed, self._shell, self._service = bed, shell, service
         self._namespace, self._state = service.namespace, state
         self._predicted: dict[str, dict[str, float]] = {}
+        self._warnings: set[str] = set()
+        """The codes of the last preview's warnings."""
 
     @contextlib.contextmanager
     def serve(self, rate: float) -> Iterator[None]:
@@ -52,7 +54,7 @@ class History:
         self._preview(self._state)
         self._apply(self._state)
         with BackgroundLoop() as self._loop:
-            self._wait_until_ready(f"inferenceservice/{NAME}")
+            self._wait_for_first_routes()
             self._loop.run(self.load.start(rate))
             try:
                 self._wait()
@@ -136,6 +138,9 @@ class History:
         self._bed.kubectl("apply", "-f", self._write(state))
         self._state = state
 
+    def _wait_for_first_routes(self) -> None:
+        self._wait_until_ready(f"inferenceservice/{NAME}")
+
     def _wait(self) -> None:
         wait = f"wait -n {self._namespace} --timeout=4m"
         self._shell.run(f"ingressctl {wait} inferenceservice/{NAME} --for=rollout")
@@ -152,6 +157,7 @@ class History:
         report = json.loads(self._shell.run(f"{command} --show-all"))
         errors = [one for one in report["findings"] if one["level"] == "error"]
         assert not errors, errors
+        self._warnings = {item["code"] for item in report["findings"] if item["level"] == "warning"}
         for change in (one for group in report["groups"] for one in group["changes"]):
             if (request := change.get("request")) and not request["headers"]:
                 address = re.sub(r"^\w+://|:\d+|/$", "", request["url"])

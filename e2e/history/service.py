@@ -90,6 +90,10 @@ class Service:
             **({"autoscaling.knative.dev/window": "6s"} if self.mode == "Knative" else {}),
             **({settings.API_KEYS: "keys"} if state.has_keys else {}),
         }
+        if state.has_transformer:  # it answers in place of the stable model
+            env = self._build_model(state.stable)["env"]
+            container = {"name": "kserve-container", "image": "echo", "env": env}
+            obj["spec"]["transformer"] = {"containers": [container]}
         if state.is_private:
             obj["metadata"]["labels"] = {"networking.kserve.io/visibility": "cluster-local"}
         spec = {"ref": {"apiVersion": version, "kind": kind, "name": NAME}}
@@ -105,19 +109,22 @@ class Service:
         return graph
 
     def _build_spec(self, state: State) -> Object:
-        stable, latest = _build_model(state.stable), _build_model(state.latest)
+        stable, latest = self._build_model(state.stable), self._build_model(state.latest)
         if self.mode == "Knative":
             split = {"canaryTrafficPercent": state.percent} if state.latest != state.stable else {}
             return {"predictor": {"model": latest, "minReplicas": 0, "maxReplicas": 1, **split}}
-        predictor = {"name": f"v{state.latest}", "model": latest}
-        canaries = [{"trafficPercent": state.percent, "predictor": predictor}]
-        return {"predictor": {"model": stable}, **({"canary": canaries} if state.percent else {})}
+        spec: Object = {"predictor": {"model": stable}}
+        if state.name:
+            spec["predictor"]["name"] = state.name
+        if state.percent or state.canary_name:
+            predictor = {"name": state.canary_name or f"v{state.latest}", "model": latest}
+            spec["canary"] = [{"trafficPercent": state.percent, "predictor": predictor}]
+        return spec
 
     def _frame(self, version: str, kind: str, name: str, **fields: Any) -> Object:
         metadata = {"name": name, "namespace": self.namespace}
         return {"apiVersion": version, "kind": kind, "metadata": metadata, **fields}
 
-
-def _build_model(version: int) -> Object:
-    """Like any model server, it must keep serving until the gateways have dropped its pod."""
-    return build_model(f"v{version}", env=[{"name": "DRAIN", "value": str(DRAIN_SECONDS)}])
+    def _build_model(self, version: int) -> Object:
+        """Like any model server, it must serve until the gateways have dropped its pod."""
+        return build_model(f"v{version}", env=[{"name": "DRAIN", "value": str(DRAIN_SECONDS)}])

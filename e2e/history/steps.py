@@ -29,6 +29,11 @@ class State:
     has_domain: bool = False
     is_private: bool = False
     is_deleted: bool = False
+    has_transformer: bool = False
+    name: str = ""
+    """The predictor's name in Standard mode."""
+    canary_name: str = ""
+    """If set, a Standard-mode canary keeps this name across versions, and also exists at 0%."""
 
     def get_limit(self, version: str) -> int:
         """Return a version's largest share. The stable one takes over for an unready canary."""

@@ -24,7 +24,7 @@ _FLAGS = (
     " --set knativeServing.config.autoscaler.scale-to-zero-grace-period=2s"
     " --set 'knativeServing.config.deployment.registries-skipping-tag-resolving=*'"
 )
-_RUNTIME = """
+RUNTIME = """
 apiVersion: serving.kserve.io/v1alpha1
 kind: ClusterServingRuntime
 metadata: {name: echo}
@@ -44,7 +44,7 @@ def install(bed: Bed, page: Path, flags: str = "", checkout: Path | None = None)
     script = f"cd {checkout or '.'}\n{script}"
     shell.run(re.sub(r"^helm install .*", rf"\g<0> {_FLAGS} {flags}", script, flags=re.MULTILINE))
     knative.wait_for_webhook(bed)
-    bed.apply(_RUNTIME)
+    bed.apply(RUNTIME)
     return shell
 
 

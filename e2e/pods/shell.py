@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import os
 import shlex
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Mapping, Sequence
 from pathlib import Path
 
 from e2e.addons import manifests
@@ -19,12 +19,17 @@ mode, install with --set 'knativeServing.config.deployment.registries-skipping-t
 From another terminal, run `{logs}/enter COMMAND`, and `kill $(cat {logs}/pid)` to stop."""
 
 
-def run(name: str, install: Callable[[Bed], object], hint: str) -> int:
+def run(
+    name: str,
+    install: Callable[[Bed], object],
+    hint: str,
+    images: Mapping[str, Sequence[str]] | None = None,
+) -> int:
     """Run a cluster with what `install` adds until the shell exits, and return the exit code."""
     logs = ROOT / "build" / "e2e" / name
     try:
         with Bed.start((CONTROLLERS,), logs=logs) as bed:
-            pods = PodRuntime(bed.kubeconfig, logs=bed.logs)
+            pods = PodRuntime(bed.kubeconfig, logs=bed.logs, images=images)
             pods.start()
             bed.processes.append(pods)
             install(bed)

@@ -1,0 +1,102 @@
+"""Install KServe's real controller from a folder that the tester supplies.
+
+The folder has the programs `manager` and `router`, and `kserve.yaml` with KServe's manifests.
+"""
+
+from __future__ import annotations
+
+import base64
+import json
+import os
+from pathlib import Path
+from typing import Any
+
+import yaml
+
+from e2e.addons import manifests
+from e2e.addons.manifests import Object
+from e2e.bed import certificates
+from e2e.bed.bed import Bed
+from e2e.bed.prerequisites import UnavailableError
+
+VARIABLE = "INGRESSCTL_KSERVE"
+NAMESPACE = "kserve"
+
+_FILES = ("manager", "router", "kserve.yaml")
+_CONFIG = ("configmap", "inferenceservice-config", "-n", NAMESPACE)
+
+
+def find_folder() -> Path:
+    """Return the tester's folder. Raises UnavailableError."""
+    folder = Path(os.environ.get(VARIABLE, "")).absolute()
+    for name in _FILES:
+        if not (folder / name).is_file():
+            remedy = f"set {VARIABLE} to a folder with {', '.join(_FILES)}"
+            raise UnavailableError(f"{folder / name} does not exist", remedy)
+    return folder
+
+
+def list_images() -> dict[str, list[str]]:
+    """Return the command for each of KServe's images."""
+    folder = find_folder()
+    return {"kserve-controller": [str(folder / "manager")], "router": [str(folder / "router")]}
+
+
+def install(bed: Bed, **ingress: Any) -> None:
+    """Install with these `ingress` settings. KServe looks for other CRDs only at its start."""
+    text = (find_folder() / "kserve.yaml").read_text("utf-8")
+    objects: list[Object] = list(filter(None, yaml.load_all(text, yaml.CSafeLoader)))
+    bed.add_crds(_take(objects, "CustomResourceDefinition"))
+    (deployment,) = _take(objects, "Deployment")
+    _replace_cert_manager(objects, bed.folder / "kserve-certificates")
+    manifests.apply(bed, objects)
+    configure(bed, **ingress)
+    _adapt_to_kubelet(deployment["spec"]["template"]["spec"])
+    manifests.apply(bed, [deployment])
+    manifests.wait_for_deployments(bed, NAMESPACE)
+
+
+def configure(bed: Bed, **ingress: Any) -> None:
+    """Change `ingress` settings, which KServe reads at each reconcile."""
+    stored = json.loads(bed.kubectl("get", *_CONFIG, "-o=jsonpath={.data.ingress}"))
+    patch = {"data": {"ingress": json.dumps(stored | ingress)}}
+    bed.kubectl("patch", *_CONFIG, "--type=merge", "-p", json.dumps(patch))
+
+
+def _take(objects: list[Object], kind: str) -> list[Object]:
+    """Remove the objects of a kind from the list, and return them."""
+    taken = [obj for obj in objects if obj["kind"] == kind]
+    objects[:] = [obj for obj in objects if obj["kind"] != kind]
+    return taken
+
+
+def _replace_cert_manager(objects: list[Object], folder: Path) -> None:
+    """Issue the webhook's certificate and inject its CA."""
+    _take(objects, "Issuer")
+    (request,) = _take(objects, "Certificate")
+    folder.mkdir()
+    authority = certificates.Authority(folder)
+    pair = authority.issue("webhook", hosts=tuple(request["spec"]["dnsNames"]))
+    for obj in objects:
+        for webhook in obj.get("webhooks", ()):
+            webhook["clientConfig"]["caBundle"] = _encode(authority.certificate)
+    metadata = {"name": request["spec"]["secretName"], "namespace": NAMESPACE}
+    data = {"tls.crt": _encode(pair.certificate), "tls.key": _encode(pair.key)}
+    objects.append({"apiVersion": "v1", "kind": "Secret", "metadata": metadata, "data": data})
+
+
+def _encode(path: Path) -> str:
+    return base64.b64encode(path.read_bytes()).decode()
+
+
+def _adapt_to_kubelet(pod: Object) -> None:
+    """Run only the manager, as a local program that a busy machine does not restart."""
+    (manager,) = (item for item in pod["containers"] if item["name"] == "manager")
+    pod["containers"] = [manager]
+    del manager["command"], manager["livenessProbe"]
+    manager["args"].remove("--leader-elect")
+    manager["readinessProbe"]["initialDelaySeconds"] = 5
+    # Pods share the host's files, so a volume below /tmp could hide those of the cluster.
+    manager["env"].append({"name": "TMPDIR", "value": "/var/tmp"})
+    for mount in manager["volumeMounts"]:
+        mount["mountPath"] = mount["mountPath"].replace("/tmp/", "/var/tmp/")

@@ -1,0 +1,73 @@
+"""A cluster with the real KServe and Knative Serving on Istio. As a program, it opens a shell.
+
+ingressctl stands in for net-istio throughout, and reconciles KServe's kinds only after `take_over`.
+"""
+
+from __future__ import annotations
+
+import sys
+
+from e2e import gateway_config, terminal
+from e2e.addons import chart, istio, knative, kserve, manifests
+from e2e.bed import gateways, helm, prerequisites
+from e2e.bed.bed import Bed
+from e2e.history.installations import Installation
+from e2e.knative import network_layers
+from e2e.mesh import scenarios
+from e2e.pods import shell
+
+GATEWAY = f"{istio.NAMESPACE}/kserve-ingress-gateway"
+INSTALLATION = Installation(
+    "kserve", terminal.ROOT / "docs" / "install" / "from-kserve.md", "", has_paths=False
+)
+
+_KNATIVE_CONFIG = {
+    "config-network": {"domain-template": "{{.Name}}-{{.Namespace}}.{{.Domain}}"},
+    "config-deployment": {"registries-skipping-tag-resolving": "index.docker.io"},
+    # A busy machine must not cost Knative's only replicas their leases.
+    "config-leader-election": {"lease-duration": "300s", "renew-deadline": "240s"},
+}
+
+
+def install(bed: Bed) -> None:
+    """Install KServe so that it writes its own routes, in an empty cluster that runs pods."""
+    layer = network_layers.ISTIO
+    network_layers.GATEWAY_API.add_crds(bed)
+    knative.install(bed, layer.knative_config, _KNATIVE_CONFIG)
+    layer.install(bed, {"replicas": 1})
+    service = f"{istio.PUBLIC_SERVICE}.{istio.NAMESPACE}.svc.cluster.local"
+    gateway = gateway_config.build_gateway_api_gateway(GATEWAY, gateways.PLAIN, service)
+    manifests.apply(bed, [gateway])
+    kserve.install(bed, enableGatewayApi=True, kserveIngressGateway=GATEWAY)
+    bed.apply(scenarios.RUNTIME)
+
+
+def take_over(bed: Bed) -> None:
+    """Turn off KServe's routing, and run ingressctl beside it."""
+    kserve.configure(bed, disableIngressCreation=True, disableIstioVirtualHost=True)
+    values = {"replicas": 1, "knative": {"ingressClasses": ["istio"]}}
+    chart.install(bed, helm.load_values("beside-kserve") | values)
+    chart.wait_for_release(bed)
+
+
+def _install_beside(bed: Bed) -> None:
+    install(bed)
+    take_over(bed)
+
+
+def main() -> int:
+    """Open a shell on a cluster with KServe `alone`, or with ingressctl `beside` it."""
+    selected = {"alone": install, "beside": _install_beside}.get(" ".join(sys.argv[1:]))
+    if selected is None:
+        print("usage: python -m e2e.history.kserve_cluster alone|beside", file=sys.stderr)
+        return 2
+    try:
+        images = kserve.list_images()
+    except prerequisites.UnavailableError as error:
+        return prerequisites.report(error)
+    hint = "$GATEWAY is Istio's ingress gateway. The model format `echo` has a runtime."
+    return shell.run("kserve-shell", selected, hint, images)
+
+
+if __name__ == "__main__":
+    sys.exit(main())

@@ -20,7 +20,8 @@ def check(cluster, desired, invariants):
     cluster.settle()
     _check_restart(cluster)
     _check_requests(desired, invariants)
-    _check_leftovers(cluster, desired)
+    if not cluster.installation.settings.beside_kserve:  # KServe leaves objects behind
+        _check_leftovers(cluster, desired)
     _check_preview(cluster)
 
 

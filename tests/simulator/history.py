@@ -107,8 +107,10 @@ class History:
 class Run:
     """A user who edits the manifests, and the faults that are active."""
 
+    invariants_class = Invariants
+
     def __init__(self, cluster, first):
-        self.cluster, self.invariants = cluster, Invariants(cluster, first)
+        self.cluster, self.invariants = cluster, self.invariants_class(cluster, first)
         self.states = [first]
         self._faults, self._writes_until_crash = {}, None
         self._reconciles_before = 0

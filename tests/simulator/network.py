@@ -24,6 +24,8 @@ class Answer(NamedTuple):
     status: int
     text: str
     deployment: Ref | None = None
+    caller: Ref | None = None
+    """The last router, transformer or explainer on the way."""
 
 
 class _Message(NamedTuple):
@@ -165,4 +167,4 @@ class Network:
         for host in program.calls:
             call = _Message(host, PREDICT, {}, False, message.share, message.hops + 1)
             answers += self._enter_service(parse_service(host, deployment.namespace), 80, call)
-        return answers
+        return [answer._replace(caller=answer.caller or deployment) for answer in answers]

@@ -95,14 +95,15 @@ class Pods:
         calls = [flags["--predictor_host"]] if "--predictor_host" in flags else []
         if "--graph-file" in flags:
             calls = self._read_graph(ref_of(deployment).namespace, pod)
+        elif "--graph-json" in flags:
+            calls = _list_called_hosts(flags["--graph-json"])
         version = env.get("VERSION") or container["image"]
         return Program(version, port["containerPort"], port.get("name", ""), tuple(calls))
 
     def _read_graph(self, namespace, pod):
         (name,) = (item["configMap"]["name"] for item in pod["volumes"] if "configMap" in item)
         mounted = self._api.objects.get(Ref("", "ConfigMap", namespace, name))
-        nodes = json.loads(mounted["data"]["graph.json"])["nodes"].values() if mounted else ()
-        return [urlsplit(step["serviceUrl"]).hostname for node in nodes for step in node["steps"]]
+        return _list_called_hosts(mounted["data"]["graph.json"]) if mounted else []
 
     def _watch(self, ref, obj, is_deleted):
         delay = self._cluster.timing.draw_watch
@@ -232,3 +233,8 @@ class Pods:
             kind = ("discovery.k8s.io/v1", "EndpointSlice")
             obj = build(*kind, ref.name, ref.namespace, meta=meta, addressType="IPv4", **fields)
         self._api.put(obj, MANAGER)
+
+
+def _list_called_hosts(graph):
+    nodes = json.loads(graph)["nodes"].values()
+    return [urlsplit(step["serviceUrl"]).hostname for node in nodes for step in node["steps"]]

@@ -1,0 +1,30 @@
+"""A simulated cluster in which KServe writes the workloads. ingressctl also plays Knative."""
+
+import json
+
+from tests.simulator import installations
+from tests.simulator.cluster import Cluster
+from tests.simulator.kserve.controller import KServe
+
+
+class KServeInstallation(installations.Installation):
+    def build_domain_config(self, domain="example.com", **more):
+        """KServe's routing is off, and its router takes the graph as an argument."""
+        more |= {"disableIngressCreation": True, "disableIstioVirtualHost": True}
+        config, *others = super().build_domain_config(domain, **more)
+        router = json.loads(config["data"]["router"])
+        del router["graphSource"]
+        config["data"]["router"] = json.dumps(router)
+        return [config, *others]
+
+
+class KServeCluster(Cluster):
+    def __init__(self, gateway, seed=0):
+        changes = {"write": frozenset({"routes", "serving"}), "beside_kserve": True}
+        provider = installations.BY_NAME[gateway].provider
+        super().__init__(KServeInstallation(gateway, provider, changes=changes), seed)
+        self.kserve = KServe(self)
+
+    @property
+    def is_caught_up(self):
+        return self.kserve.is_idle and super().is_caught_up

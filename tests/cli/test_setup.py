@@ -7,6 +7,7 @@ import pytest
 import yaml
 
 from ingressctl.api.kserve import kserve_controller
+from ingressctl.api.refs import owner_of
 from tests.cli import recorded_cluster
 from tests.cli.cli_runner import run
 from tests.unit.plan.installation.objects import MODEL, controller, deployment
@@ -206,3 +207,19 @@ def test_a_detected_controller_creates_no_existing_workload(api, tmp_path, sourc
     result = run("preview", "-f", services, *baseline, "-o", "summary")
     assert "set-up: ingressctl alone" in result.err
     assert result.out.splitlines()[-1].startswith("0 to create"), result.out
+
+
+def test_a_dump_without_its_configuration_warns_if_the_defaults_do_not_fit(get):
+    service = stored()
+    metadata = {
+        **service["metadata"],
+        "uid": "2",
+        "ownerReferences": [owner_of(service).reference()],
+    }
+    route = {
+        "apiVersion": "gateway.networking.k8s.io/v1",
+        "kind": "HTTPRoute",
+        "metadata": metadata,
+    }
+    assert "routes are unreliable" in get([service, {**route, "spec": {}}]).err
+    assert "routes are unreliable" not in get([service]).err

@@ -15,7 +15,7 @@ from pathlib import Path
 import msgspec
 
 from ingressctl.api.records import Record, replace
-from ingressctl.api.refs import Ref, kind_of, ref_of
+from ingressctl.api.refs import Ref, controller_ref, kind_of, ref_of, uid_of
 from ingressctl.cli import options, templates
 from ingressctl.cli.exit_status import CommandError
 from ingressctl.cli.inputs import (
@@ -40,7 +40,7 @@ from ingressctl.cli.inputs.loaded_manifests import LoadedManifests
 from ingressctl.cli.inputs.project_file import Project
 from ingressctl.cli.output.console import Printer
 from ingressctl.cluster.client.kubeconfig.paths import list_search_paths
-from ingressctl.core.kinds import CONFIG_MAP, KNATIVE_INGRESS, Resource
+from ingressctl.core.kinds import CONFIG_MAP, HTTP_ROUTE, KNATIVE_INGRESS, Resource
 from ingressctl.core.provider import Provider
 from ingressctl.core.results.outcome import Finding, Origin
 from ingressctl.core.settings import Settings
@@ -610,6 +610,17 @@ def check_config_map(
         printer.print_denial(notice)
     else:
         printer.assume("KServe's defaults", notice)
+    if not settings.provider and _has_generated_http_routes(overlaid.snapshot):
+        printer.warn(
+            "warning: the stored HTTPRoutes cannot come from KServe's defaults, so the predicted "
+            f"routes are unreliable; add {ref} to the baseline"
+        )
+
+
+def _has_generated_http_routes(snapshot: Snapshot) -> bool:
+    stored = (route for route in snapshot.list(HTTP_ROUTE) if uid_of(route))
+    owners = filter(None, map(controller_ref, stored))
+    return any(owner.group_kind == kinds.INFERENCE_SERVICE for owner in owners)
 
 
 def report_assumed_ready(overlaid: Overlay, printer: Printer) -> None:

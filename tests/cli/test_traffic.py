@@ -167,3 +167,12 @@ def test_losing_the_prev_host_is_routine_only_if_the_canary_ends(percent, is_rou
         kind="lost", owner=ref_of(old), host="prev-iris-predictor.ns.example.com"
     )
     assert harms._ends_canary(lost, before, after) == is_routine
+
+
+def test_adding_keys_keeps_the_timeout_at_the_second_hop(tmp_path):
+    protected = service()
+    protected["metadata"]["annotations"] = {"ingressctl.dev/api-keys": "keys"}
+    flags = ("--provider", "istio", "-o", "human")
+    out = preview(tmp_path, [service()], [protected], *flags, secondHop="ingressctl/hop").out
+    assert "access none -> API key" in out
+    assert "timeout 60s" not in out

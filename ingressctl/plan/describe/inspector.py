@@ -35,6 +35,7 @@ from ingressctl.core.results.outcome import Finding, ReconcileFailure
 from ingressctl.core.serving.resources import DOMAIN_MAPPING, KSERVICE
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Reader, Snapshot
+from ingressctl.core.source.cluster_local import is_marked_private
 from ingressctl.core.status import route_record, route_status
 from ingressctl.core.table import Table, host_matches
 from ingressctl.plan.checks import runner, unreadable
@@ -318,8 +319,11 @@ def _list_missing_children(state: _RootState) -> tuple[Raw, ...]:
 
 def _should_verify_urls(state: _RootState, forbidden: frozenset[Kind]) -> bool:
     """Return whether a reported URL may lack a route, and the user can read the routes."""
-    if uid_of(state.root) and not state.reader.settings.kserve_alone:
-        return False  # ingressctl's controller reports a URL only once it is routed
+    # ingressctl's controller reports a URL only once it is routed. But like KServe, it gives the
+    # components of a private service public URLs.
+    is_own_status = bool(uid_of(state.root)) and not state.reader.settings.kserve_alone
+    if is_own_status and not is_marked_private(state.root):
+        return False
     return forbidden.isdisjoint(registry.list_routing_kinds(state.reader.providers))
 
 

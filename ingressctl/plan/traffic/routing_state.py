@@ -254,7 +254,7 @@ class RoutingState:
             if hop.location:
                 trace.paths.add(hop.path)
             return
-        if timeout := rule.timeout or rule.start_timeout:
+        for timeout in filter(None, (rule.timeout, rule.start_timeout)):
             trace.timeout = min(_parse_timeout(timeout), trace.timeout or math.inf)
         for split, fraction in rule.mirrors:
             trace.mirrors[format_backend(split)] = share * fraction

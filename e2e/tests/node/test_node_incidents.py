@@ -29,8 +29,7 @@ CONTROLLERS = ("-n", charts.NAMESPACE, "-l=app.kubernetes.io/component=controlle
 
 
 def put_certificate(node, days):
-    names = (f"*.{team}.{DOMAIN}" for team in ("team-a", "team-b"))
-    secret = AUTHORITY.issue_secret(charts.NAMESPACE, "models-tls", *names, days=days)
+    secret = AUTHORITY.issue_secret(charts.NAMESPACE, "models-tls", f"*.{DOMAIN}", days=days)
     manifests.apply(node, [secret])
 
 
@@ -47,7 +46,7 @@ def build_team_service(name, namespace="team-a", annotations=(), canary=None, **
     return build_service(name, spec, namespace=namespace, annotations=annotations)
 
 
-def send(service="iris.team-a", address=manifests.LOAD_BALANCER, port=443):
+def send(service="iris-team-a", address=manifests.LOAD_BALANCER, port=443):
     """Return the status of a request on a new connection, or 0 if there is none."""
     host, context = f"{service}.{DOMAIN}", ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
     context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
@@ -98,7 +97,7 @@ def shell(node):
     shell.run(f"{crds}\n{install} {flags}\n{wait}")
     manifests.expose(node, charts.NAMESPACE, "ingressctl-gateway")
     workloads.apply_and_wait(node, build_team_service("iris"))
-    wait_for_status("iris.team-a", 200)
+    wait_for_status("iris-team-a", 200)
     return shell
 
 
@@ -107,7 +106,7 @@ def test_three_pods_share_a_limit(node, shell):
     workloads.apply_and_wait(node, build_team_service("limited", annotations=limit))
     pods = node.list_pods("-n", charts.NAMESPACE, "-l=app.kubernetes.io/component=gateway")
     addresses = [pod["status"]["podIP"] for pod in pods]
-    statuses = Counter(send("limited.team-a", address, 8443) for address in addresses * 60)
+    statuses = Counter(send("limited-team-a", address, 8443) for address in addresses * 60)
     print(f"responses of {len(pods)} pods with a limit of 60: {dict(statuses)}")
     assert (len(pods), set(statuses)) == (3, {200, 429})
     assert 48 <= statuses[200] <= 72
@@ -119,7 +118,7 @@ def test_a_team_is_added_without_a_restart_and_its_deletion_stops_no_other(node,
     add_team(node, "team-b")
     shell.run(f"{UPGRADE} --set 'gateway.secretNamespaces={{team-a,team-b}}'")
     workloads.apply_and_wait(node, build_team_service("rose", "team-b"))
-    wait_for_status("rose.team-b", 200)
+    wait_for_status("rose-team-b", 200)
     assert node.kubectl("get", "pods", *CONTROLLERS, "-o=name") == before
 
     shell.run("kubectl delete namespace team-b --timeout=5m")
@@ -127,7 +126,7 @@ def test_a_team_is_added_without_a_restart_and_its_deletion_stops_no_other(node,
     node.kubectl("rollout", "restart", "deployment/ingressctl-gateway", "-n", charts.NAMESPACE)
     with run_prometheus(node):
         assert wait_for_alert("NamespaceUnreadable")["exported_namespace"] == "team-b"
-        assert (send(), send("rose.team-b")) == (200, 404)
+        assert (send(), send("rose-team-b")) == (200, 404)
         workloads.apply_and_wait(
             node, build_team_service("iris", VERSION="v2")
         )  # needs the webhooks
@@ -141,8 +140,8 @@ def test_a_team_is_added_without_a_restart_and_its_deletion_stops_no_other(node,
 def test_a_canary_that_never_starts_is_a_warning(node, shell):
     with run_prometheus(node):
         workloads.apply_and_wait(node, build_team_service("stuck", canary=build_model(CRASH="1")))
-        wait_for_status("stuck.team-a", 200)
-        alert = wait_for_alert("CanaryNotServing", "stuck.team-a")
+        wait_for_status("stuck-team-a", 200)
+        alert = wait_for_alert("CanaryNotServing", "stuck-team-a")
         assert (alert["name"], alert["variant"], list_alerts("critical")) == ("stuck", "next", {})
         command = "ingressctl canary stuck status -n team-a"
         poll.until("it has failed", lambda: "Failed (" in shell.run(command), seconds=60)
@@ -154,7 +153,7 @@ def test_a_service_with_a_canary_but_no_pods_is_critical(node, shell):
         manifests.apply(node, [model])
         shell.run("kubectl delete deployment -n team-a stuck-predictor")
         assert wait_for_alert("RouteNotReady")["route"] == "stuck"
-        assert wait_for_alert("RequestsFailing", "stuck.team-a")["name"] == "stuck"
+        assert wait_for_alert("RequestsFailing", "stuck-team-a")["name"] == "stuck"
         assert send() == 200
     assert " is not ready: " in shell.run("ingressctl describe isvc/stuck -n team-a")
     node.kubectl("delete", "isvc/stuck", "-n=team-a")
@@ -163,7 +162,7 @@ def test_a_service_with_a_canary_but_no_pods_is_critical(node, shell):
 def test_a_model_that_answers_only_500_is_critical(node, shell):
     workloads.apply_and_wait(node, build_team_service("broken", STATUS="500"))
     with run_prometheus(node):
-        alert = wait_for_alert("RequestsFailing", "broken.team-a", "iris.team-a")
+        alert = wait_for_alert("RequestsFailing", "broken-team-a", "iris-team-a")
         assert (alert["name"], alert["severity"], send()) == ("broken", "critical", 200)
         command = f"ingressctl canary broken status -n team-a --prometheus-url http://{PROMETHEUS}"
         titles, stable = (line.split() for line in shell.run(command).splitlines()[2:4])

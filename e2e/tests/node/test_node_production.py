@@ -17,11 +17,11 @@ pytestmark = pytest.mark.full
 
 PAGE = terminal.ROOT / "docs" / "getting-started" / "production.md"
 TEAM = "team-a"
-HOST = "iris.team-a.models.example.org"
+HOST = "iris-team-a.models.example.org"
 PROMETHEUS = "127.0.0.1:9099"
 PREREQUISITES = """
 openssl req -x509 -newkey rsa:2048 -nodes -keyout tls.key -out tls.crt \
-    -subj /CN=models -addext 'subjectAltName=DNS:*.team-a.models.example.org'
+    -subj /CN=models -addext 'subjectAltName=DNS:*.models.example.org'
 git config --global user.name Test
 git config --global user.email test@example.org
 """
@@ -77,8 +77,8 @@ def test_a_model_needs_its_key(shell):
 
 
 def test_the_tenant_policy_closes_the_first_model_and_limits_the_team(node, shell):
-    assert "IC8005" in {finding["code"] for finding in shell.check()}
-    for host in ("iris-default.example.com", "iris.default.models.example.org"):
+    assert "IC2701" in {finding["code"] for finding in shell.check()}
+    for host in ("iris-default.example.com", "iris-default.models.example.org"):
         assert send(shell, f"http://{host}/v1/models/iris") == 404
     shell.run(terminal.read_commands("5. Tenants", PAGE)[0])
     assert shell.check() == []

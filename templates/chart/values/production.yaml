@@ -3,13 +3,15 @@
 configuration:
   ingress:
     ingressDomain: models.example.org
-    domainTemplate: "{{ .Name }}.{{ .Namespace }}.{{ .IngressDomain }}"
     httpsRedirect: true
+    # The first match applies. No name that gets hosts can end in another, as team-a ends in a.
     tenants:
-      - namespaces: ["*"]
-        hostSuffixes: [".{namespace}.models.example.org"]
+      - {namespaces: ["*-team-*"], hostSuffixes: [], allowedAnnotations: [], requireAuthentication: true}
+      - namespaces: ["team-*"]
+        hostSuffixes: ["-{namespace}.models.example.org"]
         allowedAnnotations: []
         requireAuthentication: true
+      - {namespaces: ["*"], hostSuffixes: [], allowedAnnotations: [], requireAuthentication: true}
 
 tls:
   secretName: models-tls

@@ -185,7 +185,7 @@ class Invariants:
     def _check_shares(self):
         """A version's share rises only if a manifest asks for it, or it is the rolled-out one."""
         excused = self._desired.list_graph_calls() if self._had_graph_target else ()
-        for call in (call for call in self._calls if call.is_split and call not in excused):
+        for call in (call for call in self._list_split_calls() if call not in excused):
             for version, share in self.count_shares(call).items():
                 if share <= self._get_canary_limit(version) + _ROUNDING:
                     continue
@@ -193,6 +193,13 @@ class Invariants:
                     raise ViolationError("share", f"{version} gets {share:.0f}% of {call}")
                 self._rolled_out[version] = None
                 self._ever_rolled_out.add(version)
+
+    def _list_split_calls(self):
+        """Revisions are also rolled out while a service has no public host."""
+        calls = [call for call in self._calls if call.is_split]
+        if calls or self._desired.mode != "Knative" or not self._desired.is_running:
+            return calls
+        return [Call(f"{SERVICE.name}-predictor.{SERVICE.namespace}.svc.cluster.local")]
 
     def _get_canary_limit(self, version):
         canaries = (item for item in self._recent if item.canary)
@@ -220,7 +227,7 @@ class Invariants:
             self._rolled_out, self._quiet_shares = {}, Counter()
             return
         shares = Counter()
-        for call in (call for call in self._calls if call.is_split):
+        for call in self._list_split_calls():
             shares |= self.count_shares(call)
         serving = {version: None for version in self._rolled_out if shares[version]}
         self._rolled_out = serving or self._rolled_out

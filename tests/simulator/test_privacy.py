@@ -4,12 +4,14 @@ import contextlib
 from dataclasses import replace
 
 import pytest
+import yaml
 
 from ingressctl.api.formats.merge_patch import apply_merge_patch
 from ingressctl.api.refs import Ref
 from ingressctl.core.kinds import KNATIVE_INGRESS
 from tests import tiers
 from tests.access import builders
+from tests.cli.cli_runner import run
 from tests.kingress.builders import NAMESPACE, build
 from tests.simulator import installations
 from tests.simulator.cluster import Cluster
@@ -138,6 +140,43 @@ def test_an_inference_service_ignores_the_header_of_a_private_tag(obstacle, gate
         obstruct(cluster, SERVICE, obstacle)
         patch(cluster, PRIVATE_TAG, labels={KNATIVE_LABEL: "cluster-local"})
         assert [list_versions(cluster, host, "latest") for host in hosts] == [{"v1"}] * 3
+
+
+@pytest.mark.parametrize("gateway", GATEWAYS)
+@pytest.mark.parametrize("away", [{"is_stopped": True}, {"has_tags": False}], ids=str)
+def test_a_private_tag_returns_as_a_private_one(away, gateway):
+    first = replace(KNATIVE, has_tags=True)
+    second = replace(first, canary=Model("v2"))
+    hosts = first.format_host("m"), first.format_host(PRIVATE_TAG.name)
+    with start(gateway, first.build()[SERVICE], second.build()[SERVICE]) as cluster:
+        patch(cluster, PRIVATE_TAG, labels={KNATIVE_LABEL: "cluster-local"})
+        seen = set()
+
+        def record_versions():
+            seen.update(*(list_versions(cluster, host, "latest") for host in hosts))
+
+        cluster.on_change = lambda: cluster.loop.call_soon(record_versions)
+        cluster.apply(replace(second, **away).build()[SERVICE])
+        cluster.settle()
+        assert PRIVATE_TAG not in cluster.api.objects
+        cluster.apply(second.build()[SERVICE])
+        cluster.settle()
+        assert seen == {"v1"}
+
+        patch(cluster, PRIVATE_TAG, labels={KNATIVE_LABEL: None})
+        assert [list_versions(cluster, host, "latest") for host in hosts] == [{"v2"}] * 2
+
+
+def test_preview_warns_of_a_stop_that_would_forget_a_private_tag(tmp_path):
+    tagged = replace(KNATIVE, has_tags=True)
+    dump, stopped = tmp_path / "dump.yaml", tmp_path / "stopped.yaml"
+    with start("istio", tagged.build()[SERVICE]) as cluster:
+        patch(cluster, PRIVATE_TAG, labels={KNATIVE_LABEL: "cluster-local"})
+        dump.write_text(yaml.safe_dump_all(cluster.api.objects.values()))
+    stopped.write_text(yaml.safe_dump(replace(tagged, is_stopped=True).build()[SERVICE]))
+    preview = ("preview", "-f", stopped, "--against", dump, "--setup")
+    assert "IC1941" in run(*preview, "kserve").err
+    assert "IC1941" not in run(*preview, "ingressctl", "--knative-serving").err
 
 
 @pytest.mark.parametrize("gateway", GATEWAYS)

@@ -271,6 +271,7 @@ INTERNAL_KEYS = frozenset(
         "local-gateway-for",
         "pod-inputs",
         "port-name",
+        "private-tags",
         "provisional-hosts",
         "rollout-progress",
         "route-ready",

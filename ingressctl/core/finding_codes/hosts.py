@@ -22,6 +22,22 @@ Fix: Add `+hide-private-tags` to `--compat`, or disable `tag-header-based-routin
 `config-features`.
 """
 
+PRIVATE_TAG_FORGOTTEN = define(
+    "IC1941",
+    "warning",
+    "private tag public after a stop",
+    "stopping deletes Service {name} with its visibility label, so its tag returns as a public one",
+    "make the whole service cluster-local until you have resumed it and labeled the tag again",
+)
+"""Cause: A tag is private because its placeholder Service has a label. ingressctl can restore that
+label only where it replaces both KServe and Knative Serving.
+
+Example: Knative's own controller runs a service whose tag `latest` is private, and you stop it.
+
+Fix: Label the service `cluster-local` before you resume it. Then label the new placeholder, and
+remove the label from the service.
+"""
+
 INVALID_HOST = define(
     "IC2001",
     "error",

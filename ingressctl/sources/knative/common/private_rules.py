@@ -17,6 +17,7 @@ from ingressctl.core.control_annotations import is_paused
 from ingressctl.core.serving.resources import KSERVICE, ROUTE, SERVICE
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source import cluster_local
+from ingressctl.core.status import private_tags
 from ingressctl.core.values import replace
 
 TAG_HEADER = "Knative-Serving-Tag"
@@ -87,18 +88,25 @@ def is_header_forwarded(obj: Raw, hosts: Sequence[str], tags: Set[str], reader: 
     return False
 
 
-def is_placeholder_private(route: Ref, name: str, reader: Reader) -> bool:
-    """Return whether a Route's placeholder Service has a visibility label, whatever its value."""
-    labels = labels_of(reader.get(Ref(*SERVICE.identity, route.namespace, name)) or {})
-    return labels.get(keys.ROUTE) == route.name and bool(labels.get(keys.VISIBILITY))
+def is_placeholder_private(obj: Raw, name: str, reader: Reader) -> bool:
+    """Return whether a placeholder Service has a visibility label of any value, or will get one.
+
+    `obj` is the Route or its KIngress.
+    """
+    ref = ref_of(obj)
+    placeholder = reader.get(Ref(*SERVICE.identity, ref.namespace, name))
+    if placeholder is None:
+        parent = route_labels.find_owner(obj)
+        return parent is not None and name in private_tags.read(reader.get(parent) or {})
+    route_name = labels_of(obj).get(keys.ROUTE) if ref.group_kind == ingresses.KIND else ref.name
+    labels = labels_of(placeholder)
+    return labels.get(keys.ROUTE) == route_name and bool(labels.get(keys.VISIBILITY))
 
 
 def _has_private_placeholder(ingress: Raw, rule: Rule, reader: Reader) -> bool:
-    route_name = labels_of(ingress).get(keys.ROUTE)
-    if not (route_name and rule.is_local and rule.hosts):
+    if keys.ROUTE not in labels_of(ingress) or not (rule.is_local and rule.hosts):
         return False
-    route = Ref(*ROUTE.identity, ref_of(ingress).namespace, route_name)
-    return is_placeholder_private(route, rule.hosts[0].partition(".")[0], reader)
+    return is_placeholder_private(ingress, rule.hosts[0].partition(".")[0], reader)
 
 
 def _serves_only_its_spec(ingress: Raw) -> bool:

@@ -52,7 +52,7 @@ def is_private(route: Raw, tag: str, reader: Reader) -> bool:
     if knative_hosts.is_local(labels_of(route), reader=reader):
         return True
     name = knative_hosts.render_tagged_name(ref_of(route).name, tag, reader=reader)
-    return is_placeholder_private(ref_of(route), name.partition(".")[0], reader)
+    return is_placeholder_private(route, name.partition(".")[0], reader)
 
 
 def _validate(host: str) -> None:

@@ -137,7 +137,7 @@ class _PathBuilder:
         private = {
             tag
             for tag, names in tag_hosts.items()
-            if tag and private_rules.is_placeholder_private(ref_of(route), names.service, reader)
+            if tag and private_rules.is_placeholder_private(route, names.service, reader)
         }
         if is_public or not private:
             return private

@@ -58,13 +58,15 @@ def carry_over_visibility(
 def _is_private_host(state: Reconciliation, host: str) -> bool:
     name, _, domain = host.partition(".")
     is_local = domain == f"{state.namespace}.svc.{state.reader.settings.cluster_domain}"
-    return is_local and is_placeholder_private(state.owner.ref, name, state.reader)
+    return is_local and is_placeholder_private(state.obj, name, state.reader)
 
 
 def _declare_one(
     state: Reconciliation, tag: str, name: str, ingress_status: Raw, *, make_private: bool = False
 ) -> None:
     stored = state.get(SERVICE, name) or {}
+    if not stored and is_placeholder_private(state.obj, name, state.reader):
+        make_private = True  # its predecessor had the label
     stored_labels = {**labels_of(stored), **(_PRIVATE if make_private else {})}
     visibility = stored_labels.get(keys.VISIBILITY)
     balancer = _select_load_balancer(ingress_status, is_private=visibility == CLUSTER_LOCAL)

@@ -7,14 +7,15 @@ from typing import NamedTuple
 
 from ingressctl.api.formats.mappings import get_mapping, list_items
 from ingressctl.api.kserve.inferenceservices import FieldTypeError, InferenceService
-from ingressctl.api.refs import Raw, Ref, uid_of
+from ingressctl.api.refs import Raw, Ref, ref_of, uid_of
 from ingressctl.api.switches import Switch
 from ingressctl.core.drift import workloads
 from ingressctl.core.finding_codes import codes
 from ingressctl.core.kinds import DEPLOYMENT, KNATIVE_SERVICE, SERVICE
 from ingressctl.core.results.outcome import Finding
-from ingressctl.core.snapshot import Snapshot
+from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.sources.kserve.checks.context import KServeContext
+from ingressctl.sources.kserve.common import private_hosts
 from ingressctl.sources.kserve.inferenceservice.status import revisions
 from ingressctl.sources.kserve.inferenceservice.workloads import (
     grace_periods,
@@ -49,6 +50,15 @@ def check(context: KServeContext) -> Iterator[Finding]:
             yield from _check_ports(service, context)
         elif not revisions.holds_traffic(context.reader):
             yield from _check_revisions(before, service, context)
+        if service.stopped and not private_hosts.can_restore_tags(context.reader):
+            yield from _check_private_tags(stored, context)
+
+
+def _check_private_tags(stored: Raw, context: KServeContext) -> Iterator[Finding]:
+    """Report the private tags whose labels a stop deletes."""
+    reader = Reader(context.base, context.settings, providers=context.reader.providers)
+    for name in sorted(private_hosts.list_private_placeholders(stored, reader)):
+        yield Finding.of(codes.PRIVATE_TAG_FORGOTTEN, ref_of(stored), name=name)
 
 
 def _check_grace_periods(

@@ -30,6 +30,7 @@ from ingressctl.sources.kserve.common import (
     deployment_modes,
     initial_scale,
     knative_exposure,
+    private_hosts,
 )
 from ingressctl.sources.kserve.inferenceservice import (
     components_phase,
@@ -58,6 +59,7 @@ def reconcile(obj: Raw, *, reader: Reader, now: datetime) -> Outcome:
     """Return the desired workloads, routes and status of an InferenceService."""
     outcome = _record_generation(obj, _reconcile(obj, reader, now), reader)
     outcome = knative_exposure.report(obj, outcome, reader)
+    outcome = private_hosts.record_tags(obj, outcome, reader)
     replaces_kserve = "workloads" in reader.settings.write and not reader.settings.beside_kserve
     if replaces_kserve and is_terminating(obj):
         return replace(outcome, finalizers=Finalizers(remove=(kserve_controller.FINALIZER,)))

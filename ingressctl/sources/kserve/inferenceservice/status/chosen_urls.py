@@ -11,11 +11,11 @@ from urllib.parse import urlsplit
 
 from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.kserve.inferenceservices import GATEWAYS_ANNOTATION
-from ingressctl.api.refs import Raw, Ref, annotations_of, labels_of, ref_of
+from ingressctl.api.refs import Raw, annotations_of, labels_of, ref_of
 from ingressctl.core import naming
-from ingressctl.core.kinds import SERVICE
 from ingressctl.core.routing import knative_hosts
 from ingressctl.core.source import cluster_local
+from ingressctl.core.status import private_tags
 from ingressctl.sources.kserve.common import gateway_choice
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
 
@@ -48,7 +48,7 @@ def _render_url(desired: Raw, tag: str, scope: ServiceScope) -> str:
         return ""
     # A user makes a single host private by labeling its placeholder Service.
     name = knative_hosts.render_tagged_name(ref.name, tag, reader=reader)
-    if knative_hosts.VISIBILITY in labels_of(reader.get(Ref(*SERVICE, ref.namespace, name)) or {}):
+    if private_tags.is_private(scope.service.raw, name, reader):
         return ""
     host = knative_hosts.render_host(
         ref.name,

@@ -56,4 +56,8 @@ def describe(obj: Raw, state: EffectiveState, context: CommandContext) -> Descri
 
 def _name_models(split: TrafficSplit, models: ServedModels) -> Iterator[Share]:
     for share in split.shares:
-        yield replace(share, model=models.find_by_name(split.owner.namespace, share.backend))
+        if share.backend:
+            model = models.find_by_name(split.owner.namespace, share.backend)
+        else:  # a stop has deleted the revision
+            model = models.find_saved(split.owner)
+        yield replace(share, model=model)

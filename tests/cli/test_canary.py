@@ -151,6 +151,8 @@ def test_abort_does_not_claim_success_while_paused(path):
     done = canary(path, "abort")
     assert done.code == 2
     assert "traffic does not move yet" in done.err
+    assert "once the edit applies, traffic will return to" in done.out
+    assert "traffic returns" not in done.out
     assert path.read_text().count("trafficPercent: 0") == 2
 
 

@@ -242,3 +242,18 @@ async def test_tls_verifies_the_services_host_at_the_gateways_address(compare, t
     tls.load_cert_chain(own)
     assert "8 of 10" in (await compare("--cacert", own, tls=tls)).out
     assert "certificate verify failed" in (await compare("--cacert", other, tls=tls)).err
+
+
+@pytest.mark.parametrize("is_private", [True, False])
+async def test_a_404_from_a_private_service_is_explained(compare, is_private):
+    async def refuse(_):
+        return web.Response(status=404)
+
+    objects = list(yaml.safe_load_all(STANDARD))
+    for obj in objects:
+        if is_private and obj["kind"] == "InferenceService":
+            obj["metadata"]["labels"] = {"networking.kserve.io/visibility": "cluster-local"}
+            obj["metadata"]["annotations"]["ingressctl.dev/split-in-cluster"] = "true"
+    done = await compare(gateway=refuse, manifest=yaml.safe_dump_all(objects))
+    assert "Failed: every request failed on at least one side" in done.out, done.err
+    assert ("blue is cluster-local" in done.err) == is_private

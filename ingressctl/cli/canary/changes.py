@@ -167,11 +167,16 @@ def _find_pauses(target: Target) -> Iterator[Problem]:
         )
 
 
-def check_effective(target: Target, edit: Edit) -> None:
-    """Raise CommandError if the controller will not act on a saved edit."""
+def _list_obstacles(target: Target, edit: Edit) -> list[Problem]:
+    """Return the reasons why the controller will not act on a saved edit."""
     rejections = validation.predict(edit.obj, target).rejections
     errors = _attribute_to_target(rejections, target, "is invalid, so traffic does not move yet")
-    if problems := [*errors, *_find_pauses(target)]:
+    return [*errors, *_find_pauses(target)]
+
+
+def check_effective(target: Target, edit: Edit) -> None:
+    """Raise CommandError if the controller will not act on a saved edit."""
+    if problems := _list_obstacles(target, edit):
         raise CommandError(problems)
 
 
@@ -205,7 +210,7 @@ def preview(target: Target, edit: Edit, output_format: str, printer: Printer) ->
         objects = [redaction.redact(obj, everything=False) for obj in result.desired]
         printer.print_objects(objects, output_format)
     printer.info(f"{target.ref}: {edit.summary} (dry run)")
-    for line in _format_rollback_targets(edit):
+    for line in _format_rollback_targets(target, edit):
         printer.info(line)
 
 
@@ -250,7 +255,7 @@ def report(target: Target, edit: Edit, output_format: str, printer: Printer) -> 
     if output_format == "text":
         suffix = "" if changed else " (unchanged)"
         printer.print_lines([f"{target.ref}: {edit.summary}{suffix}"])
-        printer.print_lines(_format_rollback_targets(edit))
+        printer.print_lines(_format_rollback_targets(target, edit))
         return
     ref = describe_format.ref_to_json(target.ref)
     value = {"object": ref, "changed": changed, "summary": edit.summary}
@@ -259,5 +264,7 @@ def report(target: Target, edit: Edit, output_format: str, printer: Printer) -> 
     printer.print_objects([value], output_format)
 
 
-def _format_rollback_targets(edit: Edit) -> list[str]:
+def _format_rollback_targets(target: Target, edit: Edit) -> list[str]:
+    if edit.returns_to and _list_obstacles(target, edit):
+        return [f"once the edit applies, traffic will return to {name}" for name in edit.returns_to]
     return [f"traffic returns to {backend}" for backend in edit.returns_to]

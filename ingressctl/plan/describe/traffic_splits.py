@@ -10,20 +10,24 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 
+from ingressctl.api.formats.mappings import get_text
 from ingressctl.api.knative import ingresses
+from ingressctl.api.kserve.configmaps import LEGACY_MODES
 from ingressctl.api.kserve.inferenceservices import KIND as INFERENCE_SERVICE
-from ingressctl.api.kserve.inferenceservices import FieldTypeError, InferenceService
+from ingressctl.api.kserve.inferenceservices import PREVIOUS_TAG, FieldTypeError, InferenceService
 from ingressctl.api.kserve.rollouts import Progress
 from ingressctl.api.records import Record, replace
 from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.api.traffic import FULL_PERCENT
 from ingressctl.core.kinds import DEPLOYMENT, POD
 from ingressctl.core.snapshot import Snapshot
+from ingressctl.core.status import conditions
 from ingressctl.plan.describe import owner_chain, ready_state
 from ingressctl.plan.describe.owner_chain import OwnerNode
 from ingressctl.plan.describe.ready_state import ReadyState
 from ingressctl.plan.describe.route_rows import RouteRow
 from ingressctl.reconcile.resources.kind_names import KNATIVE
+from ingressctl.sources.kserve.inferenceservice.status import saved_revisions
 from ingressctl.sources.kserve.inferenceservice.workloads import handover
 
 KNATIVE_SERVICE = (KNATIVE, "Service")
@@ -103,8 +107,10 @@ def find(
         service = InferenceService(node.obj)
     except FieldTypeError:
         return ()
-    shares = tuple(_list_status_shares(service, progress)) or tuple(
-        _list_standard_shares(service, tuple(rows), snapshot, progress)
+    shares = (
+        tuple(_list_stopped_shares(service))
+        or tuple(_list_status_shares(service, progress))
+        or tuple(_list_standard_shares(service, tuple(rows), snapshot, progress))
     )
     return (TrafficSplit(node.ref, shares),)
 
@@ -145,10 +151,14 @@ def _list_standard_shares(
         )
         role = "stable" if name == stable else "canary" if name in canaries else "leaving"
         is_unavailable = False
-        if role == "canary" and deployment is not None and state.reason in STARTUP_REASONS:
+        if deployment is not None and state.reason in STARTUP_REASONS:
             tree = owner_chain.build_tree(deployment, snapshot)
-            state = _find_failure(tree) or STARTING
-            is_unavailable = all(node.ref.group_kind != POD for node in tree.walk())
+            failure = _find_failure(tree)
+            has_pods = any(node.ref.group_kind == POD for node in tree.walk())
+            if role == "canary":
+                state, is_unavailable = failure or STARTING, not has_pods
+            elif has_pods and not failure:
+                state = STARTING
         own_name = name.removeprefix(service.name).removesuffix("-predictor").removeprefix("-")
         variant = role if name == stable else own_name or role
         yield Share(
@@ -167,9 +177,18 @@ def _find_failure(deployment: OwnerNode) -> ReadyState | None:
     """Return why an unavailable Deployment has failed, or None if it is only starting."""
     for node in deployment.walk():
         state = node.state
-        if state.status == "False" and state.reason not in (*STARTUP_REASONS, "Terminating"):
+        if state.status == "False" and state.reason != "Terminating" and not _is_starting(node):
             return state
     return None
+
+
+def _is_starting(node: OwnerNode) -> bool:
+    """Return whether an object is unready as in a normal start. A Pod need not give a reason."""
+    state = node.state
+    if state.reason in STARTUP_REASONS:
+        return True
+    is_unready_pod = node.ref.group_kind == POD and state.status == "False"
+    return is_unready_pod and state.reason in ("", "ReadinessGatesNotReady")
 
 
 def mark_starting_canaries(node: OwnerNode, splits: Iterable[TrafficSplit]) -> OwnerNode:
@@ -178,7 +197,7 @@ def mark_starting_canaries(node: OwnerNode, splits: Iterable[TrafficSplit]) -> O
         Ref(*DEPLOYMENT, node.ref.namespace, share.name)
         for split in splits
         for share in split.shares
-        if share.state == STARTING
+        if share.role == "canary" and share.state == STARTING
     }
     children = (_mark_starting(item) if item.ref in starting else item for item in node.children)
     return replace(node, children=tuple(children))
@@ -196,7 +215,7 @@ def omit_canaries(node: OwnerNode, splits: Iterable[TrafficSplit]) -> OwnerNode:
 
 
 def _mark_starting(node: OwnerNode) -> OwnerNode:
-    state = STARTING if node.state.reason in STARTUP_REASONS else node.state
+    state = STARTING if _is_starting(node) else node.state
     return replace(node, state=state, children=tuple(map(_mark_starting, node.children)))
 
 
@@ -215,6 +234,30 @@ def _compute_served_percents(
             rule[name] = rule.get(name, 0) + row.weight * FULL_PERCENT
     best = max(rules, key=lambda key: (len(rules[key]), -key[2].count(",")), default=None)
     return {} if best is None else {name: rules[best].get(name, 0) for name in names}
+
+
+def read_saved_predictor(status: Raw) -> Raw | None:
+    """Return the template of the stable revision that a stop saved in a service's status."""
+    return saved_revisions.read(status).get("predictor")
+
+
+def _list_stopped_shares(service: InferenceService) -> Iterator[Share]:
+    """Yield the split with which a stopped Knative-mode predictor resumes.
+
+    Its revisions are deleted. The spec has the latest model, and the status the stable one.
+    """
+    mode = get_text(service.status, "deploymentMode")
+    is_stopped = conditions.get_status(service.status, "Stopped") == "True"
+    if not is_stopped or LEGACY_MODES.get(mode, mode) != "Knative":
+        return
+    stable = read_saved_predictor(service.status)
+    percent = service.spec.predictor.canaryTrafficPercent
+    if stable is None or percent is None:
+        percent = FULL_PERCENT
+    name, state = service.object_name("predictor"), ready_state.UNREPORTED
+    yield Share("@latest", percent, None, state, variant="latest", backend=name)
+    if stable and percent < FULL_PERCENT:
+        yield Share(PREVIOUS_TAG, FULL_PERCENT - percent, None, state, variant=PREVIOUS_TAG)
 
 
 def _list_status_shares(service: InferenceService, progress: Progress | None) -> Iterator[Share]:

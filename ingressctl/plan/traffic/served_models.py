@@ -27,6 +27,7 @@ from ingressctl.core.kinds import (
 )
 from ingressctl.core.model import Service, Target, WeightedBackend
 from ingressctl.core.snapshot import Reader
+from ingressctl.plan.describe import traffic_splits
 from ingressctl.plan.explain import pool_members
 from ingressctl.plan.routing import pod_templates
 from ingressctl.plan.traffic import graph_shares
@@ -72,6 +73,13 @@ class ServedModels:
     def find_by_name(self, namespace: str, name: str) -> str:
         """Return the model of a Service or a Revision, or "" if it is unknown."""
         return self.find(WeightedBackend(Service(namespace, name), port=80))
+
+    def find_saved(self, service: Ref) -> str:
+        """Return the stable model that a stopped InferenceService resumes with, or ""."""
+        template = traffic_splits.read_saved_predictor(
+            get_mapping(self._reader.get(service), "status")
+        )
+        return masking.mask_text(_describe_template(template or {}))
 
     def compare(self, change: TrafficChange) -> dict[str, ModelChange]:
         """Return the models of the backends whose share or model a change alters, by name.

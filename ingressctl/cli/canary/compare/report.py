@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 from collections.abc import Iterator, Mapping, Sequence
 from fractions import Fraction
+from http import HTTPStatus
 from itertools import islice, zip_longest
 from typing import Any, NamedTuple
 
@@ -41,7 +42,7 @@ class Result(NamedTuple):
         if self.interruption:
             return f"stopped after {summary.compared} of {self.requests}: {self.interruption}"
         if summary.failed == summary.compared:
-            return "no request succeeded on both sides"
+            return "every request failed on at least one side"
         if 100 * summary.agreeing < self.required_percent * summary.compared:
             return f"{float(self.required_percent):g}% must agree"
         return ""
@@ -76,6 +77,17 @@ def _format_text(result: Result) -> Iterator[str]:
         location = f"line {largest['line']}, {largest['path']}"
         yield f"Largest numeric difference: {largest['distance']:g} ({location})"
     yield f"Failed: {result.failure}" if result.failure else "Passed"
+
+
+def explain_private_hosts(result: Result) -> Iterator[str]:
+    """Yield a likely cause for each cluster-local side that got only 404 responses."""
+    for side, totals in zip(result.sides, result.summary.sides, strict=True):
+        is_local = side.route.is_local or ".svc." in side.route.host
+        if is_local and set(totals.statuses) == {HTTPStatus.NOT_FOUND}:
+            yield (
+                f"{side.tag} is cluster-local ({side.route.host}), so a public gateway answers "
+                "404; pass the cluster-local gateway to --gateway, or run compare in the cluster"
+            )
 
 
 def _format_side(side: Side, totals: SideTotals) -> tuple[str, ...]:

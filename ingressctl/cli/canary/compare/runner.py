@@ -74,6 +74,9 @@ def run(
         if on_cluster and not result.failure:
             _require_unchanged(selection, sides.get_fingerprint(state, pair))
         report.print_result(result, output_format, printer)
+    if flags.gateway:
+        for cause in report.explain_private_hosts(result):
+            printer.warn(f"{printer.paint_stderr('yellow', 'warning:')} {cause}")
     if interruption:
         return exit_status.NOT_READY
     return exit_status.CHANGES_OR_FINDINGS if result.failure else exit_status.OK

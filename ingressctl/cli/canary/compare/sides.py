@@ -63,7 +63,8 @@ def select(
     split, component = _select_split(target, state, component)
     shares = _select_shares(target, split, names)
     if target.context.on_cluster:
-        for share in shares:
+        # A new revision that is not ready unsettles every tag, so report that cause first.
+        for share in sorted(shares, key=lambda share: not share.name.startswith("@latest")):
             _require_settled(share, split, state)
     stable, canary = (
         Side(
@@ -159,8 +160,12 @@ def _require_settled(share: Share, split: TrafficSplit, state: Description) -> N
         problem = "does not have the latest spec yet"
     elif share.name.startswith("@latest") and share.backend != newest:
         problem = f"still leads to {share.backend}, not to {newest}"
-    elif share.state.is_unready or (share.is_revision and node.state.status == "Unknown"):
+        if any(other.backend == newest and other.state.is_unready for other in split.shares):
+            problem += ", which is not ready"
+    elif share.state.is_unready:
         problem = "is not ready"
+    elif share.is_revision and node.state.status == "Unknown":
+        problem = f"may lead to another revision while {workload} is being updated"
     elif update_failures.has_old_pods(node):
         problem = "still has pods of an earlier version"
     else:

@@ -70,6 +70,7 @@ class RouteDiff(Record):
     waits_for: tuple[Ref, ...]
     models: Mapping[str, str]
     """The model or image of the backends whose share changes, by their name in `groups`."""
+    served_meanwhile_by: tuple[Ref, ...] = ()
 
 
 class _Host(NamedTuple):
@@ -117,6 +118,9 @@ def build(
         restarts=tuple(change for change in changes if change.kind == "restart"),
         waits_for=tuple(sorted({ref for change in changes for ref in change.waits_for})),
         models=models,
+        served_meanwhile_by=tuple(
+            sorted({ref for change in changes for ref in change.served_meanwhile_by})
+        ),
     )
 
 

@@ -20,6 +20,13 @@ kind: DomainMapping
 metadata: {name: api.example.org, namespace: ns}
 spec: {ref: {apiVersion: serving.kserve.io/v1beta1, kind: InferenceService, name: iris}}
 """)
+SERVING = ("--setup=ingressctl", "--knative-serving")
+NETWORK = {
+    "apiVersion": "v1",
+    "kind": "ConfigMap",
+    "metadata": {"name": "config-network", "namespace": "knative-serving"},
+    "data": {"autocreate-cluster-domain-claims": "true", "enable-mesh-pod-addressability": "true"},
+}
 
 
 def graph(name="chain", *, labels=None, **step):
@@ -217,3 +224,58 @@ def test_a_mapping_stays_a_way_in_where_ingressctl_runs_knative_serving(tmp_path
     new = write(tmp_path / "new", "Knative", [service(labels=PRIVATE)])
     result = run(command, "-f", new, "--against", old, "--setup=ingressctl", "--knative-serving")
     assert f"warning [IC3602] ({name(MAPPING)}" in result.out + result.err
+
+
+def build_mapping(mode, name="iris-predictor"):
+    version = "v1" if mode == "Standard" else "serving.knative.dev/v1"
+    return MAPPING | {"spec": {"ref": {"apiVersion": version, "kind": "Service", "name": name}}}
+
+
+def build_private_predictor():
+    obj = service()
+    obj["spec"]["predictor"]["labels"] = {"networking.knative.dev/visibility": "cluster-local"}
+    return obj
+
+
+def preview_mapped(folder, mode, before, *after):
+    old = write(folder / "old", mode, [before, NETWORK, build_mapping(mode)])
+    new = write(folder / "new", mode, after)
+    result = run("preview", "-f", new, "--against", old, "-o", "human", "--show-all", *SERVING)
+    return result.code, " ".join((result.out + result.err).split())
+
+
+@pytest.mark.parametrize(
+    ("mode", "before"),
+    [
+        ("Standard", service(labels=PRIVATE)),
+        ("Knative", service(labels=PRIVATE)),
+        ("Knative", build_private_predictor()),
+    ],
+)
+def test_removing_the_label_warns_although_the_service_is_mapped(tmp_path, mode, before):
+    _, output = preview_mapped(tmp_path, mode, before, service(uri="gs://m/2"))
+    assert "warning [IC3502] (InferenceService ns/iris" in output, output
+
+
+def test_describe_warns_of_a_mapping_to_a_private_component(tmp_path):
+    objects = [build_private_predictor(), NETWORK, build_mapping("Knative")]
+    assert "IC3602" in describe(tmp_path, "Knative", objects, *SERVING)
+
+
+@pytest.mark.parametrize("is_mapping_in_input", [False, True])
+@pytest.mark.parametrize("mode", MODES)
+def test_a_stop_ends_the_mapped_host(tmp_path, mode, is_mapping_in_input):
+    stopped = builders.annotate(service(), {"serving.kserve.io/stop": "true"})
+    mappings = [build_mapping(mode)] if is_mapping_in_input else []
+    code, output = preview_mapped(tmp_path, mode, service(), stopped, *mappings)
+    assert code == 1, output
+    assert "api.example.org stops answering" in output, output
+    assert "-private.ns" not in output
+
+
+def test_a_misspelled_target_is_an_error(tmp_path):
+    code, output = preview_mapped(
+        tmp_path, "Standard", service(), build_mapping("Standard", "irsi")
+    )
+    assert code == 2
+    assert "resolving reference" in output

@@ -21,6 +21,7 @@ from ingressctl.core.status import conditions
 from ingressctl.sources.kserve.inferenceservice.status import saved_revisions
 from ingressctl.sources.kserve.inferenceservice.workloads.grace_periods import FIELD
 from tests.cli.cli_runner import run
+from tests.cli.traffic_reports import PRIVATE
 from tests.simulator import installations
 from tests.simulator.cluster import Cluster
 from tests.simulator.manifests import GRAPH, MAPPING, PREREQUISITES, SERVICE, Desired, Model
@@ -303,3 +304,22 @@ def test_old_hosts_stay_until_istios_gateway_admits_the_new_domain():
         assert get_ready(cluster)["status"] == "True"
         assert list_statuses(replace(old, domain="example.net")) == {200}
         assert list_statuses(old) == {404}
+
+
+@pytest.mark.parametrize("desired", [STANDARD, KNATIVE])
+def test_public_hosts_do_not_wait_for_a_new_model(cluster, tmp_path, desired):
+    private = build(desired)
+    private["metadata"]["labels"] = PRIVATE
+    deploy(cluster, private)
+    dump, edited = tmp_path / "dump.json", tmp_path / "edited.json"
+    stored = {"apiVersion": "v1", "kind": "List", "items": list(cluster.api.objects.values())}
+    dump.write_text(json.dumps(stored))
+    public = build(desired, {"storageUri": "gs://models/next"})
+    edited.write_text(json.dumps(public))
+    flags = ("-f", edited, "--against", dump, "--write", "routes,workloads", "-o")
+    result = run("preview", *flags, "human")
+    assert "open at once" in result.out, result.out + result.err
+    groups = json.loads(run("preview", *flags, "traffic-json").out)["groups"]
+    (exposed,) = (group for group in groups if group["kind"] == "public")
+    assert exposed["summary"].endswith("URLs, at once, and the current pods answer first")
+    assert not any("waitsFor" in change for change in exposed["changes"])

@@ -98,7 +98,10 @@ def _check_exposure(
 ) -> tuple[Finding, ...]:
     """Return what `check` reports about the ways to a private or protected service."""
     reader = Reader(description.snapshot, context.settings, providers=context.providers)
-    if not exposed_services.is_restricted(description.ref, reader):
+    # A single component may be private.
+    if not any(
+        exposed_services.is_restricted(node.ref, reader) for node in description.node.walk()
+    ):
         return ()
     tables = state.extra_tables
     tracer = Tracer(HostTables(reader, tables), context.now, has_credentials=True)

@@ -102,9 +102,14 @@ class RouteDiffFormatter(Record):
         models = dict(routes.models)
         for group in routes.groups:
             yield from self._format_group(group, column, models)
+        if routes.served_meanwhile_by:
+            names = " and ".join(_name(ref, owner) for ref in routes.served_meanwhile_by)
+            text = f"new URLs of {names} open at once, and the current pods answer first"
+            yield from self._format_line("  ", text)
         if routes.waits_for:
+            subject = "the rest changes " if routes.served_meanwhile_by else ""
             names = " and ".join(_name(ref, owner) for ref in routes.waits_for)
-            yield from self._format_line("  ", f"once the new pods of {names} are ready")
+            yield from self._format_line("  ", f"{subject}once the new pods of {names} are ready")
         for detail in dict.fromkeys(change.detail for change in routes.restarts):
             changes = [change for change in routes.restarts if change.detail == detail]
             subjects = (change.subject for change in changes)

@@ -98,6 +98,9 @@ def _format_group(group: ChangeGroup, *, everything: bool) -> str:
 
 def _format_waits(group: ChangeGroup) -> str:
     workloads = sorted({ref for change in group.changes for ref in change.waits_for})
+    if any(change.served_meanwhile_by for change in group.changes):
+        extent = "some " if workloads else ""
+        return f", {extent}at once, and the current pods answer first"
     if len(workloads) > MAX_OWNERS:
         return f", once the new pods of {len(workloads)} workloads are ready"
     return (

@@ -12,10 +12,12 @@ from datetime import datetime
 from functools import partial
 from typing import Literal
 
+from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.records import Record, replace
 from ingressctl.api.refs import Raw, Ref, controller_of, controller_ref, kind_of, ref_of, uid_of
 from ingressctl.core.compat.differences import Compat
 from ingressctl.core.drift import managed_fields
+from ingressctl.core.kinds import DOMAIN_MAPPING, KNATIVE_INGRESS
 from ingressctl.core.provider import Provider
 from ingressctl.core.results.outcome import Finding, Origin, ReconcileFailure
 from ingressctl.core.serving.resources import DEPLOYMENT, HPA, KSERVICE
@@ -351,8 +353,27 @@ class _PreviewRun:
     def collect_errors(self, owners: Iterable[Ref]) -> tuple[tuple[Ref, ReconcileFailure], ...]:
         """Return the owners' reconcile errors."""
         return tuple(
-            (step.ref, error) for step in self._list_steps(owners) for error in step.errors
+            (step.ref, error)
+            for step in self._list_steps(owners)
+            for error in step.errors
+            if not self._is_lost_target(step.ref, error)
         )
+
+    def _is_lost_target(self, ref: Ref, error: ReconcileFailure) -> bool:
+        """Return whether a DomainMapping fails only because its target is stopped or deleted.
+
+        That is no mistake in the input. The traffic report shows that the host stops answering.
+        """
+        if ref.group_kind != DOMAIN_MAPPING or error.path != "spec.ref":
+            return False
+        if ref not in self.own:
+            return True
+        # A mapping gets its KIngress once its target is found, so one without it may have a typo.
+        base = self.overlay.base
+        if base.get(Ref(*KNATIVE_INGRESS, ref.namespace, ref.name)) is None:
+            return False
+        old, new = base.get(ref), self.after.snapshot.get(ref)
+        return get_mapping(old, "spec", "ref") == get_mapping(new, "spec", "ref")
 
 
 def _attribute_changes(

@@ -22,6 +22,7 @@ from ingressctl.core.kinds import (
     LLM_INFERENCE_SERVICE,
 )
 from ingressctl.core.model import PathMatch
+from ingressctl.core.serving.resources import SERVERLESS_SERVICE
 from ingressctl.core.table import Request, TableRule, VirtualHost
 from ingressctl.plan.routing import cluster_dns
 from ingressctl.plan.routing.gateway_topology import MESH
@@ -123,6 +124,7 @@ class _Comparison:
             host
             for host in self.hosts | authorities
             if not self.before.is_short_form(host) and not self.after.is_short_form(host)
+            if not _is_internal(self.before, host) and not _is_internal(self.after, host)
         )
 
     def compare_host(self, host: str) -> Iterator[TrafficChange]:
@@ -337,6 +339,15 @@ def _iter_with_ports(
     for gateway, virtual_hosts in hosts_by_gateway.items():
         if not state.topology.ignores_ports(gateway):
             yield from virtual_hosts
+
+
+def _is_internal(state: RoutingState, host: str) -> bool:
+    """Return whether the host is a revision's private one, for the activator and the autoscaler."""
+    if "-private." not in host:
+        return False
+    routes = {rule.source for item in state.hosts.get(host, ()) for rule in item.rules}
+    owners = (controller_ref(state.reader.snapshot.get(ref) or {}) for ref in routes)
+    return any(owner and owner.group_kind == SERVERLESS_SERVICE.identity for owner in owners)
 
 
 def _is_accidental(state: RoutingState, request: Request, found: Destination) -> bool:

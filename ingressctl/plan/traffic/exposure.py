@@ -5,10 +5,11 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from functools import cached_property
 
+from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.kserve import inferencegraphs
 from ingressctl.api.refs import Ref, labels_of, ref_of
 from ingressctl.core.kinds import LLM_INFERENCE_SERVICE, SERVICE
-from ingressctl.core.source.cluster_local import is_marked_private
+from ingressctl.core.source.cluster_local import is_component_private, is_marked_private
 from ingressctl.core.table import TableRule
 from ingressctl.plan.checks import knative_services
 from ingressctl.plan.traffic.arrivals import Arrival, Arrivals
@@ -25,6 +26,9 @@ class Exposure:
 
     def was_private(self, destination: Destination, *, is_new_url: bool) -> bool:
         """Return whether the destination includes something that only the cluster could reach."""
+        # A service's own hosts are an exposure even if a DomainMapping or a route published it.
+        if is_new_url and self._loses_private_label(destination.owner):
+            return True
         for service in destination.services or (destination.owner,):
             owner = _find_owner(self._after, service)
             if owner in self._public:
@@ -38,6 +42,18 @@ class Exposure:
             if is_private:
                 return True
         return is_new_url and self._publishes_private_step(destination.owner)
+
+    def _loses_private_label(self, owner: Ref) -> bool:
+        """Return whether an object, or one of its components, is no longer labeled private."""
+        old = self._before.reader.snapshot.get(owner) or {}
+        new = self._after.reader.snapshot.get(owner) or {}
+        if is_marked_private(old):
+            return not is_marked_private(new)
+        return any(
+            is_component_private(old, name, self._before.reader)
+            and not is_component_private(new, name, self._after.reader)
+            for name in get_mapping(new, "spec")
+        )
 
     def _publishes_private_step(self, owner: Ref) -> bool:
         """Return whether a graph becomes public, and calls a service that was labeled private."""

@@ -76,6 +76,8 @@ class TrafficChange(Value, frozen=True):
     """The language model, or the path of its service, if all of its rules change in this way."""
     workload: Ref | None = None
     """The object whose pods restart."""
+    served_meanwhile_by: tuple[Ref, ...] = ()
+    """The workloads whose current pods answer a new URL until their new pods are ready."""
 
 
 def format_shares(shares: Shares) -> str:

@@ -6,13 +6,15 @@ from collections.abc import Container, Iterable, Iterator, Mapping
 from datetime import datetime
 from typing import get_args
 
+from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.records import Record, replace
 from ingressctl.api.refs import Ref, ref_of
-from ingressctl.core.kinds import SERVICE
+from ingressctl.core.kinds import KNATIVE_SERVICE, SERVICE
 from ingressctl.core.provider import Provider
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.settings import Settings
-from ingressctl.core.snapshot import Reader
+from ingressctl.core.snapshot import Reader, Snapshot
+from ingressctl.core.status import conditions
 from ingressctl.plan.manifests import overlay
 from ingressctl.plan.preview.builder import Preview
 from ingressctl.plan.routing import proxy_routes
@@ -130,10 +132,12 @@ def _iter_certain(
     started = {(ref.namespace, ref.name): ref for ref in preview.simulation.started}
     for change in changes:
         if change.owner not in failed and not _is_unsure(change, unreadable):
-            yield _add_waits(change, started) if started else change
+            yield _add_waits(change, started, preview.overlay.base) if started else change
 
 
-def _add_waits(change: TrafficChange, started: Mapping[tuple[str, str], Ref]) -> TrafficChange:
+def _add_waits(
+    change: TrafficChange, started: Mapping[tuple[str, str], Ref], base: Snapshot
+) -> TrafficChange:
     """Name the starting workloads that the change sends requests to."""
     if change.after is None or change.kind not in ("backend", "weight", "new", "public"):
         return change
@@ -144,7 +148,26 @@ def _add_waits(change: TrafficChange, started: Mapping[tuple[str, str], Ref]) ->
             workload = started.get((service.namespace, name))
             if workload and service.group_kind == SERVICE:
                 workloads.add(workload)
-    return replace(change, waits_for=tuple(sorted(workloads)))
+    # A new URL does not wait for a workload that already has pods to answer it.
+    serving = set()
+    if change.before is None and change.kind in ("new", "public"):
+        serving = {ref for ref in workloads if _is_serving(ref, base)}
+    return replace(
+        change,
+        waits_for=tuple(sorted(workloads - serving)),
+        served_meanwhile_by=tuple(sorted(serving)),
+    )
+
+
+def _is_serving(workload: Ref, snapshot: Snapshot) -> bool:
+    """Return whether a Deployment or a Knative Service has a version that can answer."""
+    obj = snapshot.get(workload)
+    if obj is None:
+        return False
+    status = get_mapping(obj, "status")
+    if workload.group_kind == KNATIVE_SERVICE:
+        return bool(status.get("latestReadyRevisionName"))
+    return bool(status.get("readyReplicas")) or conditions.get_status(status, "Available") == "True"
 
 
 def _is_unsure(change: TrafficChange, unreadable: Container[Ref]) -> bool:

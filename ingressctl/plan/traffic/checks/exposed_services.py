@@ -9,11 +9,15 @@ from ingressctl.api.kserve import inferencegraphs, inferenceservices
 from ingressctl.api.refs import Ref, owner_of, ref_of
 from ingressctl.core.access import policy
 from ingressctl.core.finding_codes import codes
-from ingressctl.core.kinds import HTTP_ROUTE, INGRESS
+from ingressctl.core.kinds import HTTP_ROUTE, INGRESS, KNATIVE_SERVICE
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.checks import CheckContext
-from ingressctl.core.source.cluster_local import has_knative_local_label, is_marked_private
+from ingressctl.core.source.cluster_local import (
+    has_knative_local_label,
+    has_private_parent,
+    is_marked_private,
+)
 from ingressctl.core.table import Table
 from ingressctl.plan.explain.tracer import Tracer
 from ingressctl.plan.traffic import backend_owners, entry_points
@@ -102,7 +106,12 @@ def _suggest_closing(service: Ref, reader: Reader) -> str:
 
 
 def _is_private(ref: Ref, reader: Reader) -> bool:
-    return ref.group_kind in entry_points.KINDS and is_marked_private(reader.get(ref) or {})
+    obj = reader.get(ref) if ref.group_kind in entry_points.KINDS else None
+    if obj is None:
+        return False
+    if ref.group_kind == KNATIVE_SERVICE and has_private_parent(obj, reader):
+        return True
+    return is_marked_private(obj)
 
 
 def _is_protected(ref: Ref, reader: Reader) -> bool:

@@ -140,7 +140,7 @@ def test_results_equal_those_of_the_full_simulation(seed, tmp_path, monkeypatch)
     commands = (("preview",), ("preview", "-o", "json"), ("check", "-o", "json"))
     scoped = [run(*command, *flags) for command in commands]
     monkeypatch.setattr(BaseSimulation, "has_settings", lambda *_: False)
-    monkeypatch.setattr(url_traces, "_select_near", lambda *_: lambda _: True)
+    monkeypatch.setattr(url_traces, "_build_url_filter", lambda *_: lambda _: True)
     monkeypatch.setattr(unaffected_services, "leave_out", lambda before, after, *_: (before, after))
     for command, result in zip(commands, scoped, strict=True):
         full = run(*command, *flags)

@@ -211,9 +211,12 @@ def _run_with_serving(
 ) -> Simulation:
     steps: dict[Ref, ReconcileResult] = {}
     start = snapshot
+    assumed_ready = settings.predicted & settings.fresh
+    finished: set[Ref] = set()
     while pending := work.take(snapshot):
         if settings.predicted:
             pending = [obj for obj in pending if not _is_left_out(obj, settings)]
+            pending = [obj for obj in pending if ref_of(obj) not in finished]
         before = snapshot
         snapshot, changes = _run_pass(
             pending, snapshot, settings, now=now, sources=sources, steps=steps, providers=providers
@@ -222,8 +225,19 @@ def _run_with_serving(
         changed = changes.inputs | {worklist.HOST_CLAIMS} if changes.sources else changes.inputs
         work.record_pass(results, changed, snapshot)
         settings = _assume_new_specs_ready(settings, changes, before, snapshot)
+        # An owner that is left out of Serving ignores its own writes, as it does without Serving.
+        finished.update(assumed_ready.intersection(results))
+        if finished:
+            own = ChangeSet(changes.refs, _map_controllers(changes.refs, snapshot), settings.fresh)
+            finished = {
+                ref for ref in finished & steps.keys() if not own.should_requeue(steps[ref])
+            }
     passes = max(work.runs.values(), default=1)
     return Simulation(snapshot, tuple(steps.values()), passes, start, now, providers)
+
+
+def _map_controllers(refs: Iterable[Ref], snapshot: Snapshot) -> dict[Ref, Ref]:
+    return {ref: owner for ref in refs if (owner := controller_ref(snapshot.get(ref) or {}))}
 
 
 def _is_left_out(obj: Raw, settings: Settings) -> bool:

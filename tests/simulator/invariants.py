@@ -53,7 +53,7 @@ class Invariants:
         self._exposure, self._faults = Exposure(cluster), frozenset()
         self._was_blocked = False
         """Whether a recent manifest could not be applied. The status may then be outdated."""
-        self._had_graph_target = False
+        self._had_graph_target = bool(desired.graph_target)
         """Whether a router may still call a component by URL, which ignores weights and renames."""
         cluster.on_change = self._handle_change
         cluster.api.watchers.append(self._watch)
@@ -276,6 +276,8 @@ class Invariants:
         for ref in self._edited:
             if not self._is_reported(ref) or not self.is_ready(ref):
                 continue
+            if ref == GRAPH and self._had_graph_target:
+                continue  # its status cannot tell whether a `serviceUrl` answers
             calls = self._list_published(ref)
             for failure in filter(None, map(self.find_failure, calls)):
                 raise ViolationError("ready", f"{ref.kind} is Ready, but {failure}")

@@ -1,5 +1,7 @@
 """Short histories for the changes that are easy to get wrong, so that no seed has to draw them."""
 
+from dataclasses import replace
+
 import pytest
 
 from tests import tiers
@@ -70,6 +72,12 @@ TRANSITIONS = {
         STANDARD,
         CANARY_AT_0,
         SLOW_CANARY_AT_90,
+    ),
+    "a graph's service is renamed while it is stopped": (
+        replace(STANDARD, graph_timeout=1),
+        Step("stop"),
+        CANARY_AT_10,
+        Step("promote-with-name", SLOW),
     ),
     "keys arrive while a transformer starts": (
         STANDARD,

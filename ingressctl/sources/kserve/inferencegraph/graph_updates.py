@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from ingressctl.api.observed_generation import is_outdated
 from ingressctl.api.refs import Raw
+from ingressctl.core import waits
+from ingressctl.core.status import workload_progress
 from ingressctl.sources.kserve.inferencegraph import graph_checksum, graph_json, router_status
 from ingressctl.sources.kserve.inferencegraph.router_status import ConditionState
 from ingressctl.sources.kserve.inferencegraph.scope import GraphScope
@@ -32,7 +34,18 @@ def check_progress(
         return router
     if is_outdated(workload):
         return UPDATING
-    return _check_deployment(workload, router) if scope.is_standard else _check_knative(router)
+    if not scope.is_standard:
+        return _check_knative(router)
+    state = _check_deployment(workload, router)
+    if state.ready and previous_reason == UPDATING.reason and _is_draining(scope, workload):
+        return UPDATING
+    return state
+
+
+def _is_draining(scope: GraphScope, deployment: Raw) -> bool:
+    """A Deployment stops counting its old pods before the gateways have dropped them."""
+    finished = workload_progress.get_finish_time(deployment)
+    return scope.now is not None and waits.wait_for_settling(finished, scope.reader, scope.now)
 
 
 def _check_deployment(deployment: Raw, router: ConditionState) -> ConditionState:

@@ -63,11 +63,11 @@ from ingressctl.sources.kserve.inferencegraph.view import GraphView
 
 def reconcile(obj: Raw, *, reader: Reader, now: datetime) -> Outcome:
     """Return the desired objects, route and status of an InferenceGraph."""
-    outcome = publication.record_origin(obj, _reconcile(obj, reader), reader)
+    outcome = publication.record_origin(obj, _reconcile(obj, reader, now), reader)
     return knative_exposure.report(obj, outcome, reader)
 
 
-def _reconcile(obj: Raw, reader: Reader) -> Outcome:
+def _reconcile(obj: Raw, reader: Reader, now: datetime) -> Outcome:
     try:
         graph = view.get_view(obj, reader.snapshot)
     except FieldTypeError as error:
@@ -75,7 +75,7 @@ def _reconcile(obj: Raw, reader: Reader) -> Outcome:
     if graph.leaving:
         return Outcome(keep=KEEP_ALL)
     try:
-        scope = _build_scope(graph, reader)
+        scope = replace(_build_scope(graph, reader), now=now)
         if scope.mode == "Knative" and KNATIVE_SERVICE in reader.settings.absent:
             return _fail_without_knative(graph, reader)
         return _reconcile_stopped(scope) if graph.stopped else _reconcile_running(scope)

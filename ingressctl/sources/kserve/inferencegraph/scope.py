@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
+from datetime import datetime
 from typing import Any
 
 from ingressctl.api.kserve import route_labels
@@ -29,6 +30,8 @@ class GraphScope(Value, frozen=True):
     mode: str
     reader: Reader
     spec: Spec
+    now: datetime | None = None
+    """The time of the reconcile, or None for a scope that only renders objects."""
 
     @property
     def is_standard(self) -> bool:

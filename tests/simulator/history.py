@@ -145,6 +145,8 @@ class Run:
         while self._faults.keys() & BLOCKING_FAULTS:
             self.cluster.run(TICK_SECONDS)
         self._settle()
+        self._label_tag(last.has_private_tag)  # a placeholder returns with its earlier label
+        self._settle()
         final_state.check(self.cluster, self.states[-1], self.invariants)
 
     def _replace_broken(self, desired):

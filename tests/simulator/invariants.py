@@ -127,7 +127,8 @@ class Invariants:
             raise ViolationError("exposure", leak)
         if self._may_delete_routes():
             self._promised.clear()
-            self._withdrawn.update(self._calls)
+            graph_address = Call(f"{GRAPH.name}.{GRAPH.namespace}.svc.cluster.local")
+            self._withdrawn.update((*self._calls, graph_address))
         self._check_promises()
         self._check_shares()
         self._check_ready()

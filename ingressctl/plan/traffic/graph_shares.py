@@ -25,7 +25,7 @@ class NodeShift(NamedTuple):
     match: str = "steps"
     """The branch of a Switch to which the shares apply."""
     detail: str = ""
-    """What changes, if it is more than targets and shares."""
+    """A description of the change, if it affects more than targets and shares."""
 
     def describe(self) -> str:
         """Return the change as the traffic report words it."""

@@ -50,7 +50,7 @@ class TrafficReport(Record):
     unready: tuple[UnreadyCanary, ...] = ()
     """The canaries of the affected services that get no traffic after the change."""
     risks: tuple[Finding, ...] = ()
-    """What goes wrong on the way from one state to the other."""
+    """Findings for requests that fail during the transition between the two states."""
 
 
 class ChangeGroup(Record):

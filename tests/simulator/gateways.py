@@ -117,6 +117,10 @@ class Envoy:
         self._tables = {}
 
     @property
+    def has_unsent_routes(self):
+        return self._published != self._sent
+
+    @property
     def is_behind(self):
         return not self._is_complete or self._published != self.loaded
 

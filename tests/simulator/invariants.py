@@ -125,7 +125,7 @@ class Invariants:
     def check(self):
         if leak := self._exposure.find_leak():
             raise ViolationError("exposure", leak)
-        if self._may_delete_routes():
+        if self._may_delete_routes() or self._may_outrun_hop():
             self._promised.clear()
             graph_address = Call(f"{GRAPH.name}.{GRAPH.namespace}.svc.cluster.local")
             self._withdrawn.update((*self._calls, graph_address))
@@ -139,6 +139,11 @@ class Invariants:
             return any(desired.has_keys for desired in self._recent)
         is_restricting = len({desired.protection for desired in self._recent}) > 1
         return is_restricting and (self._was_blocked or "rejected-routes" in self._faults)
+
+    def _may_outrun_hop(self):
+        """A starting controller closes a host without waiting for Envoy, and may then crash."""
+        keys = {desired.has_keys for desired in self._recent}
+        return len(keys) > 1 and not self._cluster.process and self._cluster.envoy.has_unsent_routes
 
     def _watch(self, ref, obj, is_deleted):
         if ref.kind in ("Service", "Deployment") and ref.group in ("", "apps"):

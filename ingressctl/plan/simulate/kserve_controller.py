@@ -14,6 +14,7 @@ from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.kserve import inferencegraphs, route_labels
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, annotations_of, kind_of, labels_of, ref_of
+from ingressctl.api.switches import Switch
 from ingressctl.core.access import policy
 from ingressctl.core.finding_codes import codes
 from ingressctl.core.kinds import DEPLOYMENT, KNATIVE_INGRESS, KNATIVE_SERVICE, SERVICE
@@ -87,7 +88,11 @@ def reconcile(obj: Raw, reader: Reader, now: datetime) -> Outcome:
     """Return an owner's outcome with its workloads, from the controller that writes those."""
     source, settings = pipeline.SOURCES[kind_of(obj)], reader.settings
     if not is_reconciled(obj, settings):
-        settings = replace(settings, write=settings.write | {"workloads"})
+        if "workloads" not in settings.write:  # other controllers copy route annotations to pods
+            compat = replace(
+                settings.compat, on=settings.compat.on - {Switch.KEEP_PODS_ON_ROUTE_EDITS}
+            )
+            settings = replace(settings, write=settings.write | {"workloads"}, compat=compat)
         own = Reader(reader.snapshot, settings, providers=reader.providers)
         return source(obj, reader=own, now=now)
     outcome = kserve_behavior.predict(source, obj, reader=reader, now=now, with_workloads=True)

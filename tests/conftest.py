@@ -9,6 +9,7 @@ import ssl
 import pytest
 from hypothesis import HealthCheck, settings
 
+from ingressctl.reconcile.resources import kinds
 from tests.cases import case_loader, summary
 
 settings.register_profile(
@@ -39,6 +40,15 @@ def pytest_collection_finish() -> None:
     """Keep the collector from rescanning the modules and tests, which live until the end."""
     gc.freeze()
     gc.set_threshold(50_000, 50, 1000)
+
+
+@pytest.fixture(autouse=True)
+def forget_custom_kinds():
+    """A command that loads a custom provider registers its kinds for the whole process."""
+    known = set(kinds.BY_IDENTITY)
+    yield
+    for kind in kinds.BY_IDENTITY.keys() - known:
+        del kinds._registered[kind]
 
 
 @pytest.fixture(scope="session", autouse=True)

@@ -26,6 +26,7 @@ from ingressctl.cli.output.console import Printer
 from ingressctl.core.kinds import DEPLOYMENT
 from ingressctl.core.snapshot import Snapshot
 from ingressctl.core.source.canary_edits import Edit, Request
+from ingressctl.core.status import workload_progress
 from ingressctl.plan.describe.inspector import Description
 
 DEFAULT_TIMEOUT_SECONDS = 600.0
@@ -122,16 +123,15 @@ class ClusterPromotion:
 
     def _has_new_pods(self, state: Description) -> bool:
         """Return whether the predictor has all its pods, and none with an earlier template."""
-        deployment = state.snapshot.get(self._predictor)
-        status = get_mapping(deployment, "status")
+        deployment = state.snapshot.get(self._predictor) or {}
         if self._predictor in state.pending_workloads:
             return False
-        if not is_observed(deployment or {}):
+        if not is_observed(deployment):
             return False
-        if status.get("replicas", 0) > status.get("updatedReplicas", 0):
+        if workload_progress.count_old_pods(deployment) > 0:
             return False
         replicas = get_mapping(deployment, "spec").get("replicas", 1)
-        return bool(status.get("availableReplicas", 0) >= replicas)
+        return bool(workload_progress.count_pods(deployment) >= replicas)
 
     def _give_up(self, reason: str) -> NoReturn:
         ref = self._target.ref

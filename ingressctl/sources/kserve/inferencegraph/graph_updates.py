@@ -49,8 +49,7 @@ def _is_draining(scope: GraphScope, deployment: Raw) -> bool:
 
 
 def _check_deployment(deployment: Raw, router: ConditionState) -> ConditionState:
-    status = deployment.get("status") or {}
-    if (status.get("replicas") or 0) <= (status.get("updatedReplicas") or 0):
+    if workload_progress.count_old_pods(deployment) <= 0:
         return router
     progress = router_status.get_condition(deployment, "Progressing") or {}
     if progress.get("status") == "False":

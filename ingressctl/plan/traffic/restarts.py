@@ -6,7 +6,6 @@ from collections.abc import Iterator
 from datetime import datetime
 
 from ingressctl.api.formats.mappings import get_text
-from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, controller_ref, ref_of, uid_of
 from ingressctl.core.drift import workloads
 from ingressctl.core.kinds import DEPLOYMENT, KNATIVE_SERVICE, LLM_INFERENCE_SERVICE
@@ -58,12 +57,11 @@ def _iter_desired(
     before: Simulation, after: Simulation, reader: Reader, now: datetime
 ) -> Iterator[tuple[Raw, Raw | None]]:
     """Yield the old and new desired workloads, even if KServe is the one that writes them."""
-    settings = replace(reader.settings, write=frozenset(("routes",)))
 
     def build(ref: Ref, snapshot: Snapshot) -> dict[Ref, Raw]:
         if (obj := snapshot.get(ref)) is None:
             return {}
-        scoped = Reader(snapshot, settings, providers=reader.providers)
+        scoped = Reader(snapshot, reader.settings, providers=reader.providers)
         outcome = kserve_controller.reconcile(obj, scoped, now)
         return {ref_of(item): item for item in kserve_controller.list_workloads(outcome)}
 

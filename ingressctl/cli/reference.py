@@ -64,8 +64,6 @@ def _render_section(title: str, commands: dict[str, Any]) -> Iterator[str]:
     users = [name for name, command in commands.items() if _list_flags(command, title)]
     yield f"### Flags: {title}"
     yield ""
-    yield f"Used by {', '.join(users)}."
-    yield ""
     yield from _render_table(_list_flags(commands[users[0]], title))
 
 

@@ -117,8 +117,8 @@ def format_roles(providers: Mapping[str, Provider]) -> str:
             f"`{role.name}`",
             SCOPES[role.scope],
             ", ".join(features),
-            "; ".join(_format_resource(rule) for rule in rules if READ[0] in rule.verbs),
-            "; ".join(_format_writes(rule) for rule in rules if _list_write_verbs(rule)),
+            _format_reads(rules),
+            _format_writes(rules),
         )
         for role in rbac.list_roles(providers.values())
         for features, rules in _group_by_features(role).items()
@@ -135,12 +135,18 @@ def _group_by_features(role: rbac.Role) -> dict[tuple[str, ...], list[PolicyRule
     return groups
 
 
-def _list_write_verbs(rule: PolicyRule) -> list[str]:
-    return [verb for verb in rule.verbs if verb not in READ]
+def _format_reads(rules: Iterable[PolicyRule]) -> str:
+    resources = (_format_resource(rule) for rule in rules if READ[0] in rule.verbs)
+    return "; ".join(dict.fromkeys(resources))
 
 
-def _format_writes(rule: PolicyRule) -> str:
-    return f"{_format_resource(rule)}: {', '.join(_list_write_verbs(rule))}"
+def _format_writes(rules: Iterable[PolicyRule]) -> str:
+    """List each resource once, with the verbs of all its rules."""
+    writes: dict[str, list[str]] = {}
+    for rule in rules:
+        verbs = writes.setdefault(_format_resource(rule), [])
+        verbs += [verb for verb in rule.verbs if verb not in READ and verb not in verbs]
+    return "; ".join(f"{name}: {', '.join(verbs)}" for name, verbs in writes.items() if verbs)
 
 
 def _format_resource(rule: PolicyRule) -> str:

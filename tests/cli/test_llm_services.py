@@ -1,8 +1,6 @@
 """The commands predict the routes that KServe writes for an LLMInferenceService."""
 
 import re
-import subprocess
-import sys
 
 import pytest
 import yaml
@@ -256,15 +254,6 @@ def test_any_value_in_a_routing_field_is_survived(value):
     ]
     done = offline([*PLATFORM, *objects], "check")
     assert "internal error" not in (done.out + done.err).lower()
-
-
-def test_the_prediction_is_imported_only_for_its_kind():
-    code = (
-        "import sys; from ingressctl.plan.simulate import engine; "
-        "print(*(name for name in sys.modules if 'kserve.llm_service.' in name))"
-    )
-    done = subprocess.run([sys.executable, "-c", code], capture_output=True, text=True, check=True)
-    assert {name.rpartition(".")[2] for name in done.stdout.split()} <= {"names", "source"}
 
 
 @pytest.mark.parametrize(

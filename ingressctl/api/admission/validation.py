@@ -13,9 +13,9 @@ from collections.abc import Iterable, Iterator, Mapping
 from ingressctl.api.admission import graphs, runtimes, schema, services, updates
 from ingressctl.api.admission.refusals import Differs, FieldError, Operation, take_errors
 from ingressctl.api.kserve import inferencegraphs
+from ingressctl.api.kserve.models import servingruntimes
 from ingressctl.api.kserve.models.inferencegraphs import InferenceGraph
 from ingressctl.api.kserve.models.inferenceservices import InferenceService
-from ingressctl.api.kserve.models.servingruntimes import ServingRuntime
 from ingressctl.api.refs import Raw
 from ingressctl.api.switches import Switch
 
@@ -91,7 +91,7 @@ def _drop_preexisting(
 def _validate_runtime(
     new: Raw, kind: str, differs: Differs, peers: Iterable[Raw]
 ) -> tuple[FieldError, ...]:
-    runtime, errors = schema.parse(ServingRuntime, new)
+    runtime, errors = schema.parse(servingruntimes.ServingRuntime, new)
     if runtime is None:
         return errors
     return take_errors(runtimes.validate(runtime, kind=kind, differs=differs, peers=peers))

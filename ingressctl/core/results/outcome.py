@@ -10,7 +10,7 @@ from ingressctl.api.kserve.inferenceservices import FieldTypeError
 from ingressctl.api.kserve.rollouts import RolloutState
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Kind, Raw, Ref
-from ingressctl.core.autoscaling.runtime import ScalingRequest
+from ingressctl.core.autoscaling import runtime
 from ingressctl.core.finding_codes import codes
 from ingressctl.core.finding_codes.definition import Level as Level  # noqa: PLC0414 - re-export
 from ingressctl.core.model import Access, Route
@@ -216,7 +216,7 @@ class Outcome(Value, frozen=True, rename=_RELEASED_NAMES):
     route_kinds: tuple[Kind, ...] = ()
     """The kinds of owned objects that are pruned if they are missing from `objects`."""
     probes: tuple[ProbeRequest, ...] = ()
-    scaling: ScalingRequest | None = None
+    scaling: runtime.ScalingRequest | None = None
     """The revision for the running autoscaler to measure."""
     digests: DigestRequest | None = None
     """The image tags for the controller to resolve."""

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Callable, Collection, Iterable, Mapping
 from datetime import datetime
-from importlib import import_module
 from typing import NamedTuple, Protocol
 
 import msgspec
@@ -18,7 +17,7 @@ from ingressctl.core.model import Route
 from ingressctl.core.results.outcome import Finding, Outcome, Patch
 from ingressctl.core.settings import Part, Settings
 from ingressctl.core.snapshot import Claimant, Reader, Snapshot
-from ingressctl.core.source.canary_edits import EditCanaries
+from ingressctl.core.source import canary_edits
 from ingressctl.core.source.checks import Check, SimulationView
 from ingressctl.core.source.columns import Column, ReadinessColumn
 from ingressctl.core.source.gateway_choice import GatewayChoice
@@ -42,16 +41,6 @@ class Reconcile(Protocol):
     def __call__(self, obj: Raw, *, reader: Reader, now: datetime) -> Outcome:
         """Compute the desired state for one object."""
         ...
-
-
-def import_on_first_use(module: str) -> Reconcile:
-    """Return the `reconcile` function of a module that most commands need not import."""
-
-    def reconcile(obj: Raw, *, reader: Reader, now: datetime) -> Outcome:
-        function: Reconcile = import_module(module).reconcile
-        return function(obj, reader=reader, now=now)
-
-    return reconcile
 
 
 class Admit(Protocol):
@@ -186,5 +175,5 @@ class Source(Record, kw_only=True):
     """Returns the path at which a component serves each request format, such as "v2"."""
     get_sample_request: Callable[[Raw, SimulationView], tuple[str, str]] | None = None
     """Returns the path ("" for no sample) and gRPC method to suggest. The default path is "/"."""
-    edit_canaries: EditCanaries | None = None
+    edit_canaries: canary_edits.EditCanaries | None = None
     """Computes the edits of `ingressctl canary`."""

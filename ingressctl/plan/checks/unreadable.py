@@ -17,7 +17,7 @@ from ingressctl.plan.simulate.engine import Simulation
 from ingressctl.reconcile.admission import admission_review
 from ingressctl.reconcile.pipeline import ReconcileResult
 from ingressctl.reconcile.resources import cache_filter, kinds
-from ingressctl.reconcile.writes.safe_pruning import list_read_scopes
+from ingressctl.reconcile.writes import safe_pruning
 
 RUNTIME_KINDS = frozenset(
     {(kinds.KSERVE, "ServingRuntime"), (kinds.KSERVE, "ClusterServingRuntime")}
@@ -28,7 +28,9 @@ def lacks_runtime(result: ReconcileResult, forbidden: Collection[Kind]) -> bool:
     """Return whether a reconcile found no runtime, but may not have seen all of them."""
     unreadable = RUNTIME_KINDS.intersection(forbidden)
     has_failed = any(finding.code == codes.NO_USABLE_RUNTIME for finding in result.findings)
-    return has_failed and any(scope[:2] in unreadable for scope in list_read_scopes(result))
+    return has_failed and any(
+        scope[:2] in unreadable for scope in safe_pruning.list_read_scopes(result)
+    )
 
 
 def explain_missing_runtime(finding: Finding) -> Finding:

@@ -15,7 +15,6 @@ from ingressctl.core.results.outcome import Origin
 from ingressctl.plan.manifests import folder_filter, kserve_chart, values, yaml_writer
 from ingressctl.plan.manifests.loader import Document
 from ingressctl.plan.repository import capabilities, charts, deployer_fields, patches, relevance
-from ingressctl.plan.repository.capabilities import Variant
 from ingressctl.plan.repository.charts import Chart, RemoteDependency
 from ingressctl.plan.repository.deployers import Deployer
 from ingressctl.plan.repository.layout import Unit
@@ -161,7 +160,7 @@ def from_unresolved(unit: Unit, names: Sequence[str], output: bytes, origin: Ori
 
 
 def from_variant(
-    chart: Chart, variant: Variant, assumed: bytes, other: bytes, origin: Origin
+    chart: Chart, variant: capabilities.Variant, assumed: bytes, other: bytes, origin: Origin
 ) -> Iterator[Unrendered]:
     """Describe how a chart's output for another cluster differs from the one that is checked."""
     checked, possible = list(values.iter_objects(assumed)), list(values.iter_objects(other))

@@ -11,7 +11,8 @@ from ingressctl.api.kserve.configmaps import ConfigError
 from ingressctl.api.refs import Raw, kind_of
 from ingressctl.core.access import policy
 from ingressctl.core.access.protection import Protection
-from ingressctl.core.kinds import COLLECTOR, CONFIG_MAP, POD, Resource
+from ingressctl.core.deferred import defer
+from ingressctl.core.kinds import COLLECTOR, CONFIG_MAP, POD, SECRET, Resource
 from ingressctl.core.route_format import Backend
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source import permissions, write_policy
@@ -19,7 +20,7 @@ from ingressctl.core.source.columns import Cell, Column, build_status_cell
 from ingressctl.core.source.gateway_choice import GatewayChoice
 from ingressctl.core.source.interface import Gateways, Source
 from ingressctl.core.source.permissions import WORKLOADS, WRITES, PolicyRule
-from ingressctl.core.source.pod_mutation import PODS
+from ingressctl.core.source.pod_mutation import PODS, PodMutator
 from ingressctl.sources.kserve import admission
 from ingressctl.sources.kserve.canary_edits import actions
 from ingressctl.sources.kserve.checks import access, configuration, replacement, runner, visibility
@@ -54,8 +55,18 @@ _TRANSIENT_REASONS = frozenset({"ConfigurationMissing", "MinimumReplicasUnavaila
 """A new Knative Service reports the first until its Route sees the Configuration, and a new
 Deployment the second until its pods are ready. Losing readiness has an Event of its own."""
 
+_POD_MUTATOR = PodMutator(
+    label=names.SERVICE_LABEL,
+    mutate=defer(lambda: mutator.mutate),
+    fetches=(
+        Resource("", "ServiceAccount", "serviceaccounts", ("v1",)),
+        Resource(*SECRET, "secrets", ("v1",)),
+        Resource(*CONFIG_MAP, "configmaps", ("v1",)),
+    ),
+)
+
 _POD_PERMISSIONS = (
-    *(PolicyRule("", item.plural, ("get",), (PODS,)) for item in mutator.MUTATOR.fetches),
+    *(PolicyRule("", item.plural, ("get",), (PODS,)) for item in _POD_MUTATOR.fetches),
     PolicyRule("", "configmaps", ("create", "patch"), (PODS,), names=(ca_bundle.COPY,)),
     permissions.allow_read(Resource(*POD, "pods", ("v1",)), PODS, WORKLOADS),
     permissions.allow_read(_COLLECTORS, PODS, WORKLOADS),
@@ -78,7 +89,7 @@ def _build_traffic_cell(field: str, *, previous: bool) -> Cell:
     return cell
 
 
-forward_model_host = model_host_route.forward
+forward_model_host = defer(lambda: model_host_route.forward)
 
 
 def _select_gateways(obj: Raw, reader: Reader) -> Gateways:
@@ -135,18 +146,18 @@ INFERENCE_SERVICE = Source(
         ),
     ),
     watch_labels={POD: names.SERVICE_LABEL},
-    cache_transforms={POD: download_failures.trim_pod},
+    cache_transforms={POD: defer(lambda: download_failures.trim_pod)},
     unsupported=replacement.KSERVE_ONLY,
-    pod_mutator=mutator.MUTATOR,
+    pod_mutator=_POD_MUTATOR,
     claimant=claims.CLAIMANT,
-    recover_routes=last_applied.recover_routes,
+    recover_routes=defer(lambda: last_applied.recover_routes),
     join_model_host=model_host.join,
     find_visibility=private_hosts.find_visibility,
     find_protection=_find_protection,
     select_gateways=_select_gateways,
     choose_gateways=_choose_gateways,
     list_canary_services=_list_canary_services,
-    find_current_hosts=additional_hosts.find_current_hosts,
+    find_current_hosts=defer(lambda: additional_hosts.find_current_hosts),
     checks=(runner.check, replacement.check),
     check_manifest=runner.check_fields,
     admission=dict.fromkeys((inferenceservices.KIND, *admission.RUNTIMES), admission.admit),
@@ -166,13 +177,13 @@ INFERENCE_SERVICE = Source(
     ),
     list_api_paths=inference_paths.list_api_paths,
     get_sample_request=inference_paths.get_path_and_method,
-    edit_canaries=actions.apply,
+    edit_canaries=defer(lambda: actions.apply),
     tracks_generation=False,  # KServe copies observedGeneration from the Deployment
 )
 
 INFERENCE_GRAPH = Source(
     resource=_GRAPHS,
-    reconcile=graph_reconcile.reconcile,
+    reconcile=defer(lambda: graph_reconcile.reconcile),
     write_policy=write_policy.ROUTED,
     permissions=permissions.allow_reconcile(_GRAPHS),
     short_names=("ig",),
@@ -181,12 +192,12 @@ INFERENCE_GRAPH = Source(
     watch_labels={CONFIG_MAP: GRAPH_LABEL},
     refers_to_sources=True,
     claimant=graph_claims.CLAIMANT,
-    recover_routes=graph_reconcile.recover_routes,
+    recover_routes=defer(lambda: graph_reconcile.recover_routes),
     find_visibility=private_hosts.find_visibility,
     find_protection=_find_protection,
     select_gateways=_select_gateways,
     choose_gateways=_choose_gateways,
-    find_current_hosts=additional_hosts.find_current_hosts,
+    find_current_hosts=defer(lambda: additional_hosts.find_current_hosts),
     checks=(runner.check,),
     check_manifest=runner.check_fields,
     admission={inferencegraphs.KIND: admission.admit},

@@ -36,12 +36,10 @@ from ingressctl.plan.repository import (
     relevance,
     source_repositories,
     unrendered,
+    value_holders,
 )
-from ingressctl.plan.repository.application_sets import Generated
-from ingressctl.plan.repository.deployed_paths import DeployedPath
 from ingressctl.plan.repository.deployers import Deployer
 from ingressctl.plan.repository.layout import Unit
-from ingressctl.plan.repository.value_holders import Referrer, ValueHolders
 
 MAX_DEPLOYERS = 10_000
 MAX_PROCESSES = 8
@@ -204,7 +202,7 @@ class Deployments:
 
     def _iter_deployers(self, document: Document, unit: Unit) -> Iterator[Deployer]:
         kind = kind_of(document.obj)
-        applications: Iterable[Generated] = ()
+        applications: Iterable[application_sets.Generated] = ()
         if kind == ARGO_APPLICATION_SET:
             applications = application_sets.Generator(
                 document.obj,
@@ -336,7 +334,7 @@ class Deployments:
             or deployed_paths.is_misspelled(deployer, self.renderer.tree)
         )
 
-    def _find_equal_tops(self, found: DeployedPath) -> list[Unit] | None:
+    def _find_equal_tops(self, found: deployed_paths.DeployedPath) -> list[Unit] | None:
         """Return the tops that consist of a path's files, or None if no such tops exist."""
         referenced = found.build.referenced
         tops = [top for top in self.tops if top.path in referenced]
@@ -345,7 +343,7 @@ class Deployments:
         return tops if is_equal else None
 
     def _add_release_values(
-        self, found: DeployedPath, parent: Unit, document: Document
+        self, found: deployed_paths.DeployedPath, parent: Unit, document: Document
     ) -> dict[str, Any]:
         """Give a HelmRelease's chart its values. Return the unread overrides of its ConfigMaps."""
         loaded, obj = self.render(parent), document.obj
@@ -401,14 +399,20 @@ class Deployments:
         )
 
     @cached_property
-    def _holders(self) -> ValueHolders:
-        return ValueHolders(self.files, self.tops, self.renderer.tree)
+    def _holders(self) -> value_holders.ValueHolders:
+        return value_holders.ValueHolders(self.files, self.tops, self.renderer.tree)
 
-    def _locate(self, document: Document, parent: Unit, location: tuple[str, ...]) -> Referrer:
+    def _locate(
+        self, document: Document, parent: Unit, location: tuple[str, ...]
+    ) -> value_holders.Referrer:
         neighbors = [item.obj for item in self.render(parent).documents]
-        return Referrer(ref_of(document.obj).namespace, (*location, *parent.location), neighbors)
+        return value_holders.Referrer(
+            ref_of(document.obj).namespace, (*location, *parent.location), neighbors
+        )
 
-    def _find_variables(self, deployer: Deployer, referrer: Referrer) -> Substitution | None:
+    def _find_variables(
+        self, deployer: Deployer, referrer: value_holders.Referrer
+    ) -> Substitution | None:
         if deployer.variables is None:
             return None
         values: dict[str, str] = {}
@@ -422,13 +426,18 @@ class Deployments:
         is_applied = values or is_partial or deployer.variables.is_always_applied
         return Substitution(values, is_partial) if is_applied else None
 
-    def _read_variables(self, kind: str, name: str, referrer: Referrer) -> Mapping[str, Any]:
+    def _read_variables(
+        self, kind: str, name: str, referrer: value_holders.Referrer
+    ) -> Mapping[str, Any]:
         if kind != "ConfigMap":
             return {}
         return get_mapping(self._holders.find_config_map(name, referrer), "data")
 
     def _find_unread_variables(
-        self, settings: deployers.Variables, found: DeployedPath, referrer: Referrer
+        self,
+        settings: deployers.Variables,
+        found: deployed_paths.DeployedPath,
+        referrer: value_holders.Referrer,
     ) -> dict[str, Any]:
         """Return the unread sources that may define a variable in the files of a path's models."""
         text = b"\n".join(relevance.list_model_files(found.build)).decode(errors="replace")

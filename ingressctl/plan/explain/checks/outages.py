@@ -16,9 +16,7 @@ from ingressctl.core.snapshot import Reader
 from ingressctl.plan.checks import knative_services
 from ingressctl.plan.explain.walker import Edge, Step
 from ingressctl.plan.routing import activator_path, connection_ends, network_policies
-from ingressctl.plan.routing.connection_ends import Client
 from ingressctl.plan.routing.gateway_topology import GatewayTopology
-from ingressctl.plan.routing.network_policies import Pods
 from ingressctl.providers.gateway_api import implementations
 from ingressctl.providers.istio import mesh
 
@@ -42,7 +40,7 @@ class Outages:
     def __init__(self, topology: GatewayTopology) -> None:
         self._topology, self._reader = topology, topology.reader
         self._has_policies = self._reader.has_any(NETWORK_POLICY)
-        self._clients: dict[tuple[str, str], Client] = {}
+        self._clients: dict[tuple[str, str], connection_ends.Client] = {}
         self._found: dict[tuple[str, str, Service, int], Outage | None] = {}
 
     def find(self, step: Step, edge: Edge) -> Outage | None:
@@ -65,7 +63,9 @@ class Outages:
             return None
         client = self._find_client(step)
         pods = replace(client.pods, has_all_labels=True)  # only a policy that names them counts
-        verdict = network_policies.evaluate(Pods(), pods, network_policies.Port(), self._reader)
+        verdict = network_policies.evaluate(
+            network_policies.Pods(), pods, network_policies.Port(), self._reader
+        )
         if verdict.is_admitted:
             return None
         names, source = " and ".join(map(str, verdict.policies)), "its clients"
@@ -79,7 +79,7 @@ class Outages:
         reason = f"{names} may block connections to {client.name}"
         return Outage(verdict.policies[0], reason, finding, is_certain=False)
 
-    def _find_client(self, step: Step) -> Client:
+    def _find_client(self, step: Step) -> connection_ends.Client:
         if (gateway := (step.table.provider, step.request.entry)) not in self._clients:
             client = connection_ends.find_gateway(*gateway, self._topology)
             route_api = find_traits(step.table.provider, self._reader).route_api
@@ -112,7 +112,9 @@ def _check_headless(service: Ref, port: int, reader: Reader) -> Outage | None:
     )
 
 
-def _check_path(client: Client, service: Ref, port: int, reader: Reader) -> Outage | None:
+def _check_path(
+    client: connection_ends.Client, service: Ref, port: int, reader: Reader
+) -> Outage | None:
     namespace, name, snapshot = service.namespace, service.name, reader.snapshot
     direct = _check_connection(client, service, port, reader)
     if not knative_services.find_revision_owner(namespace, name, snapshot):
@@ -136,10 +138,14 @@ def _check_transformer(service: Ref, reader: Reader) -> Outage | None:
     if component not in ("transformer", "explainer") or not (is_model and reader.exists(predictor)):
         return None
     pods, _ = connection_ends.list_servers(service, 0, reader)[0]
-    return _check_connection(Client(f"the {component}", pods), predictor, 80, reader)
+    return _check_connection(
+        connection_ends.Client(f"the {component}", pods), predictor, 80, reader
+    )
 
 
-def _is_tunneled(client: Client, server: Pods, reader: Reader) -> bool:
+def _is_tunneled(
+    client: connection_ends.Client, server: network_policies.Pods, reader: Reader
+) -> bool:
     """Return whether a client in the mesh reaches ambient pods, which it does through HBONE."""
     if mesh.get_mode(mesh.Pods(server.namespace, server.labels), reader) != "ambient":
         return False
@@ -147,7 +153,9 @@ def _is_tunneled(client: Client, server: Pods, reader: Reader) -> bool:
     return client.is_istio_gateway or mode in ("ambient", "sidecar")
 
 
-def _check_connection(client: Client, service: Ref, port: int, reader: Reader) -> Outage | None:
+def _check_connection(
+    client: connection_ends.Client, service: Ref, port: int, reader: Reader
+) -> Outage | None:
     servers = [
         (pods, _TUNNEL_PORT if _is_tunneled(client, pods, reader) else pod_port)
         for pods, pod_port in connection_ends.list_servers(service, port, reader)
@@ -161,7 +169,7 @@ def _check_connection(client: Client, service: Ref, port: int, reader: Reader) -
     # If the client's namespace is only assumed, it must be blocked from any namespace.
     is_certain = is_likely
     if is_likely and client.is_assumed:
-        anywhere = Pods("", client.pods.labels)
+        anywhere = network_policies.Pods("", client.pods.labels)
         others = (network_policies.evaluate(anywhere, *server, reader) for server in servers)
         is_certain = all(verdict.is_admitted is False for verdict in others)
 

@@ -27,9 +27,7 @@ from ingressctl.core.second_hop import envoy_hop, hop_usage
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.status import conditions
 from ingressctl.providers.contour import config, forwarding, status
-from ingressctl.providers.contour.config import ContourConfig, Installation
 from ingressctl.providers.contour.knative import backends, endpoint_probe, labels, proxies
-from ingressctl.providers.contour.knative.proxies import ServedHost
 
 HOSTS_KEY = "hosts"
 """The key of the probes for the KIngress's own hosts."""
@@ -106,14 +104,14 @@ def _moves_to_hop(ingress: KIngress, reader: Reader) -> bool:
     )
 
 
-def _is_stuck(ingress: KIngress, settings: ContourConfig, reader: Reader) -> bool:
+def _is_stuck(ingress: KIngress, settings: config.ContourConfig, reader: Reader) -> bool:
     """Return whether the stored child can never become Ready, so no simulation may assume it."""
     child = reader.get(endpoint_probe.get_ref(ingress))
     return child is not None and endpoint_probe.is_rejected(child, settings)
 
 
 def _wait_for_endpoints(
-    ingress: KIngress, stored: Sequence[Raw], settings: ContourConfig, reader: Reader
+    ingress: KIngress, stored: Sequence[Raw], settings: config.ContourConfig, reader: Reader
 ) -> Translation | None:
     """Return the child KIngress alone until it is Ready, and then None."""
     desired = endpoint_probe.build(ingress, stored, settings, reader)
@@ -144,14 +142,16 @@ def _require_services(ingress: KIngress, reader: Reader) -> None:
         raise TranslationError("ServiceNotFound", message)
 
 
-def _find_load_balancer(installation: Installation, reader: Reader) -> LoadBalancer:
+def _find_load_balancer(installation: config.Installation, reader: Reader) -> LoadBalancer:
     service = installation.service
     address = ((reader.get(service) or {}).get("spec") or {}).get("clusterIP") or ""
     host = naming.internal_host(service.name, service.namespace, reader.settings.cluster_domain)
     return LoadBalancer(host, "" if address == "None" else address)
 
 
-def _iter_probes(ingress: KIngress, hosts: Iterable[ServedHost], reader: Reader) -> Iterator[Probe]:
+def _iter_probes(
+    ingress: KIngress, hosts: Iterable[proxies.ServedHost], reader: Reader
+) -> Iterator[Probe]:
     """HTTPS with external authorization would reject a probe, so its redirect must suffice."""
     listed = {host.lower() for rule in ingress.rules for host in rule.hosts}
     awaits_listener = reader.is_enabled(Switch.KINGRESS_CONDITIONS)
@@ -177,7 +177,7 @@ def _find_rejection(current: Iterable[Raw], reader: Reader) -> Pending | None:
     return Pending(rejected.reason, rejected.message, is_configured=True) if rejected else None
 
 
-def _report_unserved(ingress: KIngress, hosts: Iterable[ServedHost]) -> Iterator[Finding]:
+def _report_unserved(ingress: KIngress, hosts: Iterable[proxies.ServedHost]) -> Iterator[Finding]:
     owner = ingress.owner.ref
     if any("*" in (rule.hosts or ("*",)) for rule in ingress.rules):
         what, remedy = "a rule for every host", "list the hosts in spec.rules[].hosts"

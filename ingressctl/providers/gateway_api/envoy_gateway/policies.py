@@ -20,8 +20,7 @@ from ingressctl.core import namespace_selectors
 from ingressctl.core.kinds import GATEWAY
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.checks import get_age_key, get_spec
-from ingressctl.providers.gateway_api import backends
-from ingressctl.providers.gateway_api.route_attachment import Attachment
+from ingressctl.providers.gateway_api import backends, route_attachment
 
 SECURITY: Kind = (GROUP, "SecurityPolicy")
 BACKEND_TRAFFIC: Kind = (GROUP, "BackendTrafficPolicy")
@@ -39,7 +38,7 @@ class Target(NamedTuple):
     section: str = ""
 
 
-def list_listener_targets(attached: Attachment, reader: Reader) -> list[Target]:
+def list_listener_targets(attached: route_attachment.Attachment, reader: Reader) -> list[Target]:
     """Return the targets that cover a listener, most specific first."""
     gateway = Ref(*GATEWAY, *attached.entry.partition("/")[::2])
     parents = dict.fromkeys((attached.owner or gateway, gateway))
@@ -47,7 +46,9 @@ def list_listener_targets(attached: Attachment, reader: Reader) -> list[Target]:
     return [Target(targets[0].obj, attached.listener), *targets] if targets else []
 
 
-def list_rule_targets(route: Raw, rule: str, attached: Attachment, reader: Reader) -> list[Target]:
+def list_rule_targets(
+    route: Raw, rule: str, attached: route_attachment.Attachment, reader: Reader
+) -> list[Target]:
     """Return the targets that cover a table rule on a listener, most specific first."""
     section = rule.partition(".matches[")[0]
     return [Target(route, section), Target(route), *list_listener_targets(attached, reader)]

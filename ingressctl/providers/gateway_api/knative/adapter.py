@@ -21,10 +21,10 @@ from ingressctl.providers.gateway_api.knative import (
     config,
     http_routes,
     local_gateway,
+    rule_routes,
     tls,
 )
 from ingressctl.providers.gateway_api.knative.config import ConfiguredGateway, GatewayConfig
-from ingressctl.providers.gateway_api.knative.rule_routes import RuleRoutes, RuleTranslator
 
 
 class GatewayAPIAdapter:
@@ -72,16 +72,16 @@ class GatewayAPIAdapter:
 
 def _translate_rules(
     ingress: KIngress, settings: GatewayConfig, has_passed: HasPassed, reader: Reader
-) -> Iterator[RuleRoutes]:
+) -> Iterator[rule_routes.RuleRoutes]:
     names, probed = http_routes.iter_names(ingress), ingress.with_probe_paths().rules
     for rule, with_probes, name in zip(ingress.rules, probed, names, strict=True):
         gateway = settings.local if rule.is_local else settings.public
-        yield RuleTranslator(ingress, rule, name, gateway, reader).translate(
+        yield rule_routes.RuleTranslator(ingress, rule, name, gateway, reader).translate(
             with_probes, has_passed
         )
 
 
-def _check_routes(parts: Sequence[RuleRoutes], reader: Reader) -> Pending | None:
+def _check_routes(parts: Sequence[rule_routes.RuleRoutes], reader: Reader) -> Pending | None:
     """Wait until the Gateways accept the routes and the last step of an update is stored."""
     refs = [ref_of(route) for part in parts for route in part.objects]
     problems = [f"{ref} {text}" for ref in refs if (text := _find_problem(reader.get(ref) or {}))]

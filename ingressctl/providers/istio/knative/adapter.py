@@ -23,7 +23,6 @@ from ingressctl.providers.istio.knative import (
     tls_gateways,
     virtual_services,
 )
-from ingressctl.providers.istio.knative.tls_gateways import TlsGateways
 from ingressctl.providers.istio.knative.virtual_services import GatewayNames
 
 
@@ -73,7 +72,10 @@ class IstioAdapter:
 
 
 def _bind(
-    ingress: KIngress, selected: IstioConfig, public: TlsGateways, local: TlsGateways
+    ingress: KIngress,
+    selected: IstioConfig,
+    public: tls_gateways.TlsGateways,
+    local: tls_gateways.TlsGateways,
 ) -> GatewayNames:
     external = () if tls_gateways.replaces_public_gateways(ingress) else selected.external
     return {
@@ -104,8 +106,8 @@ def _keep_stale_gateways(
 def _collect_shared(
     ingress: KIngress,
     selected: IstioConfig,
-    public: TlsGateways,
-    local: TlsGateways,
+    public: tls_gateways.TlsGateways,
+    local: tls_gateways.TlsGateways,
     reader: Reader,
 ) -> SharedChanges:
     if selected.is_mesh_only:
@@ -120,8 +122,8 @@ def _collect_shared(
 def _list_probes(
     ingress: KIngress,
     selected: IstioConfig,
-    public: TlsGateways,
-    local: TlsGateways,
+    public: tls_gateways.TlsGateways,
+    local: tls_gateways.TlsGateways,
     reader: Reader,
 ) -> tuple[Probe, ...]:
     external = probes.list_probes(ingress, EXTERNAL, selected.external, public.gateways, reader)

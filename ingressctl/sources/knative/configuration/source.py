@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from ingressctl.api.records import replace
+from ingressctl.core.deferred import defer
 from ingressctl.core.serving import resources
 from ingressctl.core.source import permissions, write_policy
 from ingressctl.core.source.columns import Column, build_status_cell
@@ -12,7 +13,7 @@ from ingressctl.sources.knative.configuration import reconcile
 
 CONFIGURATION = Source(
     resource=resources.CONFIGURATION,
-    reconcile=reconcile.reconcile,
+    reconcile=defer(lambda: reconcile.reconcile),
     write_policy=write_policy.MANAGED,
     permissions=(
         *permissions.allow_reconcile(resources.CONFIGURATION, SERVING),
@@ -26,8 +27,8 @@ CONFIGURATION = Source(
     feature=SERVING,
     short_names=("config", "cfg"),
     columns=(
-        Column("LATESTCREATED", build_status_cell(reconcile.LATEST_CREATED)),
-        Column("LATESTREADY", build_status_cell(reconcile.LATEST_READY)),
+        Column("LATESTCREATED", build_status_cell("latestCreatedRevisionName")),
+        Column("LATESTREADY", build_status_cell("latestReadyRevisionName")),
         "READY",
         "REASON",
     ),

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from ingressctl.api.records import replace
+from ingressctl.core.deferred import defer
 from ingressctl.core.serving import resources
 from ingressctl.core.source import permissions, write_policy
 from ingressctl.core.source.columns import Column, build_status_cell
@@ -15,7 +16,7 @@ _TARGETS = (resources.KSERVICE, resources.ROUTE, resources.SERVICE)
 
 DOMAIN_MAPPING = Source(
     resource=resources.DOMAIN_MAPPING,
-    reconcile=reconcile.reconcile,
+    reconcile=defer(lambda: reconcile.reconcile),
     write_policy=write_policy.MANAGED,
     permissions=(
         *permissions.allow_reconcile(resources.DOMAIN_MAPPING, SERVING),
@@ -23,7 +24,7 @@ DOMAIN_MAPPING = Source(
         *(permissions.allow_read(resource, SERVING) for resource in (*_CHILDREN, *_TARGETS)),
         *(permissions.allow_write(resource, SERVING) for resource in _CHILDREN),
     ),
-    withdraw=exposure.withdraw,
+    withdraw=defer(lambda: exposure.withdraw),
     feature=SERVING,
     short_names=("dm",),
     columns=(Column("URL", build_status_cell("url")), "READY", "REASON"),
@@ -31,7 +32,7 @@ DOMAIN_MAPPING = Source(
 
 DOMAIN_CLAIM = Source(
     resource=resources.DOMAIN_CLAIM,
-    reconcile=claims.reconcile,
+    reconcile=defer(lambda: claims.reconcile),
     write_policy=write_policy.MANAGED,
     permissions=(
         permissions.allow_read(resources.DOMAIN_CLAIM, SERVING),

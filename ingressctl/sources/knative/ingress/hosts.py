@@ -22,7 +22,6 @@ from ingressctl.core.snapshot import Claim, Claimant, Reader
 from ingressctl.core.status import conditions, stored_routes
 from ingressctl.core.values import replace
 from ingressctl.sources.knative.ingress import model_host, problems, status
-from ingressctl.sources.knative.ingress.problems import Problem
 
 _ANY_HOST = ("*",)
 _PROVIDERS = {
@@ -93,11 +92,13 @@ def list_served_hosts(obj: Raw) -> frozenset[str]:
     return frozenset(host for rule in rules for host in rule.hosts)
 
 
-def find_conflicts(ingress: KIngress, ingress_class: str, reader: Reader) -> dict[str, Problem]:
+def find_conflicts(
+    ingress: KIngress, ingress_class: str, reader: Reader
+) -> dict[str, problems.Problem]:
     """Return the hosts that belong to another object."""
     hosts = dict.fromkeys(host for rule in ingress.rules for host in rule.hosts or _ANY_HOST)
     return {
-        host: Problem(
+        host: problems.Problem(
             problems.DOMAIN_CONFLICT,
             f"host {host} belongs to {holder}",
             _report_conflict(ingress, host, holder),
@@ -163,7 +164,9 @@ def hide_local_hosts(ingress: KIngress, reader: Reader) -> tuple[KIngress, tuple
     return replace(ingress, rules=rules), (finding,)
 
 
-def remove_denied_hosts(ingress: KIngress, reader: Reader) -> tuple[KIngress, tuple[Problem, ...]]:
+def remove_denied_hosts(
+    ingress: KIngress, reader: Reader
+) -> tuple[KIngress, tuple[problems.Problem, ...]]:
     """Remove the hosts and annotations that the namespace may not use. Raises ConfigError."""
     has_policy = tenancy.find_policy(ingress.namespace, reader) is not None
     if has_policy:
@@ -206,12 +209,12 @@ def _get_namespace(host: str, reader: Reader, *, is_local: bool) -> str:
     return host.partition(".")[2] if is_local and host.count(".") == 1 else ""
 
 
-def _report_denied(host: str, rule: Rule, owner: Ref, reader: Reader) -> Problem:
+def _report_denied(host: str, rule: Rule, owner: Ref, reader: Reader) -> problems.Problem:
     holder = f"namespace {_get_namespace(host, reader, is_local=rule.is_local)}"
     finding = tenancy.check_host(host, owner, reader) or Finding.of(
         codes.KINGRESS_HOST_CONFLICT, owner, host=host, holder=holder
     )
-    return Problem("HostNotAllowed", f"the namespace may not use host {host}", finding)
+    return problems.Problem("HostNotAllowed", f"the namespace may not use host {host}", finding)
 
 
 def _find_other_holder(

@@ -5,6 +5,7 @@ from __future__ import annotations
 from ingressctl.api.knative import ingresses
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw
+from ingressctl.core.deferred import defer
 from ingressctl.core.drift import managed_fields
 from ingressctl.core.kinds import ENDPOINT_SLICE, SECRET, Resource
 from ingressctl.core.source import permissions, write_policy
@@ -41,8 +42,8 @@ def _trim_secret(obj: Raw) -> Raw:
 
 INGRESS = Source(
     resource=_RESOURCE,
-    reconcile=reconcile.reconcile,
-    find_visibility=visibility.find_visibility,
+    reconcile=defer(lambda: reconcile.reconcile),
+    find_visibility=defer(lambda: visibility.find_visibility),
     own_route_kinds=(ingresses.KIND,),  # Contour's probe hosts lead to the same backends
     write_policy=write_policy.TRANSLATED,
     permissions=(
@@ -55,9 +56,9 @@ INGRESS = Source(
     cache_transforms={SECRET: _trim_secret},
     short_names=("kingress", "king"),
     claimant=hosts.CLAIMANT,
-    find_protection=access.find_protection,
-    join_model_host=model_host.join,
-    list_served_hosts=hosts.list_served_hosts,
+    find_protection=defer(lambda: access.find_protection),
+    join_model_host=defer(lambda: model_host.join),
+    list_served_hosts=defer(lambda: hosts.list_served_hosts),
     checks=(checks.check_classes,),
     check_manifest=checks.check_fields,
     columns=(

@@ -3,12 +3,13 @@
 from __future__ import annotations
 
 from ingressctl.api.records import replace
+from ingressctl.core.deferred import defer
 from ingressctl.core.serving import resources
 from ingressctl.core.source import permissions, write_policy
 from ingressctl.core.source.columns import Column, build_status_cell
-from ingressctl.core.source.interface import Source, import_on_first_use
+from ingressctl.core.source.interface import Source
 from ingressctl.core.source.permissions import SERVING
-from ingressctl.sources.knative.pod_autoscaler import pod_cache
+from ingressctl.sources.knative.pod_autoscaler import pod_cache, reconcile
 
 _CHILDREN = (resources.SERVERLESS_SERVICE, resources.METRIC, resources.HPA)
 _OBSERVED = (
@@ -21,7 +22,7 @@ _OBSERVED = (
 
 POD_AUTOSCALER = Source(
     resource=resources.POD_AUTOSCALER,
-    reconcile=import_on_first_use(f"{__package__}.reconcile"),
+    reconcile=defer(lambda: reconcile.reconcile),
     write_policy=write_policy.MANAGED,
     permissions=(
         *permissions.allow_reconcile(resources.POD_AUTOSCALER, SERVING),

@@ -5,17 +5,19 @@ from __future__ import annotations
 from ingressctl.api.knative import keys
 from ingressctl.api.records import replace
 from ingressctl.api.refs import labels_of
+from ingressctl.core.deferred import defer
 from ingressctl.core.serving import resources
 from ingressctl.core.source import permissions, write_policy
 from ingressctl.core.source.columns import Column, build_status_cell
-from ingressctl.core.source.interface import Source, import_on_first_use
+from ingressctl.core.source.interface import Source
 from ingressctl.core.source.permissions import SERVING, PolicyRule
+from ingressctl.sources.knative.revision import reconcile
 
 _PULL_SECRET_RESOURCES = ("secrets", "serviceaccounts")
 
 REVISION = Source(
     resource=resources.REVISION,
-    reconcile=import_on_first_use(f"{__package__}.reconcile"),
+    reconcile=defer(lambda: reconcile.reconcile),
     write_policy=write_policy.MANAGED,
     permissions=(
         *permissions.allow_reconcile(resources.REVISION, SERVING),

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from ingressctl.api.records import replace
+from ingressctl.core.deferred import defer
 from ingressctl.core.serving import resources
 from ingressctl.core.source import permissions, write_policy
 from ingressctl.core.source.columns import Column, build_status_cell
@@ -15,7 +16,7 @@ _TARGETS = (resources.CONFIGURATION, resources.REVISION)
 
 ROUTE = Source(
     resource=resources.ROUTE,
-    reconcile=reconcile.reconcile,
+    reconcile=defer(lambda: reconcile.reconcile),
     write_policy=write_policy.MANAGED,
     permissions=(
         *permissions.allow_reconcile(resources.ROUTE, SERVING),
@@ -26,7 +27,7 @@ ROUTE = Source(
             for resource in (resources.ROUTE, *_TARGETS)  # Knative's finalizer, and routing labels
         ),
     ),
-    withdraw=exposure.withdraw,
+    withdraw=defer(lambda: exposure.withdraw),
     feature=SERVING,
     check_visibility=visibility.check_object,
     short_names=("rt",),

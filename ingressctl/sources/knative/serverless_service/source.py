@@ -3,19 +3,21 @@
 from __future__ import annotations
 
 from ingressctl.api.records import replace
+from ingressctl.core.deferred import defer
 from ingressctl.core.kinds import DESTINATION_RULE, Resource
 from ingressctl.core.serving import resources
 from ingressctl.core.source import permissions, write_policy
 from ingressctl.core.source.columns import Column, build_status_cell
-from ingressctl.core.source.interface import Source, import_on_first_use
+from ingressctl.core.source.interface import Source
 from ingressctl.core.source.permissions import SERVING
+from ingressctl.sources.knative.serverless_service import reconcile
 
 _ISTIO = f"{permissions.KINGRESS}:istio"
 _DESTINATION_RULES = Resource(*DESTINATION_RULE, "destinationrules", ("v1beta1",))
 
 SERVERLESS_SERVICE = Source(
     resource=resources.SERVERLESS_SERVICE,
-    reconcile=import_on_first_use(f"{__package__}.reconcile"),
+    reconcile=defer(lambda: reconcile.reconcile),
     write_policy=write_policy.TRANSLATED,
     write_policy_by_part={"serving": write_policy.MANAGED},
     permissions=(

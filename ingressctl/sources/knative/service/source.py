@@ -6,6 +6,7 @@ from datetime import datetime
 
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw
+from ingressctl.core.deferred import defer
 from ingressctl.core.results.outcome import Outcome
 from ingressctl.core.serving.resources import CONFIGURATION, KSERVICE, REVISION, ROUTE
 from ingressctl.core.snapshot import Reader
@@ -58,10 +59,10 @@ SERVICE = Source(
     check_visibility=visibility.check_object,
     is_proxy_only=True,
     claimant=envoy_routes.CLAIMANT,
-    find_protection=access.find_protection,
-    find_visibility=children.find_visibility,
-    join_model_host=model_host.join,
-    edit_canaries=actions.apply,
+    find_protection=defer(lambda: access.find_protection),
+    find_visibility=defer(lambda: children.find_visibility),
+    join_model_host=defer(lambda: model_host.join),
+    edit_canaries=defer(lambda: actions.apply),
     columns=(
         Column("URL", build_status_cell("url")),
         Column("LATESTCREATED", build_status_cell("latestCreatedRevisionName")),

@@ -1,9 +1,4 @@
-"""The source declaration for LLMInferenceServices.
-
-The rest of the package is imported on first use, so that only an input with the kind pays for it.
-"""
-
-# ruff: noqa: PLC0415
+"""The source declaration for LLMInferenceServices."""
 
 from __future__ import annotations
 
@@ -11,24 +6,22 @@ from collections.abc import Iterable
 from datetime import datetime
 from urllib.parse import urlsplit
 
-from ingressctl.api.admission import Admitted
 from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.model_host import lists_models
 from ingressctl.api.refs import Raw, controller_ref, ref_of
 from ingressctl.core.access import policy
 from ingressctl.core.access.protection import Protection
+from ingressctl.core.deferred import defer
 from ingressctl.core.kinds import GATEWAY, LLM_CONFIG, LLM_INFERENCE_SERVICE, Resource
 from ingressctl.core.results.outcome import Outcome
 from ingressctl.core.route_format import Backend
-from ingressctl.core.settings import Settings
-from ingressctl.core.snapshot import Claim, Claimant, Reader, Snapshot
+from ingressctl.core.snapshot import Claim, Claimant, Reader
 from ingressctl.core.source import permissions, write_policy
 from ingressctl.core.source.checks import SimulationView
 from ingressctl.core.source.columns import Column, build_status_cell
 from ingressctl.core.source.interface import Source
-from ingressctl.core.source.model_host import Joined, Routes
 from ingressctl.core.source.permissions import PolicyRule
-from ingressctl.sources.kserve.llm_service import names
+from ingressctl.sources.kserve.llm_service import model_host, names, prediction, simulation, spec
 
 RESOURCE = Resource(*LLM_INFERENCE_SERVICE, "llminferenceservices", ("v1alpha2", "v1alpha1"))
 
@@ -36,47 +29,19 @@ RESOURCE = Resource(*LLM_INFERENCE_SERVICE, "llminferenceservices", ("v1alpha2",
 def _reconcile(obj: Raw, *, reader: Reader, now: datetime) -> Outcome:
     if not names.has_own_annotations(obj):
         return Outcome()
-    from ingressctl.sources.kserve.llm_service import model_host
-
     route = reader.get(names.get_route(ref_of(obj)))
     is_managed = route and controller_ref(route) == ref_of(obj)
     return model_host.publish(obj, route if is_managed else None, reader)
 
 
-def _join(obj: Raw, routes: Routes, reader: Reader) -> Joined:
-    from ingressctl.sources.kserve.llm_service import model_host
-
-    return model_host.join(obj, routes, reader)
-
-
 def _list_claims(obj: Raw, reader: Reader) -> tuple[Claim, ...]:
     if not lists_models(obj):
         return ()
-    from ingressctl.sources.kserve.llm_service import model_host
-
     return model_host.list_claims(obj, reader)
 
 
 def _find_protection(obj: Raw, _: Iterable[Backend], __: Reader) -> Protection:
     return Protection(policy.read_declared(obj))
-
-
-def _simulate(obj: Raw, *, reader: Reader, now: datetime) -> Outcome:
-    from ingressctl.sources.kserve.llm_service import simulation
-
-    return simulation.simulate(obj, reader=reader, now=now)
-
-
-def _admit(obj: Raw, *, old: Raw | None, snapshot: Snapshot, settings: Settings) -> Admitted:
-    from ingressctl.sources.kserve.llm_service import spec
-
-    return spec.admit(obj, old=old, snapshot=snapshot, settings=settings)
-
-
-def _list_workloads(obj: Raw, reader: Reader) -> tuple[Raw, ...]:
-    from ingressctl.sources.kserve.llm_service import prediction
-
-    return prediction.list_workloads(obj, reader)
 
 
 def _get_sample_request(obj: Raw, _: SimulationView) -> tuple[str, str]:
@@ -91,7 +56,7 @@ def _get_sample_request(obj: Raw, _: SimulationView) -> tuple[str, str]:
 LLM_SERVICE = Source(
     resource=RESOURCE,
     reconcile=_reconcile,
-    simulate=_simulate,
+    simulate=defer(lambda: simulation.simulate),
     write_policy=write_policy.FOREIGN,
     feature=permissions.LLM_SERVICES,
     permissions=(
@@ -102,11 +67,13 @@ LLM_SERVICE = Source(
         ),
     ),
     claimant=Claimant(LLM_INFERENCE_SERVICE, _list_claims),
-    join_model_host=_join,
+    join_model_host=defer(lambda: model_host.join),
     find_protection=_find_protection,
     short_names=("llmisvc",),
-    simulated_admission=dict.fromkeys((LLM_INFERENCE_SERVICE, LLM_CONFIG), _admit),
-    list_foreign_workloads=_list_workloads,
+    simulated_admission=dict.fromkeys(
+        (LLM_INFERENCE_SERVICE, LLM_CONFIG), defer(lambda: spec.admit)
+    ),
+    list_foreign_workloads=defer(lambda: prediction.list_workloads),
     columns=(Column("URL", build_status_cell("url")), "READY", "REASON"),
     get_sample_request=_get_sample_request,
 )

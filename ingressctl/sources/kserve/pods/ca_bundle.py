@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import posixpath
 
-from ingressctl.api.kserve.pod_config import StorageInitializerConfig
+from ingressctl.api.kserve import pod_config
 from ingressctl.api.refs import Raw, Ref, controller_of
 from ingressctl.core.kinds import CONFIG_MAP
 from ingressctl.sources.kserve.pods import credentials, editing
@@ -24,7 +24,7 @@ PATH_VARIABLE = "CA_BUNDLE_VOLUME_MOUNT_POINT"
 
 def mount(spec: PodSpec, container: Container, context: PodContext) -> None:
     """Mount the CA bundle that the credentials name, or else the cluster's, if there is one."""
-    config = context.load_config(StorageInitializerConfig)
+    config = context.load_config(pod_config.StorageInitializerConfig)
     name = config.caBundleConfigMapName
     if name and context.namespace != context.reader.settings.config_namespace:
         name = COPY
@@ -44,7 +44,7 @@ def list_copies(spec: PodSpec, context: PodContext) -> tuple[Raw, ...]:
     volume = editing.find_named(spec.get("volumes"), VOLUME) or {}
     if (volume.get("configMap") or {}).get("name") != COPY:
         return ()
-    name = context.load_config(StorageInitializerConfig).caBundleConfigMapName
+    name = context.load_config(pod_config.StorageInitializerConfig).caBundleConfigMapName
     source = Ref(*CONFIG_MAP, context.reader.settings.config_namespace, name)
     if not name or source.namespace == context.namespace:
         return ()

@@ -10,14 +10,12 @@ from ingressctl.api.kserve import pod_config
 from ingressctl.api.kserve.configmaps import ConfigError
 from ingressctl.api.refs import Raw, annotations_of, labels_of, ref_of
 from ingressctl.api.switches import Switch
-from ingressctl.core.kinds import CONFIG_MAP, SECRET, Resource
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Reader, Snapshot
-from ingressctl.core.source.pod_mutation import Fetched, PodMutation, PodMutator
+from ingressctl.core.source.pod_mutation import Fetched, PodMutation
 from ingressctl.sources.kserve.pods import (
     agent,
     ca_bundle,
-    credentials,
     istio_cni,
     metrics,
     names,
@@ -90,14 +88,3 @@ def _select_accelerator(spec: PodSpec, annotations: Mapping[str, str]) -> None:
             **(spec.get("nodeSelector") or {}),
             ACCELERATOR_SELECTOR: accelerator,
         }
-
-
-MUTATOR = PodMutator(
-    label=names.SERVICE_LABEL,
-    mutate=mutate,
-    fetches=(
-        Resource(*credentials.SERVICE_ACCOUNT, "serviceaccounts", ("v1",)),
-        Resource(*SECRET, "secrets", ("v1",)),
-        Resource(*CONFIG_MAP, "configmaps", ("v1",)),
-    ),
-)

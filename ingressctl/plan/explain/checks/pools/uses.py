@@ -10,7 +10,6 @@ from ingressctl.api.refs import Raw, Ref, controller_ref, ref_of
 from ingressctl.core.model import MESH
 from ingressctl.core.snapshot import Reader
 from ingressctl.providers.gateway_api import backends, route_attachment, route_rules
-from ingressctl.providers.gateway_api.route_attachment import Attachment
 
 
 class PoolUse(NamedTuple):
@@ -47,11 +46,13 @@ def list_backends(rule: Raw, route: Raw) -> list[Ref]:
     ]
 
 
-def iter_attachments(route: Raw, reader: Reader) -> Iterator[Attachment]:
+def iter_attachments(route: Raw, reader: Reader) -> Iterator[route_attachment.Attachment]:
     """Yield the listeners of Gateways that accept a route."""
     results = route_attachment.attach_route(route, reader=reader)
     return (
-        result for result in results if isinstance(result, Attachment) and result.entry != MESH.name
+        result
+        for result in results
+        if isinstance(result, route_attachment.Attachment) and result.entry != MESH.name
     )
 
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import shlex
+from collections.abc import Callable
 from dataclasses import dataclass
 from functools import partial
 from pathlib import Path
@@ -11,7 +12,7 @@ from typing import Annotated, Literal
 import typer
 
 from ingressctl.api.kserve.inferenceservices import TAG_ANNOTATION
-from ingressctl.api.records import replace
+from ingressctl.api.records import Record, replace
 from ingressctl.api.refs import annotations_of
 from ingressctl.cli import diagnostics, name_completion, options
 from ingressctl.cli.canary import changes, promotion, status, target
@@ -119,50 +120,91 @@ def command(
       ingressctl canary ksvc/hello set latest=10        # needs a kubeconfig
       ingressctl canary model abort                     # needs a kubeconfig
     """
-    has_files = bool(input_flags.filename or input_flags.kustomize)
-    baseline = replace(base, against=base.against or "none") if has_files else base
     arguments = tuple(words or ())
+    component = flags.component or ""
+    lookup = _ServiceLookup(name, input_flags, reconcile_flags, provider_flags, base)
+    load = partial(lookup.load, for_status=action == "status", dry_run=flags.dry_run)
+    with diagnostics.handle_errors(output_flags) as printer:
+        _check_usage(action, arguments, input_flags, flags)
+        if action == "compare":
+            raise typer.Exit(_compare(load, arguments, flags, compare_flags, printer))
+        service = load(printer)
+        cluster = base if service.context.on_cluster and not lookup.has_files else None
+        if action == "tags":
+            _print_tags(service, flags.output_format, printer)
+        elif flags.watch:
+            _watch(service, load, cluster, metrics_flags, flags.output_format, printer)
+        elif action == "status":
+            status.show(service, metrics_flags, flags.output_format, printer)
+        else:
+            line = _format_command(name, component, input_flags, base, dry_run=flags.dry_run)
+            _edit(service, Request(action, arguments, component, line), flags, cluster, printer)
 
-    def load(printer: Printer) -> Target:
+
+class _ServiceLookup(Record):
+    """The name of the service, and the flags that say where to read it."""
+
+    name: str
+    input_flags: options.InputFlags
+    reconcile_flags: options.SimulationFlags
+    provider_flags: options.ProviderFlags
+    base: options.BaselineFlags
+
+    @property
+    def has_files(self) -> bool:
+        """Whether the service is read from -f or -k."""
+        return bool(self.input_flags.filename or self.input_flags.kustomize)
+
+    def load(self, printer: Printer, *, for_status: bool, dry_run: bool) -> Target:
+        """Read the service. With files, the cluster is read only if --against asks for it."""
+        baseline = self.base
+        if self.has_files and not baseline.against:
+            baseline = replace(baseline, against="none")
         context = command_context.build(
-            input_flags,
-            reconcile_flags,
-            provider_flags,
+            self.input_flags,
+            self.reconcile_flags,
+            self.provider_flags,
             baseline,
             printer,
             need_files=False,
             whole=True,
-            with_descendants=action == "status",
-            reconciles_base=flags.dry_run,
+            with_descendants=for_status,
+            reconciles_base=dry_run,
             as_written=True,
         )
-        found = target.find(name, context, input_flags.namespace)
-        return found if action == "status" else target.with_revisions(found, baseline, printer)
+        found = target.find(self.name, context, self.input_flags.namespace)
+        return found if for_status else target.with_revisions(found, baseline, printer)
 
-    with diagnostics.handle_errors(output_flags) as printer:
-        _check_usage(action, arguments, input_flags, flags)
-        if action == "compare":
-            from ingressctl.cli.canary.compare import runner  # aiohttp is slow to import
 
-            selection = runner.Selection(load, arguments, flags.component or "")
-            seconds = flags.get_timeout(runner.DEFAULT_TIMEOUT_SECONDS)
-            code = runner.run(selection, compare_flags, seconds, flags.output_format, printer)
-            raise typer.Exit(code)
-        service = load(printer)
-        on_cluster = service.context.on_cluster and not has_files
-        if action == "tags":
-            _print_tags(service, flags.output_format, printer)
-        elif flags.watch:
-            from_cluster = partial(status.watch_cluster, service, base, printer)
-            source = from_cluster if on_cluster else partial(status.poll_files, load)
-            status.watch(service, source, metrics_flags, flags.output_format, printer)
-        elif action == "status":
-            status.show(service, metrics_flags, flags.output_format, printer)
-        else:
-            component = flags.component or ""
-            line = _format_command(name, component, input_flags, base, dry_run=flags.dry_run)
-            request = Request(action, arguments, component, line)
-            _edit(service, request, flags, base if on_cluster else None, printer)
+def _compare(
+    load: Callable[[Printer], Target],
+    canaries: tuple[str, ...],
+    flags: CanaryFlags,
+    compare_flags: CompareFlags,
+    printer: Printer,
+) -> int:
+    """Compare the responses of the versions, and return the exit code."""
+    from ingressctl.cli.canary.compare import runner  # aiohttp is slow to import
+
+    selection = runner.Selection(load, canaries, flags.component or "")
+    seconds = flags.get_timeout(runner.DEFAULT_TIMEOUT_SECONDS)
+    return runner.run(selection, compare_flags, seconds, flags.output_format, printer)
+
+
+def _watch(
+    service: Target,
+    load: Callable[[Printer], Target],
+    cluster: options.BaselineFlags | None,
+    metrics_flags: MetricsFlags,
+    output_format: str,
+    printer: Printer,
+) -> None:
+    """Print the status whenever it changes in the cluster or, without one, in the files."""
+    if cluster is None:
+        source = partial(status.poll_files, load)
+    else:
+        source = partial(status.watch_cluster, service, cluster, printer)
+    status.watch(service, source, metrics_flags, output_format, printer)
 
 
 def _edit(

@@ -117,7 +117,7 @@ class Source(Record, kw_only=True):
     """Returns what the object keeps private. It runs even if `reconcile` fails or is skipped."""
     find_protection: FindProtection | None = None
     """Returns the authentication and rate limits for the object's routes."""
-    choose_gateways: Callable[[Raw, Reader], GatewayChoice | None] | None = None
+    find_allowed_gateways: Callable[[Raw, Reader], GatewayChoice | None] | None = None
     """Returns the public gateways to which the user has limited the object, or None for all."""
     withdraw: Callable[[Raw, Reader], tuple[Patch, ...]] | None = None
     """Returns the patches that end public access through the object's stored KIngress.
@@ -133,7 +133,7 @@ class Source(Record, kw_only=True):
     """Admission for `resource` and the related kinds."""
     find_spec_errors: Callable[[Raw, Reader], Iterable[FieldError]] | None = None
     """Returns the errors for which `reconcile` rejects an object, so the webhook can deny it."""
-    select_gateways: Callable[[Raw, Reader], Gateways] | None = None
+    find_implementations: Callable[[Raw, Reader], Gateways] | None = None
     """Returns which implementations would serve the object. Raises ConfigError.
 
     The webhook asks whether they can enforce its policy. The default is its ingress class alone.

@@ -28,10 +28,10 @@ from ingressctl.reconcile.served.state import Served
 
 def restrict(served: Served, reader: Reader) -> Served:
     """Remove the owner from every public gateway that is not chosen."""
-    choose = served.source and served.source.choose_gateways
-    if not choose or cluster_local.is_marked_private(served.obj):
+    find_allowed = served.source and served.source.find_allowed_gateways
+    if not find_allowed or cluster_local.is_marked_private(served.obj):
         return served
-    choice = choose(served.obj, reader)
+    choice = find_allowed(served.obj, reader)
     if choice is None:
         return served
     served = _restrict_knative(replace(served, choice=choice), choice, reader)

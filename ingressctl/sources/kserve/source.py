@@ -92,7 +92,7 @@ def _build_traffic_cell(field: str, *, previous: bool) -> Cell:
 forward_model_host = defer(lambda: model_host_route.forward)
 
 
-def _select_gateways(obj: Raw, reader: Reader) -> Gateways:
+def _find_implementations(obj: Raw, reader: Reader) -> Gateways:
     """A graph in Knative mode has no route of its own."""
     is_graph = kind_of(obj) == inferencegraphs.KIND
     view = GraphView(obj) if is_graph else inferenceservices.InferenceService(obj)
@@ -102,7 +102,7 @@ def _select_gateways(obj: Raw, reader: Reader) -> Gateways:
     return Gateways("" if is_graph and is_knative else provider, is_knative)
 
 
-def _choose_gateways(obj: Raw, reader: Reader) -> GatewayChoice | None:
+def _find_allowed_gateways(obj: Raw, reader: Reader) -> GatewayChoice | None:
     """Return the object's choice of gateways, or None while it or the configuration is invalid."""
     with suppress(ConfigError, inferenceservices.FieldTypeError):
         if gateway_choice.is_limited(obj, reader):
@@ -154,8 +154,8 @@ INFERENCE_SERVICE = Source(
     join_model_host=model_host.join,
     find_visibility=private_hosts.find_visibility,
     find_protection=_find_protection,
-    select_gateways=_select_gateways,
-    choose_gateways=_choose_gateways,
+    find_implementations=_find_implementations,
+    find_allowed_gateways=_find_allowed_gateways,
     list_canary_services=_list_canary_services,
     find_current_hosts=defer(lambda: additional_hosts.find_current_hosts),
     checks=(runner.check, replacement.check),
@@ -195,8 +195,8 @@ INFERENCE_GRAPH = Source(
     recover_routes=defer(lambda: graph_reconcile.recover_routes),
     find_visibility=private_hosts.find_visibility,
     find_protection=_find_protection,
-    select_gateways=_select_gateways,
-    choose_gateways=_choose_gateways,
+    find_implementations=_find_implementations,
+    find_allowed_gateways=_find_allowed_gateways,
     find_current_hosts=defer(lambda: additional_hosts.find_current_hosts),
     checks=(runner.check,),
     check_manifest=runner.check_fields,

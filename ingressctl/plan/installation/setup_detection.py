@@ -34,11 +34,12 @@ _OWN_MANAGERS = frozenset(managed_fields.get_manager_name(kind) for _, kind in K
 
 
 class Evidence(Record):
-    """What a cluster shows about its controllers."""
+    """Whether KServe, ingressctl or both run a cluster's services, and how that was detected."""
 
     setup: Setup | None
-    """None for an ingressctl that writes only routes, and does not expect KServe."""
+    """None if no set-up fits: ingressctl writes only routes, but does not expect KServe."""
     source: str
+    """What revealed the set-up, such as a controller's Deployment."""
     controller: InstalledController | None = None
 
 

@@ -20,16 +20,18 @@ _GENERATOR_FIELDS = {"ConfigMap": "configMapGenerator", "Secret": "secretGenerat
 
 
 class Referrer(NamedTuple):
-    """Where a Kustomization or a HelmRelease is. `neighbors` are the built objects of its unit."""
+    """A Flux Kustomization or HelmRelease that refers to a ConfigMap or Secret by name."""
 
     namespace: str
     location: tuple[str, ...]
+    """The directories from the input folder down to its file, kustomization or chart."""
     neighbors: Sequence[Raw]
+    """The objects that are built together with it, which are searched first."""
 
 
 @dataclass
 class ValueHolders:
-    """Searches the files of one tree."""
+    """Finds ConfigMaps and Secrets by name in one version of a repository."""
 
     files: Collection[str]
     tops: Sequence[Unit]

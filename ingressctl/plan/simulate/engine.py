@@ -212,11 +212,13 @@ def _run_with_serving(
     steps: dict[Ref, ReconcileResult] = {}
     start = snapshot
     assumed_ready = settings.predicted & settings.fresh
-    finished: set[Ref] = set()
+    # The worklist requeues an owner after its own writes. One that is assumed to be ready needs no
+    # such pass, so it is skipped until another object changes something that it read.
+    settled: set[Ref] = set()
     while pending := work.take(snapshot):
         if settings.predicted:
             pending = [obj for obj in pending if not _is_left_out(obj, settings)]
-            pending = [obj for obj in pending if ref_of(obj) not in finished]
+            pending = [obj for obj in pending if ref_of(obj) not in settled]
         before = snapshot
         snapshot, changes = _run_pass(
             pending, snapshot, settings, now=now, sources=sources, steps=steps, providers=providers
@@ -225,15 +227,24 @@ def _run_with_serving(
         changed = changes.inputs | {worklist.HOST_CLAIMS} if changes.sources else changes.inputs
         work.record_pass(results, changed, snapshot)
         settings = _assume_new_specs_ready(settings, changes, before, snapshot)
-        # An owner that is left out of Serving ignores its own writes, as it does without Serving.
-        finished.update(assumed_ready.intersection(results))
-        if finished:
-            own = ChangeSet(changes.refs, _map_controllers(changes.refs, snapshot), settings.fresh)
-            finished = {
-                ref for ref in finished & steps.keys() if not own.should_requeue(steps[ref])
-            }
+        candidates = settled | assumed_ready.intersection(results)
+        settled = _select_settled(candidates, steps, changes, snapshot, settings)
     passes = max(work.runs.values(), default=1)
     return Simulation(snapshot, tuple(steps.values()), passes, start, now, providers)
+
+
+def _select_settled(
+    owners: set[Ref],
+    steps: Mapping[Ref, ReconcileResult],
+    changes: ChangeSet,
+    snapshot: Snapshot,
+    settings: Settings,
+) -> set[Ref]:
+    """Return the owners that need not be reconciled again after the changes of a pass."""
+    if not owners:
+        return owners
+    by_owner = ChangeSet(changes.refs, _map_controllers(changes.refs, snapshot), settings.fresh)
+    return {ref for ref in owners & steps.keys() if not by_owner.should_requeue(steps[ref])}
 
 
 def _map_controllers(refs: Iterable[Ref], snapshot: Snapshot) -> dict[Ref, Ref]:

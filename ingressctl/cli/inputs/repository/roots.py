@@ -57,7 +57,8 @@ def _infer_selection(deployments: Deployments, baseline: UnitIndex | None) -> Se
     abandoned = {top for top in deploying if _is_abandoned(top, deployments, baseline)}
     roots = set(_iter_roots(deploying, deployments)) - abandoned
 
-    # Find what they deploy. Only then can a leftover file be told from a root.
+    # Follow the roots. A broken one that lies in a deployed directory is only a file that the
+    # directory's kustomization omits, so drop it and follow the remaining roots again.
     reached = _find_deployed(roots, deployments)
     if leftovers := _list_leftovers(roots, reached, deployments):
         reached = _find_deployed(roots - leftovers, deployments)

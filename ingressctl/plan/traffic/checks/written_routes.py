@@ -86,9 +86,9 @@ class WrittenRoutes:
         self._tracer, self._context, self._find_model = tracer, context, find_model
         self._urls: dict[_ModelAtHost, list[TracedUrl]] = {}
         self._fixes: dict[_ModelAtHost, str] = {}
-        """How to correct a path that is nearly right."""
+        """The remedy to print if a model would serve the path after a small correction."""
         self._timeout_findings: dict[tuple[Ref, Ref], Finding] = {}
-        """The first finding about a timeout, by route and model."""
+        """The timeout finding of each route and model. If several rules fail, the first is kept."""
 
     def add(self, url: TracedUrl, leaves: Sequence[Leaf]) -> None:
         """Record where the sample request of a rule ends."""

@@ -136,6 +136,7 @@ BENCHMARKS = (
         "preview",
         ("-m", "benchmarks.preview", "1000"),
         (
+            ("readme_ratio", "the README's preview / 0.4.0 (the aim is 0.7)", "", "<= 0.95"),
             ("one", "preview of one new service: CPU", "s", ""),
             ("one_ratio", "preview of one new service / 0.2.0", "", "<= 0.95"),
             ("edit", "preview of one edit among 1,000 services: CPU", "s", ""),

@@ -1,12 +1,14 @@
 """``python -m benchmarks.preview [N]``: the CPU time of previewing a small change.
 
 One new service, and one edit among N services, are compared with release 0.2.0. One edit on a
-cluster dump is compared with listing that dump's routes. Times include the program's startup.
+cluster dump is compared with listing that dump's routes. The README's example is compared with
+release 0.4.0. Times include the program's startup.
 """
 
 from __future__ import annotations
 
 import json
+import statistics
 import sys
 import tempfile
 from pathlib import Path
@@ -21,6 +23,12 @@ from tests import builders
 
 RELEASE = "5f97fade"
 ROUNDS = 7
+
+README_RELEASE = "9211f9a4"
+README_PAIRS = 21
+README_COMMAND = (
+    "preview -f examples/canary.yaml --against examples/deployed --provider istio -o human -q"
+)
 
 
 def write_inputs(folder: Path, count: int) -> dict[str, list[str]]:
@@ -65,6 +73,17 @@ def write_inputs(folder: Path, count: int) -> dict[str, list[str]]:
     }
 
 
+def measure_readme_ratio() -> float:
+    """Run the README's example here and in the release by turns, and return the median ratio."""
+    released = releases.ensure_checkout(README_RELEASE)
+    releases.compile_package(released)
+    words = README_COMMAND.split()
+    return statistics.median(
+        commands.measure_cpu(releases.ROOT, words) / commands.measure_cpu(released, words)
+        for _ in range(README_PAIRS)
+    )
+
+
 def run(count: int) -> dict[str, float]:
     """Take all measurements. Raises UnavailableError."""
     released = releases.ensure_checkout(RELEASE)
@@ -77,6 +96,7 @@ def run(count: int) -> dict[str, float]:
         cpu = commands.measure_fastest(runs, ROUNDS)
     return {
         **cpu,
+        "readme_ratio": measure_readme_ratio(),
         "istio_to_routes": cpu["istio"] / cpu["istio_routes"],
         **{f"{case}_ratio": cpu[case] / cpu[f"{case}_released"] for case in ("one", "edit")},
         **{f"{case}_to_routes": cpu[case] / cpu["routes"] for case in ("preview", "check", "json")},

@@ -38,7 +38,7 @@ def reconcile(state: AutoscalerReconciliation) -> None:
         state.conditions.set(INITIALIZED, "True")
         state.conditions.set(ACTIVE, "False", *_NO_TRAFFIC)
     if not private_service:
-        state.add_serverless_service("Proxy", MIN_ACTIVATORS)
+        state.add_serverless_service("Proxy", count_activators(state.scaling, state.config, 0))
         state.conditions.set(SKS_READY, "Unknown", "NotReady", "No Private Service Name")
         report_scale(state, None, ready=0)
         return

@@ -5,8 +5,9 @@ from __future__ import annotations
 import itertools
 from dataclasses import dataclass
 
-from benchmarks.limits import AS_RELEASED, AT_LEAST_AS_RELEASED, TAIL_AS_RELEASED
+from benchmarks.limits import AS_RELEASED, AT_LEAST_AS_RELEASED, TAIL_AS_RELEASED, TOLERANCE
 from benchmarks.router import __main__ as graphs
+from e2e.bed.releases import LATEST_VERSION
 
 RUNS = 3
 
@@ -331,6 +332,18 @@ BENCHMARKS = (
             ("requests", "500 new services: API requests for each", "", ""),
         ),
     ),
+    Benchmark(
+        "knative-services",
+        ("-m", "benchmarks.serving.new_services", "200"),
+        (
+            ("cpu_ms", "200 new Knative-mode services: controller CPU for each", "ms", ""),
+            ("cpu_ms_ratio", f"the same / {LATEST_VERSION}", "", f"<= {TOLERANCE}"),
+            ("reconciles", "200 new Knative-mode services: reconciles for each", "", ""),
+            ("writes", "200 new Knative-mode services: writes for each", "", ""),
+            ("ready_seconds_ratio", f"time until Ready / {LATEST_VERSION}", "", f"<= {TOLERANCE}"),
+        ),
+        runs=1,
+    ),
     define_controller_benchmark(2000),
     define_controller_benchmark(10_000),
     Benchmark(
@@ -363,6 +376,7 @@ BENCHMARKS = (
                 AS_RELEASED,
             ),
             ("warm_cpu_ratio", "activator CPU per warm request: ingressctl / Knative", "", "<= 1"),
+            ("bare_cpu_ratio", "the floor, a bare Envoy / Knative", "", ""),
             ("warm_rps_ratio", "warm requests per second: ingressctl / Knative", "", ">= 1"),
             ("limited_cpu_ratio", "with containerConcurrency, CPU: ingressctl / Knative", "", ""),
             ("limited_rps_ratio", "the same, requests per second", "", ""),

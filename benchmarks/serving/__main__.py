@@ -20,16 +20,11 @@ from benchmarks.output import print_figures
 from benchmarks.serving import services, stacks
 from benchmarks.serving.measurements import Figures, Measurements
 from benchmarks.serving.stacks import Stack
-from e2e.bed import bed as beds
-from e2e.bed import gateways, programs
+from e2e.bed import programs
 from e2e.bed.bed import Bed
-from e2e.pods.runtime import PodRuntime
 from e2e.scale import cluster
 
-PROGRAMS = (
-    *(programs.ETCD, programs.APISERVER, programs.KUBECTL, programs.CONTROLLER_MANAGER),
-    *(programs.HELM, *programs.KNATIVE),
-)
+PROGRAMS = (*stacks.CLUSTER_PROGRAMS, *programs.KNATIVE)
 STACKS = {stack.name: stack for stack in (stacks.INGRESSCTL, stacks.KNATIVE)}
 RATIOS = {
     "ready_ratio": "ready_p50_ms",
@@ -65,11 +60,7 @@ async def measure(bed: Bed, stack: Stack, address: str, options: argparse.Namesp
 def run_stack(stack: Stack, logs: Path, options: argparse.Namespace) -> Figures:
     """Install and measure one stack on a new cluster. Raises UnavailableError."""
     log_progress(f"installing {stack.name}")
-    with Bed.start((beds.CONTROLLERS,), logs=logs / stack.name) as bed:
-        hosts = [gateways.DEFAULT_SETTINGS.pod]
-        pods = PodRuntime(bed.kubeconfig, logs=bed.logs, hosts=hosts, images=services.IMAGES)
-        pods.start()
-        bed.processes.append(pods)
+    with stacks.start_cluster(logs / stack.name, services.IMAGES) as bed:
         figures = asyncio.run(measure(bed, stack, stack.install(bed), options))
     return {f"{stack.name}_{name}": value for name, value in figures.items()}
 
@@ -84,6 +75,8 @@ def run(options: argparse.Namespace) -> Figures:
     for ratio, name in RATIOS.items():
         if all(f"{stack}_{name}" in figures for stack in STACKS):
             figures[ratio] = figures[f"ingressctl_{name}"] / figures[f"knative_{name}"]
+    if "knative_warm_cpu_ms" in figures:
+        figures["bare_cpu_ratio"] = figures["knative_bare_cpu_ms"] / figures["knative_warm_cpu_ms"]
     return figures
 
 

@@ -12,11 +12,12 @@ from typing import Any, NamedTuple
 import aiohttp
 
 from benchmarks.router import load
-from benchmarks.serving import services, stacks
+from benchmarks.serving import bare_envoy, services, stacks
 from benchmarks.serving.stacks import Stack
 from e2e.bed.bed import Bed
 from e2e.knative import client
 from e2e.scale import cluster, processes
+from ingressctl.api.knative import ports
 from ingressctl.cluster.client.rest import RestClient
 
 Figures = dict[str, float]
@@ -101,15 +102,18 @@ class Measurements:
         pids = await asyncio.to_thread(stacks.list_processes, self._bed, *activator)
         figures: Figures = {}
         for name in limits:
-            request = f"GET / HTTP/1.1\r\nHost: {client.get_public_host(name)}\r\n\r\n".encode()
-            await load.send_load((address, 80), request, CONNECTIONS, SETTLE_SECONDS)
-            used = sum(map(processes.read_cpu_seconds, pids))
-            result = await load.send_load((address, 80), request, CONNECTIONS, LOAD_TEST_SECONDS)
-            used = sum(map(processes.read_cpu_seconds, pids)) - used
-            figures[f"{name}_cpu_ms"] = used * 1000 / result["requests"]
-            figures[f"{name}_rps"] = result["rps"]
-            figures[f"{name}_errors"] = result["errors"]
-        return figures
+            figures |= await _saturate(name, (address, 80), pids)
+        return figures | await self._load_bare_envoy()
+
+    async def _load_bare_envoy(self) -> Figures:
+        """Saturate the warm pod through two bare Envoys, as the gateway and the activator."""
+        _, pod = stacks.find_pod(self._bed, client.NAMESPACE, "warm-v1-deployment")
+        logs = self._bed.logs
+        with (
+            bare_envoy.run((pod, ports.HTTP), logs / "bare-activator.log") as (activator, pid),
+            bare_envoy.run(activator, logs / "bare-gateway.log") as (gateway, _),
+        ):
+            return await _saturate("bare", gateway, [pid])
 
     async def fill(self, size: int) -> Figures:
         """Create `size` Services at zero, then measure the resting control plane."""
@@ -158,6 +162,20 @@ class Measurements:
         headers = {"Host": client.get_public_host(name)}
         async with self._gateway.get("/", headers=headers, raise_for_status=True) as response:
             return await response.json(content_type=None)
+
+
+async def _saturate(name: str, address: bare_envoy.Address, pids: list[int]) -> Figures:
+    """Send load to a Service, and measure the CPU time that these processes take for it."""
+    request = f"GET / HTTP/1.1\r\nHost: {client.get_public_host(name)}\r\n\r\n".encode()
+    await load.send_load(address, request, CONNECTIONS, SETTLE_SECONDS)
+    used = sum(map(processes.read_cpu_seconds, pids))
+    result = await load.send_load(address, request, CONNECTIONS, LOAD_TEST_SECONDS)
+    used = sum(map(processes.read_cpu_seconds, pids)) - used
+    return {
+        f"{name}_cpu_ms": used * 1000 / result["requests"],
+        f"{name}_rps": result["rps"],
+        f"{name}_errors": result["errors"],
+    }
 
 
 def _median_ms(seconds: Iterable[float]) -> float:

@@ -6,20 +6,30 @@ KIngress controller.
 
 from __future__ import annotations
 
+import contextlib
 import json
 import subprocess
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
+from pathlib import Path
 
 from e2e import charts
 from e2e.addons import knative
-from e2e.bed import helm
+from e2e.bed import bed as beds
+from e2e.bed import gateways, helm, programs
 from e2e.bed.bed import Bed
 from e2e.knative import client, serving
 from e2e.knative.network_layers import ENVOY
 from e2e.pods import runtime
 from e2e.pods.network import commands
 
+CLUSTER_PROGRAMS = (
+    programs.ETCD,
+    programs.APISERVER,
+    programs.KUBECTL,
+    programs.CONTROLLER_MANAGER,
+    programs.HELM,
+)
 GATEWAY = (charts.NAMESPACE, f"{helm.RELEASE}-gateway")
 
 _CONFIG = {
@@ -68,6 +78,17 @@ INGRESSCTL = Stack(
     _install_ingressctl,
     {"controller": _CONTROLLER, "activator": (charts.NAMESPACE, f"{helm.RELEASE}-activator")},
 )
+
+
+@contextlib.contextmanager
+def start_cluster(logs: Path, images: Mapping[str, Sequence[str]]) -> Iterator[Bed]:
+    """Start an empty cluster that runs pods. `images` maps image names to commands."""
+    with Bed.start((beds.CONTROLLERS,), logs=logs) as bed:
+        hosts = [gateways.DEFAULT_SETTINGS.pod]
+        pods = runtime.PodRuntime(bed.kubeconfig, logs=bed.logs, hosts=hosts, images=images)
+        pods.start()
+        bed.processes.append(pods)
+        yield bed
 
 
 def find_pod(bed: Bed, namespace: str, deployment: str) -> tuple[str, str]:

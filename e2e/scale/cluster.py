@@ -179,13 +179,15 @@ class _ReadyServices(_Watcher):
             self.refs.add(ref_of(obj))
 
 
-async def time_new_services(client: RestClient, size: int) -> float:
+async def time_new_services(
+    client: RestClient, size: int, build: Callable[[int], Raw] = build_service
+) -> float:
     """Create services and return the seconds until all are Ready. Raises TimeoutError."""
     ready, began = _ReadyServices(), time.monotonic()
     informer = Informer(client, BY_IDENTITY[INFERENCE_SERVICE], "", ready, InformerTiming())
     watching = asyncio.create_task(informer.run(asyncio.Event()))
     try:
-        await run_concurrently(create(client, build_service(number)) for number in range(size))
+        await run_concurrently(create(client, build(number)) for number in range(size))
         await wait_for_count(lambda: len(ready.refs), size, "services are Ready")
     finally:
         watching.cancel()

@@ -184,3 +184,13 @@ def owner_of(obj: Raw) -> Owner:
         obj.get("apiVersion") or "",
         str(meta.get("creationTimestamp") or ""),
     )
+
+
+def without_status(obj: Raw) -> Raw:
+    """Return a shallow copy without the fields that a status update changes."""
+    metadata = dict(obj["metadata"])
+    metadata.pop("resourceVersion", None)
+    metadata.pop("managedFields", None)
+    copy = {**obj, "metadata": metadata}
+    copy.pop("status", None)
+    return copy

@@ -71,6 +71,8 @@ class WorkQueue:
         self._throttle_timer: asyncio.TimerHandle | None = None
         self._active_bulk: set[Ref] = set()
         self._finished_at: dict[Ref, float] = {}
+        self._cooling: set[Ref] = set()
+        """Objects that were added during their cooldown, and have not been processed since."""
         self._queues = tuple(RoundRobin() for _ in Priority)
         self._last_namespace: str | None = None
         self._paused: dict[str, asyncio.TimerHandle] = {}
@@ -105,6 +107,10 @@ class WorkQueue:
     def active(self) -> int:
         """The number of objects being processed."""
         return len(self._active)
+
+    def is_pending(self, ref: Ref) -> bool:
+        """Return whether an object is queued, being processed, or due after its cooldown."""
+        return ref in self._waiting or ref in self._active or ref in self._cooling
 
     def is_bulk(self, ref: Ref) -> bool:
         """Return whether an object's current or latest run is bulk work."""
@@ -148,6 +154,7 @@ class WorkQueue:
         while (ref := self._pop()) is None:
             await self._wait_for_work()
         self._last_namespace = ref.namespace
+        self._cooling.discard(ref)
         self._active[ref] = None
         self._started_at[ref] = time.monotonic()
         self._track_bulk(ref, self._waiting.pop(ref))
@@ -204,6 +211,7 @@ class WorkQueue:
             self._deleted.add(ref)
         self._backoffs.pop(ref, None)
         self._finished_at.pop(ref, None)
+        self._cooling.discard(ref)
         self._last_run_bulk.discard(ref)
         self._stop_timer(ref)
 
@@ -284,6 +292,7 @@ class WorkQueue:
         if remaining <= 0.0:
             return False
         self._finished_at[ref] = finished or 0.0
+        self._cooling.add(ref)
         self.add_after(ref, remaining, priority)
         return True
 

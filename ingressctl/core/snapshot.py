@@ -14,7 +14,7 @@ from typing import TYPE_CHECKING, Any, NamedTuple, TypeVar
 from ingressctl.api.formats.budget import Budget
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Kind as Kind  # noqa: PLC0414 - re-exported for users of Snapshot
-from ingressctl.api.refs import Owner, Raw, Ref, controller_of, labels_of, ref_of
+from ingressctl.api.refs import Owner, Raw, Ref, controller_of, labels_of, ref_of, without_status
 from ingressctl.core.provider import Provider
 from ingressctl.core.results.probes import ProbeLog
 from ingressctl.core.settings import Settings
@@ -224,7 +224,7 @@ class Lookup(Value, frozen=True, cache_hash=True):
 
     The form of `key` depends on `what`:
 
-    - get, exists, owned: a Ref
+    - get, manifest, exists, owned: a Ref
     - list: (group, kind, namespace or None, labels)
     - holds: (group, kind, namespace or None)
     - config: (namespace, name, key)
@@ -288,6 +288,12 @@ class Reader:
         obj = self._front.get(ref) or self.snapshot.get(ref)
         self.lookups[Lookup("get", ref, obj is not None)] = None
         return obj
+
+    def get_manifest(self, ref: Ref) -> Raw | None:
+        """Return the object without its status, so that a status update causes no reconcile."""
+        obj = self._front.get(ref) or self.snapshot.get(ref)
+        self.lookups[Lookup("manifest", ref, obj is not None)] = None
+        return None if obj is None else without_status(obj)
 
     def exists(self, ref: Ref) -> bool:
         """Return whether the object exists, without depending on its content."""

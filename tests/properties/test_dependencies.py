@@ -16,10 +16,11 @@ from typing import Any
 
 import pytest
 
+from ingressctl.api.formats.merge_patch import apply_merge_patch
 from ingressctl.api.refs import Raw, Ref, owner_of, ref_of
 from ingressctl.core.compat.differences import BETTER, Compat
 from ingressctl.core.settings import Settings
-from ingressctl.core.snapshot import Lookup, Snapshot
+from ingressctl.core.snapshot import Lookup, Reader, Snapshot
 from ingressctl.core.store.dependencies import DependencyTracker
 from ingressctl.core.store.object_store import ObjectStore
 from ingressctl.reconcile import pipeline, registry
@@ -92,6 +93,21 @@ def test_existence_lookup_requeues_only_when_its_result_changes() -> None:
     assert picture.apply_changes([(two, _bare(two))]) == set()
     assert picture.apply_changes([(one, None)]) == set()
     assert picture.apply_changes([(two, None)]) == {"asker"}
+
+
+def test_manifest_lookup_requeues_for_everything_but_the_status() -> None:
+    store, ref = ObjectStore(Settings()), Ref("", "Service", "a", "one")
+    reader = Reader(store, Settings(), providers={})
+    assert reader.get_manifest(ref) is None
+    store.record_lookups("asker", reader.lookups)
+    created = _bare(ref)
+    reported = apply_merge_patch(created, {"metadata": {"resourceVersion": "2"}, "status": {}})
+    labeled = apply_merge_patch(reported, {"metadata": {"labels": {"team": "a"}}})
+    assert store.apply_changes([(ref, created)]) == {"asker"}
+    assert store.apply_changes([(ref, reported)]) == set()
+    assert reader.get_manifest(ref) == created
+    assert store.apply_changes([(ref, labeled)]) == {"asker"}
+    assert store.apply_changes([(ref, None)]) == {"asker"}
 
 
 def test_stale_dependencies_are_dropped() -> None:

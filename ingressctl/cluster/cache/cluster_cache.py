@@ -99,6 +99,8 @@ class ClusterCache:
         self.running = False
         self.handle_creation: Callable[[SerializedObject], None] = lambda _: None
         """Called for each object that appears after the initial sync."""
+        self.handle_progress: Callable[[Ref], None] = lambda ref: enqueue(ref, Priority.CHANGE)
+        """Enqueues an object for its own new status, or for a child's creation or new status."""
         self.secret_users: Counter[Ref] = Counter()
         """The reference count of each Secret in use. The data of the others is not cached."""
 
@@ -345,19 +347,31 @@ class ClusterCache:
             return
         if before is None and after is not None:
             self.handle_creation(after)
+        is_status_update = serialization.is_status_update(before, after)
         if ref.group_kind in self._sources:
-            self._enqueue(ref, _classify_change(before, after))
+            if is_status_update:
+                self.handle_progress(ref)
+            else:
+                self._enqueue(ref, _classify_change(before, after))
         self._observer.handle_change(ref)
         dependents = {
             dependent for dependent in affected if isinstance(dependent, Ref) and dependent != ref
         }
+        is_progress = before is None or is_status_update
+        self._enqueue_dependents(dependents, after.controller if after and is_progress else None)
+
+    def _enqueue_dependents(self, dependents: set[Ref], owner: Ref | None) -> None:
+        """Enqueue the readers of a changed object. To `owner`, the change is a child's progress."""
         if self.store.pending_claims:
             self._deferred |= dependents
             if self._claims_task is None:
                 self._claims_task = asyncio.create_task(self._refresh_claims())
-        else:
-            priority = Priority.CHANGE if len(dependents) <= BULK_THRESHOLD else Priority.BULK
-            for dependent in sorted(dependents):
+            return
+        priority = Priority.CHANGE if len(dependents) <= BULK_THRESHOLD else Priority.BULK
+        for dependent in sorted(dependents):
+            if dependent == owner:
+                self.handle_progress(dependent)
+            else:
                 self._enqueue(dependent, priority)
 
     async def _refresh_claims(self) -> None:

@@ -24,6 +24,7 @@ from ingressctl.cluster.controller.baseline_store import BaselineStore
 from ingressctl.cluster.controller.gateway_probe import GatewayProber
 from ingressctl.cluster.controller.guard_reporter import GuardReporter
 from ingressctl.cluster.controller.mass_change_guard import GuardOptions, MassChangeGuard
+from ingressctl.cluster.controller.owner_delay import OwnerDelay
 from ingressctl.cluster.controller.reconcile_reporter import ReconcileReporter
 from ingressctl.cluster.controller.restore_gate import RestoreGate
 from ingressctl.cluster.controller.rollout_driver import RolloutDriver
@@ -134,6 +135,8 @@ class Controller:
             enqueue=self._enqueue,
             observer=observer,
         )
+        self._owner_delay = OwnerDelay(self.cache.store, self.queue, self._enqueue)
+        self.cache.handle_progress = self._owner_delay.handle_progress
         self.metrics = metrics
         metrics.register_queue(self.queue, tuple(kind.lower() for _, kind in sources))
         self._providers = provider_metrics.instrument_providers(providers, metrics.emit_duration)
@@ -271,6 +274,7 @@ class Controller:
             ref, waited = await self.queue.get()
             began = time.monotonic()
             self._reporter.start_reconcile()
+            self._owner_delay.start_reconcile(ref)
             try:
                 await self._process(ref)
                 # Yield so that a long queue does not starve the watches. Doing it here, after this
@@ -279,6 +283,7 @@ class Controller:
             finally:
                 self._publisher.mark_reconciled(ref)
                 self.queue.done(ref)
+                self._owner_delay.finish_reconcile(ref)
                 self._reporter.observe_durations(ref, waited, time.monotonic() - began)
 
     async def _process(self, ref: Ref) -> None:

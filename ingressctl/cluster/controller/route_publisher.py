@@ -143,6 +143,8 @@ class RoutePublisher:
 
     def find_unacknowledged(self, result: ReconcileResult) -> frozenset[Ref]:
         """Return a set with the owner if proxies have not acknowledged its latest routes."""
+        if result.policy.translates_routes:  # it waits for probes instead, or has no routes
+            return frozenset()
         if self._sink is None or not self._sink.has_unacked_routes(result.ref):
             return frozenset()
         return frozenset({result.ref})

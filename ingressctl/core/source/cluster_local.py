@@ -72,7 +72,7 @@ def has_private_parent(obj: Raw, reader: Reader) -> bool:
     if settings.ingress_classes is None and "workloads" not in settings.write:
         return False  # this may predict Knative's own controllers, which read only the object
     ref = route_labels.find_owner(obj)
-    parent = reader.get(ref) if ref else None
+    parent = reader.get_manifest(ref) if ref else None
     if parent is None or not can_withdraw(parent, reader):
         return False
     return is_component_private(parent, labels_of(obj).get("component", ""), reader)

@@ -1,9 +1,10 @@
 """Map a changed object to the reconciles and derived values that depend on it.
 
 Dependencies come from recorded lookups, so there are no hand-written watch mappings. A get depends
-on its object, a list on the objects that match it before or after a change, a ConfigMap lookup on
-one key, and a claim lookup on its host. A check for any object of a kind depends on the first being
-created and the last being deleted. Lookups that found nothing count too.
+on its object, and a manifest lookup on all of it but the status. A list depends on the objects that
+match it before or after a change, a ConfigMap lookup on one key, and a claim lookup on its host. A
+check for any object of a kind depends on the first being created and the last being deleted.
+Lookups that found nothing count too.
 """
 
 from __future__ import annotations
@@ -15,7 +16,7 @@ from typing import Any
 from ingressctl.api.refs import Raw, Ref, labels_of
 from ingressctl.core.kinds import CONFIG_MAP
 from ingressctl.core.snapshot import Lookup
-from ingressctl.core.store.serialization import SerializedObject
+from ingressctl.core.store.serialization import SerializedObject, is_status_update
 from ingressctl.core.values import Value
 
 Dependent = Hashable
@@ -94,6 +95,8 @@ class DependencyTracker:
         """Yield `what` and `key` for each lookup that `change` affects."""
         ref = change.ref
         yield "get", ref
+        if ref in self._dependents["manifest"] and not is_status_update(change.old, change.new):
+            yield "manifest", ref
         if (change.old is None) != (change.new is None):
             yield "exists", ref
         for scope in change.flipped:

@@ -14,7 +14,16 @@ from typing import Any
 import msgspec
 import orjson
 
-from ingressctl.api.refs import Raw, Ref, controller_ref, group_of, ref_of, uid_of, version_of
+from ingressctl.api.refs import (
+    Raw,
+    Ref,
+    controller_ref,
+    group_of,
+    ref_of,
+    uid_of,
+    version_of,
+    without_status,
+)
 from ingressctl.api.schemas import shapes, statuses
 from ingressctl.api.schemas.shapes.kubernetes import Metadata
 from ingressctl.core.drift import managed_fields
@@ -76,6 +85,13 @@ def get_identity(item: StoreItem) -> tuple[Ref, str, str]:
     if isinstance(item, SerializedObject):
         return item.ref, item.version, item.uid
     return ref_of(item), version_of(item), uid_of(item)
+
+
+def is_status_update(old: SerializedObject | None, new: SerializedObject | None) -> bool:
+    """Return whether an object exists before and after a change, and only its status differs."""
+    if old is None or new is None:
+        return False
+    return without_status(old.decode()) == without_status(new.decode())
 
 
 class _Metadata(Metadata):

@@ -109,7 +109,7 @@ class ChangeSet:
         return any(
             self.can_affect(lookup)
             for lookup in step.lookups
-            if lookup.what != "get" or self.writers.get(Ref(*lookup.key)) != owner
+            if lookup.what not in ("get", "manifest") or self.writers.get(Ref(*lookup.key)) != owner
         )
 
     def can_affect(self, lookup: Lookup) -> bool:

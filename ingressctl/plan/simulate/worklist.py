@@ -22,7 +22,7 @@ HOST_CLAIMS = "claims"
 def get_input(lookup: Lookup) -> Hashable:
     """Return what a lookup depends on: an object, an owner's children, a list or host claims."""
     what, key = lookup.what, lookup.key
-    if what in ("get", "exists"):
+    if what in ("get", "manifest", "exists"):
         return key
     if what == "owned":
         return what, key

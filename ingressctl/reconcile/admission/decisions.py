@@ -98,7 +98,9 @@ def list_references(obj: Raw, reader: Reader) -> list[Ref]:
         return []
     _check_references(obj, reader)
     return [
-        Ref(*lookup.key) for lookup in reader.lookups if lookup.what == "get" and not lookup.found
+        Ref(*lookup.key)
+        for lookup in reader.lookups
+        if lookup.what in ("get", "manifest") and not lookup.found
     ]
 
 

@@ -165,7 +165,7 @@ def list_read_scopes(result: ReconcileResult) -> set[KindScope]:
     """Return the kinds and namespaces that a reconcile read."""
     found: set[KindScope] = set()
     for lookup in result.lookups:
-        if lookup.what in ("get", "list", "exists", "holds"):
+        if lookup.what in ("get", "manifest", "list", "exists", "holds"):
             found.add(lookup.key[:3])
         elif lookup.what == "config":
             found.add(("", "ConfigMap", lookup.key[0]))

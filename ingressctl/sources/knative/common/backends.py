@@ -201,13 +201,20 @@ class BackendSearch:
             ref = pending.pop()
             if ref in lineage or ref in self.missing:
                 continue
-            obj = self._origin if ref == self._ref else self._reader.get(ref)
+            obj = self._read(ref)
             if obj is None:
                 self.missing.add(ref)
             else:
                 lineage[ref] = obj
                 pending += _iter_parents(ref, obj)
         return lineage
+
+    def _read(self, ref: Ref) -> Raw | None:
+        if ref == self._ref:
+            return self._origin
+        if ref.group_kind == ingresses.KIND:  # its status tells which routes it still serves
+            return self._reader.get(ref)
+        return self._reader.get_manifest(ref)
 
 
 def _is_private(obj: Raw) -> bool:

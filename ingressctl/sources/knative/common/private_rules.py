@@ -32,7 +32,7 @@ def inherits_privacy(ingress: Raw, reader: Reader) -> bool:
         parent = Ref(*KSERVICE.identity, namespace, labels[keys.SERVICE])
     else:
         parent = Ref(*ROUTE.identity, namespace, labels[keys.ROUTE])
-    if cluster_local.has_knative_local_label(reader.get(parent) or {}):
+    if cluster_local.has_knative_local_label(reader.get_manifest(parent) or {}):
         return True
     return cluster_local.has_private_parent(ingress, reader)
 

@@ -92,7 +92,7 @@ def looked_at(provider: str, write: frozenset[Part]) -> Iterator[Kind]:
         yield service_discovery.ENDPOINT_SLICE
     for step in steps(provider, write):
         for lookup in step.lookups:
-            if lookup.what in ("get", "list"):
+            if lookup.what in ("get", "manifest", "list"):
                 yield lookup.key[0], lookup.key[1]
 
 

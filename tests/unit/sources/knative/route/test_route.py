@@ -145,7 +145,8 @@ def test_traffic_that_bypassed_the_webhook_does_not_replace_a_working_ingress(cl
 
 
 def test_a_reconcile_lists_nothing(cluster):
-    assert {lookup.what for lookup in cluster.steps["iris"].lookups} <= {"get", "owned", "config"}
+    lookups = {lookup.what for lookup in cluster.steps["iris"].lookups}
+    assert lookups <= {"get", "manifest", "owned", "config"}
 
 
 def test_a_deleted_route_only_drops_the_finalizer_of_knative(cluster):

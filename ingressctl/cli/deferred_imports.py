@@ -3,7 +3,8 @@
 Importing takes most of such a command's CPU time, and its input rarely needs more than one source,
 provider and output format. After `install`, ``from package import module`` binds a placeholder,
 and reading one of its names imports the module. ``from module import name`` still imports at once.
-A module must therefore neither register anything on import nor rebind its global names.
+So does ``import module``, which a module that registers something needs. No module may rebind its
+global names, because a placeholder keeps the first value.
 
 Python 3.11's `importlib.util.LazyLoader` is not used, because it is unsafe in threads.
 """

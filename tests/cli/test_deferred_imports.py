@@ -10,6 +10,7 @@ from pathlib import Path
 
 import pytest
 
+from ingressctl.core import findings
 from tests.cli.cli_runner import run
 
 EXAMPLES = Path(__file__).parents[2] / "examples"
@@ -74,3 +75,14 @@ def test_the_files_of_a_deferred_package_can_be_read():
     """`explain CODE` passes a package to `importlib.resources`."""
     output, _ = run_process("explain", "IC2001")
     assert output.split() == run("explain", "IC2001").out.split()
+
+
+def test_every_finding_code_is_defined_before_one_is_used():
+    program = """
+from ingressctl.cli import deferred_imports
+deferred_imports.install()
+from ingressctl.core import findings
+print(*findings.TABLE)
+"""
+    output = subprocess.check_output([sys.executable, "-c", program], text=True, timeout=60)
+    assert set(output.split()) == set(findings.TABLE)

@@ -36,10 +36,14 @@ def pytest_configure() -> None:
         raise pytest.UsageError(str(error)) from error
 
 
+def pytest_sessionstart() -> None:
+    """Collect garbage rarely. With the default thresholds, it takes a fifth of test collection."""
+    gc.set_threshold(50_000, 50, 1000)
+
+
 def pytest_collection_finish() -> None:
     """Keep the collector from rescanning the modules and tests, which live until the end."""
     gc.freeze()
-    gc.set_threshold(50_000, 50, 1000)
 
 
 @pytest.fixture(autouse=True)

@@ -4,6 +4,7 @@ import asyncio
 import copy
 import random
 import time
+from types import SimpleNamespace
 
 from ingressctl.api.refs import ref_of
 from ingressctl.cluster.controller import restore_gate
@@ -24,8 +25,8 @@ def rank(obj):
 
 def stop_clock(monkeypatch):
     """Keep the controller's quiet period from passing until the returned function is called."""
-    monkeypatch.setattr(restore_gate, "monotonic", lambda: 0.0)
-    return lambda: monkeypatch.setattr(restore_gate, "monotonic", time.monotonic)
+    monkeypatch.setattr(restore_gate, "time", SimpleNamespace(monotonic=lambda: 0.0))
+    return lambda: monkeypatch.setattr(restore_gate, "time", time)
 
 
 class Backup:

@@ -10,6 +10,7 @@ import asyncio
 import json
 from collections import Counter
 from collections.abc import Awaitable, Callable
+from email.utils import format_datetime
 from pathlib import Path
 from types import TracebackType
 from typing import Any, NamedTuple
@@ -209,6 +210,7 @@ class ApiServer:
         finally:
             self._waiting.remove((info.verb, info.plural))
         response = await self._dispatch(info)
+        response.headers.setdefault("Date", format_datetime(self.objects.now(), usegmt=True))
         user = request.headers.get("Authorization", "").rpartition(" ")[2]
         at = asyncio.get_running_loop().time()
         manager = request.query.get("fieldManager", "")

@@ -5,10 +5,12 @@ from __future__ import annotations
 import asyncio
 import bisect
 import itertools
+import time
 import uuid
+from collections import defaultdict
 from collections.abc import Callable, Iterable
 from dataclasses import dataclass, field
-from datetime import UTC, datetime
+from datetime import UTC, datetime, timedelta
 from typing import Any, NamedTuple
 
 from ingressctl.sources import registry
@@ -65,6 +67,16 @@ class Storage:
         """Watches and pages from before this version get 410 Gone."""
         self.defaulting: dict[GroupResource, Defaulter] = {}
         self.changed = asyncio.Event()
+        self.resource_changed: dict[GroupResource, asyncio.Event] = defaultdict(asyncio.Event)
+        """Like `changed`, for one resource, so that a write does not wake every watch."""
+        self._clock = time.monotonic
+        # With a whole second, every run on the virtual clock truncates its timestamps alike.
+        origin = datetime.now(UTC) - timedelta(seconds=self._clock())
+        self._clock_origin = origin.replace(microsecond=0)
+
+    def now(self) -> datetime:
+        """Return the server's time, which follows the virtual clock in a test that has one."""
+        return self._clock_origin + timedelta(seconds=self._clock())
 
     def find(self, key: Key) -> Object | None:
         """Return an object, or None if it does not exist."""
@@ -229,7 +241,7 @@ class Storage:
                 self.delete(key, {})
 
     def _format_now(self) -> str:
-        return datetime.now(UTC).strftime("%Y-%m-%dT%H:%M:%SZ")
+        return self.now().strftime("%Y-%m-%dT%H:%M:%SZ")
 
     def _create_uid(self) -> str:
         return str(uuid.uuid4())
@@ -242,6 +254,8 @@ class Storage:
         self.history.append(Event(self.version, kind, key, obj))
         self.changed.set()
         self.changed = asyncio.Event()
+        if watched := self.resource_changed.pop(key[0], None):
+            watched.set()
 
 
 def _identity(obj: Object) -> Object:

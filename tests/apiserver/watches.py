@@ -66,7 +66,7 @@ class Watches:
             while True:
                 if asyncio.current_task() in self._dead:
                     await asyncio.Event().wait()
-                changed = self._objects.changed
+                changed = self._objects.resource_changed[info.place]
                 if not self.stalled:
                     if last_version < self._objects.oldest:
                         await response.write(_encode_event("ERROR", build_status(410, "too old")))

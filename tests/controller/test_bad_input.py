@@ -19,6 +19,8 @@ from tests.apiserver.replica import (
 )
 from tests.apiserver.server import ApiServer
 
+pytestmark = pytest.mark.virtual_clock
+
 ODD: dict[str, Any] = {
     "wrong type": {"predictor": {"containers": "none"}},
     "wrong type below": {"predictor": {"minReplicas": "many", "containers": [{"name": 7}]}},

@@ -2,11 +2,15 @@
 
 from __future__ import annotations
 
+import pytest
+
 from ingressctl.core.settings import Settings
 from ingressctl.providers.envoy import provider
 from tests.apiserver import builders
 from tests.apiserver.replica import build_config, eventually, running_replica
 from tests.controller.xds_listener import Listener
+
+pytestmark = pytest.mark.virtual_clock
 
 GATEWAY = "ingressctl-gateway-internal.ingressctl.svc.cluster.local"
 KNATIVE_MODE = {"serving.kserve.io/deploymentMode": "Knative"}

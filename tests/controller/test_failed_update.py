@@ -12,6 +12,8 @@ from tests.controller.knative_services import HOST, KNATIVE, KSVC, SERVED, VISIB
 from tests.controller.steps import SERVICE, wait_until_ready
 from tests.controller.xds_listener import Listener
 
+pytestmark = pytest.mark.virtual_clock
+
 INTERNAL = "iris.team-a.svc.cluster.local"
 PUBLIC_URLS = (f"http://{HOST}", SERVED["url"])
 PRIVATE_URLS = (f"http://{INTERNAL}", SERVED["address"]["url"])

@@ -13,6 +13,8 @@ from tests.apiserver.replica import eventually, running_replica, wait_until_stab
 from tests.apiserver.server import ApiServer
 from tests.controller.objects import ROUTER, graph, service
 
+pytestmark = pytest.mark.virtual_clock
+
 
 @pytest.mark.parametrize(
     ("owner", "foreign"),

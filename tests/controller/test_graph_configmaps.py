@@ -13,6 +13,8 @@ from tests.apiserver.server import ApiServer
 from tests.controller.objects import ROUTER, graph
 from tests.controller.steps import GRAPH, annotate, get_failure_reasons, wait_until_ready
 
+pytestmark = pytest.mark.virtual_clock
+
 
 @pytest.fixture(autouse=True)
 def mounted(server: ApiServer) -> None:

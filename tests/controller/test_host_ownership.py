@@ -26,6 +26,8 @@ from tests.controller.steps import (
     wait_until_ready,
 )
 
+pytestmark = pytest.mark.virtual_clock
+
 
 def rival(**more: Any) -> dict[str, Any]:
     """A competing service that is older and sorts first."""

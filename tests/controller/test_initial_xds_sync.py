@@ -15,6 +15,8 @@ from tests.apiserver.server import ApiServer
 from tests.controller.steps import wait_until_ready
 from tests.controller.xds_listener import Listener, envoy
 
+pytestmark = pytest.mark.virtual_clock
+
 
 async def test_xds_starts_after_every_owner_is_reconciled(
     server: ApiServer, kubeconfig: Path

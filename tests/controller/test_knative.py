@@ -12,6 +12,8 @@ from tests.controller.knative_services import HOST, KNATIVE, KSVC, VISIBILITY, h
 from tests.controller.route_retention import HINDRANCES
 from tests.controller.steps import PRIVATE, SERVICE
 
+pytestmark = pytest.mark.virtual_clock
+
 
 @pytest.mark.parametrize("hindrance", HINDRANCES)
 async def test_cluster_local_label_reaches_knative_despite_errors(

@@ -21,10 +21,13 @@ from ingressctl.core.results.outcome import Outcome
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.status import conditions
 from ingressctl.reconcile import pipeline
+from ingressctl.reconcile.resources import rbac
 from tests.apiserver import builders, fake_controllers
 from tests.apiserver.replica import build_config, eventually, running_replica, wait_until_stable
 from tests.apiserver.server import ApiServer, too_many_requests
 from tests.controller import steps
+
+pytestmark = pytest.mark.virtual_clock
 
 MANAGER = "ingressctl-inferenceservice"
 
@@ -244,6 +247,7 @@ async def test_bulk_status_writes_wait_for_the_gateway_until_a_timeout(
         server.put(*map(builders.service, names))
         for name in names:
             await eventually("ready", lambda name=name: ready(server, name))
+        await eventually("baseline", lambda: server.get("ConfigMap", rbac.BASELINE, "kserve"))
         await wait_until_stable(lambda: len(server.written))
     before = routes_again()
     monkeypatch.setattr(status_delay, "MIN_SECONDS", 60.0)  # independent of the machine's speed

@@ -30,6 +30,8 @@ from tests.controller.steps import (
     list_kind,
 )
 
+pytestmark = pytest.mark.virtual_clock
+
 __all__ = ["cluster"]  # a fixture
 
 RUNTIME = {
@@ -43,6 +45,7 @@ RUNTIME = {
 }
 
 
+@pytest.mark.real_clock
 @pytest.mark.parametrize("provider", ["gateway_api", "ingress", "istio", "traefik", "envoy"])
 async def test_domain_typo_is_held_across_a_restart_until_approved(cluster, provider):
     async with cluster.run(provider):
@@ -97,6 +100,7 @@ async def test_approval_covers_one_change_once(cluster):
         assert cluster.served(OLD) == NAMES
 
 
+@pytest.mark.real_clock
 @pytest.mark.parametrize("provider", ["gateway_api", "envoy"])
 async def test_private_stopped_and_deleted_services_are_not_held(cluster, server, provider):
     async with cluster.run(provider):
@@ -135,6 +139,7 @@ async def test_dropping_beside_is_held_and_canaries_keep_working(cluster, server
     assert not [request for request in server.written if request.verb == "delete"]
 
 
+@pytest.mark.real_clock
 @pytest.mark.parametrize("provider", ["gateway_api", "envoy"])
 async def test_hosts_are_kept_without_a_baseline(cluster, server, provider, monkeypatch):
     async with cluster.run(provider):
@@ -152,6 +157,7 @@ async def test_hosts_are_kept_without_a_baseline(cluster, server, provider, monk
         await cluster.serves(OLD, [])
 
 
+@pytest.mark.real_clock
 async def test_follower_keeps_serving_xds_and_holds_after_takeover(cluster, server):
     async with cluster.run("envoy"):
         await cluster.deploy()
@@ -260,6 +266,7 @@ async def wait_until_failing(server):
     )
 
 
+@pytest.mark.real_clock
 @pytest.mark.parametrize(
     ("provider", "problem"),
     [("istio", "unready"), ("envoy", "unready"), ("gateway_api", "invalid"), ("ingress", "crash")],
@@ -314,6 +321,7 @@ async def test_log_names_the_settings_and_a_wrong_approval(cluster, caplog):
     assert ignored.endswith(f" {APPROVAL}={change_id}")
 
 
+@pytest.mark.real_clock
 @pytest.mark.slow
 async def test_check_and_describe_report_the_hold(cluster, kubeconfig):
     async with cluster.run():

@@ -74,6 +74,7 @@ async def test_proxies_are_served_without_a_forbidden_namespace(server, kubeconf
         await eventually("it is back", lambda: list_namespaces(listener.routes) == set(TEAMS))
 
 
+@pytest.mark.virtual_clock
 async def test_a_namespace_that_keeps_failing_delays_the_start_only_briefly(server, kubeconfig):
     listener, given = Listener(), replace(envoy(), secret_namespaces=("team-b",), timing=IMPATIENT)
     server.faults.append(lambda *call: web.Response(status=500) if call == LIST_SECRETS else None)
@@ -81,6 +82,7 @@ async def test_a_namespace_that_keeps_failing_delays_the_start_only_briefly(serv
         await eventually("proxies are served", lambda: listener.at_first is not None)
 
 
+@pytest.mark.virtual_clock
 async def test_an_outage_of_the_api_server_isolates_no_namespace(server, kubeconfig):
     listener, given = Listener(), replace(envoy(), namespaces=TEAMS, timing=IMPATIENT)
     server.put(*map(build_service, TEAMS))
@@ -93,6 +95,7 @@ async def test_an_outage_of_the_api_server_isolates_no_namespace(server, kubecon
         assert list_namespaces(listener.routes) == set(TEAMS)
 
 
+@pytest.mark.virtual_clock
 async def test_a_new_leader_writes_although_it_cached_a_forbidden_namespace(server, kubeconfig):
     listener, given = Listener(), replace(envoy(), namespaces=TEAMS)
     server.forbidden.add(("*", "leases"))

@@ -6,6 +6,8 @@ from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
+import pytest
+
 from ingressctl.cluster.controller.manager_config import ManagerConfig
 from ingressctl.cluster.controller.reconcile_loop import ControllerOptions
 from ingressctl.proxy.xds.fleet import EnvoyFleet, FleetOptions
@@ -15,6 +17,8 @@ from tests.apiserver.server import ApiServer
 from tests.controller import knative_services
 from tests.controller.route_retention import public
 from tests.controller.steps import PART, get_failure_reasons, list_kind, wait_until_ready
+
+pytestmark = pytest.mark.virtual_clock
 
 
 def by(provider: str, former: str, settle: float = 0.05) -> ManagerConfig:
@@ -46,6 +50,7 @@ async def test_until_a_gateway_accepts_them(server: ApiServer, kubeconfig: Path)
             await eventually("gone", lambda: not list_kind(server, "VirtualService"))
 
 
+@pytest.mark.real_clock
 async def test_until_envoys_had_time(server: ApiServer, kubeconfig: Path) -> None:
     await before(server, kubeconfig, "gateway_api")
     served = EnvoyFleet(FleetOptions("127.0.0.1:0", 8080, reconnect_grace=5.0))

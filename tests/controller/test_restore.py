@@ -18,6 +18,8 @@ from tests.controller.rollouts import GATED, OPTIONS, create, reach, routed_weig
 from tests.controller.steps import SERVICE, list_kind, wait_until_ready
 from tests.controller.xds_listener import Listener, envoy
 
+pytestmark = pytest.mark.virtual_clock
+
 CHILDREN = ("Service", "Deployment", "HorizontalPodAutoscaler", "HTTPRoute", "ConfigMap")
 CONFIG = build_config(options=replace(OPTIONS, restore_quiet=0.2))
 

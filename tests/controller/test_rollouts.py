@@ -15,6 +15,8 @@ from tests.controller.steps import PART, SERVICE, annotate, list_kind, wait_unti
 from tests.controller.xds_listener import Listener, envoy
 from tests.prometheus import running_prometheus
 
+pytestmark = pytest.mark.virtual_clock
+
 
 def reasons(server):
     return [item["reason"] for item in list_kind(server, "Event") if "Rollout" in item["reason"]]
@@ -60,6 +62,7 @@ async def test_failed_query_rolls_back_and_old_pods_get_no_traffic(server, kubec
             await reach(server, phase="Succeeded", weight=100)
 
 
+@pytest.mark.real_clock
 async def test_follower_serves_the_weight_and_continues_the_pause(server, kubeconfig, tmp_path):
     def weights(proxy):
         groups = [

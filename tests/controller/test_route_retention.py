@@ -22,9 +22,12 @@ from tests.controller.steps import (
 )
 from tests.controller.xds_listener import envoy
 
+pytestmark = pytest.mark.virtual_clock
+
 """Annotations of a service and fields of its predictor."""
 
 
+@pytest.mark.real_clock
 @pytest.mark.parametrize("hindrance", HINDRANCES)
 @pytest.mark.parametrize("kind", ["HTTPRoute", "IngressRoute", "xDS"])
 async def test_routes_stay_until_the_service_is_private(
@@ -77,6 +80,7 @@ async def test_a_template_that_fails_takes_no_route_away(
     assert list_kind(server, "IngressRoute") == before
 
 
+@pytest.mark.real_clock
 @pytest.mark.parametrize("annotation", [FROZEN, PAUSED])
 async def test_frozen_or_paused_routes_are_served_unchanged_after_a_restart(
     server: ApiServer, kubeconfig: Path, annotation: str

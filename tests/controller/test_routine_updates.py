@@ -9,6 +9,8 @@ from ingressctl.sources.kserve.inferenceservice import readiness
 from tests.apiserver import builders, fake_controllers
 from tests.apiserver.replica import build_config, eventually, running_replica, wait_until_stable
 
+pytestmark = pytest.mark.virtual_clock
+
 
 @pytest.mark.parametrize(
     ("predictor", "ingress", "cause"),

@@ -15,6 +15,8 @@ from tests.controller.xds_listener import Listener, envoy
 from tests.unit.plan.simulate.simulation import Simulation
 from tests.unit.sources.kserve.inferencegraph.builders import NOW
 
+pytestmark = pytest.mark.virtual_clock
+
 
 @pytest.mark.parametrize("xds", [False, True])
 async def test_route_stays_while_the_service_update_is_refused(server, kubeconfig, xds):

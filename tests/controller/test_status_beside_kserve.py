@@ -10,6 +10,8 @@ from tests.apiserver.replica import build_config, eventually, running_replica, w
 from tests.controller.kserve_status import DETAILS, KSERVE_STATUS, READY, URL
 from tests.unit.sources.kserve.inferencegraph import builders
 
+pytestmark = pytest.mark.virtual_clock
+
 
 def beside():
     return build_config(settings=Settings(beside_kserve=True))

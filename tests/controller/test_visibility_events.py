@@ -1,10 +1,14 @@
 """A stored object with an ineffective visibility label keeps working and gets a Warning."""
 
+import pytest
+
 from ingressctl.api.kserve.inferenceservices import KSERVE_VISIBILITY
 from ingressctl.cluster.controller.reconcile_loop import ControllerOptions
 from tests.apiserver import builders, fake_controllers
 from tests.apiserver.replica import build_config, eventually, running_replica
 from tests.controller.steps import PART, list_kind, wait_until_ready
+
+pytestmark = pytest.mark.virtual_clock
 
 
 async def test_a_stored_mistake_gets_a_warning_event(server, kubeconfig):

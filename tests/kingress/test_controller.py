@@ -20,6 +20,8 @@ from tests.kingress.cluster import KINGRESS, configure
 from tests.kingress.gateway_pod import build_response
 from tests.tls import Authority
 
+pytestmark = pytest.mark.virtual_clock
+
 
 async def test_ready_waits_for_every_pod_and_names_the_one_that_fails(cluster):
     lagging = cluster.pods[1]

@@ -2,8 +2,12 @@
 
 import asyncio
 
+import pytest
+
 from ingressctl.cluster.controller import pod_prober, probe_client
 from ingressctl.core.results.probes import ProbeRequest, ProbeResult
+
+pytestmark = pytest.mark.virtual_clock
 
 
 async def test_a_burst_is_probed_at_once_and_retried_slowly(monkeypatch):

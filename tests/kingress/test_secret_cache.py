@@ -15,6 +15,8 @@ from tests.kingress.cluster import (
 )
 from tests.tls import Authority
 
+pytestmark = pytest.mark.virtual_clock
+
 HOST = "web.example.com"
 
 

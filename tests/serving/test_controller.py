@@ -28,7 +28,8 @@ from tests.serving.cluster import (
 )
 from tests.serving.fixtures import REVISIONS
 
-pytestmark = pytest.mark.asyncio
+pytestmark = pytest.mark.virtual_clock
+
 
 ROUTE_LEASE = "controller.knative.dev.serving.pkg.reconciler.route.reconciler.00-of-01"
 KSERVE = tuple(

@@ -9,6 +9,8 @@ from tests.apiserver.replica import eventually
 from tests.kingress.builders import build
 from tests.serving.cluster import config_map, configure
 
+pytestmark = pytest.mark.virtual_clock
+
 AUTOMATIC = config_map("config-network", {"autocreate-cluster-domain-claims": "true"})
 TARGET = {"apiVersion": "serving.knative.dev/v1", "kind": "Service", "name": "hello"}
 

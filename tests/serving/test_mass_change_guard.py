@@ -13,7 +13,8 @@ from tests.apiserver import builders
 from tests.apiserver.replica import eventually
 from tests.serving.cluster import KINGRESS, KSERVICE, config_map, kservice
 
-pytestmark = pytest.mark.asyncio
+pytestmark = pytest.mark.virtual_clock
+
 
 NAMES = [f"m{number}" for number in range(5)]
 

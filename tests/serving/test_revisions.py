@@ -10,7 +10,7 @@ from tests.apiserver.replica import eventually
 from tests.serving.cluster import KINGRESS, config_map, kservice
 from tests.serving.fixtures import REVISIONS
 
-pytestmark = pytest.mark.asyncio
+pytestmark = pytest.mark.virtual_clock
 
 
 async def record_backend_states(server, states):

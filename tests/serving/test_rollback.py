@@ -18,7 +18,7 @@ from tests.serving.canaries import (
 )
 from tests.serving.cluster import KSERVICE, config_map
 
-pytestmark = pytest.mark.asyncio
+pytestmark = pytest.mark.virtual_clock
 
 
 async def roll_back(server):

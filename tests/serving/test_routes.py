@@ -13,6 +13,8 @@ from tests.apiserver.replica import eventually
 from tests.serving.cluster import KINGRESS, KSERVICE, config_map, kservice
 from tests.serving.simulation import SETTINGS, simulate
 
+pytestmark = pytest.mark.virtual_clock
+
 INVALID = config_map("config-network", {"rollout-duration": "soon"})
 
 

@@ -10,7 +10,6 @@ from typing import NamedTuple
 
 import orjson
 
-from ingressctl.api.formats.timestamps import format_timestamp
 from ingressctl.api.refs import Ref, ref_of
 from ingressctl.cluster.client.api_errors import ApiStatusError
 from ingressctl.cluster.client.connection import KubeOptions
@@ -94,9 +93,6 @@ class Api(Storage):
         patched = merge_patch(self.get(info.key), body)
         patched["metadata"]["resourceVersion"] = body.get("metadata", {}).get("resourceVersion")
         return self.update(kind, info.key, patched, manager, info.subresource)
-
-    def _format_now(self):
-        return format_timestamp(self.now())
 
     def _create_uid(self):
         return f"uid-{next(self._uids)}"

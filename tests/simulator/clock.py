@@ -37,10 +37,13 @@ class LoopbackLoop(VirtualLoop):
         with self.replace_clocks():
             super().run_forever()
 
+    def run_in_executor(self, executor, func, *args):
+        raise AssertionError(f"the virtual clock would not wait for the thread of {func}")
+
 
 def select_loop_factories(item):
-    """Choose pytest-asyncio's loop for a test, by its `virtual_clock` marker."""
-    if item.get_closest_marker("virtual_clock"):
+    """Choose pytest-asyncio's loop for a test, by its `virtual_clock` and `real_clock` markers."""
+    if item.get_closest_marker("virtual_clock") and not item.get_closest_marker("real_clock"):
         return {"virtual": LoopbackLoop}
     return {"asyncio": asyncio.new_event_loop}
 

@@ -8,8 +8,8 @@ while, which needs no access to the tool's own resources.
 
 from __future__ import annotations
 
+import time
 from collections.abc import Container
-from time import monotonic
 
 from ingressctl.api import backups
 from ingressctl.api.refs import Kind, Raw, Ref, ref_of
@@ -57,7 +57,7 @@ class RestoreGate(BackgroundTask):
         if not times:
             return 0.0
         factor = INCOMPLETE_FACTOR if self._lacks_knative_service(result) else 1
-        delay = max(0.0, max(times) + self._quiet_seconds * factor - monotonic())
+        delay = max(0.0, max(times) + self._quiet_seconds * factor - time.monotonic())
         if not delay:
             self._waiting.discard(result.ref)
         return delay
@@ -74,7 +74,7 @@ class RestoreGate(BackgroundTask):
     def _record(self, obj: Raw) -> bool:
         if obj["metadata"].get("ownerReferences") or not adoption.is_restored(obj):
             return False
-        self._arrivals.update(dict.fromkeys(_list_keys(obj), monotonic()))
+        self._arrivals.update(dict.fromkeys(_list_keys(obj), time.monotonic()))
         return True
 
     def _lacks_knative_service(self, result: ReconcileResult) -> bool:

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import pytest
+
 from ingressctl.core.serving.activator.stats_stream import Report, Stat
 from tests.apiserver.replica import eventually
 from tests.apiserver.server import ApiServer
@@ -14,6 +16,8 @@ from tests.serving.cluster import (
     kservice,
 )
 from tests.unit.cluster.autoscaler.endpoint_slices import build_slice
+
+pytestmark = pytest.mark.virtual_clock
 
 
 async def test_a_request_that_was_held_without_a_leader_wakes_the_revision(tmp_path, peers):

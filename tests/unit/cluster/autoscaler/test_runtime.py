@@ -23,6 +23,8 @@ from tests.unit.cluster.autoscaler.conftest import encode_stat
 from tests.unit.cluster.autoscaler.endpoint_slices import build_slice
 from tests.unit.sources.knative.pod_autoscaler.cluster import Cluster
 
+pytestmark = pytest.mark.virtual_clock
+
 SPEC = spec.resolve(Annotations({}), AutoscalerConfig(), container_concurrency=10)
 RUNNING = ScalingRequest(SPEC, 1, (Pod("127.0.0.1"),), ScrapeTarget("private", "127.0.0.1"))
 AT_ZERO = ScalingRequest(SPEC, 0, is_proxied=True)

@@ -18,6 +18,8 @@ from ingressctl.reconcile import pipeline
 from ingressctl.reconcile.resources import kinds
 from tests.apiserver import builders
 
+pytestmark = pytest.mark.virtual_clock
+
 ISVC = kinds.BY_IDENTITY[kinds.INFERENCE_SERVICE]
 ROUTE = kinds.BY_IDENTITY["gateway.networking.k8s.io", "HTTPRoute"]
 CONFIG = Ref("", "ConfigMap", "kserve", "inferenceservice-config")

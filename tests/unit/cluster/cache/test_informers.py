@@ -24,6 +24,8 @@ from tests.apiserver import server as servers
 from tests.apiserver.replica import eventually
 from tests.apiserver.server import ApiServer
 
+pytestmark = pytest.mark.virtual_clock
+
 ROUTE = BY_IDENTITY["gateway.networking.k8s.io", "HTTPRoute"]
 SERVICE = BY_IDENTITY["serving.kserve.io", "InferenceService"]
 PLACE = (SERVICE.group, SERVICE.plural)

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import asyncio
 
+import pytest
+
 from ingressctl.api.refs import Raw
 from ingressctl.cluster.client.rest import RestClient
 from ingressctl.cluster.telemetry.events import EventRecorder
@@ -11,6 +13,8 @@ from ingressctl.core.results.outcome import Event
 from tests.apiserver import builders
 from tests.apiserver.replica import eventually
 from tests.apiserver.server import ApiServer
+
+pytestmark = pytest.mark.virtual_clock
 
 IRIS = builders.service("iris", uid="1")
 FAILED = Event("Warning", "Failed", "failed")

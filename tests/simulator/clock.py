@@ -8,6 +8,8 @@ from unittest import mock
 
 _DELIVERY_SECONDS = 0.001
 """Real time for the kernel to deliver what the loop has sent to itself."""
+_ITERATION_SECONDS = 1e-9
+"""asyncio fires a timer up to this much early. Code that waits for the rest must not spin."""
 
 
 class VirtualLoop(asyncio.SelectorEventLoop):
@@ -54,6 +56,7 @@ class _LoopbackSelector(selectors.DefaultSelector):
         self._loop = loop
 
     def select(self, timeout=None):
+        self._loop.seconds += _ITERATION_SECONDS
         if timeout is None:  # there is no timer to jump to
             return super().select()
         events = super().select(min(timeout, _DELIVERY_SECONDS))

@@ -72,6 +72,7 @@ def test_a_null_in_a_map_is_accepted():
     assert shapes.find_type_error(obj) is None
 
 
+@pytest.mark.slow
 def test_the_checks_do_not_import_the_schemas_until_they_are_needed():
     code = "import sys, ingressctl.plan.checks.runner; sys.exit(sys.argv[1] in sys.modules)"
     subprocess.run([sys.executable, "-c", code, schema.__name__], check=True)

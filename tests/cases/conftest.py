@@ -7,6 +7,7 @@ import pytest
 from tests.cases import case_loader, summary
 
 SLOW = ("30/70 splitter over many requests", "a step that takes 90 seconds")
+MAX_QUICK_REQUESTS = 500
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
@@ -28,4 +29,11 @@ def pytest_generate_tests(metafunc: pytest.Metafunc) -> None:
 
 
 def _mark(run: case_loader.CaseRun) -> tuple[pytest.MarkDecorator, ...]:
-    return (pytest.mark.slow,) if run.case["name"] in SLOW else ()
+    return (pytest.mark.slow,) if _is_slow(run) else ()
+
+
+def _is_slow(run: case_loader.CaseRun) -> bool:
+    if run.compat == case_loader.BETTER_COMPAT:
+        return True  # the case also runs in the default mode, which only adds a label
+    distribution = run.case.get("router", {}).get("expect", {}).get("distribution", {})
+    return run.case["name"] in SLOW or distribution.get("requests", 0) > MAX_QUICK_REQUESTS

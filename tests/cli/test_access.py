@@ -9,6 +9,7 @@ import pytest
 from ingressctl.core.snapshot import Snapshot
 from ingressctl.core.status import route_record
 from ingressctl.plan.simulate import engine
+from tests import tiers
 from tests.access import builders
 from tests.access.builders import KEYS
 from tests.cli.cli_runner import run
@@ -33,11 +34,13 @@ def invoke(tmp_path):
 
 @pytest.mark.parametrize(
     ("mode", "url"),
-    [
-        ("Standard", URL),
-        ("Knative", "http://iris.team-a.example.com/"),
-        ("Knative", "http://iris-predictor.team-a.example.com/"),
-    ],
+    tiers.sample(
+        [
+            ("Standard", URL),
+            ("Knative", "http://iris.team-a.example.com/"),
+            ("Knative", "http://iris-predictor.team-a.example.com/"),
+        ]
+    ),
 )
 def test_explain_shows_the_denial_or_the_client(invoke, mode, url):
     inside = {"ingressctl.dev/protect-in-cluster": "true"}
@@ -158,15 +161,18 @@ def test_enable_auth_is_an_error_unless_the_service_is_protected(invoke, tmp_pat
 
 @pytest.mark.parametrize(
     ("code", "manifest"),
-    [
-        ("IC8008", builders.graph("chain", {}, step={"serviceName": "iris"})),
-        (
-            "IC8008",
-            builders.graph("chain", {}, step={"serviceUrl": "http://iris-predictor.team-a"}),
-        ),
-        ("IC8009", builders.service("b", KEYS | {"ingressctl.dev/protect-in-cluster": "true"})),
-        ("IC8011", builders.service("b", {}, predictor=builders.POD | {"annotations": KEYS})),
-    ],
+    tiers.sample(
+        [
+            ("IC8008", builders.graph("chain", {}, step={"serviceName": "iris"})),
+            (
+                "IC8008",
+                builders.graph("chain", {}, step={"serviceUrl": "http://iris-predictor.team-a"}),
+            ),
+            ("IC8009", builders.service("b", KEYS | {"ingressctl.dev/protect-in-cluster": "true"})),
+            ("IC8011", builders.service("b", {}, predictor=builders.POD | {"annotations": KEYS})),
+        ],
+        2,
+    ),
 )
 def test_check_reports_ways_around_the_policy(invoke, code, manifest):
     assert code in invoke(("check",), builders.service(), manifest).out

@@ -35,6 +35,7 @@ def test_bad_flags_are_refused(flags, message):
     assert message in result.err
 
 
+@pytest.mark.slow
 async def test_a_directory_that_cannot_hold_the_socket_is_refused(tmp_path):
     directory = tmp_path / ("long" * 30)
     directory.mkdir()

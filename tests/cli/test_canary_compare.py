@@ -10,6 +10,7 @@ from aiohttp import web
 
 from ingressctl.cli.canary.compare import client, differences, replay, request_file
 from ingressctl.core.model import VARIANT_HEADER
+from tests import tiers
 from tests.cli.canary_manifests import STANDARD
 from tests.cli.cli_runner import run
 from tests.cli.compare_servers import ROWS, predict, route_by_tag, serve
@@ -64,7 +65,9 @@ async def test_one_screen_has_the_models_and_the_differences(compare):
     ]
 
 
-@pytest.mark.parametrize(("form", "load"), [("json", json.loads), ("yaml", yaml.safe_load)])
+@pytest.mark.parametrize(
+    ("form", "load"), tiers.sample([("json", json.loads), ("yaml", yaml.safe_load)])
+)
 @pytest.mark.parametrize(("row", "lines"), [(3, range(2, 61, 2)), (1, ())])
 async def test_structured_output_has_every_difference(compare, form, load, row, lines):
     done = await compare("-o", form, rows=f'\n{{"instances": [{row}]}}\r\n' * 30)
@@ -74,28 +77,33 @@ async def test_structured_output_has_every_difference(compare, form, load, row, 
 
 @pytest.mark.parametrize(
     ("flags", "code"),
-    [
-        ("--tolerance 0.5", 0),
-        ("--tolerance 0.49", 1),
-        ("--tolerance nan", 2),
-        ("--min-agreement 80", 0),
-        ("--min-agreement 80.1%", 1),
-        ("--min-agreement 0.99", 2),
-        ("--status-only", 0),
-        ("--ignore-field predictions", 1),
-        ("--dry-run", 2),
-        ("-H Knative-Serving-Tag:stable", 2),
-        ("--cacert missing", 2),
-        ("blue", 2),
-        ("green", 0),
-    ],
+    tiers.sample(
+        [
+            ("--tolerance 0.5", 0),
+            ("--tolerance 0.49", 1),
+            ("--tolerance nan", 2),
+            ("--min-agreement 80", 0),
+            ("--min-agreement 80.1%", 1),
+            ("--min-agreement 0.99", 2),
+            ("--status-only", 0),
+            ("--ignore-field predictions", 1),
+            ("--dry-run", 2),
+            ("-H Knative-Serving-Tag:stable", 2),
+            ("--cacert missing", 2),
+            ("blue", 2),
+            ("green", 0),
+        ],
+        4,
+    ),
 )
 async def test_exit_code(compare, flags, code):
     done = await compare(*flags.split())
     assert done.code == code, done.err
 
 
-@pytest.mark.parametrize("flags", [(), ("--status-only",), ("--min-agreement", "0")])
+@pytest.mark.parametrize(
+    "flags", tiers.sample([(), ("--status-only",), ("--min-agreement", "0")], unpack=False)
+)
 @pytest.mark.parametrize("status", [200, 307, 400])
 async def test_identical_errors_never_pass(compare, flags, status):
     gateway = respond({"error": "bad shape"}, status=status, headers={"Location": "/"})
@@ -106,11 +114,13 @@ async def test_identical_errors_never_pass(compare, flags, status):
 
 @pytest.mark.parametrize(
     ("gateway", "provider", "reason"),
-    [
-        (predict("stable"), "istio", "has no header"),
-        (respond({}, headers={VARIANT_HEADER: "stable"}), "istio", "another variant"),
-        (predict("stable"), "ingress", "does not reject an unknown host"),
-    ],
+    tiers.sample(
+        [
+            (predict("stable"), "istio", "has no header"),
+            (respond({}, headers={VARIANT_HEADER: "stable"}), "istio", "another variant"),
+            (predict("stable"), "ingress", "does not reject an unknown host"),
+        ]
+    ),
 )
 async def test_an_ignored_tag_never_passes(compare, gateway, provider, reason):
     done = await compare("--provider", provider, gateway=gateway)
@@ -153,13 +163,16 @@ async def test_the_size_of_a_body_is_limited(compare, monkeypatch, module):
 
 @pytest.mark.parametrize(
     ("body", "path"),
-    [
-        ({"inputs": [[1]]}, "/v1/models/iris:predict"),
-        ({"inputs": [{"datatype": "FP32"}]}, "/v2/models/iris/infer"),
-        ({"model": "m", "messages": []}, "/openai/v1/chat/completions"),
-        ({"model": "m", "prompt": ""}, "/openai/v1/completions"),
-        ({"model": "m", "input": ""}, "/openai/v1/embeddings"),
-    ],
+    tiers.sample(
+        [
+            ({"inputs": [[1]]}, "/v1/models/iris:predict"),
+            ({"inputs": [{"datatype": "FP32"}]}, "/v2/models/iris/infer"),
+            ({"model": "m", "messages": []}, "/openai/v1/chat/completions"),
+            ({"model": "m", "prompt": ""}, "/openai/v1/completions"),
+            ({"model": "m", "input": ""}, "/openai/v1/embeddings"),
+        ],
+        2,
+    ),
 )
 async def test_the_path_follows_the_format(compare, received, body, path):
     manifest, rows = STANDARD.replace("sklearn", "huggingface"), json.dumps(body, indent=2)
@@ -169,12 +182,15 @@ async def test_the_path_follows_the_format(compare, received, body, path):
 
 @pytest.mark.parametrize(
     "flags",
-    [
-        ("-H", f"Authorization: Bearer {KEY}"),
-        ("-H", f"Authorization: Bearer {KEY}", "-o", "json"),
-        ("-H", "Authorization:Bearer", KEY),
-        ("--gateway", f"http://user:{KEY}@127.0.0.1"),
-    ],
+    tiers.sample(
+        [
+            ("-H", f"Authorization: Bearer {KEY}"),
+            ("-H", f"Authorization: Bearer {KEY}", "-o", "json"),
+            ("-H", "Authorization:Bearer", KEY),
+            ("--gateway", f"http://user:{KEY}@127.0.0.1"),
+        ],
+        unpack=False,
+    ),
 )
 async def test_credentials_and_control_characters_are_not_printed(compare, flags):
     async def echo(request):

@@ -2,6 +2,7 @@
 
 import pytest
 
+from tests import tiers
 from tests.cli.cli_runner import run
 from tests.unit.plan.describe.owner_chains import build_object
 from tests.unit.plan.installation.objects import controller
@@ -27,7 +28,7 @@ def install(api, tmp_path):
     return install
 
 
-@pytest.mark.parametrize("action", ["status", "tags"])
+@pytest.mark.parametrize("action", tiers.sample(["status", "tags"]))
 @pytest.mark.parametrize(("flag", "is_ignored"), [(WORKLOADS, False), ("--write=routes", True)])
 def test_a_knative_plan_is_ignored_only_without_workloads(install, action, flag, is_ignored):
     result = run("canary", "m", action, *install(flag))
@@ -45,15 +46,18 @@ GATED = "{steps: [{weight: 10}], gates: [{name: up, query: up, min: 1}]}"
 
 @pytest.mark.parametrize(
     ("flags", "mode", "plan", "is_reported"),
-    [
-        ((WORKLOADS,), "Knative", GATED, True),
-        ((), "Standard", GATED, True),
-        ((WORKLOADS, "--prometheus-url=http://prometheus.test"), "Knative", GATED, False),
-        ((WORKLOADS, "--namespace=other"), "Standard", GATED, False),
-        ((), "Knative", GATED, False),
-        ((WORKLOADS,), "Standard", "steps: [{weight: 10}]", False),
-        ((WORKLOADS,), "Standard", "gates: [", False),
-    ],
+    tiers.sample(
+        [
+            ((WORKLOADS,), "Knative", GATED, True),
+            ((), "Standard", GATED, True),
+            ((WORKLOADS, "--prometheus-url=http://prometheus.test"), "Knative", GATED, False),
+            ((WORKLOADS, "--namespace=other"), "Standard", GATED, False),
+            ((), "Knative", GATED, False),
+            ((WORKLOADS,), "Standard", "steps: [{weight: 10}]", False),
+            ((WORKLOADS,), "Standard", "gates: [", False),
+        ],
+        3,
+    ),
 )
 def test_check_reports_gates_without_prometheus(install, flags, mode, plan, is_reported):
     result = run("check", *install(*flags, mode=mode, plan=plan))

@@ -9,6 +9,7 @@ import yaml
 
 from ingressctl.api.knative import keys
 from ingressctl.api.kserve.inferenceservices import SOURCE_URI_ANNOTATION
+from tests import tiers
 from tests.cli.cli_runner import run
 
 
@@ -87,7 +88,9 @@ def test_abort_names_a_promoted_revision(canary, model, percent):
 
 @pytest.mark.parametrize(
     ("model", "percent", "retired"),
-    [("v1", None, "03:00"), ("v3", None, "03:01"), ("v1", 0, "03:00"), ("v1", None, None)],
+    tiers.sample(
+        [("v1", None, "03:00"), ("v3", None, "03:01"), ("v1", 0, "03:00"), ("v1", None, None)], 2
+    ),
     ids=["revert", "fixed model", "already pinned", "labels lag"],
 )
 def test_abort_refuses_an_abandoned_revision(canary, model, percent, retired):
@@ -125,16 +128,19 @@ def test_the_share_cannot_rise_before_the_restored_model_is_ready(canary, words)
     assert "abandoned revision m-predictor-00002" in done.err
 
 
-@pytest.mark.parametrize("command", ["check", "preview"])
+@pytest.mark.parametrize("command", tiers.sample(["check", "preview"]))
 @pytest.mark.parametrize(
     ("before", "after", "is_reported"),
-    [
-        (("v2", 0), ("v1", None), True),
-        (("v2", 10), ("v3", 50), True),
-        (("v2", 10), ("v1", 0), False),
-        (("v1", 0), ("v1", None), False),
-        (("v1", None), ("v2", None), False),
-    ],
+    tiers.sample(
+        [
+            (("v2", 0), ("v1", None), True),
+            (("v2", 10), ("v3", 50), True),
+            (("v2", 10), ("v1", 0), False),
+            (("v1", 0), ("v1", None), False),
+            (("v1", None), ("v2", None), False),
+        ],
+        2,
+    ),
 )
 def test_an_unsafe_revert_is_reported_against_files(tmp_path, command, before, after, is_reported):
     for name, version in (("before", before), ("after", after)):

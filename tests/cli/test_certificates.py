@@ -6,6 +6,7 @@ import json
 import pytest
 import yaml
 
+from tests import tiers
 from tests.builders import annotate
 from tests.cli.cli_runner import run
 from tests.tls import Authority
@@ -65,7 +66,7 @@ def list_messages(*arguments):
     return [item["message"] for item in findings if item["code"].startswith("IC58")]
 
 
-@pytest.mark.parametrize("provider", GATEWAYS)
+@pytest.mark.parametrize("provider", tiers.sample(GATEWAYS))
 def test_tag_hosts_need_a_certificate_too(check, provider):
     exact = CA.issue_secret("kserve", "tls", *HOSTS)
     (message,) = check([*GATEWAYS[provider], exact, TAGGED], provider)
@@ -147,7 +148,7 @@ def test_only_referenced_secrets_are_read_from_a_cluster(api, tmp_path):
     assert list_messages(*flags) == []
 
 
-@pytest.mark.parametrize("provider", ["envoy", "istio"])
+@pytest.mark.parametrize("provider", tiers.sample(["envoy", "istio"]))
 @pytest.mark.parametrize(
     "command",
     [

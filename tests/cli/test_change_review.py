@@ -7,7 +7,7 @@ import subprocess
 import pytest
 import yaml
 
-from tests import builders
+from tests import builders, tiers
 from tests.cli.cli_runner import run
 from tests.cli.traffic_reports import PRIVATE, preview, report, service, virtual_service
 
@@ -66,16 +66,19 @@ def review(tmp_path, monkeypatch):
 
 @pytest.mark.parametrize(
     ("before", "after", "codes"),
-    [
-        ([service()], [service(timeout=5)], set()),
-        ([service()], [], {"IC3501"}),
-        ([service(labels=PRIVATE)], [service()], {"IC3502"}),
-        ([GATEWAY], [GATEWAY, virtual_service("a", "x.org", gateway="other/x")], set()),
-        ([GATEWAY], [GATEWAY, virtual_service("a", "x.org", gateway="ns/x")], {"IC5001"}),
-        ([GATEWAY, split(v1=100)], [split(v1=100)], {"IC5001"}),
-        ([service()], [service(), http_route("iris-ns.example.com")], {"IC2204"}),
-        ([service()], [service(), http_route("iris-ns.example.com", "x.org")], set()),
-    ],
+    tiers.sample(
+        [
+            ([service()], [service(timeout=5)], set()),
+            ([service()], [], {"IC3501"}),
+            ([service(labels=PRIVATE)], [service()], {"IC3502"}),
+            ([GATEWAY], [GATEWAY, virtual_service("a", "x.org", gateway="other/x")], set()),
+            ([GATEWAY], [GATEWAY, virtual_service("a", "x.org", gateway="ns/x")], {"IC5001"}),
+            ([GATEWAY, split(v1=100)], [split(v1=100)], {"IC5001"}),
+            ([service()], [service(), http_route("iris-ns.example.com")], {"IC2204"}),
+            ([service()], [service(), http_route("iris-ns.example.com", "x.org")], set()),
+        ],
+        3,
+    ),
 )
 def test_check_gates_a_change(review, before, after, codes):
     result = review(before, after, "check --prune --fail-on warning -o json")

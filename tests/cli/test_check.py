@@ -9,6 +9,7 @@ import pytest
 
 from ingressctl.core.snapshot import Snapshot
 from ingressctl.plan.checks import finding_report
+from tests import tiers
 from tests.cli.cli_runner import run
 
 INPUTS = Path(__file__).parent / "inputs"
@@ -113,7 +114,7 @@ def test_configuration_error_is_reported_once_for_all_services(tmp_path: Path) -
     assert "data.ingress" in lines[0]
 
 
-@pytest.mark.parametrize("provider", ["istio", "ingress", "gateway_api"])
+@pytest.mark.parametrize("provider", tiers.sample(["istio", "ingress", "gateway_api"]))
 def test_preview_output_is_accepted_as_a_base(tmp_path: Path, provider: str) -> None:
     words = ("-f", MODEL, "-f", INPUTS / "base", "--against", "none", "--provider", provider)
     (tmp_path / "dump.yaml").write_text(run("preview", *words, "-o", "yaml").out)

@@ -9,6 +9,7 @@ from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.reconcile import registry
 from ingressctl.reconcile.admission import decisions
+from tests import tiers
 from tests.cli.cli_runner import run
 from tests.cli.objects import MODEL, POD, build, edit
 
@@ -58,8 +59,8 @@ def select_errors(found):
     return {(one["code"], one["message"]) for one in found if one["level"] == "error"}
 
 
-@pytest.mark.parametrize("is_export", [False, True], ids=["manifests", "export"])
-@pytest.mark.parametrize("name", CHANGES)
+@pytest.mark.parametrize("is_export", tiers.sample([False, True]), ids=["manifests", "export"])
+@pytest.mark.parametrize("name", tiers.sample(CHANGES, 4))
 def test_both_commands_report_the_same_errors(name, is_export, tmp_path):
     before, values, is_denied = CHANGES[name]
     base = (RUNTIME, store(before) if is_export else before)

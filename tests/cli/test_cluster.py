@@ -7,6 +7,7 @@ from pathlib import Path
 
 import pytest
 
+from tests import tiers
 from tests.apiserver.server import too_many_requests
 from tests.apiserver.threaded import ThreadedApiServer
 from tests.cli.cli_runner import run
@@ -15,6 +16,7 @@ from tests.cli.recorded_cluster import TAKEOVER, load
 SERVICES = TAKEOVER / "inferenceservices.yaml"
 
 
+@pytest.mark.slow
 def test_a_cluster_is_taken_over_without_a_change(api: ThreadedApiServer, tmp_path: Path) -> None:
     load(api)
     config = api.kubeconfig(tmp_path / "config")
@@ -52,14 +54,17 @@ def test_a_kind_that_may_not_be_listed_is_named(api: ThreadedApiServer, tmp_path
 
 @pytest.mark.parametrize(
     "words",
-    [
-        ("preview", "-f", SERVICES),
-        ("explain", "http://churn-xgb-default.example.com/"),
-        ("check",),
-        ("describe", "isvc/churn-xgb"),
-        ("get", "routes"),
-        ("wait", "isvc/churn-xgb", "--timeout", "0"),
-    ],
+    tiers.sample(
+        [
+            ("preview", "-f", SERVICES),
+            ("explain", "http://churn-xgb-default.example.com/"),
+            ("check",),
+            ("describe", "isvc/churn-xgb"),
+            ("get", "routes"),
+            ("wait", "isvc/churn-xgb", "--timeout", "0"),
+        ],
+        unpack=False,
+    ),
     ids=lambda words: words[0],
 )
 def test_every_command_names_missing_permissions(
@@ -84,6 +89,7 @@ def test_every_command_names_missing_permissions(
     assert "no permission to read ConfigMap kserve/inferenceservice-config" in named.err
 
 
+@pytest.mark.slow
 def test_transient_api_errors_are_retried(api: ThreadedApiServer, tmp_path: Path) -> None:
     """An API server returns 429 under load, and 503 while it starts."""
     load(api)
@@ -98,6 +104,7 @@ def test_transient_api_errors_are_retried(api: ThreadedApiServer, tmp_path: Path
     assert api.transient_errors["inferenceservices"] == []
 
 
+@pytest.mark.slow
 def test_a_retry_waits_as_long_as_the_server_asks(api: ThreadedApiServer, tmp_path: Path) -> None:
     load(api)
     refusals = iter([too_many_requests(1)])
@@ -128,7 +135,9 @@ def test_objects_without_namespace_get_that_of_the_context(
     assert "using 'team'" in done.err
 
 
-@pytest.mark.parametrize("form", ["diff", "human", "summary", "yaml", "json", "github"])
+@pytest.mark.parametrize(
+    "form", tiers.sample(["diff", "human", "summary", "yaml", "json", "github"], 2)
+)
 def test_unreachable_cluster_exits_2_in_every_format(tmp_path: Path, form: str) -> None:
     with ThreadedApiServer() as gone:
         config = gone.kubeconfig(tmp_path / "config")

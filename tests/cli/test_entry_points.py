@@ -7,7 +7,7 @@ import pytest
 import yaml
 
 from ingressctl.api.kserve.configmaps import KSERVE_DEFAULTS
-from tests import builders
+from tests import builders, tiers
 from tests.cli.cli_runner import run
 from tests.cli.traffic_reports import DOMAIN, PRIVATE, service, virtual_service
 
@@ -110,8 +110,8 @@ def test_describe_lists_a_way_to_a_private_service(tmp_path, way):
     }
 
 
-@pytest.mark.parametrize("command", ["preview", "check"])
-@pytest.mark.parametrize("way", WAYS)
+@pytest.mark.parametrize("command", tiers.sample(["preview", "check"]))
+@pytest.mark.parametrize("way", tiers.sample(WAYS, 5))
 def test_making_a_service_private_warns_of_a_way_that_remains(tmp_path, way, command):
     mode, objects = WAYS[way]
     before, after = [service(), *objects], [service(labels=PRIVATE), *objects]
@@ -129,7 +129,7 @@ def test_opening_a_way_to_a_private_service_warns(tmp_path, way, command):
     assert f"warning [IC3602] ({name(objects[0])}" in output
 
 
-@pytest.mark.parametrize("command", ["preview", "check"])
+@pytest.mark.parametrize("command", tiers.sample(["preview", "check"]))
 @pytest.mark.parametrize(
     ("way", "code"), [("route", "IC3630"), ("nested-graph", "IC3630"), ("graph", "IC8008")]
 )
@@ -244,6 +244,7 @@ def preview_mapped(folder, mode, before, *after):
     return result.code, " ".join((result.out + result.err).split())
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("mode", "before"),
     [

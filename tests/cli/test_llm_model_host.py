@@ -6,7 +6,7 @@ import re
 import pytest
 
 from tests import llm_manifests as m
-from tests import model_manifests
+from tests import model_manifests, tiers
 from tests.cli.cli_runner import run
 from tests.cli.llm_commands import check, compare, gate, offline, replace
 from tests.cli.objects import edit
@@ -82,26 +82,29 @@ PUBLIC = "IC8221 .*Gateway lab/inner is public.*ClusterIP"
 
 @pytest.mark.parametrize(
     ("objects", "pattern"),
-    [
-        ([m.gateway("inner", "lab")], PUBLIC),
-        ([LOAD_BALANCER], PUBLIC),
-        ([m.gateway("inner", "lab"), m.member(models="", api_keys="keys")], PUBLIC),
-        (
-            [m.gateway(), m.route("extra", m.to_pool("chat-inference-pool"))],
-            "IC8221 .*HTTPRoute lab/extra leads to its pods",
-        ),
-        (
-            [m.member(route=GROUP), m.member("next", route=GROUP, models="", api_keys="keys")],
-            "IC8221 .*lab/next.*another policy",
-        ),
-        ([m.member(route=OWN_RULES)], "IC8103 .*matches /lab/chat/v1/chat/completions"),
-        (
-            [m.private_gateway(protocol="HTTPS", tls={"options": {"a.b/c": "d"}})],
-            "IC8103 .*no HTTP",
-        ),
-        ([model_manifests.config(modelHost="")], "IC8103 .*no model host is configured"),
-        ([model_manifests.config(provider={"Standard": "istio"})], "IC4001 .*secondHop"),
-    ],
+    tiers.sample(
+        [
+            ([m.gateway("inner", "lab")], PUBLIC),
+            ([LOAD_BALANCER], PUBLIC),
+            ([m.gateway("inner", "lab"), m.member(models="", api_keys="keys")], PUBLIC),
+            (
+                [m.gateway(), m.route("extra", m.to_pool("chat-inference-pool"))],
+                "IC8221 .*HTTPRoute lab/extra leads to its pods",
+            ),
+            (
+                [m.member(route=GROUP), m.member("next", route=GROUP, models="", api_keys="keys")],
+                "IC8221 .*lab/next.*another policy",
+            ),
+            ([m.member(route=OWN_RULES)], "IC8103 .*matches /lab/chat/v1/chat/completions"),
+            (
+                [m.private_gateway(protocol="HTTPS", tls={"options": {"a.b/c": "d"}})],
+                "IC8103 .*no HTTP",
+            ),
+            ([model_manifests.config(modelHost="")], "IC8103 .*no model host is configured"),
+            ([model_manifests.config(provider={"Standard": "istio"})], "IC4001 .*secondHop"),
+        ],
+        3,
+    ),
 )
 def test_a_refused_service_is_not_published(objects, pattern):
     objects = replace(PROTECTED, *objects)
@@ -224,7 +227,7 @@ def test_a_move_to_another_listener_loses_the_old_port(tmp_path):
     assert model_manifests.HOST not in lost
 
 
-@pytest.mark.parametrize("config", [ENVOY, HOP], ids=["envoy", "second hop"])
+@pytest.mark.parametrize("config", tiers.sample([ENVOY, HOP]), ids=["envoy", "second hop"])
 def test_a_new_adapter_exposes_nothing(tmp_path, config):
     before = replace(PROTECTED, config)
     after = replace(before, m.member(adapters=["sql", "law"], api_keys="keys"))
@@ -301,22 +304,25 @@ FOREIGN = edit(
 
 @pytest.mark.parametrize(
     ("fronts", "is_refused"),
-    [
-        ([m.route("front", TO_INNER)], True),
-        (
-            [
-                MIDDLE,
-                m.route("step", TO_INNER, parent="lab/middle"),
-                m.route("front", {"name": "middle-istio", "port": 80}),
-            ],
-            True,
-        ),
-        ([FOREIGN], False),
-        ([build_ingress("inner-istio")], False),
-        ([build_ingress("chat-kserve-workload-svc")], False),
-        ([build_ingress("alias"), ALIAS], False),
-        ([build_virtual_service("public")], False),
-    ],
+    tiers.sample(
+        [
+            ([m.route("front", TO_INNER)], True),
+            (
+                [
+                    MIDDLE,
+                    m.route("step", TO_INNER, parent="lab/middle"),
+                    m.route("front", {"name": "middle-istio", "port": 80}),
+                ],
+                True,
+            ),
+            ([FOREIGN], False),
+            ([build_ingress("inner-istio")], False),
+            ([build_ingress("chat-kserve-workload-svc")], False),
+            ([build_ingress("alias"), ALIAS], False),
+            ([build_virtual_service("public")], False),
+        ],
+        3,
+    ),
 )
 def test_a_public_route_in_front_of_the_private_gateway_is_reported(fronts, is_refused):
     objects = [*PROTECTED, m.gateway(), *fronts]

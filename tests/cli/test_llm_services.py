@@ -5,7 +5,7 @@ import re
 import pytest
 import yaml
 
-from tests import builders
+from tests import builders, tiers
 from tests import llm_manifests as m
 from tests.cli.cli_runner import run
 from tests.cli.llm_commands import check, compare, gate, list_problems, offline, replace
@@ -59,33 +59,40 @@ def test_the_assumed_version_is_named_unless_the_input_has_the_preset():
 
 @pytest.mark.parametrize(
     ("before", "after", "pattern"),
-    [
-        ([CHAT], [m.llm_service(model="huge", adapters=["sql"])], "IC3501 .*tiny"),
-        ([CHAT], [m.llm_service(adapters=["python"])], "IC3501 .*sql"),
-        ([CHAT], [], "IC3501 "),
-        ([CHAT], [m.llm_service(router={})], "IC3501 "),
-        ([CHAT], [CHAT, m.gateway(listener={"hostname": "new.example.com"})], "IC3501 "),
-        ([CHAT], [on_gateway("typo")], "IC8201 .*Gateway kserve/typo does not exist"),
-        ([BY_CONFIG, ROUTED], [BY_CONFIG, m.llm_config("routed")], "IC3501 "),
-        ([BY_CONFIG, ROUTED], [BY_CONFIG], "IC8201 .*routed exists neither"),
-        ([CHAT], [CHAT, m.llm_service("second")], "IC2201 .*different model and adapter names"),
-        ([CHAT], [m.llm_service(adapters="abcdefgh")], "IC8201 .*72 items.*regex"),
-        (
-            [CHAT],
-            [m.llm_service(router={"route": {"http": {"spec": {"hostnames": ["a.org"]}}}})],
-            "IC8204 ",
-        ),
-        (
-            [m.llm_service()],
-            [m.llm_service(router={"route": {}, "scheduler": {"config": {"inline": {"a": 1}}}})],
-            "IC1701 .*spec.router.scheduler.config",
-        ),
-        (
-            [BY_CONFIG],
-            [m.llm_service(model="huge", router={}, baseRefs=[{"name": "routed"}])],
-            "IC1701 .*cannot be predicted",
-        ),
-    ],
+    tiers.sample(
+        [
+            ([CHAT], [m.llm_service(model="huge", adapters=["sql"])], "IC3501 .*tiny"),
+            ([CHAT], [m.llm_service(adapters=["python"])], "IC3501 .*sql"),
+            ([CHAT], [], "IC3501 "),
+            ([CHAT], [m.llm_service(router={})], "IC3501 "),
+            ([CHAT], [CHAT, m.gateway(listener={"hostname": "new.example.com"})], "IC3501 "),
+            ([CHAT], [on_gateway("typo")], "IC8201 .*Gateway kserve/typo does not exist"),
+            ([BY_CONFIG, ROUTED], [BY_CONFIG, m.llm_config("routed")], "IC3501 "),
+            ([BY_CONFIG, ROUTED], [BY_CONFIG], "IC8201 .*routed exists neither"),
+            ([CHAT], [CHAT, m.llm_service("second")], "IC2201 .*different model and adapter names"),
+            ([CHAT], [m.llm_service(adapters="abcdefgh")], "IC8201 .*72 items.*regex"),
+            (
+                [CHAT],
+                [m.llm_service(router={"route": {"http": {"spec": {"hostnames": ["a.org"]}}}})],
+                "IC8204 ",
+            ),
+            (
+                [m.llm_service()],
+                [
+                    m.llm_service(
+                        router={"route": {}, "scheduler": {"config": {"inline": {"a": 1}}}}
+                    )
+                ],
+                "IC1701 .*spec.router.scheduler.config",
+            ),
+            (
+                [BY_CONFIG],
+                [m.llm_service(model="huge", router={}, baseRefs=[{"name": "routed"}])],
+                "IC1701 .*cannot be predicted",
+            ),
+        ],
+        4,
+    ),
 )
 def test_a_harmful_change_fails_the_gate(tmp_path, before, after, pattern):
     found = gate(tmp_path, replace(PLATFORM, *before), replace(PLATFORM, *after))

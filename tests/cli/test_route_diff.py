@@ -10,7 +10,7 @@ import yaml
 
 from ingressctl.cli import plugins
 from ingressctl.cli.output import route_diff_format
-from tests import builders
+from tests import builders, tiers
 from tests.cli.cli_runner import run
 from tests.cli.traffic_reports import DOMAIN, GRANT, PRIVATE, service, virtual_service
 
@@ -57,7 +57,7 @@ def list_route_lines(text):
     return re.split(r"(?m)^  ~ InferenceService", text)[0].splitlines()[1:]
 
 
-@pytest.mark.parametrize("provider", plugins.load_providers())
+@pytest.mark.parametrize("provider", tiers.sample(plugins.load_providers()))
 @pytest.mark.parametrize("mode", MODES)
 def test_everyday_changes_fit_on_a_screen(preview, mode, provider):
     for name in ("canary", "promotion", "domain", "private"):
@@ -191,13 +191,20 @@ def test_the_route_map_marks_only_the_hosts_of_a_finding(preview):
 
 @pytest.mark.parametrize(
     ("mode", "edited", "alternative"),
-    [
-        ("Knative", builders.config("Knative", ingressDomain="x.org"), "config-domain"),
-        ("Knative", builders.config("Knative", domainTemplate="{{ .Name }}.x"), "config-network"),
-        ("Standard", DOMAIN | {"data": {"x.org": ""}}, "ingressDomain"),
-        ("Standard", builders.config("Standard", ingressDomain="x.org"), ""),
-        ("Knative", DOMAIN | {"data": {"x.org": ""}}, ""),
-    ],
+    tiers.sample(
+        [
+            ("Knative", builders.config("Knative", ingressDomain="x.org"), "config-domain"),
+            (
+                "Knative",
+                builders.config("Knative", domainTemplate="{{ .Name }}.x"),
+                "config-network",
+            ),
+            ("Standard", DOMAIN | {"data": {"x.org": ""}}, "ingressDomain"),
+            ("Standard", builders.config("Standard", ingressDomain="x.org"), ""),
+            ("Knative", DOMAIN | {"data": {"x.org": ""}}, ""),
+        ],
+        2,
+    ),
 )
 def test_a_setting_of_the_other_mode_names_the_right_one(preview, mode, edited, alternative):
     err = preview([service()], [edited], mode=mode).err

@@ -43,6 +43,7 @@ def browse(tmp_path):
     return load
 
 
+@pytest.mark.slow
 def test_changes_are_highlighted_and_markup_stays_text(tmp_path, browse):
     tagged = service(canary=30)
     tagged["metadata"]["annotations"] = {"serving.kserve.io/enable-tag-routing": "true"}

@@ -8,6 +8,7 @@ import yaml
 
 from ingressctl.api.kserve import kserve_controller
 from ingressctl.api.refs import owner_of
+from tests import tiers
 from tests.cli import recorded_cluster
 from tests.cli.cli_runner import run
 from tests.unit.plan.installation.objects import MODEL, controller, deployment
@@ -192,7 +193,7 @@ def test_keys_are_enforced_only_in_the_controllers_classes(tmp_path, classes, is
     assert ("IC8004" in result.err or "IC8007" in result.err) != is_enforced, result.err
 
 
-@pytest.mark.parametrize("source", ["cluster", "dump without autoscalers"])
+@pytest.mark.parametrize("source", tiers.sample(["cluster", "dump without autoscalers"]))
 def test_a_detected_controller_creates_no_existing_workload(api, tmp_path, source):
     recorded_cluster.load(api)
     api.manifests.append(controller("--write=routes,workloads", "--compat=kserve"))

@@ -6,6 +6,7 @@ import json
 import pytest
 
 from ingressctl.plan.installation import controllers
+from tests import tiers
 from tests.apiserver import builders, fake_controllers
 from tests.apiserver.replica import running_replica
 from tests.apiserver.server import ApiServer
@@ -75,7 +76,8 @@ def list_denials(done):
 
 
 @pytest.mark.parametrize(
-    "command", ["check", "describe isvc/iris", "get routes", "canary iris", "wait isvc/iris"]
+    "command",
+    tiers.sample(["check", "describe isvc/iris", "get routes", "canary iris", "wait isvc/iris"], 2),
 )
 def test_a_command_succeeds_with_one_line_about_permissions(ask, command):
     done = ask(*command.split())

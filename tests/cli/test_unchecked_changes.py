@@ -6,6 +6,7 @@ from ingressctl.api.refs import Ref
 from ingressctl.cli import unchecked
 from ingressctl.core.finding_codes import codes
 from ingressctl.core.results.outcome import Finding
+from tests import tiers
 from tests.cli.traffic_reports import preview, service
 
 FORMATS = ("human", "diff", "summary", "traffic", "github", "html")
@@ -19,7 +20,7 @@ def code(request, monkeypatch):
     return request.param
 
 
-@pytest.mark.parametrize("output", FORMATS)
+@pytest.mark.parametrize("output", tiers.sample(FORMATS, 3))
 def test_every_format_warns(tmp_path, code, output):
     for after in (service(), service(minReplicas=2), service(canary=10)):
         out = preview(tmp_path, [service()], [after], "-o", output, "-q").out.lower()

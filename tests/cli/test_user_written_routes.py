@@ -6,6 +6,7 @@ import pytest
 import yaml
 
 from ingressctl.providers.template import expressions
+from tests import tiers
 from tests.cli.cli_runner import run
 from tests.cli.objects import build, edit
 from tests.fuzz import object_mutations
@@ -97,7 +98,7 @@ def test_a_malformed_or_huge_expression_is_refused(text):
         expressions.list_alternatives(text)
 
 
-@pytest.mark.parametrize("junk", [None, 7, "x", ["x"], {"a": 1}], ids=repr)
+@pytest.mark.parametrize("junk", tiers.sample([None, 7, "x", ["x"], {"a": 1}]), ids=repr)
 @pytest.mark.parametrize(
     "route",
     [

@@ -5,6 +5,7 @@ import json
 import pytest
 import yaml
 
+from tests import tiers
 from tests.cli.cli_runner import run
 from tests.cli.objects import GRAPH, MODEL, POD, build
 
@@ -58,8 +59,8 @@ UNSERVED = {
 """The services that a provider cannot serve, so that a warning is due."""
 
 
-@pytest.mark.parametrize("write", ["routes", "routes,workloads"])
-@pytest.mark.parametrize("provider", PROVIDERS)
+@pytest.mark.parametrize("write", tiers.sample(["routes", "routes,workloads"]))
+@pytest.mark.parametrize("provider", tiers.sample(PROVIDERS, 2))
 @pytest.mark.parametrize("name", INPUTS)
 def test_only_services_that_cannot_be_served_get_a_warning(name, provider, write):
     flags = ("--provider", provider) if provider else ()

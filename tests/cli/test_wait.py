@@ -9,6 +9,7 @@ from typing import Any
 
 import pytest
 
+from tests import tiers
 from tests.apiserver import builders
 from tests.apiserver.threaded import CUT, HOLD, ThreadedApiServer
 from tests.cli.cli_runner import CommandResult, run
@@ -84,6 +85,7 @@ def test_zero_timeout_checks_once_without_watching(api: ThreadedApiServer, tmp_p
     assert not [path for _, path, _ in api.requests if "watch" in path]
 
 
+@pytest.mark.slow
 def test_repeated_reasons_are_collapsed(api: ThreadedApiServer, tmp_path: Path) -> None:
     objects = starting()
     api.manifests += objects
@@ -102,17 +104,20 @@ def test_repeated_reasons_are_collapsed(api: ThreadedApiServer, tmp_path: Path) 
 
 @pytest.mark.parametrize(
     "first",
-    [
-        pytest.param([410], id="the place is forgotten at once"),
-        pytest.param(
-            [{"type": "ERROR", "object": {"kind": "Status", "code": 410, "message": "old"}}],
-            id="the place is forgotten in the stream",
-        ),
-        pytest.param([429], id="too many requests"),
-        pytest.param([503], id="the server starts"),
-        pytest.param([CUT], id="the stream is cut"),
-        pytest.param([], id="the stream ends"),
-    ],
+    tiers.sample(
+        [
+            pytest.param([410], id="the place is forgotten at once"),
+            pytest.param(
+                [{"type": "ERROR", "object": {"kind": "Status", "code": 410, "message": "old"}}],
+                id="the place is forgotten in the stream",
+            ),
+            pytest.param([429], id="too many requests"),
+            pytest.param([503], id="the server starts"),
+            pytest.param([CUT], id="the stream is cut"),
+            pytest.param([], id="the stream ends"),
+        ],
+        2,
+    ),
 )
 def test_broken_watch_is_resumed(first: list[Any], api: ThreadedApiServer, tmp_path: Path) -> None:
     api.manifests += starting()
@@ -147,6 +152,7 @@ def test_a_bookmark_is_where_the_next_watch_begins(api: ThreadedApiServer, tmp_p
     assert "resourceVersion=555" in watches(api, "inferenceservices")[1]
 
 
+@pytest.mark.slow
 def test_forbidden_watch_falls_back_to_polling(api: ThreadedApiServer, tmp_path: Path) -> None:
     objects = starting()
     api.manifests += objects
@@ -205,6 +211,7 @@ def test_kind_without_readiness_is_rejected(api: ThreadedApiServer, tmp_path: Pa
     assert f"wait for its owner instead: {command}" in done.err
 
 
+@pytest.mark.slow
 def test_another_condition_is_waited_for_by_name(api: ThreadedApiServer, tmp_path: Path) -> None:
     objects = starting()
     api.manifests += objects

@@ -59,6 +59,7 @@ async def test_wait_ends_when_the_route_has_the_new_weights(server, kubeconfig, 
     assert (spec.get("canary"), spec["predictor"]["model"]["storageUri"]) == (None, "s3://2")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("key", "value"),
     [

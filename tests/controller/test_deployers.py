@@ -12,6 +12,7 @@ from ingressctl.api.refs import ref_of
 from ingressctl.cli.canary import deployers
 from ingressctl.core.snapshot import Snapshot
 from ingressctl.plan.simulate import engine
+from tests import tiers
 from tests.apiserver import builders
 from tests.cli.canary_manifests import STANDARD
 from tests.cli.cli_runner import run
@@ -86,19 +87,26 @@ async def run_canary(kubeconfig, *words):
 
 @pytest.mark.parametrize(
     ("metadata", "manager", "remedy"),
-    [
-        ({"labels": FLUX}, "x", "flux suspend kustomization ml -n cd"),
-        ({"labels": HELM}, "x", "flux suspend helmrelease ml -n cd"),
-        ({"labels": FLUX, "annotations": {RECONCILE: "Disabled"}}, "x", ""),
-        (
-            {"annotations": {TRACKING: "cd_ml:serving.kserve.io/InferenceService:team-a/iris"}},
-            "x",
-            "argocd app set cd/ml --sync-policy none",
-        ),
-        ({"annotations": {TRACKING: "ml:serving.kserve.io/InferenceService:team-a/b"}}, "x", ""),
-        ({"labels": {"app.kubernetes.io/instance": "ml"}}, "argocd-controller", "app set ml"),
-        ({"labels": {"app.kubernetes.io/instance": "ml"}}, "helm", ""),
-    ],
+    tiers.sample(
+        [
+            ({"labels": FLUX}, "x", "flux suspend kustomization ml -n cd"),
+            ({"labels": HELM}, "x", "flux suspend helmrelease ml -n cd"),
+            ({"labels": FLUX, "annotations": {RECONCILE: "Disabled"}}, "x", ""),
+            (
+                {"annotations": {TRACKING: "cd_ml:serving.kserve.io/InferenceService:team-a/iris"}},
+                "x",
+                "argocd app set cd/ml --sync-policy none",
+            ),
+            (
+                {"annotations": {TRACKING: "ml:serving.kserve.io/InferenceService:team-a/b"}},
+                "x",
+                "",
+            ),
+            ({"labels": {"app.kubernetes.io/instance": "ml"}}, "argocd-controller", "app set ml"),
+            ({"labels": {"app.kubernetes.io/instance": "ml"}}, "helm", ""),
+        ],
+        2,
+    ),
 )
 async def test_canary_names_the_deployer(server, kubeconfig, metadata, manager, remedy):
     obj = yaml.safe_load(STANDARD)

@@ -6,6 +6,7 @@ import pytest
 
 from ingressctl.core.settings import Settings
 from ingressctl.core.status import conditions
+from tests import tiers
 from tests.apiserver import builders
 from tests.apiserver.replica import build_config, eventually, running_replica, wait_until_stable
 from tests.controller.knative_services import HOST, KNATIVE, KSVC, SERVED, VISIBILITY, hosts
@@ -54,7 +55,7 @@ async def fail_update(server):
     await eventually("failed", lambda: get_ready(server)["status"] == "False")
 
 
-@pytest.mark.parametrize("provider", ["istio", "envoy"])
+@pytest.mark.parametrize("provider", tiers.sample(["istio", "envoy"]))
 @pytest.mark.parametrize("labelled", ["service", "predictor"])
 async def test_routes_and_urls_follow_visibility(server, kubeconfig, provider, labelled):
     listener = Listener()

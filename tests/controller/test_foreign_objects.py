@@ -8,6 +8,7 @@ from typing import Any
 
 import pytest
 
+from tests import tiers
 from tests.apiserver import builders, fake_controllers
 from tests.apiserver.replica import eventually, running_replica, wait_until_stable
 from tests.apiserver.server import ApiServer
@@ -18,7 +19,9 @@ pytestmark = pytest.mark.virtual_clock
 
 @pytest.mark.parametrize(
     ("owner", "foreign"),
-    [(graph("billing"), "billing"), (builders.service("billing"), "billing-predictor")],
+    tiers.sample(
+        [(graph("billing"), "billing"), (builders.service("billing"), "billing-predictor")]
+    ),
 )
 async def test_no_route_exposes_a_foreign_service(
     server: ApiServer, kubeconfig: Path, owner: dict[str, Any], foreign: str

@@ -28,6 +28,7 @@ async def comes(server: ApiServer) -> None:
     await wait_until_ready(server, "pipe", GRAPH)
 
 
+@pytest.mark.slow
 async def test_configmap_is_recreated_after_deletion_stop_or_graph_recreation(
     server: ApiServer, kubeconfig: Path
 ) -> None:

@@ -7,6 +7,7 @@ from typing import Any
 
 import pytest
 
+from tests import tiers
 from tests.apiserver import builders, fake_controllers
 from tests.apiserver.replica import (
     build_selector_config,
@@ -54,7 +55,7 @@ async def test_an_older_one_that_was_private_does_not_take_it(
         await refused(server)
 
 
-@pytest.mark.parametrize("path", ["", "/{{ .Namespace }}/{{ .Name }}"])
+@pytest.mark.parametrize("path", tiers.sample(["", "/{{ .Namespace }}/{{ .Name }}"]))
 async def test_an_older_one_that_served_another_host_does_not_take_it(
     server: ApiServer, kubeconfig: Path, path: str
 ) -> None:
@@ -81,7 +82,7 @@ async def test_one_that_cannot_be_read_keeps_it_with_its_routes(
         await refused(server)
 
 
-@pytest.mark.parametrize("annotation", [FROZEN, PAUSED])
+@pytest.mark.parametrize("annotation", tiers.sample([FROZEN, PAUSED]))
 async def test_one_that_is_left_alone_keeps_it_with_its_routes(
     server: ApiServer, kubeconfig: Path, annotation: str
 ) -> None:

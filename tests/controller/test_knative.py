@@ -6,6 +6,7 @@ from pathlib import Path
 
 import pytest
 
+from tests import tiers
 from tests.apiserver.replica import eventually, running_replica, wait_until_stable
 from tests.apiserver.server import ApiServer
 from tests.controller.knative_services import HOST, KNATIVE, KSVC, VISIBILITY, hosts, served
@@ -15,7 +16,7 @@ from tests.controller.steps import PRIVATE, SERVICE
 pytestmark = pytest.mark.virtual_clock
 
 
-@pytest.mark.parametrize("hindrance", HINDRANCES)
+@pytest.mark.parametrize("hindrance", tiers.sample(HINDRANCES))
 async def test_cluster_local_label_reaches_knative_despite_errors(
     server: ApiServer, kubeconfig: Path, hindrance: str
 ) -> None:

@@ -12,6 +12,7 @@ import pytest
 from ingressctl.cluster.controller.leader_election import LeaseTiming
 from ingressctl.cluster.controller.reconcile_loop import ControllerOptions
 from ingressctl.reconcile.resources import rbac
+from tests import tiers
 from tests.apiserver import builders, fake_controllers
 from tests.apiserver.replica import (
     FAST,
@@ -40,6 +41,7 @@ async def led(server: ApiServer) -> None:
     await wait_until_stable(lambda: server.work)
 
 
+@pytest.mark.slow
 async def test_no_write_arrives_after_the_lease_is_lost(
     server: ApiServer, kubeconfig: Path
 ) -> None:
@@ -158,7 +160,9 @@ async def test_the_lease_is_given_up_although_a_late_renewal_comes_between(
     assert holder(server) == ""
 
 
-@pytest.mark.parametrize("refused", [(), ("watch",), ("watch", "list")], ids=str)
+@pytest.mark.parametrize(
+    "refused", tiers.sample([(), ("watch",), ("watch", "list")], unpack=False), ids=str
+)
 async def test_a_new_leader_catches_up_before_it_writes(
     server: ApiServer, kubeconfig: Path, tmp_path: Path, caplog, refused
 ) -> None:

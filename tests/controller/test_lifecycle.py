@@ -162,6 +162,7 @@ async def test_startup_recreates_all_routes_before_writing_statuses(
         assert all(ready(server, name) for name in names)
 
 
+@pytest.mark.slow
 async def test_status_conflict_with_another_controller_ends(
     server: ApiServer, kubeconfig: Path
 ) -> None:
@@ -184,6 +185,7 @@ async def test_status_conflict_with_another_controller_ends(
         assert server.get("HTTPRoute", "iris") is not None
 
 
+@pytest.mark.slow
 async def test_a_switch_of_providers_comes_to_its_end_in_both_directions(
     server: ApiServer, kubeconfig: Path
 ) -> None:
@@ -207,6 +209,7 @@ async def test_a_switch_of_providers_comes_to_its_end_in_both_directions(
         assert told == "True"
 
 
+@pytest.mark.slow
 async def test_knative_mode_without_knative_is_rejected_once(
     server: ApiServer, kubeconfig: Path
 ) -> None:
@@ -264,6 +267,7 @@ async def test_bulk_status_writes_wait_for_the_gateway_until_a_timeout(
         assert not any(ready(server, name) for name in names)
 
 
+@pytest.mark.slow
 async def test_bulk_route_status_updates_are_coalesced(server: ApiServer, kubeconfig: Path) -> None:
     names = [f"model-{number}" for number in range(3)]
     looks: Counter[str] = Counter()
@@ -290,6 +294,7 @@ async def test_bulk_route_status_updates_are_coalesced(server: ApiServer, kubeco
     assert all(ready(server, name) for name in names)
 
 
+@pytest.mark.slow
 async def test_in_bulk_work_a_refused_write_is_tried_again_when_the_server_asks(
     server: ApiServer, kubeconfig: Path
 ) -> None:
@@ -315,6 +320,7 @@ async def test_in_bulk_work_a_refused_write_is_tried_again_when_the_server_asks(
     assert min(pauses) >= 0.95
 
 
+@pytest.mark.slow
 async def test_route_abandoned_after_a_conflict_is_recreated_when_deleted(
     server: ApiServer, kubeconfig: Path
 ) -> None:

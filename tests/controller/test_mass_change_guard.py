@@ -16,6 +16,7 @@ from ingressctl.reconcile.guard import baseline
 from ingressctl.reconcile.guard.approval import APPROVAL
 from ingressctl.reconcile.resources import rbac
 from ingressctl.sources.kserve.inferenceservice.routes import standard_routes
+from tests import tiers
 from tests.apiserver import builders
 from tests.apiserver.replica import eventually
 from tests.controller.guarded_cluster import NAMES, OLD, TYPO, cluster
@@ -46,7 +47,9 @@ RUNTIME = {
 
 
 @pytest.mark.real_clock
-@pytest.mark.parametrize("provider", ["gateway_api", "ingress", "istio", "traefik", "envoy"])
+@pytest.mark.parametrize(
+    "provider", tiers.sample(["gateway_api", "ingress", "istio", "traefik", "envoy"])
+)
 async def test_domain_typo_is_held_across_a_restart_until_approved(cluster, provider):
     async with cluster.run(provider):
         await cluster.deploy()
@@ -64,6 +67,7 @@ async def test_domain_typo_is_held_across_a_restart_until_approved(cluster, prov
         await eventually("unmarked", lambda: PROVISIONAL_HOSTS not in str(cluster.routes()))
 
 
+@pytest.mark.slow
 async def test_reverting_clears_the_hold_while_running_or_stopped(cluster):
     async with cluster.run():
         await cluster.deploy()
@@ -101,7 +105,7 @@ async def test_approval_covers_one_change_once(cluster):
 
 
 @pytest.mark.real_clock
-@pytest.mark.parametrize("provider", ["gateway_api", "envoy"])
+@pytest.mark.parametrize("provider", tiers.sample(["gateway_api", "envoy"]))
 async def test_private_stopped_and_deleted_services_are_not_held(cluster, server, provider):
     async with cluster.run(provider):
         await cluster.deploy()
@@ -118,6 +122,7 @@ async def test_private_stopped_and_deleted_services_are_not_held(cluster, server
         assert cluster.served(OLD) == NAMES[3:]
 
 
+@pytest.mark.slow
 async def test_dropping_beside_is_held_and_canaries_keep_working(cluster, server):
     async with cluster.run():
         await cluster.deploy()
@@ -139,6 +144,7 @@ async def test_dropping_beside_is_held_and_canaries_keep_working(cluster, server
     assert not [request for request in server.written if request.verb == "delete"]
 
 
+@pytest.mark.slow
 @pytest.mark.real_clock
 @pytest.mark.parametrize("provider", ["gateway_api", "envoy"])
 async def test_hosts_are_kept_without_a_baseline(cluster, server, provider, monkeypatch):
@@ -171,6 +177,7 @@ async def test_follower_keeps_serving_xds_and_holds_after_takeover(cluster, serv
         assert cluster.served(OLD) == NAMES
 
 
+@pytest.mark.slow
 async def test_graphs_are_protected(cluster):
     cluster.patch_config({"data": {"router": json.dumps({"image": "r:1", **ROUTER})}})
     async with cluster.run():
@@ -211,7 +218,8 @@ async def test_knative_mode_keeps_virtual_services_and_aliases(cluster, server):
 
 
 @pytest.mark.parametrize(
-    "guard", [GuardOptions(enabled=False), GuardOptions(minimum=6), GuardOptions(percent=50)]
+    "guard",
+    tiers.sample([GuardOptions(enabled=False), GuardOptions(minimum=6), GuardOptions(percent=50)]),
 )
 async def test_change_within_the_limits_is_applied(cluster, server, guard):
     server.put(*(builders.service(f"private-{name}", labels=PRIVATE) for name in NAMES))
@@ -222,6 +230,7 @@ async def test_change_within_the_limits_is_applied(cluster, server, guard):
         await cluster.serves(OLD, [])
 
 
+@pytest.mark.slow
 async def test_tag_hosts_are_protected_only_from_configuration_changes(cluster):
     key = "serving.kserve.io/enable-tag-routing"
 
@@ -269,7 +278,14 @@ async def wait_until_failing(server):
 @pytest.mark.real_clock
 @pytest.mark.parametrize(
     ("provider", "problem"),
-    [("istio", "unready"), ("envoy", "unready"), ("gateway_api", "invalid"), ("ingress", "crash")],
+    tiers.sample(
+        [
+            ("istio", "unready"),
+            ("envoy", "unready"),
+            ("gateway_api", "invalid"),
+            ("ingress", "crash"),
+        ]
+    ),
 )
 async def test_kept_routes_count_and_survive_recovery(cluster, server, caplog, provider, problem):
     async with cluster.run(provider):
@@ -289,6 +305,7 @@ async def test_kept_routes_count_and_survive_recovery(cluster, server, caplog, p
         assert cluster.served(OLD) == NAMES
 
 
+@pytest.mark.slow
 async def test_kept_routes_do_not_hold_a_harmless_change(cluster, server, monkeypatch):
     async with cluster.run("istio"):
         await cluster.deploy()
@@ -306,6 +323,7 @@ async def test_kept_routes_do_not_hold_a_harmless_change(cluster, server, monkey
         assert APPROVAL not in cluster.caplog.text
 
 
+@pytest.mark.slow
 async def test_log_names_the_settings_and_a_wrong_approval(cluster, caplog):
     async with cluster.run():
         await cluster.deploy()

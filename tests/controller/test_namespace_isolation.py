@@ -16,6 +16,7 @@ from ingressctl.cluster.webhook.options import WebhookOptions
 from ingressctl.cluster.webhook.service import AdmissionService
 from ingressctl.core.status import conditions
 from ingressctl.providers.envoy import names
+from tests import tiers
 from tests.access.builders import KEYS, secret
 from tests.apiserver import builders, fake_controllers
 from tests.apiserver.replica import FAST, eventually, running_replica, wait_until_stable
@@ -56,7 +57,7 @@ async def fetch(port, path):
         return response.status, await response.text()
 
 
-@pytest.mark.parametrize("setting", ["namespaces", "secret_namespaces"])
+@pytest.mark.parametrize("setting", tiers.sample(["namespaces", "secret_namespaces"]))
 async def test_proxies_are_served_without_a_forbidden_namespace(server, kubeconfig, setting):
     listener, port = Listener(), allocate_port()
     given = replace(envoy(), metrics_port=port, **{setting: TEAMS})
@@ -140,7 +141,7 @@ async def test_teams_come_and_go_without_a_restart(server, kubeconfig, monkeypat
         await eventually("team-a recovers", lambda: has_key(replica, "team-a"))
 
 
-@pytest.mark.parametrize(("has_webhooks", "status"), [(True, 200), (False, 503)])
+@pytest.mark.parametrize(("has_webhooks", "status"), tiers.sample([(True, 200), (False, 503)]))
 async def test_admission_does_not_wait_for_xds(
     server, kubeconfig, monkeypatch, has_webhooks, status
 ):

@@ -50,6 +50,7 @@ async def test_until_a_gateway_accepts_them(server: ApiServer, kubeconfig: Path)
             await eventually("gone", lambda: not list_kind(server, "VirtualService"))
 
 
+@pytest.mark.slow
 @pytest.mark.real_clock
 async def test_until_envoys_had_time(server: ApiServer, kubeconfig: Path) -> None:
     await before(server, kubeconfig, "gateway_api")
@@ -60,6 +61,7 @@ async def test_until_envoys_had_time(server: ApiServer, kubeconfig: Path) -> Non
         await eventually("gone", lambda: not list_kind(server, "HTTPRoute"))
 
 
+@pytest.mark.slow
 async def test_also_with_short_hosts_and_an_alias(server: ApiServer, kubeconfig: Path) -> None:
     async with running_replica(kubeconfig, knative_services.KNATIVE):
         await knative_services.served(server)
@@ -68,6 +70,7 @@ async def test_also_with_short_hosts_and_an_alias(server: ApiServer, kubeconfig:
         await nothing_goes(server)
 
 
+@pytest.mark.slow
 async def test_while_the_one_ingress_waits_for_a_part(server: ApiServer, kubeconfig: Path) -> None:
     await before(server, kubeconfig, "gateway_api", explainer=PART)
     down = {"conditions": [{"type": "Available", "status": "False"}]}

@@ -10,6 +10,7 @@ import pytest
 from ingressctl.api.model_host import CONDITION, MODELS
 from ingressctl.api.refs import controller_ref, ref_of
 from ingressctl.core.status import route_record
+from tests import tiers
 from tests.apiserver import builders, fake_controllers
 from tests.apiserver.backups import Backup, stop_clock
 from tests.apiserver.replica import build_config, eventually, running_replica, wait_until_stable
@@ -66,7 +67,7 @@ async def test_a_service_that_became_private_loses_its_restored_routes(server, k
             await eventually("no public route", lambda: not list_kind(server, "HTTPRoute"))
 
 
-@pytest.mark.parametrize("excluded", ["", "HTTPRoute"])
+@pytest.mark.parametrize("excluded", tiers.sample(["", "HTTPRoute"]))
 async def test_a_mapped_namespace_gets_hosts_of_its_own(server, kubeconfig, excluded):
     def get_url():
         return server.get(SERVICE, "iris", "team-b").get("status", {}).get("url")
@@ -102,7 +103,7 @@ async def test_copies_that_a_user_applied_are_not_adopted(server, kubeconfig):
         ("steps: [{weight: 10}, {weight: 50, pause: 1h}, {weight: 100}]", {"weight": 50}),
     ],
 )
-@pytest.mark.parametrize("seed", ["reversed", 1])
+@pytest.mark.parametrize("seed", tiers.sample(["reversed", 1]))
 async def test_a_rollout_continues_where_it_was(
     server, kubeconfig, monkeypatch, plan, progress, seed
 ):

@@ -62,6 +62,7 @@ async def test_failed_query_rolls_back_and_old_pods_get_no_traffic(server, kubec
             await reach(server, phase="Succeeded", weight=100)
 
 
+@pytest.mark.slow
 @pytest.mark.real_clock
 async def test_follower_serves_the_weight_and_continues_the_pause(server, kubeconfig, tmp_path):
     def weights(proxy):

@@ -6,6 +6,7 @@ from pathlib import Path
 
 import pytest
 
+from tests import tiers
 from tests.apiserver import builders, fake_controllers
 from tests.apiserver.replica import build_config, eventually, running_replica, wait_until_stable
 from tests.apiserver.server import ApiServer
@@ -29,7 +30,7 @@ pytestmark = pytest.mark.virtual_clock
 
 @pytest.mark.real_clock
 @pytest.mark.parametrize("hindrance", HINDRANCES)
-@pytest.mark.parametrize("kind", ["HTTPRoute", "IngressRoute", "xDS"])
+@pytest.mark.parametrize("kind", tiers.sample(["HTTPRoute", "IngressRoute", "xDS"]))
 async def test_routes_stay_until_the_service_is_private(
     server: ApiServer, kubeconfig: Path, kind: str, hindrance: str, caplog: pytest.LogCaptureFixture
 ) -> None:
@@ -81,7 +82,7 @@ async def test_a_template_that_fails_takes_no_route_away(
 
 
 @pytest.mark.real_clock
-@pytest.mark.parametrize("annotation", [FROZEN, PAUSED])
+@pytest.mark.parametrize("annotation", tiers.sample([FROZEN, PAUSED]))
 async def test_frozen_or_paused_routes_are_served_unchanged_after_a_restart(
     server: ApiServer, kubeconfig: Path, annotation: str
 ) -> None:

@@ -11,7 +11,7 @@ import pytest_asyncio
 from ingressctl.api.refs import ref_of
 from ingressctl.core.status import route_record
 from ingressctl.reconcile.resources import rbac
-from tests import tls
+from tests import tiers, tls
 from tests.apiserver import builders
 from tests.apiserver.replica import eventually
 from tests.controller.objects import graph
@@ -107,7 +107,9 @@ async def test_services_that_cannot_be_routed_keep_their_routes(cluster, server,
     assert after == before
 
 
-@pytest.mark.parametrize("has_records", [True, False], ids=["restart", "first upgrade"])
+@pytest.mark.parametrize(
+    "has_records", tiers.sample([True, False]), ids=["restart", "first upgrade"]
+)
 @pytest.mark.parametrize(
     "patch",
     [
@@ -156,7 +158,7 @@ async def test_restart_does_not_rewrite_the_record(cluster, server):
     assert server.get(SERVICE, "iris") == stored
 
 
-@pytest.mark.parametrize("is_deleted", [False, True], ids=["invalid", "deleted"])
+@pytest.mark.parametrize("is_deleted", tiers.sample([False, True]), ids=["invalid", "deleted"])
 async def test_last_valid_configuration_survives_a_restart(cluster, server, caplog, is_deleted):
     await deploy(cluster, builders.service("iris"))
     await cluster.wait_until_stored()
@@ -172,6 +174,7 @@ async def test_last_valid_configuration_survives_a_restart(cluster, server, capl
     await cluster.wait_for_hosts("iris-team-a.new.test", "iris-predictor-team-a.new.test")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("change", ["corrupted", "deleted", "other domain"])
 async def test_new_envoy_serves_the_previous_certificate(cluster, server, change):
     host, secret = "iris-team-a.example.com", AUTHORITY.issue_secret("gw", "tls", "*.example.com")

@@ -38,6 +38,7 @@ from ingressctl.core.values import replace
 from ingressctl.plan.explain import authentication
 from ingressctl.providers.envoy import config_dump, names
 from ingressctl.providers.envoy.options import GatewayOptions
+from tests import tiers
 from tests.access import builders
 from tests.access.builders import AUDIENCE, ISSUER, Signer
 from tests.envoy import local_proxy
@@ -107,7 +108,9 @@ async def test_a_change_of_keys_replaces_only_the_route_table(rig):
     assert rig.book.resources[names.LISTENER, names.PUBLIC] == listener
 
 
-@pytest.mark.parametrize("algorithm", ["RS256", "PS256", "ES256", "EdDSA", "HS256"])
+@pytest.mark.parametrize(
+    "algorithm", tiers.sample(["RS256", "PS256", "ES256", "EdDSA", "HS256"], 2)
+)
 async def test_explain_judges_tokens_like_envoy(rig, algorithm):
     signer, now = Signer(algorithm), int(time.time())
     await put_secrets(rig, jwks=signer.jwks)

@@ -93,6 +93,7 @@ def build_request(host, rng):
     return rng.choice(["GET", "POST", "OPTIONS"]), path, host, chosen
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", tiers.sample([1, 2]))
 async def test_no_request_reaches_a_protected_service_without_credentials(rig, seed):
     rng = random.Random(seed)

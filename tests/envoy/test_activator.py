@@ -122,6 +122,7 @@ async def test_a_full_queue_a_deadline_and_a_deletion_are_answered_with_the_caus
         assert error.value.details() == cause
 
 
+@pytest.mark.slow
 async def test_a_response_must_start_and_finish_in_time():
     strict = name_revision("strict")
     async with (

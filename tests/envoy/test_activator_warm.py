@@ -115,6 +115,7 @@ async def test_a_warm_request_reaches_the_pod_as_the_activator_would_send_it():
         assert (seen["host"], seen["k-passthrough-lb"]) == (f"{NAME}-private.{NAMESPACE}", "true")
 
 
+@pytest.mark.slow
 async def test_a_warm_route_takes_nothing_that_the_activator_would_answer():
     host = {"Host": f"other.{NAMESPACE}.svc.cluster.local"}
     async with run_pod() as pod, run_activator(build_revision(), build_slice(pod.address)) as rig:
@@ -143,6 +144,7 @@ async def test_a_warm_route_takes_nothing_that_the_activator_would_answer():
                 await asyncio.sleep(0.05)
 
 
+@pytest.mark.slow
 async def test_short_requests_and_long_streams_are_reported_exactly():
     async with (
         run_pod() as pod,
@@ -182,6 +184,7 @@ async def test_short_requests_and_long_streams_are_reported_exactly():
             assert await rig.read_metric(name) == value, name
 
 
+@pytest.mark.slow
 async def test_requests_that_envoy_refuses_do_not_hide_open_ones():
     async with (
         run_pod() as pod,
@@ -255,6 +258,7 @@ async def test_no_request_is_lost_or_miscounted_while_pods_come_and_go(monkeypat
             await rig.warm_up()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("size", [0, 200_000])
 async def test_a_warm_request_that_cannot_connect_is_held_and_counted_once(size):
     async with run_activator(build_revision()) as rig, add_up_reports(rig) as totals:
@@ -275,6 +279,7 @@ async def test_a_warm_request_that_cannot_connect_is_held_and_counted_once(size)
         assert await rig.read_metric("requests_total") == sent + 1
 
 
+@pytest.mark.slow
 async def test_a_warm_request_is_never_repeated_and_has_the_revisions_timeouts():
     async with run_pod() as pod, run_activator(build_revision(), build_slice(pod.address)) as rig:
         await rig.warm_up()
@@ -299,6 +304,7 @@ async def test_a_warm_request_is_never_repeated_and_has_the_revisions_timeouts()
         await rig.wait_for_metric(series, 2)
 
 
+@pytest.mark.slow
 async def test_a_warm_grpc_stream_is_counted_until_it_ends():
     metadata = [(key.lower(), value) for key, value in name_revision().items()]
     async with (
@@ -320,6 +326,7 @@ async def test_a_warm_grpc_stream_is_counted_until_it_ends():
         await rig.wait_for_metric("reserved_bytes", 0)
 
 
+@pytest.mark.slow
 async def test_envoy_and_the_activator_balance_alike():
     async with (
         run_pod() as one,
@@ -385,6 +392,7 @@ async def test_warm_requests_stay_within_the_memory_budget():
         await rig.warm_up()
 
 
+@pytest.mark.slow
 async def test_a_revision_waits_until_there_is_memory_for_its_route():
     async with (
         run_pod() as pod,
@@ -422,6 +430,7 @@ async def test_warm_requests_outlive_the_activator_and_the_next_one_counts_them(
                 await totals.wait_for_active(0)
 
 
+@pytest.mark.slow
 async def test_a_restarted_envoy_gets_the_routes_and_is_counted_from_zero():
     async with (
         run_pod() as pod,

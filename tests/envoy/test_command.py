@@ -23,6 +23,7 @@ def file(tmp_path: Path) -> str:
     return str(path)
 
 
+@pytest.mark.slow
 def test_the_dump_is_json_on_stdout(file: str) -> None:
     ended = call("-f", file, "--dump")
     assert ended.returncode == 0, ended.stderr
@@ -36,6 +37,7 @@ def test_the_dump_is_json_on_stdout(file: str) -> None:
     ]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("words", "said"),
     tiers.sample(
@@ -53,6 +55,7 @@ def test_invalid_flags_are_rejected_with_a_remedy(file: str, words: list[str], s
     assert "Traceback" not in ended.stderr
 
 
+@pytest.mark.slow
 def test_missing_and_invalid_files_are_reported(tmp_path: Path) -> None:
     broken = tmp_path / "broken.yaml"
     broken.write_text("a: [")
@@ -62,6 +65,7 @@ def test_missing_and_invalid_files_are_reported(tmp_path: Path) -> None:
     assert re.search(r"broken.yaml:\d+: is not valid YAML", ended.stderr)
 
 
+@pytest.mark.slow
 def test_a_taken_port_ends_with_2(file: str) -> None:
     with socket.create_server(("127.0.0.1", 0)) as taken:
         ended = call("-f", file, "--port", str(taken.getsockname()[1]))

@@ -9,6 +9,7 @@ import pytest
 
 from ingressctl.providers.envoy.options import GatewayOptions
 from ingressctl.proxy.local import envoy
+from tests import tiers
 from tests.chart.files import CHART
 from tests.envoy.backends import Endpoints, TokenStream, serve
 from tests.envoy.rig import Rig
@@ -61,7 +62,7 @@ async def assert_keeps_draining(rig, hook):
     assert hook.returncode is None
 
 
-@pytest.mark.parametrize("host", [HOST, INNER])
+@pytest.mark.parametrize("host", tiers.sample([HOST, INNER]))
 async def test_the_hook_waits_for_a_token_stream(rig, model, host):
     port = rig.port if host == HOST else rig.book.options.internal_port
     stream = await rig.client.get(f"http://127.0.0.1:{port}/stream", headers={"Host": host})
@@ -72,12 +73,14 @@ async def test_the_hook_waits_for_a_token_stream(rig, model, host):
         assert await stream.read() == b"first\nlast\n"
 
 
+@pytest.mark.slow
 @pytest.mark.usefixtures("model")
 async def test_an_idle_gateway_keeps_serving_during_the_delay(rig):
     async with run_hook(rig, delay=300) as hook:
         await assert_keeps_draining(rig, hook)
 
 
+@pytest.mark.slow
 @pytest.mark.usefixtures("model")
 async def test_the_hook_stops_waiting_at_the_timeout(rig):
     stream = await rig.client.get(f"{rig.base}/stream", headers={"Host": HOST})

@@ -286,6 +286,7 @@ async def test_reconciled_owner_never_inherits_routes_again(
         await client.answers("one", 404)
 
 
+@pytest.mark.slow
 async def test_a_target_is_held_until_its_requests_have_ended(
     stubs: EchoServers, client: Client, gateway_port: int, ports: list[int]
 ) -> None:
@@ -347,6 +348,7 @@ async def beside(
         await replica.end()
 
 
+@pytest.mark.slow
 async def test_routes_are_taken_when_envoys_of_other_replicas_have_them(
     stubs: EchoServers, client: Client, gateway_port: int, ports: list[int]
 ) -> None:
@@ -363,6 +365,7 @@ async def test_routes_are_taken_when_envoys_of_other_replicas_have_them(
         assert await client.get("new") == 200
 
 
+@pytest.mark.slow
 async def test_a_target_is_held_for_requests_at_envoys_of_other_replicas(
     stubs: EchoServers, client: Client, gateway_port: int, ports: list[int]
 ) -> None:
@@ -384,6 +387,7 @@ async def test_a_target_is_held_for_requests_at_envoys_of_other_replicas(
         assert not leader.proxies.is_draining(owner, target)
 
 
+@pytest.mark.slow
 async def test_a_replica_that_is_gone_is_waited_for_no_longer_than_its_envoys_need(
     stubs: EchoServers, client: Client, gateway_port: int, ports: list[int]
 ) -> None:
@@ -395,6 +399,7 @@ async def test_a_replica_that_is_gone_is_waited_for_no_longer_than_its_envoys_ne
         await wait_until(lambda: owner in leader.woken)
 
 
+@pytest.mark.slow
 async def test_after_a_restart_a_target_is_held_for_requests_from_before(
     stubs: EchoServers, client: Client, gateway_port: int, ports: list[int]
 ) -> None:
@@ -419,6 +424,7 @@ async def test_after_a_restart_a_target_is_held_for_requests_from_before(
         await wait_until(lambda: not second.proxies.is_draining(owner, target))
 
 
+@pytest.mark.slow
 async def test_a_new_leader_holds_a_target_for_requests_at_others(
     stubs: EchoServers, client: Client, gateway_port: int, ports: list[int]
 ) -> None:

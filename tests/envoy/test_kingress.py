@@ -197,6 +197,7 @@ async def authorize(request):
     return web.Response(status=200 if is_allowed else 401)
 
 
+@pytest.mark.slow
 async def test_external_authorization_spares_only_probes_and_acme(knative):
     obj = kingress(rule(HOST, path(), path(path=f"{ACME_PATH}/token")))
     await knative.apply(obj)

@@ -38,6 +38,7 @@ async def test_oversized_headers_are_rejected(rig):
     assert (await rig.get("/", HOST, **{f"x-{n}": "v" for n in range(1001)}))[0] == 431
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("flag", "sent", "status"),
     [
@@ -57,6 +58,7 @@ async def test_stalled_clients_are_disconnected(flag, sent, status):
         assert (await read_until_closed(rig, sent))[9:12] == status
 
 
+@pytest.mark.slow
 async def test_a_stream_outlasts_the_header_and_upstream_idle_timeouts():
     async with configure(header_timeout_seconds=0.5) as rig:
         await rig.serve(*through_hop())

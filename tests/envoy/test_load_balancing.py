@@ -14,6 +14,7 @@ from tests.envoy.fleet import wait_until
 from tests.envoy.rig import Rig
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("refusing", [1, 2])
 async def test_refused_connections_fail_no_request(rig, refusing):
     with contextlib.ExitStack() as stack:

@@ -7,6 +7,7 @@ import grpc
 import pytest
 
 from ingressctl.providers.envoy.options import GatewayOptions
+from tests import tiers
 from tests.apiserver.replica import TIMEOUT_SECONDS, eventually
 from tests.envoy import backends, uploads
 from tests.envoy.activator_rig import (
@@ -77,6 +78,7 @@ async def test_a_body_of_unknown_size_counts_as_an_upload():
         assert (await first.response)[0] == 200
 
 
+@pytest.mark.slow
 async def test_stalled_grpc_calls_do_not_block_others_on_their_connection(rig):
     """All share the hop's connection, and fill more than Envoy's default window of 24 MiB."""
 
@@ -95,6 +97,7 @@ async def test_stalled_grpc_calls_do_not_block_others_on_their_connection(rig):
         assert fast.paths == ["/test/Infer"]
 
 
+@pytest.mark.slow
 async def test_the_activator_leaves_memory_for_other_revisions(rig):
     revisions = build_revision(), build_revision(OTHER)
     async with run_activator(*revisions, memory_mib=20) as activator, run_pod() as pod:
@@ -117,6 +120,7 @@ async def test_the_activator_leaves_memory_for_other_revisions(rig):
         await activator.wait_for_metric("reserved_bytes", 0)
 
 
+@pytest.mark.slow
 async def test_a_held_upload_whose_client_left_never_reaches_the_model(rig):
     """The client's FIN is queued behind its body, so only reading the body reveals it."""
     async with run_activator(build_revision()) as activator, run_pod() as pod:
@@ -135,7 +139,7 @@ async def test_a_held_upload_whose_client_left_never_reaches_the_model(rig):
         assert pod.paths == ["/last"]
 
 
-@pytest.mark.parametrize("size", [300_000, 20_000_000])
+@pytest.mark.parametrize("size", tiers.sample([300_000, 20_000_000]))
 async def test_a_held_upload_is_answered_with_the_cause(size):
     async with run_activator(build_revision(timeoutSeconds=1)) as activator:
         status, body = await Upload(activator.port, NAME, size).response

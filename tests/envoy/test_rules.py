@@ -15,6 +15,7 @@ from ingressctl.core.model import (
 )
 from ingressctl.core.table import Hop, Request, TableMatch, apply_filters
 from ingressctl.core.values import replace
+from tests import tiers
 from tests.envoy import route_builders
 from tests.envoy.rig import Rig
 
@@ -78,7 +79,7 @@ REWRITES = [
 ]
 
 
-@pytest.mark.parametrize("number", range(len(REWRITES)))
+@pytest.mark.parametrize("number", tiers.sample(range(len(REWRITES)), 5))
 async def test_envoy_rewrites_paths_like_the_route_model(rig: Rig, number: int) -> None:
     match, rewrite = REWRITES[number]
     rule = route_builders.to("m", matches=(Match(match),), filters=(rewrite,))

@@ -41,6 +41,7 @@ async def test_events_arrive_one_by_one(rig: Rig, way: object) -> None:
         assert [await anext(stream) for _ in range(3)] == ["data: 0", "data: 1", "data: 2"]
 
 
+@pytest.mark.slow
 async def test_events_outlive_the_removal_of_their_route(rig: Rig) -> None:
     await rig.serve(*direct())
     async with rig.client.get(f"{rig.base}/events?count=6", headers={"Host": HOST}) as response:
@@ -103,6 +104,7 @@ async def test_bodies_have_no_limit(rig: Rig) -> None:
         assert response.status == 200
 
 
+@pytest.mark.slow
 async def test_many_requests_at_once_are_not_refused(rig: Rig) -> None:
     """Envoy's default is 1,024 requests per cluster."""
     await rig.serve(*direct())
@@ -118,6 +120,7 @@ async def test_many_requests_at_once_are_not_refused(rig: Rig) -> None:
         assert set(await asyncio.gather(*(ask() for _ in range(1100)))) == {200}
 
 
+@pytest.mark.slow
 async def test_only_an_explicit_nonzero_timeout_applies(rig: Rig) -> None:
     """A rule's timeout ends a request with 504; "0s" and none at all are no limit."""
     table = await rig.serve(
@@ -139,6 +142,7 @@ async def test_only_an_explicit_nonzero_timeout_applies(rig: Rig) -> None:
     }
 
 
+@pytest.mark.slow
 async def test_a_start_timeout_ends_a_silent_request_but_not_a_stream(rig: Rig) -> None:
     stream, silent = backends.TokenStream(), []
 

@@ -5,6 +5,8 @@ import random
 from collections import Counter
 from dataclasses import replace
 
+import pytest
+
 from ingressctl.api.refs import Ref
 from ingressctl.core import values
 from ingressctl.core.kinds import KNATIVE_INGRESS
@@ -83,6 +85,7 @@ def identify(destination):
     return destination and (destination.match, destination.backends)
 
 
+@pytest.mark.slow
 async def test_report_is_complete_and_every_change_has_a_request(rig):
     kinds, moved = Counter(), 0
     for seed in range(40):

@@ -23,7 +23,7 @@ from ingressctl.proxy.local.backend_manager import LoadedInput
 from ingressctl.proxy.local.envoy import EnvoyError
 from ingressctl.proxy.local.up import UpOptions, UpRunner
 from ingressctl.reconcile import registry
-from tests import worlds
+from tests import tiers, worlds
 from tests.envoy.local_proxy import PATIENCE, Running, manifest, running
 
 SEED = 3
@@ -60,12 +60,15 @@ async def test_a_changed_file_is_served(file: Path) -> None:
 
 @pytest.mark.parametrize(
     ("text", "said"),
-    [
-        ("a: [", "world.yaml"),
-        ("\0", "binary"),
-        ("", "no objects"),
-        (manifest().replace("spec:\n  predictor:", "spec:\n  predictr:"), "predictor"),
-    ],
+    tiers.sample(
+        [
+            ("a: [", "world.yaml"),
+            ("\0", "binary"),
+            ("", "no objects"),
+            (manifest().replace("spec:\n  predictor:", "spec:\n  predictr:"), "predictor"),
+        ],
+        2,
+    ),
 )
 async def test_a_broken_file_is_refused_while_the_last_good_one_is_served(
     file: Path, text: str, said: str
@@ -102,20 +105,27 @@ spec: {nodes: {root: {routerType: Sequence, steps: [{serviceName: absent}]}}}
 
 @pytest.mark.parametrize(
     ("old", "new", "said"),
-    [
-        (
-            "  namespace: ns\nspec:\n  predictor",
-            f"  labels: {{{LOCAL}}}\n  namespace: ns\nspec:\n  predictor",
-            "is reachable only inside the cluster",
-        ),
-        ("status: 'True'", "status: 'False'\n    message: no room", "has no route: "),
-        ("kind: InferenceService", "kind: Other", "contain no InferenceService or InferenceGraph"),
-        (
-            manifest(),
-            WAITING,
-            "InferenceGraph ns/g has no route: Ready is False",
-        ),
-    ],
+    tiers.sample(
+        [
+            (
+                "  namespace: ns\nspec:\n  predictor",
+                f"  labels: {{{LOCAL}}}\n  namespace: ns\nspec:\n  predictor",
+                "is reachable only inside the cluster",
+            ),
+            ("status: 'True'", "status: 'False'\n    message: no room", "has no route: "),
+            (
+                "kind: InferenceService",
+                "kind: Other",
+                "contain no InferenceService or InferenceGraph",
+            ),
+            (
+                manifest(),
+                WAITING,
+                "InferenceGraph ns/g has no route: Ready is False",
+            ),
+        ],
+        2,
+    ),
 )
 async def test_warning_explains_why_no_host_is_served(
     file: Path, old: str, new: str, said: str
@@ -270,6 +280,7 @@ asyncio.run(main())
 """
 
 
+@pytest.mark.slow
 async def test_a_killed_parent_leaves_no_envoy(file: Path) -> None:
     """The parent gets SIGKILL, which it cannot handle."""
     process = await asyncio.create_subprocess_exec(

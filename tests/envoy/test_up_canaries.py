@@ -11,6 +11,7 @@ import yaml
 from ingressctl.api.knative.ingresses import CLASS_ANNOTATION, expand_class
 from ingressctl.core.settings import Settings
 from ingressctl.proxy.local.request_log import RequestLog
+from tests import tiers
 from tests.cli.cli_runner import run
 from tests.envoy.local_proxy import running
 from tests.envoy.tag_guide import BLUE, CANARY, FIRST, KNATIVE, SERVING
@@ -49,7 +50,9 @@ async def test_the_guide_reaches_a_standard_mode_canary(tmp_path):
         await up.says("weights of iris: iris-predictor 70%, iris-blue-predictor 30%")
 
 
-@pytest.mark.parametrize("settings", [Settings(provider="envoy"), SERVING], ids=["", "serving"])
+@pytest.mark.parametrize(
+    "settings", tiers.sample([Settings(provider="envoy"), SERVING]), ids=["", "serving"]
+)
 async def test_each_edit_of_a_model_creates_a_revision(tmp_path, settings):
     (file := tmp_path / "iris.yaml").write_text(KNATIVE)
     host = "iris.demo.example.com"
@@ -73,7 +76,9 @@ async def test_each_edit_of_a_model_creates_a_revision(tmp_path, settings):
     assert not any("only one revision" in line for line in up.lines)
 
 
-@pytest.mark.parametrize("settings", [Settings(provider="envoy"), SERVING], ids=["", "serving"])
+@pytest.mark.parametrize(
+    "settings", tiers.sample([Settings(provider="envoy"), SERVING]), ids=["", "serving"]
+)
 async def test_a_canary_without_an_earlier_revision_is_reported(tmp_path, settings):
     (file := tmp_path / "iris.yaml").write_text(CANARY)
     async with running(file, settings=settings, logs_requests=True) as up:
@@ -86,8 +91,8 @@ async def test_a_canary_without_an_earlier_revision_is_reported(tmp_path, settin
     assert {line.split(":")[0] for line in up.lines if line[:4] == "tag "} == {"tag latest of iris"}
 
 
-@pytest.mark.parametrize("against", ["old", "git:HEAD"])
-@pytest.mark.parametrize("flags", [(), ("--knative-serving",)])
+@pytest.mark.parametrize("against", tiers.sample(["old", "git:HEAD"]))
+@pytest.mark.parametrize("flags", tiers.sample([(), ("--knative-serving",)], unpack=False))
 def test_a_baseline_supplies_the_earlier_revision(tmp_path, monkeypatch, against, flags):
     monkeypatch.chdir(tmp_path)
     Path("old").mkdir()
@@ -105,7 +110,7 @@ def test_a_baseline_supplies_the_earlier_revision(tmp_path, monkeypatch, against
     }
 
 
-@pytest.mark.parametrize("wildcard", [False, True])
+@pytest.mark.parametrize("wildcard", tiers.sample([False, True]))
 async def test_an_unknown_host_gets_the_known_ones(tmp_path, wildcard):
     path = {"splits": [{"serviceName": "any", "serviceNamespace": "demo", "servicePort": 80}]}
     rule = {"hosts": ["*.example.org"], "visibility": "ExternalIP", "http": {"paths": [path]}}

@@ -7,6 +7,7 @@ import pytest
 
 from ingressctl.core.settings import Settings
 from ingressctl.proxy.local import backends
+from tests import tiers
 from tests.cli.cli_runner import run
 from tests.cli.compare_servers import ROWS, predict, serve
 from tests.envoy.local_proxy import running
@@ -38,6 +39,7 @@ async def test_standard_mode(tmp_path, versions):
     assert [item["line"] for item in json.loads(done.out)["differences"]] == [3, 7]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("settings", [Settings(provider="envoy"), SERVING], ids=["", "serving"])
 async def test_knative_mode_names_the_revisions_of_up(tmp_path, versions, settings):
     (file := tmp_path / "iris.yaml").write_text(KNATIVE)
@@ -71,7 +73,9 @@ async def test_one_server_behind_both_tags_never_passes(tmp_path, versions):
     assert "both tags lead to the server at" in done.err
 
 
-@pytest.mark.parametrize("settings", [Settings(provider="envoy"), SERVING], ids=["", "serving"])
+@pytest.mark.parametrize(
+    "settings", tiers.sample([Settings(provider="envoy"), SERVING]), ids=["", "serving"]
+)
 async def test_a_single_revision_never_passes(tmp_path, versions, settings):
     (file := tmp_path / "iris.yaml").write_text(CANARY)
     async with running(file, settings=settings, backends=assign(predictor=versions[0])) as up:

@@ -69,12 +69,14 @@ async def post(run: Running, host: str = HOST, body: Any = None) -> tuple[int, A
         return answer.status, json.loads(text) if text.startswith(b"{") else text
 
 
+@pytest.mark.slow
 async def test_a_step_is_called_at_its_stub(file: Path) -> None:
     async with running(file, settings=READY) as run:
         status, seen = await post(run)
     assert (status, seen["service"], seen["path"]) == (200, "m-predictor", "/v1/models/m:predict")
 
 
+@pytest.mark.slow
 async def test_nested_graph_passes_through_both_routers(file: Path) -> None:
     inner = graph({"name": "in", "serviceName": "k"}, name="inner")
     file.write_text(world(graph({"name": "out", "graphName": "inner"}), inner))
@@ -83,6 +85,7 @@ async def test_nested_graph_passes_through_both_routers(file: Path) -> None:
     assert (status, seen["service"]) == (200, "k-predictor")
 
 
+@pytest.mark.slow
 async def test_a_backend_of_the_command_line_is_called(file: Path) -> None:
     async with running(file, settings=READY) as stubs:
         told = backends.parse(f"m-predictor.ns=127.0.0.1:{stubs.port}")
@@ -91,6 +94,7 @@ async def test_a_backend_of_the_command_line_is_called(file: Path) -> None:
     assert status == 404, "the other Envoy, for which 127.0.0.1 is no host of any route"
 
 
+@pytest.mark.slow
 async def test_a_graph_in_knative_mode_runs_its_steps_too(file: Path) -> None:
     knative = yaml.safe_load(graph({"name": "one", "serviceName": "m"}))
     knative["metadata"]["annotations"] = {"serving.kserve.io/deploymentMode": "Serverless"}
@@ -100,6 +104,7 @@ async def test_a_graph_in_knative_mode_runs_its_steps_too(file: Path) -> None:
     assert (status, seen["service"]) == (200, "m-predictor")
 
 
+@pytest.mark.slow
 async def test_a_step_at_a_service_in_knative_mode_comes_to_its_revision(file: Path) -> None:
     written, service, *_ = world().split("---\n")
     config = yaml.safe_load(written)
@@ -115,6 +120,7 @@ async def test_a_step_at_a_service_in_knative_mode_comes_to_its_revision(file: P
     assert (found[0], found[1]["service"]) == (200, "m-predictor-00001")
 
 
+@pytest.mark.slow
 async def test_deleted_graph_returns_200_until_it_returns_404(file: Path) -> None:
     """The router keeps running until Envoy no longer routes to it."""
     async with running(file, settings=READY) as run:
@@ -137,6 +143,7 @@ async def test_a_change_of_the_graph_is_live_without_a_new_process(file: Path) -
         assert _router_of(run).pid == before
 
 
+@pytest.mark.slow
 async def test_cyclic_graph_is_rejected_and_the_previous_one_keeps_serving(file: Path) -> None:
     async with running(file, settings=READY) as run:
         file.write_text(world(graph({"nodeName": "root"})))
@@ -144,6 +151,7 @@ async def test_cyclic_graph_is_rejected_and_the_previous_one_keeps_serving(file:
         assert (await post(run))[0] == 200
 
 
+@pytest.mark.slow
 async def test_shares_of_a_splitter_are_served(file: Path) -> None:
     halves = [{"serviceName": name, "weight": 50} for name in ("m", "k")]
     file.write_text(world(graph(*halves, kind="Splitter")))
@@ -154,6 +162,7 @@ async def test_shares_of_a_splitter_are_served(file: Path) -> None:
     assert shares.keys() == {"m-predictor", "k-predictor"}
 
 
+@pytest.mark.slow
 async def test_a_router_that_dies_is_started_again(file: Path) -> None:
     async with running(file, settings=READY) as run:
         mine = _router_of(run)
@@ -164,6 +173,7 @@ async def test_a_router_that_dies_is_started_again(file: Path) -> None:
                 await asyncio.sleep(0.05)
 
 
+@pytest.mark.slow
 async def test_no_router_outlives_up(file: Path) -> None:
     async with running(file, settings=READY) as run:
         mine = _router_of(run)
@@ -171,6 +181,7 @@ async def test_no_router_outlives_up(file: Path) -> None:
     assert not mine.lives()
 
 
+@pytest.mark.slow
 async def test_unresolvable_step_returns_502_without_stubs(file: Path) -> None:
     async with running(file, settings=READY, stub=False) as run:
         status, seen = await post(run)
@@ -201,6 +212,7 @@ def _router_of(run: Running) -> _Found:
     return _Found(int(found.stdout.split()[0]))
 
 
+@pytest.mark.slow
 async def test_a_graph_that_comes_back_while_its_router_leaves_is_served(file: Path) -> None:
     """Some editors remove a file briefly while they save it."""
     text = file.read_text()
@@ -215,6 +227,7 @@ async def test_a_graph_that_comes_back_while_its_router_leaves_is_served(file: P
                 await asyncio.sleep(0.02)
 
 
+@pytest.mark.slow
 async def test_other_headers_of_the_configuration_reach_the_steps(file: Path) -> None:
     asked = ROUTER | {"headers": {"propagate": ["x-tenant"]}}
     async with running(file, settings=READY) as run:
@@ -233,6 +246,7 @@ async def tenant(run: Running) -> dict[str, str]:
         return found
 
 
+@pytest.mark.slow
 async def test_a_router_is_reached_from_this_machine_alone(file: Path) -> None:
     """A second loopback address stands in for the machine's network addresses."""
     async with running(file, settings=READY) as run:
@@ -242,6 +256,7 @@ async def test_a_router_is_reached_from_this_machine_alone(file: Path) -> None:
             await asyncio.wait_for(asyncio.open_connection("127.0.0.2", address.port), 2)
 
 
+@pytest.mark.slow
 async def test_the_log_keeps_the_parallel_steps_of_an_ensemble_apart(tmp_path: Path) -> None:
     """The steps have the same X-Request-Id, and each passes Envoy twice."""
     names = ("cats", "dogs", "owls")

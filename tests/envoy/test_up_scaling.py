@@ -107,6 +107,7 @@ async def test_a_command_starts_on_demand_scales_with_load_and_stops_when_idle(t
     assert not is_running(body["pid"])
 
 
+@pytest.mark.slow
 async def test_an_affinity_key_keeps_its_replica(tmp_path):
     async with serving(tmp_path, minReplicas=2, maxReplicas=2) as client:
 
@@ -121,6 +122,7 @@ async def test_an_affinity_key_keeps_its_replica(tmp_path):
         assert (set(map(len, pids)), len(set.union(*pids))) == ({1}, 2)
 
 
+@pytest.mark.slow
 async def test_streams_occupy_a_slot_until_they_end(tmp_path):
     async with serving(tmp_path, containerConcurrency=1) as client:
         async with client.session.ws_connect("/ws") as channel:
@@ -164,6 +166,7 @@ async def test_a_client_cannot_choose_the_upstream(tmp_path):
                 assert "pid" in await response.text()
 
 
+@pytest.mark.slow
 async def test_a_failing_command_is_reported_and_retried(tmp_path):
     fixed = tmp_path / "fixed"
     command = f"test -e {fixed} && exec {BACKEND}; echo no such model; exit 3"
@@ -175,6 +178,7 @@ async def test_a_failing_command_is_reported_and_retried(tmp_path):
         await client.run.status_becomes(HOST, 404)
 
 
+@pytest.mark.slow
 async def test_a_command_that_never_listens_fills_the_queue_and_times_out(tmp_path, monkeypatch):
     monkeypatch.setattr(replica_set, "SLOW_START_SECONDS", 0.1)
     monkeypatch.setattr(revision, "MAX_REQUESTS", 2)
@@ -186,6 +190,7 @@ async def test_a_command_that_never_listens_fills_the_queue_and_times_out(tmp_pa
         await client.wait_for_log("it must listen on 127.0.0.1 at the port in $PORT")
 
 
+@pytest.mark.slow
 async def test_changed_settings_apply_to_the_running_replica(tmp_path):
     async with serving(tmp_path, window="60s") as client:
         _, before = await client.get()
@@ -209,6 +214,7 @@ async def test_invalid_settings_prevent_the_start(tmp_path):
             pass
 
 
+@pytest.mark.slow
 async def test_no_process_survives_when_up_is_killed(tmp_path):
     port, child = allocate_port(), tmp_path / "child"
     command = f"sleepy-predictor=sleep 600 & echo $! >{child}; {BACKEND}"
@@ -229,6 +235,7 @@ async def test_no_process_survives_when_up_is_killed(tmp_path):
     await wait_until_gone(pid, int(child.read_text()))
 
 
+@pytest.mark.slow
 async def test_a_client_that_disconnects_leaves_the_queue(tmp_path):
     async with serving(tmp_path, "sleep 600", timeout=600) as client:
         waiting = asyncio.create_task(client.get())
@@ -241,6 +248,7 @@ def probed(**probes):
     return [{"name": "kserve-container", "image": "m", **probes}]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("field", ["readinessProbe", "startupProbe"])
 async def test_requests_wait_until_the_probe_passes(tmp_path, monkeypatch, field):
     monkeypatch.setattr(replica_set, "SLOW_START_SECONDS", 0.1)

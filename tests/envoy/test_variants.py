@@ -3,6 +3,7 @@
 from collections import Counter
 from pathlib import Path
 
+import pytest
 import yaml
 
 from ingressctl.core.settings import Settings
@@ -34,6 +35,7 @@ async def serve(rig, objects, **options):
     )
 
 
+@pytest.mark.slow
 async def test_tags_mirrors_and_sticky_cookies(rig, monkeypatch):
     received, describe = Counter(), echo_servers._describe_request
 

@@ -236,6 +236,7 @@ async def test_no_config_dump_shows_a_key(rig):
     assert await call(rig, bearer(signer.issue())) == (401, None)
 
 
+@pytest.mark.slow
 async def test_signing_keys_outlive_their_server_and_changes_to_the_routes(rig, monkeypatch):
     monkeypatch.setattr(key_servers, "CACHE_SECONDS", 1)
     monkeypatch.setattr(key_servers, "RETRY_SECONDS", 1)

@@ -7,6 +7,8 @@ import copy
 import os
 import random
 
+import pytest
+
 from tests import llm_manifests as m
 from tests import model_manifests
 from tests.cli.llm_commands import offline
@@ -63,6 +65,7 @@ def iter_paths(value, path=()):
         yield from iter_paths(item, (*path, key))
 
 
+@pytest.mark.slow
 def test_any_value_in_any_field_is_survived():
     objects = build_objects()
     paths, chance = [path for path in iter_paths(objects) if path[1:]], random.Random(0)

@@ -61,6 +61,7 @@ def broken_worlds(draw: st.DrawFn) -> list[dict[str, Any]]:
     return [obj for obj in objects if shapes.find_type_error(obj) is None]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("provider", tiers.sample(["", "istio", "gateway_api", "ingress", "envoy"]))
 @given(objects=broken_worlds(), chosen=st.sampled_from(CHOSEN))
 @settings(
@@ -73,7 +74,7 @@ def test_a_cascade_never_raises(
     engine.run(Snapshot.of(objects), replace(chosen, provider=provider), now=NOW, passes=3)
 
 
-@pytest.mark.parametrize("value", [True, "x", {"a": 1}, [True], [[1]]], ids=str)
+@pytest.mark.parametrize("value", tiers.sample([True, "x", {"a": 1}, [True], [[1]]], 2), ids=str)
 def test_a_graph_reads_any_pod_template_of_its_stored_router(value: Any) -> None:
     world, index = next(
         (objects, index)

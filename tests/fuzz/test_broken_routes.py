@@ -212,7 +212,7 @@ def variants(obj: dict[str, Any]) -> Iterator[dict[str, Any]]:
 
 
 @pytest.mark.parametrize(
-    "position", tiers.sample(range(len(OBJECTS)), 2), ids=lambda place: OBJECTS[place]["kind"]
+    "position", tiers.sample(range(len(OBJECTS))), ids=lambda place: OBJECTS[place]["kind"]
 )
 def test_a_broken_object_is_refused_or_explained(position: int) -> None:
     for number, made in enumerate(variants(OBJECTS[position])):

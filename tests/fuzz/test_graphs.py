@@ -14,6 +14,8 @@ import os
 import random
 from typing import Any
 
+import pytest
+
 from ingressctl.api.formats import gjson
 from ingressctl.api.kserve import inferencegraphs
 from ingressctl.core.compat.differences import Compat
@@ -153,6 +155,7 @@ def graph_is_admitted(graph: dict[str, Any]) -> bool:
     return not graphs.validate_for_router(spec, differs=Compat.parse("better").is_enabled)
 
 
+@pytest.mark.slow
 async def test_every_request_through_every_graph_is_answered() -> None:
     for seed in range(RUNS // 2):
         try:
@@ -202,6 +205,7 @@ def a_value(rnd: random.Random, depth: int = 0) -> Any:
     return [a_value(rnd, depth + 1) for _ in range(rnd.randint(0, 3))]
 
 
+@pytest.mark.slow
 def test_fast_and_decoded_matching_agree_on_arbitrary_conditions() -> None:
     for seed in range(RUNS):
         rnd = random.Random(seed)

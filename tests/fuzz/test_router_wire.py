@@ -33,6 +33,7 @@ from ingressctl.dataplane.http.server.request_parser import (
     RequestLimits,
     RequestParser,
 )
+from tests import tiers
 from tests.fuzz.http_mutations import REQUESTS, RESPONSES, mutate, split_randomly
 
 EXAMPLES = 10 * int(os.environ.get("INGRESSCTL_FUZZ", "1000"))
@@ -67,7 +68,7 @@ class _Transport(mock.Mock):
         return 0
 
 
-@pytest.mark.parametrize("part", range(PARTS))
+@pytest.mark.parametrize("part", tiers.sample(range(PARTS)))
 async def test_no_reader_finds_another_end(part: int) -> None:
     heads = HeadCache[RequestHead]()
     compared = refused = 0
@@ -153,7 +154,7 @@ def answered(pieces: list[bytes], heads: HeadCache[ResponseHead]) -> tuple[int, 
     return (reply.status, reply.take_body()) if reply.complete else None
 
 
-@pytest.mark.parametrize("part", range(PARTS))
+@pytest.mark.parametrize("part", tiers.sample(range(PARTS)))
 async def test_an_answer_is_understood_or_refused(part: int) -> None:
     heads = HeadCache[ResponseHead]()
     compared = refused = 0

@@ -45,6 +45,7 @@ async def test_plugin_output_is_limited(sandbox):
         await connect(KubeOptions())
 
 
+@pytest.mark.slow
 def test_an_interactive_plugin_reads_the_terminal(sandbox, tmp_path):
     script = 'read reply; test "$reply" = 123 && $directory/plugin'
     sandbox.configure(build_shell_plugin(script, interactiveMode="Always"))

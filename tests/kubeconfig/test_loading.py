@@ -9,6 +9,7 @@ from kubernetes.aio.config import incluster_config
 from ingressctl.cluster.client import lister
 from ingressctl.cluster.client.connection import ClusterAccessError, KubeOptions, connect
 from ingressctl.cluster.client.rest import RestClient
+from tests import tiers
 from tests.cli.cli_runner import run
 from tests.kubeconfig.sandbox import build_config
 from tests.kubeconfig.scenarios import ACCEPTED, DEV, REJECTED
@@ -39,7 +40,9 @@ def test_rejected(sandbox, message):
     assert not sandbox.api.requests
 
 
-@pytest.mark.parametrize("command", ["get routes", "check", "describe isvc/a", "graph ig/a"])
+@pytest.mark.parametrize(
+    "command", tiers.sample(["get routes", "check", "describe isvc/a", "graph ig/a"])
+)
 def test_commands_use_the_first_file(sandbox, command):
     scenario = ACCEPTED["first current-context wins"]
     sandbox.configure(*scenario.files)

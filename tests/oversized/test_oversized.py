@@ -60,7 +60,7 @@ def run_case(case):
                 assert len(condition.get("message", "")) <= limits.MAX_MESSAGE_LENGTH
 
 
-@pytest.mark.parametrize("case", tiers.sample(generator.sample_cases(SEED, per_kind=2), 7), ids=str)
+@pytest.mark.parametrize("case", tiers.sample(generator.sample_cases(SEED, per_kind=2), 3), ids=str)
 def test_a_sample_of_fields(case):
     run_case(case)
 
@@ -111,11 +111,13 @@ def test_a_stored_object_of_any_kind_fails_and_keeps_its_children(seed):
 
 @pytest.mark.parametrize(
     ("path", "fill"),
-    [
-        (("spec", "supportedModelFormats", 0, "name"), "letters"),
-        (("spec", "protocolVersions", 0), "letters"),
-        (("metadata", "labels"), "long-key"),
-    ],
+    tiers.sample(
+        [
+            (("spec", "supportedModelFormats", 0, "name"), "letters"),
+            (("spec", "protocolVersions", 0), "letters"),
+            (("metadata", "labels"), "long-key"),
+        ]
+    ),
 )
 def test_a_runtime_is_named_even_if_it_no_longer_matches(path, fill):
     run_case(generator.Case("ServingRuntime", path, fill, is_within_limits=False))
@@ -161,6 +163,7 @@ def test_each_limit_is_exact(limit, build):
     assert limits.find_violation({"spec": build(limit + 1)}).path.startswith("spec")
 
 
+@pytest.mark.slow
 def test_a_route_within_the_limits_has_a_kingress_within_them():
     steps = readers.reconcile(combinations.build_tags_with({}), PROVIDER).steps
     assert [step.errors for step in steps if step.ref.kind == "Ingress"] == [()]
@@ -192,11 +195,14 @@ def test_a_status_does_not_quote_a_long_value_in_full():
 
 @pytest.mark.parametrize(
     ("seed", "path"),
-    [
-        ("InferenceService", ("spec", "canary", 0, "predictor", "name")),
-        ("KnativeMode", ("spec", "predictor", "initContainers", 0, "name")),
-        ("Service", ("spec", "template", "metadata", "name")),
-    ],
+    tiers.sample(
+        [
+            ("InferenceService", ("spec", "canary", 0, "predictor", "name")),
+            ("KnativeMode", ("spec", "predictor", "initContainers", 0, "name")),
+            ("Service", ("spec", "template", "metadata", "name")),
+        ],
+        2,
+    ),
 )
 @pytest.mark.parametrize("is_within_limits", [True, False])
 def test_a_long_name_does_not_fill_the_status(seed, path, is_within_limits):
@@ -212,6 +218,7 @@ def test_a_graph_may_call_only_so_many_others():
     assert error.path == "spec.nodes"
 
 
+@pytest.mark.slow
 def test_check_stops_reading_an_object_that_is_far_too_large():
     result = readers.check(readers.to_yaml(combinations.with_args(*["a"] * 300_000)), PROVIDER)
     assert result.code == 2

@@ -19,7 +19,7 @@ from ingressctl.plan.traffic import entry_points
 from ingressctl.reconcile import registry
 from ingressctl.reconcile.admission import admission_review
 from ingressctl.sources.kserve.inferencegraph import service_urls
-from tests import builders
+from tests import builders, tiers
 from tests.cli.cli_runner import run
 from tests.cli.traffic_reports import DOMAIN, service
 
@@ -142,7 +142,9 @@ def test_only_ingressctl_closes_existing_standard_hosts(preview, setup):
 
 @both_setups
 @pytest.mark.parametrize("mode", ["Standard", "Knative"])
-@pytest.mark.parametrize("key", ["ingressctl.dev/ignore", "argocd.argoproj.io/sync-wave"])
+@pytest.mark.parametrize(
+    "key", tiers.sample(["ingressctl.dev/ignore", "argocd.argoproj.io/sync-wave"])
+)
 def test_kserve_copies_every_annotation_to_the_pods(preview, setup, mode, key):
     result = preview(setup, mode, [service()], [builders.annotate(service(), {key: "IC3230"})])
     assert "iris-predictor" in result.describe("restart")

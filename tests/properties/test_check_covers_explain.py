@@ -24,7 +24,7 @@ spec: {}
 """
 
 
-@pytest.mark.parametrize("path", tiers.sample(INPUTS, 10), ids=lambda path: path.parent.name)
+@pytest.mark.parametrize("path", tiers.sample(INPUTS, 3), ids=lambda path: path.parent.name)
 def test_check_reports_what_explain_does(path, tmp_path):
     manifests = tmp_path / "input.yaml"
     manifests.write_text(path.read_text() + (CLOSED if len(path.parent.name) % 2 else ""))

@@ -41,9 +41,9 @@ Place = tuple[str, str]
 
 
 def select_seeds(count: int) -> list[object]:
-    """Return four seeds for `make test`, 16 more for `make test-slow`, and the rest as a soak."""
+    """Return one seed for `make test`, 19 more for `make test-slow`, and the rest as a soak."""
     soak = (pytest.param(seed, marks=pytest.mark.soak) for seed in range(20, count))
-    return [*tiers.sample(range(20), 4), *soak]
+    return [*tiers.sample(range(20)), *soak]
 
 
 def base() -> list[Raw]:
@@ -146,7 +146,7 @@ def create(cluster: Cluster, obj: Raw, second: int) -> None:
     cluster.api.skew = 0
 
 
-@pytest.mark.parametrize("order", tiers.sample(map(list, itertools.permutations(FOUR)), 6), ids=str)
+@pytest.mark.parametrize("order", tiers.sample(map(list, itertools.permutations(FOUR))), ids=str)
 def test_four_one_after_the_other(order: list[Place], start) -> None:
     """The first service keeps the host, which passes to the next one when it is deleted."""
     cluster = start(Random(str(order)), base())
@@ -166,6 +166,7 @@ def test_four_one_after_the_other(order: list[Place], start) -> None:
     assert not holders(cluster)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("times", tiers.sample(["apart", "at once"]))
 def test_four_at_the_same_time(times: str, start) -> None:
     """The oldest wins, then the first by namespace and name, in any order of reconciles."""
@@ -228,6 +229,7 @@ def graph(place: Place) -> Raw:
     return _object("serving.kserve.io/v1alpha1", "InferenceGraph", *place, spec=spec)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", select_seeds(ORDERS // 4))
 def test_graphs_and_services_want_the_same_hosts(seed: int, start) -> None:
     """A host has one owner of either kind, and all other claimants name it.

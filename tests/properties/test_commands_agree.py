@@ -134,7 +134,7 @@ def write(path, objects):
     return path
 
 
-@pytest.mark.parametrize("seed", tiers.sample(range(42), 2))
+@pytest.mark.parametrize("seed", tiers.sample(range(42)))
 def test_commands_agree_on_manifests(seed, tmp_path):
     rng = random.Random(seed)
     mode = ("Knative", "Standard")[seed % 2]

@@ -24,14 +24,14 @@ from ingressctl.core.snapshot import Lookup, Reader, Snapshot
 from ingressctl.core.store.dependencies import DependencyTracker
 from ingressctl.core.store.object_store import ObjectStore
 from ingressctl.reconcile import pipeline, registry
-from tests import worlds
+from tests import tiers, worlds
 
 NOW = datetime(2026, 8, 21, 12, tzinfo=UTC)
 WORLDS = int(os.environ.get("INGRESSCTL_FUZZ", "0")) or 25
 CHANGES = 12
 
 
-@pytest.mark.parametrize("seed", range(WORLDS))
+@pytest.mark.parametrize("seed", tiers.sample(range(WORLDS), 2))
 def test_incremental_reconcile_equals_full_reconcile(seed: int) -> None:
     """Reconciling only the objects that read a change gives the same result as reconciling all."""
     settings = _settings(seed)
@@ -43,7 +43,7 @@ def test_incremental_reconcile_equals_full_reconcile(seed: int) -> None:
         assert follower.steps == _brute_force(picture, settings), (seed, number, change)
 
 
-@pytest.mark.parametrize("seed", range(1, WORLDS, 2))
+@pytest.mark.parametrize("seed", tiers.sample(range(1, WORLDS, 2), 2))
 def test_runtime_edit_requeues_its_services(seed: int) -> None:
     """Values that are cached per runtime are recomputed."""
     settings = _settings(seed)

@@ -58,6 +58,7 @@ def is_own_publication(host):
     return host.startswith((f"{NAMESPACE}-", "rt.", "mapped."))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("provider", "hop"),
     tiers.sample([*((name, "") for name in CLASSES), *((name, HOP) for name in FORWARDING)], 2),
@@ -131,7 +132,7 @@ def test_a_domain_mapping_to_a_route_inherits_the_keys_of_its_configuration(monk
     assert get_policy(cluster, "mapped.example.org").api_keys == "keys"
 
 
-@pytest.mark.parametrize("provider", ["envoy", "istio"])
+@pytest.mark.parametrize("provider", tiers.sample(["envoy", "istio"]))
 @pytest.mark.parametrize("closed", [{"annotations": KEYS}, {"labels": PRIVATE}], ids=str)
 def test_another_namespace_cannot_publish_a_closed_service(provider, closed, monkeypatch):
     rewrite = {"rewriteHost": f"app.{NAMESPACE}.svc.cluster.local"}
@@ -162,6 +163,7 @@ def test_a_rewrite_to_a_protected_public_host_gets_its_policy(monkeypatch):
     assert get_policy(cluster, "c.example.org").holder == ref_of(build_owner("app"))
 
 
+@pytest.mark.slow
 def test_keys_close_an_istio_route_that_the_guard_holds(run):
     cluster = run("istio")
     cluster.switch("envoy", is_held=True, ingressDomain="example.net")
@@ -170,7 +172,7 @@ def test_keys_close_an_istio_route_that_the_guard_holds(run):
     assert not list_ways_to("iris", cluster)
 
 
-@pytest.mark.parametrize("name", OWNERS)
+@pytest.mark.parametrize("name", tiers.sample(OWNERS))
 @pytest.mark.parametrize(("annotations", "labels"), [(KEYS, {}), ({}, PRIVATE)])
 def test_a_pause_does_not_keep_a_closed_service_open(name, annotations, labels, run):
     cluster = run("istio")
@@ -181,7 +183,7 @@ def test_a_pause_does_not_keep_a_closed_service_open(name, annotations, labels, 
 
 
 @pytest.mark.parametrize("provider", tiers.sample(["contour", "envoy", "istio", "gateway_api"]))
-@pytest.mark.parametrize("obstacle", tiers.sample(["crash", "pause", "invalid", "none"], 2))
+@pytest.mark.parametrize("obstacle", tiers.sample(["crash", "pause", "invalid", "none"]))
 def test_a_kingress_whose_rules_become_local_loses_every_public_host(provider, obstacle, run):
     """The KIngress has no visibility label. On Contour, its child has a public probe host."""
     public = build_ingress("web", NAMESPACE, provider, "web.example.org", "iris-predictor")
@@ -204,7 +206,9 @@ def test_a_kingress_whose_rules_become_local_loses_every_public_host(provider, o
 @pytest.mark.parametrize("provider", tiers.sample(["contour", "envoy", "istio", "gateway_api"]))
 @pytest.mark.parametrize(
     ("host", "visibility"),
-    [("web.example.org", "ExternalIP"), (f"web.{NAMESPACE}.svc.cluster.local", "ClusterLocal")],
+    tiers.sample(
+        [("web.example.org", "ExternalIP"), (f"web.{NAMESPACE}.svc.cluster.local", "ClusterLocal")]
+    ),
 )
 def test_a_crash_alone_removes_no_route_of_a_kingress(provider, host, visibility, run):
     web = build_ingress("web", NAMESPACE, provider, host, "iris-predictor", visibility=visibility)

@@ -20,6 +20,7 @@ from ingressctl.core.status import conditions, route_record, stored_routes
 from ingressctl.core.values import replace
 from ingressctl.plan.simulate import engine, serving_storage
 from ingressctl.reconcile import pipeline
+from tests import tiers
 from tests.apiserver import builders
 from tests.controller.objects import graph
 from tests.controller.xds_cluster import config
@@ -199,7 +200,7 @@ def build_random_object(random, namespace, cluster):
     )
 
 
-@pytest.mark.parametrize("provider", CLASSES)
+@pytest.mark.parametrize("provider", tiers.sample(CLASSES))
 @pytest.mark.parametrize(
     "seed", [0, *(pytest.param(seed, marks=pytest.mark.soak) for seed in range(1, 12))]
 )

@@ -60,6 +60,7 @@ async def collect_answers(cluster):
     return answers
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("provider", tiers.sample(["envoy", "gateway_api"]))
 async def test_a_knative_service_changes_no_answer_about_a_canary(provider, tmp_path):
     canary = {"predictor": {"name": "blue", **build_model(1)}, "trafficPercent": 20}

@@ -39,7 +39,7 @@ def list_differences(*, with_traffic):
     return found
 
 
-@pytest.mark.parametrize("path", tiers.sample(PATHS, 10), ids=lambda path: path.name)
+@pytest.mark.parametrize("path", tiers.sample(PATHS, 3), ids=lambda path: path.name)
 def test_examples_and_repros(path, tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
     if path.is_dir():
@@ -50,6 +50,7 @@ def test_examples_and_repros(path, tmp_path, monkeypatch):
     assert list_differences(with_traffic=True) == []
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "path", tiers.sample(SUITES, 2), ids=lambda path: f"{path.parent.name}/{path.stem}"
 )

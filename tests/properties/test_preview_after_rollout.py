@@ -119,6 +119,7 @@ def list_requests(states):
     return [Request("POST", host, path) for host in sorted(hosts) for path in paths]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("provider", "mode"),
     tiers.sample(

@@ -120,6 +120,7 @@ def _backend(split: WeightedBackend) -> tuple[str, int]:
     return (target.host, split.port)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "provider", tiers.sample(["gateway_api", "ingress", "envoy", "openshift", "traefik"])
 )
@@ -141,6 +142,7 @@ def test_one_answer_or_a_finding_that_names_the_loss(provider: str, seed: int) -
         )
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("provider", tiers.sample(["gateway_api", "envoy"]))
 @settings(max_examples=60, deadline=None)
 @given(seed=st.integers(0, 10_000_000))
@@ -184,7 +186,7 @@ def test_ingress_provider_may_drop_routes_but_never_misroutes(seed: int) -> None
             assert isinstance(wanted, Hop), f"seed {seed}: {request}: only the Ingress takes it"
 
 
-@pytest.mark.parametrize("provider", ["istio", "gateway_api", "envoy", "contour"])
+@pytest.mark.parametrize("provider", tiers.sample(["istio", "gateway_api", "envoy", "contour"]))
 def test_every_tag_and_mirror_reaches_its_variant(provider: str) -> None:
     """Compare the routes with the manifests, since all providers could agree on a mistake."""
     tags = mirrors = 0
@@ -225,6 +227,7 @@ def _check_tags(result: Output, host: str, services: dict[str, str]) -> None:
                 assert not rule.mirrors
 
 
+@pytest.mark.slow
 def test_the_worlds_are_worth_asking() -> None:
     """The generated worlds cover most kinds of responses, or the properties would prove little."""
     counted = {"hop": 0, "none": 0, "split": 0, "rewritten": 0}

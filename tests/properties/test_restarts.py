@@ -164,6 +164,7 @@ def _build_kingress(name, hosts, backend, percent=100):
     return kingresses.kingress(name, rule, ingress_class="kourier", tls=kingresses.tls(*hosts))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "seed",
     [

@@ -11,6 +11,7 @@ from dataclasses import replace
 from datetime import UTC, datetime
 from typing import Any
 
+import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
@@ -54,6 +55,7 @@ def routing_objects(world: Snapshot) -> dict[Ref, Raw]:
     return {ref_of(obj): obj for obj in world if obj["kind"] in ROUTING}
 
 
+@pytest.mark.slow
 @given(seeds, providers, compats)
 def test_weights_of_a_rule_sum_to_100(seed: int, provider: str, compat: Compat) -> None:
     after = run(worlds.generate(seed, graphs=True).objects, settings_of(provider, compat))
@@ -72,6 +74,7 @@ def _backends(obj: Raw) -> Iterator[list[dict[str, Any]]]:
     yield from (rule["backendRefs"] for rule in spec.get("rules", ()) if "backendRefs" in rule)
 
 
+@pytest.mark.slow
 @given(seeds, providers, st.integers())
 def test_order_of_the_world_does_not_matter(seed: int, provider: str, shuffle: int) -> None:
     objects = worlds.generate(seed, graphs=True).objects
@@ -82,6 +85,7 @@ def test_order_of_the_world_does_not_matter(seed: int, provider: str, shuffle: i
     assert {ref_of(obj): obj for obj in one} == {ref_of(obj): obj for obj in other}
 
 
+@pytest.mark.slow
 @given(seeds, providers, compats)
 def test_a_second_cascade_writes_nothing(seed: int, provider: str, compat: Compat) -> None:
     settings = settings_of(provider, compat)
@@ -117,6 +121,7 @@ def _is_private(obj: Raw, after: engine.Simulation) -> None:
             assert "example.com" not in "".join(made["spec"]["hosts"])
 
 
+@pytest.mark.slow
 @given(seeds, providers, compats)
 def test_names_fit(seed: int, provider: str, compat: Compat) -> None:
     after = run(worlds.generate(seed, graphs=True).objects, settings_of(provider, compat))
@@ -136,6 +141,7 @@ def _hosts(obj: Raw) -> list[str]:
 CHANGES = ("stop", "private", "gone", "provider")
 
 
+@pytest.mark.slow
 @given(seeds, st.sampled_from(CHANGES), st.sampled_from(PROVIDERS[1:]))
 def test_stale_routes_are_pruned(seed: int, change: str, provider: str) -> None:
     before = run(worlds.generate(seed, graphs=True).objects, READY).snapshot

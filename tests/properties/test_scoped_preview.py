@@ -124,7 +124,7 @@ def list_lines(result):
     return [*(out + result.err).splitlines(), str(result.code)]
 
 
-@pytest.mark.parametrize("seed", tiers.sample(SEEDS, 3))
+@pytest.mark.parametrize("seed", tiers.sample(SEEDS))
 def test_results_equal_those_of_the_full_simulation(seed, tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
     rng = random.Random(seed)
@@ -168,9 +168,10 @@ def calls(monkeypatch):
     return counts
 
 
-@pytest.mark.parametrize("command", ["preview", "check"])
+@pytest.mark.parametrize("command", tiers.sample(["preview", "check"]))
 @pytest.mark.parametrize(
-    ("mode", "flags"), [("Standard", ()), ("Knative", ()), ("Knative", ("--knative-serving",))]
+    ("mode", "flags"),
+    tiers.sample([("Standard", ()), ("Knative", ()), ("Knative", ("--knative-serving",))]),
 )
 def test_an_unrelated_service_is_simulated_once(calls, command, mode, flags, tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)

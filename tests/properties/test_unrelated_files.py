@@ -91,7 +91,7 @@ def collect_answers(urls):
     }
 
 
-@pytest.mark.parametrize("path", tiers.sample(REPROS, 8), ids=lambda path: path.parent.name)
+@pytest.mark.parametrize("path", tiers.sample(REPROS, 2), ids=lambda path: path.parent.name)
 def test_unrelated_additions_change_nothing(path, tmp_path, monkeypatch, request):
     if path.parent.name == "named-runtime-not-in-input":
         reason = "once the files have any runtime, a named one that they lack counts as misspelled"
@@ -118,6 +118,7 @@ def test_unrelated_additions_change_nothing(path, tmp_path, monkeypatch, request
     assert collect_answers(urls) == before
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "versions",
     [

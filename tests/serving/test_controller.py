@@ -9,6 +9,7 @@ from aiohttp import web
 
 from ingressctl.cluster.controller.manager_config import list_watches
 from ingressctl.core.status import conditions
+from tests import tiers
 from tests.apiserver import builders
 from tests.apiserver.replica import eventually
 from tests.apiserver.statuses import build_status
@@ -82,6 +83,7 @@ async def test_a_service_is_served_without_kserve_and_a_restart_writes_nothing(c
     assert rewritten <= {"podautoscalers", "metrics"}  # their statuses report the measurements
 
 
+@pytest.mark.slow
 async def test_removed_fields_are_pruned_regardless_of_their_manager(cluster):
     server = cluster.server
     split = [
@@ -202,7 +204,7 @@ async def test_nothing_is_written_while_knative_runs(cluster, caplog):
         assert await cluster.settle() == writes
 
 
-@pytest.mark.parametrize("plural", ["leases", "configmaps"])
+@pytest.mark.parametrize("plural", tiers.sample(["leases", "configmaps"]))
 async def test_nothing_is_written_while_a_required_list_is_forbidden(cluster, plural):
     server = cluster.server
     server.forbidden.add(("list", plural))
@@ -215,6 +217,7 @@ async def test_nothing_is_written_while_a_required_list_is_forbidden(cluster, pl
         await eventually("Ready", lambda: is_ready(server.get(KSERVICE, "hello")))
 
 
+@pytest.mark.slow
 async def test_a_service_becomes_private_while_config_maps_cannot_be_read(cluster):
     server = cluster.server
 
@@ -234,6 +237,7 @@ async def test_a_service_becomes_private_while_config_maps_cannot_be_read(cluste
     assert is_public("other")
 
 
+@pytest.mark.slow
 async def test_an_inference_service_waits_for_kserves_configuration(cluster, caplog):
     server = cluster.server
     caplog.set_level(logging.WARNING)

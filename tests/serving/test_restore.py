@@ -42,7 +42,8 @@ from tests.serving.cluster import (
     kservice,
 )
 
-pytestmark = pytest.mark.asyncio
+pytestmark = pytest.mark.virtual_clock
+
 
 ISTIO_CLASS = ingresses.expand_class("istio")
 WITH_ISTIO = configure(
@@ -105,6 +106,7 @@ async def test_a_canary_keeps_its_split_in_any_order(cluster, monkeypatch, seed)
     assert not list_warnings(server)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("excluded", [(), ("Ingress", "VirtualService")])
 async def test_a_canary_keeps_its_split_in_a_mapped_namespace(cluster, excluded):
     server, backup = cluster.server, await back_up_canary(cluster)
@@ -122,6 +124,7 @@ def list_orphans(server, backup):
     return [ref for ref in map(ref_of, stored) if ref in owned]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("options", [{"labels": {}}, {"status": True}])
 async def test_a_reverted_canary_gets_no_traffic(cluster, options):
     server, backup = cluster.server, await back_up_canary(cluster, percent=0)
@@ -265,6 +268,7 @@ async def test_the_child_of_a_restored_kingress_needs_no_mapping_of_its_name():
     assert adoption.wait_for_owner(child, reader) is None
 
 
+@pytest.mark.slow
 async def test_the_name_of_a_missing_pinned_revision_is_not_reused(cluster):
     server = cluster.server
     traffic = [{"revisionName": "hello-00001", "percent": 90}, {"percent": 10}]
@@ -300,6 +304,7 @@ def list_codes(simulation):
     return {finding.code for step in simulation.steps for finding in step.findings}
 
 
+@pytest.mark.slow
 async def test_a_simulation_predicts_the_adoption(cluster):
     server, backup = cluster.server, await back_up_canary(cluster)
     await backup.restore()
@@ -309,6 +314,7 @@ async def test_a_simulation_predicts_the_adoption(cluster):
     assert read_split(result.snapshot.get(ref_of(server.get(KINGRESS, NAME)))) == SPLIT
 
 
+@pytest.mark.slow
 async def test_a_simulation_predicts_the_adoption_by_a_new_manifest(cluster):
     server, backup = cluster.server, await back_up_canary(cluster)
     (owner,) = (obj for obj in backup.objects if obj["kind"] == "InferenceService")

@@ -23,6 +23,7 @@ async def record_backend_states(server, states):
         await changed.wait()
 
 
+@pytest.mark.slow
 async def test_revisions_expire_once_they_are_unrouted(cluster):
     policy = {
         "min-non-active-revisions": "0",

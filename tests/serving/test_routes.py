@@ -26,6 +26,7 @@ def get_percents(server):
     return [split.percent for split in list_rules(server)[0].paths[0].splits]
 
 
+@pytest.mark.slow
 @pytest.mark.asyncio
 async def test_another_controller_finishes_a_rollout(cluster):
     server = cluster.server

@@ -12,23 +12,40 @@ from ingressctl.core import waits
 from tests.simulator import steps
 from tests.simulator.history import LENGTH, History
 
+MIN_SEEDS = 18
+KINDS = {*steps.EDITS, *steps.FAULTS, steps.REVERT} - {steps.GATEWAYS}
 
-def list_quick_seeds():
-    """Return the first ten seeds, and further ones until every kind of step occurs."""
-    missing = {*steps.EDITS, *steps.FAULTS, steps.REVERT} - {steps.GATEWAYS}
-    seeds = []
+
+def list_kinds(seed):
+    return {step.name for step in History.draw(seed).steps}
+
+
+def list_seeds():
+    """Return the first seeds, and further ones until every kind of step occurs."""
+    seeds, missing = [], set(KINDS)
     for seed in range(1000):
-        names = {step.name for step in History.draw(seed).steps}
-        if seed < 10 or names & missing:
+        kinds = list_kinds(seed)
+        if seed < MIN_SEEDS or kinds & missing:
             seeds.append(seed)
-            missing -= names
+            missing -= kinds
         elif not missing:
             return seeds
     raise AssertionError(f"no history has the steps {sorted(missing)}")
 
 
-QUICK_SEEDS = list_quick_seeds()
-SLOW_SEEDS = [seed for seed in range(10, 18) if seed not in QUICK_SEEDS]
+def select_quick_seeds(seeds):
+    """Return a few of the seeds that together still have every kind of step."""
+    selected, missing = [], set(KINDS)
+    while missing:
+        best = max(seeds, key=lambda seed: len(list_kinds(seed) & missing))
+        selected.append(best)
+        missing -= list_kinds(best)
+    return sorted(selected)
+
+
+SEEDS = list_seeds()
+QUICK_SEEDS = select_quick_seeds(SEEDS)
+SLOW_SEEDS = [seed for seed in SEEDS if seed not in QUICK_SEEDS]
 SOAK_STEPS = int(os.environ.get("INGRESSCTL_HISTORY_STEPS", "20000"))
 SOAK_SEED = int(os.environ.get("INGRESSCTL_HISTORY_SEED", "1"))
 _SOAK_COUNT = -(-SOAK_STEPS // LENGTH)

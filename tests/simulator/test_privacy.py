@@ -63,7 +63,7 @@ CASES = {
 
 
 @pytest.mark.parametrize("gateway", GATEWAYS)
-@pytest.mark.parametrize("name", CASES)
+@pytest.mark.parametrize("name", tiers.sample(CASES, 4))
 def test_a_restriction_takes_effect_and_can_be_reverted(name, gateway):
     first, *steps = CASES[name]
     History(gateway, first, (*steps, Step("revert")), seed=1).check()
@@ -108,7 +108,7 @@ def build_app(version, *traffic):
 @pytest.mark.parametrize("gateway", GATEWAYS)
 @pytest.mark.parametrize(
     ("kingress", "obstacle"),
-    [("app", ""), ("app", "pause"), ("app", "crash"), (MAPPING.name, "pause")],
+    tiers.sample([("app", ""), ("app", "pause"), ("app", "crash"), (MAPPING.name, "pause")], 2),
 )
 def test_no_public_request_selects_a_private_tag(kingress, obstacle, gateway):
     first = build_app("v1", {"latestRevision": True, "percent": 100})
@@ -130,7 +130,7 @@ def test_no_public_request_selects_a_private_tag(kingress, obstacle, gateway):
 
 
 @pytest.mark.parametrize("gateway", GATEWAYS)
-@pytest.mark.parametrize("obstacle", ["", "pause", "crash"])
+@pytest.mark.parametrize("obstacle", tiers.sample(["", "pause", "crash"]))
 def test_an_inference_service_ignores_the_header_of_a_private_tag(obstacle, gateway):
     first = replace(KNATIVE, has_tags=True, has_mapping=True)
     second = replace(first, canary=Model("v2")).build()
@@ -142,6 +142,7 @@ def test_an_inference_service_ignores_the_header_of_a_private_tag(obstacle, gate
         assert [list_versions(cluster, host, "latest") for host in hosts] == [{"v1"}] * 3
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("gateway", GATEWAYS)
 @pytest.mark.parametrize("away", [{"is_stopped": True}, {"has_tags": False}], ids=str)
 def test_a_private_tag_returns_as_a_private_one(away, gateway):

@@ -131,6 +131,7 @@ def test_resuming_is_a_warning_only_if_the_stop_saved_no_revision(cluster, previ
     assert "gets 100% of the traffic instead of 0%" in preview(build(aborted))["IC7202"]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("stops_component", [False, True])
 def test_the_stable_revision_serves_after_a_stop_although_its_canary_is_broken(
     cluster, stops_component

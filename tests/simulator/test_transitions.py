@@ -89,7 +89,7 @@ GATEWAYS = ("envoy_gateway", *sorted(installations.BY_NAME.keys() - {"envoy_gate
 
 
 @pytest.mark.parametrize("gateway", tiers.sample(GATEWAYS))
-@pytest.mark.parametrize("name", TRANSITIONS)
+@pytest.mark.parametrize("name", tiers.sample(TRANSITIONS, 3))
 def test_a_transition_keeps_the_invariants(name, gateway):
     first, *steps = TRANSITIONS[name]
     History(gateway, first, tuple(steps), seed=1).check()

@@ -63,7 +63,7 @@ def has_service(cluster, name):
 
 
 @pytest.mark.parametrize("gateway", tiers.sample(tuple(installations.BY_NAME)))
-@pytest.mark.parametrize("name", REMOVALS)
+@pytest.mark.parametrize("name", tiers.sample(REMOVALS))
 def test_a_removed_host_stays_until_the_graph_has_moved(name, gateway):
     first, added, removed = REMOVALS[name]
     with Cluster(installations.BY_NAME[gateway]) as cluster:
@@ -109,6 +109,7 @@ def test_a_router_whose_update_is_refused_keeps_the_hosts_of_its_earlier_graph()
         assert not has_service(cluster, "m-transformer")
 
 
+@pytest.mark.slow
 def test_a_stalled_graph_does_not_keep_a_tag_that_it_never_named():
     with Cluster(installations.ISTIO) as cluster:
         cluster.apply(*PREREQUISITES)

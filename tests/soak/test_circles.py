@@ -33,6 +33,7 @@ async def asked(graph: RequestHandler, kind: str) -> None:
                 pass
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("kind", tiers.sample(list(ALLOWED)))
 async def test_no_fate_of_a_request_leaves_a_circle(kind: str) -> None:
     async with steps.running() as served:

@@ -18,6 +18,7 @@ from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Snapshot
 from ingressctl.plan.simulate import engine
 from ingressctl.sources.knative.revision.deployment import INPUTS_LABEL
+from tests import tiers
 from tests.cases import case_loader
 from tests.cli.cli_runner import run
 
@@ -62,7 +63,7 @@ def drop_label(obj):
     return {**obj, "metadata": {**obj["metadata"], "labels": labels}}
 
 
-@pytest.fixture(scope="module", params=list_folders(), ids=lambda folder: folder.name)
+@pytest.fixture(scope="module", params=tiers.sample(list_folders()), ids=lambda folder: folder.name)
 def dump(request):
     return load(request.param)
 
@@ -79,6 +80,7 @@ def test_by_default_only_private_tags_are_hidden(dump):
     assert {ref.kind for ref in changed} <= {"Ingress", "Route", "Service"}
 
 
+@pytest.mark.slow
 def test_a_preview_shows_no_change_to_deployments():
     folder = HERE / "knative-serving"
     command = ("preview", "-f", folder / "ksvcs.yaml", "--against", folder, "--knative-serving")

@@ -2,6 +2,8 @@
 
 import json
 
+import pytest
+
 from tests import tls
 from tests.cli.cli_runner import run
 from tests.takeover.net_istio import CLUSTER, load
@@ -27,6 +29,7 @@ def test_a_rotated_certificate_changes_only_its_copies_and_stays_secret(tmp_path
     assert secret["data"]["tls.key"][40:80] not in result.out + result.err
 
 
+@pytest.mark.slow
 def test_a_changed_kingress_is_noticed(tmp_path):
     ingress = next(obj for obj in load("ingresses") if obj["metadata"]["name"] == "redirected")
     ingress["spec"]["httpOption"] = "Enabled"

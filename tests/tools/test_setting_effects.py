@@ -9,6 +9,7 @@ from tools.settings import catalog, experiment
 SETTINGS = catalog.list_settings()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("setting", tiers.sample(SETTINGS, 2))
 def test_a_setting_has_the_declared_outcome_in_each_mode_on_each_provider(setting):
     assert experiment.list_surprises(setting) == [], "see tools/settings/outcomes.yaml"

@@ -10,6 +10,7 @@ from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Snapshot
 from ingressctl.core.table import Request
 from ingressctl.plan.explain import model, tracer
+from tests import tiers
 from tests.unit.providers.objects import objects
 from tests.vendors import go_expectations, modules
 
@@ -98,7 +99,7 @@ def iter_attempts(path, base, class_name):
         yield expected, attempt
 
 
-@pytest.mark.parametrize("class_name", ["istio", "other"])
+@pytest.mark.parametrize("class_name", tiers.sample(["istio", "other"]))
 def test_request_expectations(root, class_name):
     base = load(root / "base/manifests.yaml", class_name)
     total, failures = 0, []

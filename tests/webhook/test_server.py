@@ -183,6 +183,7 @@ async def test_a_busy_port_stops_the_replica(kubeconfig, webhooks):
             await task
 
 
+@pytest.mark.slow
 async def test_webhooks_are_served_after_the_lease_is_released(server, kubeconfig):
     async def call_during_shutdown():
         await replica.eventually(

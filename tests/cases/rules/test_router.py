@@ -79,6 +79,7 @@ def test_unmatched_switch_in_a_sequence(compat, status):
     assert list_failures(compat, nodes, {"status": status, "calls": {"price": []}}) == []
 
 
+@pytest.mark.slow
 @both_modes
 def test_zero_weight_gets_no_requests(compat):
     root = node(
@@ -88,6 +89,7 @@ def test_zero_weight_gets_no_requests(compat):
     assert list_failures(compat, {"root": root}, {"status": 200, "distribution": split}) == []
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("compat", "expect"), [("kserve", {"noResponse": True}), ("better", {"status": 504})]
 )

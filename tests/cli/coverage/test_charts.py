@@ -12,6 +12,7 @@ import pytest
 
 from ingressctl.cli.inputs.repository import helm as helm_program
 from ingressctl.cli.inputs.repository import programs
+from tests import tiers
 from tests.cli.cli_runner import run
 from tests.cli.coverage.charts import ROLE, application, chart, release
 from tests.cli.coverage.repository import GATE, list_unchecked
@@ -33,22 +34,27 @@ def test_an_rbac_edit_passes_and_a_renamed_model_fails():
 
 @pytest.mark.parametrize(
     ("installer", "host"),
-    [
-        ((), "oak.default"),
-        (application(), "app.lab"),
-        (application(releaseName="own", namespace="other"), "own.lab"),
-        (application(valueFiles=["$values/prod.yaml"]), "file.lab"),
-        (application(valueFiles=["/prod.yaml"], values="name: inline"), "inline.lab"),
-        (
-            application(valuesObject={"name": "a"}, parameters=[{"name": "name", "value": "b"}]),
-            "b.lab",
-        ),
-        (release(), "main.lab"),
-        (release(targetNamespace="team"), "team-main.team"),
-        (release({"valuesFiles": ["prod.yaml"]}), "file.lab"),
-        (release(valuesFrom=[{"kind": "ConfigMap", "name": "values"}]), "map.lab"),
-        (release(values={"name": "inline"}), "inline.lab"),
-    ],
+    tiers.sample(
+        [
+            ((), "oak.default"),
+            (application(), "app.lab"),
+            (application(releaseName="own", namespace="other"), "own.lab"),
+            (application(valueFiles=["$values/prod.yaml"]), "file.lab"),
+            (application(valueFiles=["/prod.yaml"], values="name: inline"), "inline.lab"),
+            (
+                application(
+                    valuesObject={"name": "a"}, parameters=[{"name": "name", "value": "b"}]
+                ),
+                "b.lab",
+            ),
+            (release(), "main.lab"),
+            (release(targetNamespace="team"), "team-main.team"),
+            (release({"valuesFiles": ["prod.yaml"]}), "file.lab"),
+            (release(valuesFrom=[{"kind": "ConfigMap", "name": "values"}]), "map.lab"),
+            (release(values={"name": "inline"}), "inline.lab"),
+        ],
+        3,
+    ),
 )
 def test_a_chart_gets_the_values_and_the_namespace_of_its_release(installer, host):
     values = obj("v1", "ConfigMap", "values", "lab", data={"values.yaml": "name: map"})

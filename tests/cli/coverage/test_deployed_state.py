@@ -5,6 +5,7 @@ from pathlib import Path
 
 import pytest
 
+from tests import tiers
 from tests.cli.cli_runner import run
 from tests.cli.coverage.repository import GATE
 from tests.cli.repository.files import ALL, commit, flux, ksvc, list_hosts, obj, write
@@ -38,13 +39,16 @@ def move(source, target):
 
 @pytest.mark.parametrize(
     ("deployers", "path"),
-    [
-        (FLUX, "models/oak.yaml"),
-        (FLUX, "clusters/west/models.yaml"),
-        (ARGO, "models/oak.yaml"),
-        (ARGO, "apps/models.yaml"),
-        (ARGO, "models"),
-    ],
+    tiers.sample(
+        [
+            (FLUX, "models/oak.yaml"),
+            (FLUX, "clusters/west/models.yaml"),
+            (ARGO, "models/oak.yaml"),
+            (ARGO, "apps/models.yaml"),
+            (ARGO, "models"),
+        ],
+        2,
+    ),
 )
 def test_what_moves_to_an_archive_is_lost(deployers, path):
     write(MODELS | deployers | {"spare/oak.yaml": ksvc(namespace="lab")})
@@ -153,18 +157,21 @@ def policy(namespace):
 
 @pytest.mark.parametrize(
     ("files", "is_simulated"),
-    [
-        ({"README.md": "Models"}, False),
-        ({"spare/oak.yaml": PRIVATE}, False),
-        ({"models/a.yaml": obj("rbac.authorization.k8s.io/v1", "Role", "oak", "lab")}, False),
-        ({"models/a.yaml": settings("shop", "size: 2")}, False),
-        ({"models/a.yaml": policy("shop")}, False),
-        ({"models/a.yaml": policy("lab")}, True),
-        ({"models/a.yaml": settings("shop", "proxy_pass http://oak.lab;")}, True),
-        ({"models/a.yaml": settings("config-domain", "")}, True),
-        ({"models/oak.yaml": PRIVATE}, True),
-        ({"clusters/west/gone.yaml": flux("gone", "./models/gone")}, True),
-    ],
+    tiers.sample(
+        [
+            ({"README.md": "Models"}, False),
+            ({"spare/oak.yaml": PRIVATE}, False),
+            ({"models/a.yaml": obj("rbac.authorization.k8s.io/v1", "Role", "oak", "lab")}, False),
+            ({"models/a.yaml": settings("shop", "size: 2")}, False),
+            ({"models/a.yaml": policy("shop")}, False),
+            ({"models/a.yaml": policy("lab")}, True),
+            ({"models/a.yaml": settings("shop", "proxy_pass http://oak.lab;")}, True),
+            ({"models/a.yaml": settings("config-domain", "")}, True),
+            ({"models/oak.yaml": PRIVATE}, True),
+            ({"clusters/west/gone.yaml": flux("gone", "./models/gone")}, True),
+        ],
+        3,
+    ),
 )
 def test_only_a_change_that_may_matter_is_simulated(files, is_simulated):
     write(MODELS | FLUX)

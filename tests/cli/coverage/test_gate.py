@@ -7,6 +7,7 @@ from pathlib import Path
 
 import pytest
 
+from tests import tiers
 from tests.cli.cli_runner import run
 from tests.cli.coverage.repository import GATE
 from tests.cli.repository.files import commit, domain, ksvc, obj, write
@@ -88,7 +89,7 @@ def test_the_project_file_supplies_the_flags(monkeypatch):
     assert (run("check").code, run("check", "--fail-on", "error").code) == (1, 0)
 
 
-@pytest.mark.parametrize("before", [{PROJECT: ""}, {}])
+@pytest.mark.parametrize("before", tiers.sample([{PROJECT: ""}, {}]))
 @pytest.mark.parametrize("flags", [(), GATE])
 def test_a_change_cannot_loosen_its_own_check(before, flags):
     start(MODELS | before)
@@ -114,16 +115,19 @@ def test_deleting_the_project_file_does_not_disable_the_check():
 
 @pytest.mark.parametrize(
     ("text", "message"),
-    [
-        ("controller:\n  provder: istio", ":2: controller.provder: unknown setting"),
-        ("roots: apps", ":1: roots: must be a list"),
-        ("roots:\n- a\n- ../b", ":3: roots: '../b' is outside"),
-        ("ignore: [IC0]", ":1: ignore: 'IC0' is not a known"),
-        ("controller: {provider: isito}", "controller: unknown provider 'isito'"),
-        ("controller: {write: rotes}", "controller: invalid --write value 'rotes'"),
-        ("- a", ":1: must be a mapping"),
-        ("a: [", "is not valid YAML"),
-    ],
+    tiers.sample(
+        [
+            ("controller:\n  provder: istio", ":2: controller.provder: unknown setting"),
+            ("roots: apps", ":1: roots: must be a list"),
+            ("roots:\n- a\n- ../b", ":3: roots: '../b' is outside"),
+            ("ignore: [IC0]", ":1: ignore: 'IC0' is not a known"),
+            ("controller: {provider: isito}", "controller: unknown provider 'isito'"),
+            ("controller: {write: rotes}", "controller: invalid --write value 'rotes'"),
+            ("- a", ":1: must be a mapping"),
+            ("a: [", "is not valid YAML"),
+        ],
+        3,
+    ),
 )
 def test_a_broken_project_file_is_refused_but_can_be_repaired(text, message):
     start(MODELS | {PROJECT: text})

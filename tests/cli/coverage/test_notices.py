@@ -2,12 +2,13 @@
 
 import pytest
 
+from tests import tiers
 from tests.cli.cli_runner import run
 from tests.cli.coverage.repository import GATE, save, start
 from tests.cli.repository.files import obj, write
 
 
-@pytest.mark.parametrize("command", ["check", "preview"])
+@pytest.mark.parametrize("command", tiers.sample(["check", "preview"]))
 def test_notices_about_unchanged_files_are_counted(command):
     files = {"old.yaml": obj("example.org/v1", "Widget", "old", "lab"), "lint.yaml": "rules: []"}
     objects = start(files)

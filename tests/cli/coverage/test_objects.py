@@ -38,8 +38,7 @@ def add(version, kind, namespace="lab", **spec):
             add("cilium.io/v2", "CiliumNetworkPolicy", endpointSelector=MODEL_PODS),
             add("getambassador.io/v3alpha1", "Mapping", "other", service="elm-predictor.lab:80"),
             add("serving.kserve.io/v1alpha1", "TrainedModel", inferenceService="elm"),
-        ],
-        3,
+        ]
     ),
     ids=lambda item: item["kind"],
 )
@@ -57,15 +56,18 @@ def test_an_unread_object_that_is_related_to_a_model_is_not_checked(added):
 
 @pytest.mark.parametrize(
     ("namespace", "host", "is_related"),
-    [
-        ("istio-system", "*.local", True),
-        ("lab", "*", True),
-        ("lab", "*.svc.example.internal", True),
-        ("istio-system", "*.lab.svc.cluster.local", True),
-        ("istio-system", "*.billing.svc.cluster.local", False),
-        ("lab", "*.example.com", False),
-        ("billing", "*.local", False),
-    ],
+    tiers.sample(
+        [
+            ("istio-system", "*.local", True),
+            ("lab", "*", True),
+            ("lab", "*.svc.example.internal", True),
+            ("istio-system", "*.lab.svc.cluster.local", True),
+            ("istio-system", "*.billing.svc.cluster.local", False),
+            ("lab", "*.example.com", False),
+            ("billing", "*.local", False),
+        ],
+        2,
+    ),
 )
 def test_a_wildcard_host_is_related_if_it_includes_a_model(namespace, host, is_related):
     repository.start()
@@ -95,19 +97,27 @@ def test_other_applications_stay_silent():
 
 @pytest.mark.parametrize(
     ("key", "field", "name", "is_checked"),
-    [
-        ("Ingress/legacy", "annotations", "nginx.ingress.kubernetes.io/auth-url", False),
-        ("Ingress/legacy", "annotations", "nginx.ingress.kubernetes.io/proxy-send-timeout", True),
-        ("HTTPRoute/api", "annotations", "konghq.com/plugins", False),
-        ("HTTPRoute/api", "annotations", "argocd.argoproj.io/sync-wave", True),
-        ("HTTPRoute/api", "labels", "example.org/tier", True),
-        ("HTTPRoute/shop", "annotations", "konghq.com/plugins", True),
-        ("InferenceService/elm", "annotations", "security.opendatahub.io/enable-auth", False),
-        ("InferenceService/elm", "annotations", "argocd.argoproj.io/hook", False),
-        ("InferenceService/elm", "annotations", "k8s.v1.cni.cncf.io/networks", False),
-        ("InferenceService/elm", "annotations", "prometheus.io/port", True),
-        ("Namespace/lab", "labels", "istio.io/use-waypoint", False),
-    ],
+    tiers.sample(
+        [
+            ("Ingress/legacy", "annotations", "nginx.ingress.kubernetes.io/auth-url", False),
+            (
+                "Ingress/legacy",
+                "annotations",
+                "nginx.ingress.kubernetes.io/proxy-send-timeout",
+                True,
+            ),
+            ("HTTPRoute/api", "annotations", "konghq.com/plugins", False),
+            ("HTTPRoute/api", "annotations", "argocd.argoproj.io/sync-wave", True),
+            ("HTTPRoute/api", "labels", "example.org/tier", True),
+            ("HTTPRoute/shop", "annotations", "konghq.com/plugins", True),
+            ("InferenceService/elm", "annotations", "security.opendatahub.io/enable-auth", False),
+            ("InferenceService/elm", "annotations", "argocd.argoproj.io/hook", False),
+            ("InferenceService/elm", "annotations", "k8s.v1.cni.cncf.io/networks", False),
+            ("InferenceService/elm", "annotations", "prometheus.io/port", True),
+            ("Namespace/lab", "labels", "istio.io/use-waypoint", False),
+        ],
+        3,
+    ),
 )
 def test_labels_and_annotations(key, field, name, is_checked):
     objects = repository.start()
@@ -127,6 +137,7 @@ def test_removing_the_label_that_creates_an_openshift_route_is_not_checked():
     assert "networking.kserve.io/visibility" in list_unchecked()[0]
 
 
+@pytest.mark.slow
 def test_an_unread_field_counts_only_if_it_changes_or_moves():
     objects = repository.start()
     rules = objects["VirtualService/front"]["spec"]["http"]
@@ -165,6 +176,7 @@ def test_a_changed_key_is_reported_without_its_value():
     assert "-value" not in message
 
 
+@pytest.mark.slow
 def test_one_warning_per_cause_names_the_files_that_are_not_suppressed():
     repository.start()
     for name in "abc":
@@ -180,6 +192,7 @@ def test_one_warning_per_cause_names_the_files_that_are_not_suppressed():
     assert (done.code, "not checked" in done.out) == (0, False)
 
 
+@pytest.mark.slow
 @needs_kustomize
 def test_a_kustomization_without_routes_is_built_if_it_changes():
     policy = add("kuadrant.io/v1", "AuthPolicy", **target("HTTPRoute", "api"))
@@ -219,15 +232,21 @@ def test_the_defaults_of_a_cluster_are_no_change():
 
 @pytest.mark.parametrize(
     ("selector", "is_reported"),
-    [
-        ({"matchLabels": {"tier": "gold"}}, True),
-        ({"matchLabels": {"tier": "gold", "component": "predictor"}}, True),
-        ({"matchExpressions": [{"key": "tier", "operator": "NotIn", "values": ["gold"]}]}, True),
-        ({"matchExpressions": [{"key": "tier", "operator": "Exists"}]}, False),
-        ({"matchLabels": {"tier": "gold", "team": "other"}}, False),
-    ],
+    tiers.sample(
+        [
+            ({"matchLabels": {"tier": "gold"}}, True),
+            ({"matchLabels": {"tier": "gold", "component": "predictor"}}, True),
+            (
+                {"matchExpressions": [{"key": "tier", "operator": "NotIn", "values": ["gold"]}]},
+                True,
+            ),
+            ({"matchExpressions": [{"key": "tier", "operator": "Exists"}]}, False),
+            ({"matchLabels": {"tier": "gold", "team": "other"}}, False),
+        ],
+        2,
+    ),
 )
-@pytest.mark.parametrize("key", ["InferenceService/elm", "HTTPRoute/api"])
+@pytest.mark.parametrize("key", tiers.sample(["InferenceService/elm", "HTTPRoute/api"]))
 def test_a_label_that_a_policy_selects_by_is_not_checked(key, selector, is_reported):
     policy = add("example.org/v1", "LoginPolicy", targetSelectors=[selector])
     objects = repository.load()

@@ -4,6 +4,7 @@ import json
 
 import pytest
 
+from tests import tiers
 from tests.cli.cli_runner import run
 from tests.cli.coverage.charts import MODEL, ROLE, application, chart, release
 from tests.cli.coverage.repository import GATE, list_unchecked
@@ -130,7 +131,7 @@ EDITS = {
 }
 
 
-@pytest.mark.parametrize("edit", EDITS.values(), ids=EDITS)
+@pytest.mark.parametrize("edit", tiers.sample(EDITS.values(), 3), ids=EDITS)
 def test_an_edit_that_is_not_evaluated_is_reported(edit):
     write(chart() | edit("ash"))
     commit()
@@ -142,14 +143,17 @@ def test_an_edit_that_is_not_evaluated_is_reported(edit):
 
 @pytest.mark.parametrize(
     ("condition", "cause"),
-    [
-        ('.Capabilities.APIVersions.Has "example.org/v1"', "the API example.org/v1"),
-        ('not (.Capabilities.APIVersions.Has "networking.istio.io/v1")', "networking.istio.io"),
-        (".Capabilities.APIVersions.Has .Values.name", ".Capabilities"),
-        ('semverCompare ">=1.90-0" .Capabilities.KubeVersion.Version', "KubeVersion"),
-        (".Release.IsUpgrade", ".Release.IsUpgrade"),
-        ('include "exists" .', "lookup"),
-    ],
+    tiers.sample(
+        [
+            ('.Capabilities.APIVersions.Has "example.org/v1"', "the API example.org/v1"),
+            ('not (.Capabilities.APIVersions.Has "networking.istio.io/v1")', "networking.istio.io"),
+            (".Capabilities.APIVersions.Has .Values.name", ".Capabilities"),
+            ('semverCompare ">=1.90-0" .Capabilities.KubeVersion.Version', "KubeVersion"),
+            (".Release.IsUpgrade", ".Release.IsUpgrade"),
+            ('include "exists" .', "lookup"),
+        ],
+        2,
+    ),
 )
 def test_a_model_that_depends_on_the_cluster_is_not_checked(condition, cause):
     helper = '{{ define "exists" }}{{ if lookup "v1" "Secret" "lab" "a" }}yes{{ end }}{{ end }}'
@@ -161,6 +165,7 @@ def test_a_model_that_depends_on_the_cluster_is_not_checked(condition, cause):
     assert cause in message
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "template",
     [

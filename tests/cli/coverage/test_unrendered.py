@@ -88,8 +88,7 @@ REMOTE = "https://example.invalid/{}/install?ref=v1"
                 {"app.yaml": application(path="m", targetRevision="r1"), "m/a.yaml": ksvc()},
                 "app.yaml",
             ),
-        ],
-        3,
+        ]
     ),
 )
 def test_a_change_that_may_affect_a_model_is_not_checked(files, path):
@@ -105,15 +104,21 @@ def test_a_change_that_may_affect_a_model_is_not_checked(files, path):
 
 @pytest.mark.parametrize(
     ("files", "path"),
-    [
-        (OAK | SHOP, "charts/shop/values.yaml"),
-        (OAK, "charts/oak/Chart.yaml"),
-        (chart("oak", MODEL, "# 1\nsize: 3"), "charts/oak/values.yaml"),
-        ({"a.yaml": release("postgresql", {"url": "http://elm-predictor.lab/1"})}, "a.yaml"),
-        ({"a.yaml": release("traefik", {})}, "a.yaml"),
-        ({"k/kustomization.yaml": {"resources": [REMOTE.format("redis")]}}, "k/kustomization.yaml"),
-        ({"infra/main.tf": "size = 1"}, "infra/main.tf"),
-    ],
+    tiers.sample(
+        [
+            (OAK | SHOP, "charts/shop/values.yaml"),
+            (OAK, "charts/oak/Chart.yaml"),
+            (chart("oak", MODEL, "# 1\nsize: 3"), "charts/oak/values.yaml"),
+            ({"a.yaml": release("postgresql", {"url": "http://elm-predictor.lab/1"})}, "a.yaml"),
+            ({"a.yaml": release("traefik", {})}, "a.yaml"),
+            (
+                {"k/kustomization.yaml": {"resources": [REMOTE.format("redis")]}},
+                "k/kustomization.yaml",
+            ),
+            ({"infra/main.tf": "size = 1"}, "infra/main.tf"),
+        ],
+        2,
+    ),
 )
 def test_other_changes_stay_silent(files, path):
     repository.start(files)
@@ -129,6 +134,7 @@ def test_the_values_of_kserves_chart_that_are_read_are_evaluated():
     assert not [text for text in list_unchecked() if "Helm" in text]
 
 
+@pytest.mark.slow
 def test_adding_and_deleting_a_chart_can_be_suppressed_by_its_name():
     repository.start()
     write(OAK)
@@ -140,7 +146,7 @@ def test_adding_and_deleting_a_chart_can_be_suppressed_by_its_name():
     assert "the chart oak" in list_unchecked()[0]
 
 
-@pytest.mark.parametrize("against", ["none", "git:HEAD"])
+@pytest.mark.parametrize("against", tiers.sample(["none", "git:HEAD"]))
 def test_a_broken_sample_does_not_refuse_the_repository(against):
     repository.start()
     write({"docs/route.yaml": obj("networking.istio.io/v1", "VirtualService", "NAME", "YOUR_NS")})
@@ -148,6 +154,7 @@ def test_a_broken_sample_does_not_refuse_the_repository(against):
     assert (done.code, "nothing deploys it" in done.err) == (0, True)
 
 
+@pytest.mark.slow
 def test_an_edit_of_an_overridden_duplicate_is_not_silent():
     repository.start({"a/oak.yaml": ksvc(namespace="lab"), "b/oak.yaml": ksvc(namespace="lab")})
     assert run("check", *GATE).code == 0

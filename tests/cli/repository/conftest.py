@@ -6,6 +6,7 @@ from pathlib import Path
 import pytest
 
 from e2e.bed import prerequisites
+from tests import tiers
 
 
 @pytest.fixture(autouse=True)
@@ -16,7 +17,7 @@ def repository(alone, tmp_path, monkeypatch):
     subprocess.run(["git", "init", "-q"], check=True)
 
 
-@pytest.fixture(params=["kustomize", "kubectl"])
+@pytest.fixture(params=tiers.sample(["kustomize", "kubectl"]))
 def builder(request, monkeypatch):
     """Run a test once with each program that can build a kustomization."""
     which = shutil.which
@@ -35,7 +36,7 @@ def helm():
         report("helm is missing; make test installs it with micromamba")
 
 
-@pytest.fixture(params=["default", "helm3"])
+@pytest.fixture(params=tiers.sample(["default", "helm3"]))
 def each_helm(request, monkeypatch, helm):
     """Run a test with the Helm on the PATH, and with the Helm 3 that make test installs."""
     if request.param == "helm3":

@@ -81,6 +81,7 @@ def test_deployers_that_deploy_each_other_end():
     assert "IC1502" not in run("check", *ALL).out
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("prefix", ["", "config-"])
 def test_a_domain_change_in_the_operator_fails_the_gate(prefix):
     def write_operator(config):

@@ -4,6 +4,7 @@ from pathlib import Path
 
 import pytest
 
+from tests import tiers
 from tests.cli.cli_runner import run
 from tests.cli.repository.files import ALL, commit, ksvc, obj, write
 
@@ -43,7 +44,9 @@ def test_deleting_the_target_is_reported_once(deployed):
     assert run("check", *CHANGE, "--prune").out.count("spec.ref: ") == 1
 
 
-@pytest.mark.parametrize(("target", "code"), [("shop", 0), ("shoop", 1), ("elsewhere", 0)])
+@pytest.mark.parametrize(
+    ("target", "code"), tiers.sample([("shop", 0), ("shoop", 1), ("elsewhere", 0)])
+)
 def test_only_a_misspelled_target_counts_as_missing(deployed, target, code):
     write({"mapping.yaml": mapping(target)})
     done = run("check", *CHANGE, "--prune", "--fail-on", "warning")

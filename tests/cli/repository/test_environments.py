@@ -37,6 +37,7 @@ def test_commands_use_production_unless_told_otherwise(environments):
     assert run("render", *ALL, "--environment", "qa").code == 2
 
 
+@pytest.mark.slow
 def test_check_and_preview_cover_every_environment(environments):
     flags = (*ALL, "--against", "git:HEAD", "--fail-on", "warning")
     assert run("check", *flags).code == 0
@@ -48,6 +49,7 @@ def test_check_and_preview_cover_every_environment(environments):
     assert ("new.test" in production, "new.test" in development) == (False, True)
 
 
+@pytest.mark.slow
 def test_a_deleted_environment_loses_its_urls(environments):
     for folder in ("apps/dev", "infrastructure/dev"):
         shutil.rmtree(folder)

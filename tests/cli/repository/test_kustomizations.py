@@ -5,6 +5,7 @@ from pathlib import Path
 import pytest
 import yaml
 
+from tests import tiers
 from tests.cli.cli_runner import run
 from tests.cli.repository.files import (
     ALL,
@@ -125,7 +126,7 @@ def test_plugins_do_not_run_and_remote_bases_are_not_fetched(tmp_path):
 
 
 @needs_kustomize
-@pytest.mark.parametrize("name", ["../token", "{outside}", "link", ".git/token"])
+@pytest.mark.parametrize("name", tiers.sample(["../token", "{outside}", "link", ".git/token"]))
 def test_files_outside_the_repository_are_not_read(name, tmp_path):
     write({"../token": "hunter2", ".git/token": "hunter2", "oak.yaml": ksvc()})
     Path("link").symlink_to("../token")
@@ -162,7 +163,7 @@ def test_a_broken_kustomization_without_routes_stops_nothing():
 
 @needs_kustomize
 @pytest.mark.usefixtures("helm")
-@pytest.mark.parametrize("source", [("-k", "."), ALL])
+@pytest.mark.parametrize("source", tiers.sample([("-k", "."), ALL], unpack=False))
 def test_the_charts_of_a_kustomization_are_rendered(source):
     chart = {"name": "oak", "releaseName": "oak"}
     write(
@@ -192,6 +193,7 @@ def test_canary_edits_the_file_as_it_is_written():
     assert "percent: 70" in Path("base/oak.yaml").read_text()
 
 
+@pytest.mark.slow
 @needs_kustomize
 def test_an_unchanged_overlay_supplies_its_network_policies():
     repro = Path(__file__).parents[2] / "repros/metrics-policy-blocks-gateway/input.yaml"

@@ -77,6 +77,7 @@ async def test_a_key_opens_only_the_models_whose_secret_has_it(tmp_path, has_ser
         assert "secret-" not in await read_config_dump(host.envoy)
 
 
+@pytest.mark.slow
 async def test_a_token_opens_only_the_models_that_trust_its_signer_and_audience(tmp_path):
     ours, theirs = Signer(), Signer()
 

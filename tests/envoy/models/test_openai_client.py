@@ -77,6 +77,7 @@ async def test_audio_and_token_counts_are_routed_by_their_model(tmp_path):
                 await call("resp_1")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("mode", ["Standard", "Knative"])
 async def test_a_follow_up_reaches_the_pod_that_stored_the_response(tmp_path, mode):
     is_standard = mode == "Standard"

@@ -42,6 +42,7 @@ async def stream(host, **behavior):
         return response.status, text.endswith("[DONE]\n\n")
 
 
+@pytest.mark.slow
 @each_mode
 async def test_a_timeout_limits_only_the_start_of_a_response(tmp_path, mode):
     async with run_model(tmp_path, mode, timeout=2) as host, asyncio.timeout(PATIENCE):

@@ -7,6 +7,7 @@ import json
 from dataclasses import replace
 from pathlib import Path
 
+import pytest
 import yaml
 from aiohttp import web
 
@@ -74,6 +75,7 @@ async def test_a_stream_with_incomplete_options_is_counted(tmp_path):
         assert await host.get_metric("envoy_model_input_tokens") == 4 * 11
 
 
+@pytest.mark.slow
 async def test_the_gate_of_the_example_tells_a_slow_canary_from_the_stable_pods(tmp_path):
     example, _ = yaml.safe_load_all(EXAMPLE.read_text())
     [written] = yaml.safe_load(example["metadata"]["annotations"][rollouts.PLAN_ANNOTATION])[

@@ -34,7 +34,7 @@ TRANSITIONS = {
 
 
 @pytest.mark.parametrize("gateway", tiers.sample(("gateway_api", "istio", "envoy")))
-@pytest.mark.parametrize("name", TRANSITIONS)
+@pytest.mark.parametrize("name", tiers.sample(TRANSITIONS, 2))
 def test_a_transition_keeps_the_invariants(name, gateway):
     first, *steps = TRANSITIONS[name]
     KServeHistory(gateway, first, tuple(steps), seed=1).check()

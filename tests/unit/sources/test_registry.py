@@ -6,6 +6,7 @@ import subprocess
 import sys
 from pathlib import Path
 
+import pytest
 import yaml
 
 HOST = "shop.example.com"
@@ -38,6 +39,7 @@ def run_offline(*args, status=0, **hosts):
     return result.stdout
 
 
+@pytest.mark.slow
 def test_render_routes_the_owner_of_a_host():
     (route,) = yaml.safe_load_all(run_offline("render", first=HOST, second=HOST))
     assert route["kind"] == "VirtualService"
@@ -45,6 +47,7 @@ def test_render_routes_the_owner_of_a_host():
     assert route["spec"]["hosts"] == [HOST]
 
 
+@pytest.mark.slow
 def test_describe_resolves_the_short_name_and_shows_children():
     output = run_offline("describe", "site/shop", shop=HOST)
     assert f"http://{HOST}" in output

@@ -30,6 +30,7 @@ def test_a_second_pass_changes_nothing(obj: dict[str, Any]) -> None:
     assert default(once, config=CONFIG, old=once) == once
 
 
+@pytest.mark.slow
 @given(builders.SERVICES, builders.COMPATS)
 def test_the_input_is_never_changed(obj: dict[str, Any], compat: Compat) -> None:
     before = copy.deepcopy(obj)

@@ -29,6 +29,7 @@ from tests.unit.api.admission.builders import (
 )
 
 
+@pytest.mark.slow
 @given(builders.OBJECTS, builders.OBJECTS, builders.KINDS, builders.COMPATS)
 def test_validation_never_raises_on_arbitrary_json(
     new: dict[str, Any], old: dict[str, Any], kind: Any, compat: Compat
@@ -44,6 +45,7 @@ def test_validation_never_raises_on_arbitrary_json(
         )
 
 
+@pytest.mark.slow
 @given(builders.SERVICES | builders.corrupted_services(), builders.COMPATS)
 def test_every_admission_error_has_a_path_and_a_remedy(obj: dict[str, Any], compat: Compat) -> None:
     admitted = admission.admit(

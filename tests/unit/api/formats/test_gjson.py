@@ -247,6 +247,7 @@ def _condition(rnd: random.Random) -> str:
     return f"{_keys(rnd, 1)}.{query}" + (f".{behind}" if behind else "")
 
 
+@pytest.mark.slow
 @settings(max_examples=EXAMPLES, deadline=None)
 @given(st.integers(), st.booleans())
 def test_fast_path_agrees_with_decoded_matching(seed: int, typed: bool) -> None:
@@ -267,6 +268,7 @@ PIECES = (
 )
 
 
+@pytest.mark.slow
 @settings(max_examples=EXAMPLES, deadline=None)
 @given(st.lists(st.sampled_from(PIECES), max_size=14).map("".join), st.integers())
 def test_any_text_is_a_condition_or_refused(text: str, seed: int) -> None:

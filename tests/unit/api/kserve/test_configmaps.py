@@ -253,6 +253,7 @@ VALUES = st.recursive(
 )
 
 
+@pytest.mark.slow
 @given(
     st.dictionaries(
         st.sampled_from([*config_checks.MODELS, "_example", "Ingress"]),

@@ -230,6 +230,7 @@ class Impatient(asyncio.Protocol):
         self.timer = asyncio.get_running_loop().call_later(0.02, ends)
 
 
+@pytest.mark.slow
 async def test_a_connection_closed_while_idle_costs_no_request() -> None:
     """The server closes the connection at varying moments around the next call."""
     Impatient.calls = 0

@@ -354,6 +354,7 @@ async def test_connection_to_a_silent_server_is_closed(
         await none_open(caller)
 
 
+@pytest.mark.slow
 async def test_discarded_response_restores_the_flow_control_window() -> None:
     def handle(step: Step, number: int, body: bytes) -> None:
         if body == b"large":

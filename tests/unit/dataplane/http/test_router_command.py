@@ -128,6 +128,7 @@ async def test_a_yaml_object_is_a_graph_too(tmp_path: Path) -> None:
             assert b'"/y"' in (await router.ask())[1]
 
 
+@pytest.mark.slow
 async def test_unknown_fields_are_logged_and_ignored(tmp_path: Path) -> None:
     file = tmp_path / "graph.json"
     spec = graph(1, timeout=3, timeuot="1s", minReplicas=1)
@@ -147,6 +148,7 @@ async def test_unknown_fields_are_logged_and_ignored(tmp_path: Path) -> None:
     ]
 
 
+@pytest.mark.slow
 async def test_invalid_propagate_headers_is_reported() -> None:
     said = await refused(*graph_json(1), env={"PROPAGATE_HEADERS": '["x-a"'})
     assert said.count("error: PROPAGATE_HEADERS is not a JSON list") == said.count("help: ") == 1
@@ -158,6 +160,7 @@ async def test_invalid_propagate_headers_is_reported() -> None:
     assert line["msg"] == "ignoring invalid pattern in PROPAGATE_HEADERS"
 
 
+@pytest.mark.slow
 async def test_limits_of_the_graph_hold() -> None:
     async with serve_model(delay=30) as port:
         limits = {"timeout": 1, "maxRequestBytes": 10}
@@ -206,6 +209,7 @@ async def test_a_new_graph_is_live_without_a_lost_request(tmp_path: Path) -> Non
             assert b"new graph is invalid; keeping the current graph" in talk
 
 
+@pytest.mark.slow
 async def test_missing_graph_file_is_logged_once(tmp_path: Path) -> None:
     file = tmp_path / "graph.json"
     file.write_text(json.dumps(graph(1)))
@@ -222,6 +226,7 @@ async def test_missing_graph_file_is_logged_once(tmp_path: Path) -> None:
     assert "error" not in levels
 
 
+@pytest.mark.slow
 async def test_yaml_error_is_logged_on_reload(tmp_path: Path) -> None:
     file = tmp_path / "graph.yaml"
     file.write_text(json.dumps(graph(1)))
@@ -264,6 +269,7 @@ async def under_load(router: RouterProcess, until: asyncio.Event) -> list[int]:
     return seen
 
 
+@pytest.mark.slow
 async def test_sigterm_loses_no_request() -> None:
     """The router turns unready, keeps serving, finishes its requests and exits with 0."""
     async with serve_model(delay=0.3) as port, start_router(*graph_json(port), *drain(1)) as router:
@@ -282,6 +288,7 @@ async def test_sigterm_loses_no_request() -> None:
     assert set(seen) == {200}
 
 
+@pytest.mark.slow
 async def test_in_flight_request_finishes_after_the_listener_closes() -> None:
     async with (
         serve_model(delay=1.5) as port,
@@ -302,6 +309,7 @@ async def test_a_second_signal_ends_the_drain_at_once() -> None:
         assert (await router.end())[0] == 0
 
 
+@pytest.mark.slow
 async def test_several_processes_share_a_port_and_their_numbers() -> None:
     async with serve_model() as port:
         flags = ("--workers", "2", "--drain-seconds", "0.5")

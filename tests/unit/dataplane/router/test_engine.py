@@ -287,6 +287,7 @@ async def test_decompressed_request_size_is_capped(
     assert upstream.calls == []
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "spec",
     [

@@ -473,6 +473,7 @@ def test_an_unknown_gateway_may_listen_anywhere() -> None:
         assert len(ends(ask(world, "iris.team-a.example.com", **asked))) == 2
 
 
+@pytest.mark.slow
 def test_reading_by_host_is_reading_everything() -> None:
     """The index by host omits only objects that cannot affect the result."""
     for seed in range(12):

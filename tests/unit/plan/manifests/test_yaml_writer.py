@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
+import pytest
 import yaml
 from hypothesis import given
 from hypothesis import strategies as st
@@ -21,11 +22,13 @@ VALUES = st.recursive(
 )
 
 
+@pytest.mark.slow
 @given(VALUES)
 def test_our_reader_gets_the_value_back(value: Any) -> None:
     assert next(yaml_parser.load(yaml_writer.dump(value).encode())).value == value
 
 
+@pytest.mark.slow
 @given(VALUES)
 def test_any_yaml_reader_gets_the_value_back(value: Any) -> None:
     """PyYAML reads dates and 1:30 in its own way, so nothing of that kind may be plain."""

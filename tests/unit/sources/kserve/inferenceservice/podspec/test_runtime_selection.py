@@ -68,6 +68,7 @@ def chosen(objects: list[Raw], wanted: RuntimeRequirements, compat: str = "kserv
     return choice.serves.ref
 
 
+@pytest.mark.slow
 @given(
     catalogues(), WANTED, st.randoms(use_true_random=False), st.sampled_from(["kserve", "better"])
 )

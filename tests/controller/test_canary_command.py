@@ -13,7 +13,7 @@ from ingressctl.api.kserve.rollouts import PLAN_ANNOTATION
 from ingressctl.cli.canary import promotion
 from ingressctl.cluster.client.rest import RestClient
 from tests.apiserver import fake_controllers
-from tests.apiserver.replica import TIMEOUT_SECONDS, running_replica
+from tests.apiserver.replica import TIMEOUT_SECONDS, eventually, running_replica
 from tests.cli.cli_runner import run
 from tests.cli.compare_servers import predict, route_by_tag, serve
 from tests.controller.steps import SERVICE, annotate
@@ -155,8 +155,12 @@ async def test_beside_kserve_a_canary_stays_until_the_predictor_has_its_model(
         undrained = await cli("canary m promote --beside kserve --timeout 3s")
         assert (undrained.code, get_weight(server)) == (3, 0)
         assert "the routes still send traffic" in undrained.err
+    # Start the controller only once the command has read the routes, or it may drain them first.
+    watches = server.counts["watch", "httproutes"]
+    promoting = asyncio.ensure_future(cli("canary m promote --beside kserve"))
+    await eventually("watching", lambda: server.counts["watch", "httproutes"] > watches)
     async with running_replica(kubeconfig):
-        done = await cli("canary m promote --beside kserve")
+        done = await promoting
     assert done.code == 0, done.err
     assert "waiting for the traffic to leave" in done.err
     assert "canary" not in server.get(SERVICE, "m")["spec"]

@@ -82,7 +82,7 @@ def collect_rows(
 ) -> Iterator[ResultRow]:
     """Yield a benchmark's rows, or none if it reported that it cannot run here."""
     compared = {key for key, *_, limit in benchmark.rows if limit in limits.RELATIVE}
-    compared.update(benchmark.goals)
+    compared.update(key for key in benchmark.goals if not key.endswith(limits.TO_RELEASE))
     current: list[Figures] = []
     released: list[Figures] = []
     for _ in range(benchmark.runs):
@@ -93,6 +93,8 @@ def collect_rows(
             released.append(run(benchmark, releases.ensure_checkout(releases.LATEST)))
     for key, label, unit, limit in benchmark.rows:
         earlier = [figures[key] for figures in released if key in figures and key in compared]
+        if key.endswith(limits.TO_RELEASE):
+            earlier = [1.0]
         values = [figures[key] for figures in current]
         yield ResultRow(label, values, unit, limit, earlier, is_goal=key in benchmark.goals)
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 import itertools
 from dataclasses import dataclass
 
-from benchmarks.limits import AS_RELEASED, AT_LEAST_AS_RELEASED, TAIL_AS_RELEASED, TOLERANCE
+from benchmarks.limits import AS_RELEASED, AT_LEAST_AS_RELEASED, TAIL_AS_RELEASED
 from benchmarks.router import __main__ as graphs
 from e2e.bed.releases import LATEST_VERSION
 
@@ -137,7 +137,7 @@ BENCHMARKS = (
         "preview",
         ("-m", "benchmarks.preview", "1000"),
         (
-            ("readme_ratio", "the README's preview / 0.4.0 (the aim is 0.7)", "", "<= 0.95"),
+            ("readme_to_release", f"the README's preview / {LATEST_VERSION}", "", "<= 0.7"),
             ("one", "preview of one new service: CPU", "s", ""),
             ("one_ratio", "preview of one new service / 0.2.0", "", "<= 0.95"),
             ("edit", "preview of one edit among 1,000 services: CPU", "s", ""),
@@ -149,6 +149,7 @@ BENCHMARKS = (
             ("istio_to_routes", "preview of that edit on Istio / get routes", "", "<= 2"),
         ),
         runs=1,
+        goals=("readme_to_release",),
     ),
     Benchmark(
         "compare",
@@ -171,6 +172,7 @@ BENCHMARKS = (
             )
         ),
         runs=1,
+        goals=("domain_added",),
     ),
     Benchmark(
         "knative-preview",
@@ -337,12 +339,13 @@ BENCHMARKS = (
         ("-m", "benchmarks.serving.new_services", "200"),
         (
             ("cpu_ms", "200 new Knative-mode services: controller CPU for each", "ms", ""),
-            ("cpu_ms_ratio", f"the same / {LATEST_VERSION}", "", f"<= {TOLERANCE}"),
+            ("cpu_ms_to_release", f"the same / {LATEST_VERSION}", "", "<= 0.65"),
             ("reconciles", "200 new Knative-mode services: reconciles for each", "", ""),
             ("writes", "200 new Knative-mode services: writes for each", "", ""),
-            ("ready_seconds_ratio", f"time until Ready / {LATEST_VERSION}", "", f"<= {TOLERANCE}"),
+            ("ready_seconds_to_release", f"time until Ready / {LATEST_VERSION}", "", ""),
         ),
         runs=1,
+        goals=("cpu_ms_to_release",),
     ),
     define_controller_benchmark(2000),
     define_controller_benchmark(10_000),
@@ -389,6 +392,7 @@ BENCHMARKS = (
             ("ingressctl_serve_extra_hops", "Serve mode: extra hops per request", "", "0"),
         ),
         runs=1,
+        goals=("warm_cpu_ratio",),
         seconds=7200,
     ),
     Benchmark(

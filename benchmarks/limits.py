@@ -20,6 +20,8 @@ AT_LEAST_AS_RELEASED = f">= {LATEST_VERSION} / {TOLERANCE}"
 TAIL_AS_RELEASED = f"{AS_RELEASED} once"
 """For a p99, which can double between runs of the same code: one pair of runs must meet it."""
 RELATIVE = (AS_RELEASED, AT_LEAST_AS_RELEASED, TAIL_AS_RELEASED)
+TO_RELEASE = "_to_release"
+"""The suffix of a figure that its benchmark has already divided by the latest release's."""
 TAIL_NOISE = 2
 """The factor by which a p99 varies between runs of the same code."""
 

@@ -2,7 +2,7 @@
 
 One new service, and one edit among N services, are compared with release 0.2.0. One edit on a
 cluster dump is compared with listing that dump's routes. The README's example is compared with
-release 0.4.0. Times include the program's startup.
+the latest release. Times include the program's startup.
 """
 
 from __future__ import annotations
@@ -24,7 +24,6 @@ from tests import builders
 RELEASE = "5f97fade"
 ROUNDS = 7
 
-README_RELEASE = "9211f9a4"
 README_PAIRS = 21
 README_COMMAND = (
     "preview -f examples/canary.yaml --against examples/deployed --provider istio -o human -q"
@@ -75,7 +74,7 @@ def write_inputs(folder: Path, count: int) -> dict[str, list[str]]:
 
 def measure_readme_ratio() -> float:
     """Run the README's example here and in the release by turns, and return the median ratio."""
-    released = releases.ensure_checkout(README_RELEASE)
+    released = releases.ensure_checkout(releases.LATEST)
     releases.compile_package(released)
     words = README_COMMAND.split()
     return statistics.median(
@@ -96,7 +95,7 @@ def run(count: int) -> dict[str, float]:
         cpu = commands.measure_fastest(runs, ROUNDS)
     return {
         **cpu,
-        "readme_ratio": measure_readme_ratio(),
+        "readme_to_release": measure_readme_ratio(),
         "istio_to_routes": cpu["istio"] / cpu["istio_routes"],
         **{f"{case}_ratio": cpu[case] / cpu[f"{case}_released"] for case in ("one", "edit")},
         **{f"{case}_to_routes": cpu[case] / cpu["routes"] for case in ("preview", "check", "json")},

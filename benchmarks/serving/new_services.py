@@ -16,6 +16,7 @@ from prometheus_client.parser import text_string_to_metric_families
 
 from benchmarks import isolation
 from benchmarks.controller import TIMEOUT_SECONDS, log_figures
+from benchmarks.limits import TO_RELEASE
 from benchmarks.output import print_figures
 from benchmarks.serving import stacks
 from benchmarks.serving.measurements import Figures
@@ -36,9 +37,7 @@ def compare(size: int) -> Figures:
     isolation.enter(stacks.CLUSTER_PROGRAMS)
     released = run_version(releases.ensure_checkout(releases.LATEST), size)
     figures = run_version(releases.ROOT, size)
-    for key, value in released.items():
-        figures |= {f"released_{key}": value, f"{key}_ratio": figures[key] / value}
-    return figures
+    return figures | {key + TO_RELEASE: figures[key] / value for key, value in released.items()}
 
 
 def run_version(checkout: Path, size: int) -> Figures:

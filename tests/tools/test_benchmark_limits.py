@@ -100,6 +100,20 @@ def test_a_missed_goal_is_printed_and_fails_only_if_the_release_was_better(monke
         run_with(0.6)
 
 
+def test_a_ratio_to_the_release_needs_no_run_of_the_release(capsys):
+    def run_with(ratio):
+        def run(benchmark, checkout):
+            assert checkout == releases.ROOT
+            return {key: ratio for key, *_ in benchmark.rows}
+
+        bench.main(["knative-services"], run)
+
+    run_with(0.9)
+    assert "missed goal: knative-services" in capsys.readouterr().out
+    with pytest.raises(SystemExit, match="regression: knative-services"):
+        run_with(1.2)
+
+
 def test_every_goal_names_a_figure_with_a_limit():
     for benchmark in BENCHMARKS:
         limited = {key for key, *_, limit in benchmark.rows if limit}

@@ -101,6 +101,7 @@ def read_applied(live: Raw) -> Raw | None:
             key.removeprefix("f:"): ""
             for item in applies
             for key in _get_mapping(item, "fieldsV1", "f:metadata", f"f:{field}")
+            if key.removeprefix("f:") not in _ADDED  # Helm 4 applies them with the manifest
         }
         for field in _METADATA
     }

@@ -52,3 +52,13 @@ def test_an_edit_joins_the_record_so_that_the_next_apply_removes_what_it_added()
     assert last_applied.read_applied(recorded) == {"spec": {"model": {"uri": "2", "env": ["A"]}}}
     assert last_applied.record_edit(live, live) is live
     assert last_applied.record_edit({**live, "metadata": {}}, promoted) is promoted
+
+
+def test_helm_4_applies_its_annotations_without_rendering_them():
+    annotations = {**HELM, "removed": "1"}
+    fields = {"f:metadata": {"f:annotations": {f"f:{key}": {} for key in annotations}}}
+    entries = [{"manager": "helm", "operation": "Apply", "fieldsV1": fields}]
+    manifest = {"apiVersion": "v1", "kind": "Service", "metadata": {"name": "a"}}
+    metadata = {"name": "a", "uid": "1", "annotations": annotations, "managedFields": entries}
+    merged = last_applied.keep_unmanaged_fields({**manifest, "metadata": metadata}, manifest)
+    assert merged["metadata"]["annotations"] == HELM

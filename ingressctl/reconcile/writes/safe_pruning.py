@@ -1,9 +1,9 @@
 """Decide which stale routes and backends are safe to delete now.
 
 A stale route is deleted immediately, so that a renamed or newly private host stops being served.
-The exception is a route that another provider replaces, which is kept until the new one has reached
-the gateway. A backend is kept while it is in use (`usage`). While a relevant list is incomplete,
-only the routes that expose a private or protected owner are deleted.
+The exception is a route that an identical one or another provider replaces, which is kept until the
+new one has reached the gateway. A backend is kept while it is in use (`usage`). While a relevant
+list is incomplete, only the routes that expose a private or protected owner are deleted.
 """
 
 from __future__ import annotations
@@ -14,11 +14,12 @@ from ingressctl.api.refs import Kind, Raw, Ref, is_terminating, kind_of, ref_of,
 from ingressctl.api.switches import Switch
 from ingressctl.core.control_annotations import is_paused
 from ingressctl.core.extensions import get_format
+from ingressctl.core.kinds import HTTP_ROUTE
 from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.core.status import conditions
 from ingressctl.core.store.dependencies import KindScope
 from ingressctl.core.values import Value
-from ingressctl.reconcile.diff import sync_and_prune
+from ingressctl.reconcile.diff import equality, sync_and_prune
 from ingressctl.reconcile.pipeline import ReconcileResult
 from ingressctl.reconcile.writes.propagation import ApplyContext
 from ingressctl.reconcile.writes.usage import Usage
@@ -110,9 +111,13 @@ class PruneSet:
         return has_incomplete_input(self._step, context)
 
     def _is_replaced(self, ref: Ref, stored: Raw) -> bool:
-        """Return whether desired routes of another kind cover all of a route's public hosts."""
-        kinds = {kind_of(obj) for obj in self._step.output.objects}
-        if not (kinds or self._step.output.routes) or ref.group_kind in kinds:
+        """Return whether a route is only renamed, or routes of another kind take its hosts."""
+        output = self._step.output
+        if same_kind := [obj for obj in output.objects if kind_of(obj) == ref.group_kind]:
+            # Only HTTPRoutes are renamed, and other kinds can differ outside of their spec.
+            specs = map(equality.normalize_spec, same_kind)
+            return ref.group_kind == HTTP_ROUTE and equality.normalize_spec(stored) in specs
+        if not (output.objects or output.routes):
             return False
         desired = {
             host.name

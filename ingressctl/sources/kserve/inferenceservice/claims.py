@@ -124,13 +124,10 @@ def _iter_knative_hosts(
     if not host or host == domain_templates.format_internal_host(service, service.name, reader):
         return
     yield host
-    if ingress.additionalIngressDomains:
-        known = configuration.list_knative_domains(reader)
-        yield from _iter_names(
-            domain_templates.list_additional_hosts(
-                host, known, ingress.additionalIngressDomains, reader
-            )
-        )
+    extra = ingress.additionalIngressDomains or ()
+    yield from _iter_names(
+        component_hosts.list_additional_knative_hosts(service, host, extra, reader)
+    )
 
 
 def _build_url_resolver(service: InferenceService, reader: Reader) -> Callable[[str], str]:

@@ -2,14 +2,19 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Sequence
 from urllib.parse import urlsplit
 
+from ingressctl.api.kserve.configmaps import ConfigError
 from ingressctl.api.kserve.inferenceservices import InferenceService
 from ingressctl.api.switches import Switch
+from ingressctl.core import naming
 from ingressctl.core.installed import find_traits
+from ingressctl.core.model import Host
 from ingressctl.core.routing import knative_hosts
 from ingressctl.core.snapshot import Reader
+from ingressctl.core.status import stored_routes
+from ingressctl.sources.kserve.common import configuration, domain_templates
 from ingressctl.sources.kserve.inferenceservice.reconcile_state import RoutingContext
 
 
@@ -54,6 +59,40 @@ def predict_knative_host(service: InferenceService, reader: Reader) -> str:
         reader=reader,
     )
     return _strip_component_name(host, service, service.entry)
+
+
+def list_additional_knative_hosts(
+    service: InferenceService, host: str, extra: Sequence[str], reader: Reader
+) -> tuple[Host, ...]:
+    """Return the hosts that a service has beside `host`, given its additional domains.
+
+    After a change of config-domain, the components report their old URLs for a while. The host
+    that will replace `host` then gives the additional hosts, and stays served if it was one.
+    """
+    known = configuration.list_knative_domains(reader)
+    upcoming = _find_upcoming_host(service, host, known, reader)
+    hosts = domain_templates.list_additional_hosts(upcoming or host, known, extra, reader)
+    if not upcoming:
+        return hosts
+    served = stored_routes.list_served_hosts(service.raw, reader).values()
+    if any(upcoming in names for names in served):
+        hosts = (Host(upcoming, "exact", "public", "additional"), *hosts)
+    return tuple(other for other in hosts if other.name != host)
+
+
+def _find_upcoming_host(
+    service: InferenceService, host: str, domains: tuple[str, ...], reader: Reader
+) -> str:
+    """Return the public host that will replace one whose domain has left config-domain, or ""."""
+    if not domains or not reader.is_enabled(Switch.WAIT_FOR_GATEWAY):
+        return ""
+    if domain_templates.domain_prefix(host, domains, exact=True):
+        return ""
+    try:
+        upcoming = predict_knative_host(service, reader)
+    except (ConfigError, naming.InvalidNameError):
+        return ""
+    return "" if upcoming.endswith(f".svc.{reader.settings.cluster_domain}") else upcoming
 
 
 def iter_knative_hosts(component: str, context: RoutingContext) -> Iterator[tuple[str, str, str]]:

@@ -46,6 +46,7 @@ from ingressctl.sources.kserve.inferenceservice.routes import (
     component_hosts,
     knative_tags,
     patterns,
+    route_names,
 )
 
 GATEWAY_PORT = 80
@@ -98,30 +99,31 @@ def _build_groups(context: RoutingContext, exposure: Exposure) -> tuple[HostGrou
             rules,
         )
     ]
-    if not exposure.local:
-        service_hosts = (Host(exposure.host, "exact", "public", "url"),)
-        groups += _add_forwarded_host(HostGroup(service_hosts, public, rules), context)
+    own = [] if exposure.local else _build_own_groups(context, exposure.host, public, rules)
+    groups += own[:1]
     if exposure.path and (not exposure.local or _has_dead_path_rules(context)):
         path_rules = _build_path_rules(context, exposure.path)
         shared = HostGroup(
             _list_shared_hosts(context), public, path_rules, "path", dead=exposure.local
         )
         groups += _add_forwarded_host(shared, context)
-    if not exposure.local:
-        extra = (
-            *_list_additional_hosts(context, exposure.host),
-            *_list_inherited_hosts(context, exposure.host),
-        )
-        groups += (
-            _add_forwarded_host(HostGroup(extra, public, rules, "additional"), context)
-            if extra
-            else []
-        )
+    groups += own[1:]  # KServe lists the additional hosts after the path's
     if not exposure.local and gateway_choice.replaces_knative_hosts(
         context.service.raw, context.reader
     ):
         groups += _build_component_groups(context, exposure.host, public)
     return tuple(groups)
+
+
+def _build_own_groups(
+    context: RoutingContext, host: str, public: tuple[GatewayRef, ...], rules: tuple[Rule, ...]
+) -> list[HostGroup]:
+    """Return the group of the service's public host, and then those of its additional hosts."""
+    main = HostGroup((Host(host, "exact", "public", "url"),), public, rules)
+    groups = list(_add_forwarded_host(main, context))
+    if extra := (*_list_additional_hosts(context, host), *_list_inherited_hosts(context, host)):
+        groups += _add_forwarded_host(HostGroup(extra, public, rules, "additional"), context)
+    return route_names.keep_hosts_in_place(groups, context)
 
 
 def _build_component_groups(
@@ -196,13 +198,9 @@ def _list_shared_hosts(context: RoutingContext) -> tuple[Host, ...]:
 
 
 def _list_additional_hosts(context: RoutingContext, host: str) -> tuple[Host, ...]:
-    if not context.ingress.additionalIngressDomains:
-        return ()
-    return domain_templates.list_additional_hosts(
-        host,
-        configuration.list_knative_domains(context.reader),
-        context.ingress.additionalIngressDomains,
-        context.reader,
+    extra = context.ingress.additionalIngressDomains or ()
+    return component_hosts.list_additional_knative_hosts(
+        context.service, host, extra, context.reader
     )
 
 
@@ -211,7 +209,10 @@ def _list_inherited_hosts(context: RoutingContext, host: str) -> tuple[Host, ...
     kserve = component_hosts.derive_kserve_host(context.service, context.draft.get_component_url)
     if kserve in ("", host):
         return ()
-    names = (kserve, *(additional.name for additional in _list_additional_hosts(context, kserve)))
+    domains = configuration.list_knative_domains(context.reader)
+    extra = context.ingress.additionalIngressDomains or ()
+    additional = domain_templates.list_additional_hosts(kserve, domains, extra, context.reader)
+    names = (kserve, *(other.name for other in additional))
     return domain_templates.list_inherited_hosts(names, context.service.raw, context.reader)
 
 

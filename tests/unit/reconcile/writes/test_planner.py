@@ -89,7 +89,8 @@ def test_plan_is_empty_without_differences() -> None:
 
 
 def test_route_is_deleted_at_once_and_its_backend_after_the_settle_delay() -> None:
-    route, target = obj("HTTPRoute", "old"), obj("Deployment", "target")
+    route = {**obj("HTTPRoute", "old"), "spec": {"hostnames": ["old.example.com"]}}
+    target = obj("Deployment", "target")
     kept = obj("HTTPRoute", "r", written=NOW - timedelta(seconds=2))
     given = step(routes=[kept], deleted=[route, target], status={})
     plan = planned(given, route, target, kept)

@@ -8,7 +8,6 @@ the latest release. Times include the program's startup.
 from __future__ import annotations
 
 import json
-import statistics
 import sys
 import tempfile
 from pathlib import Path
@@ -73,14 +72,13 @@ def write_inputs(folder: Path, count: int) -> dict[str, list[str]]:
 
 
 def measure_readme_ratio() -> float:
-    """Run the README's example here and in the release by turns, and return the median ratio."""
+    """Run the README's example here and in the release by turns, and compare the fastest runs."""
     released = releases.ensure_checkout(releases.LATEST)
     releases.compile_package(released)
     words = README_COMMAND.split()
-    return statistics.median(
-        commands.measure_cpu(releases.ROOT, words) / commands.measure_cpu(released, words)
-        for _ in range(README_PAIRS)
-    )
+    runs = {"current": (releases.ROOT, words), "released": (released, words)}
+    cpu = commands.measure_fastest(runs, README_PAIRS)
+    return cpu["current"] / cpu["released"]
 
 
 def run(count: int) -> dict[str, float]:

@@ -74,5 +74,11 @@ def test_a_null_in_a_map_is_accepted():
 
 @pytest.mark.slow
 def test_the_checks_do_not_import_the_schemas_until_they_are_needed():
-    code = "import sys, ingressctl.plan.checks.runner; sys.exit(sys.argv[1] in sys.modules)"
+    code = """
+import sys
+from ingressctl.cli import deferred_imports
+deferred_imports.install()  # as every command that runs the checks once does
+import ingressctl.plan.checks.runner
+sys.exit(sys.argv[1] in sys.modules)
+"""
     subprocess.run([sys.executable, "-c", code, schema.__name__], check=True)

@@ -67,6 +67,11 @@ def test_many_histories_keep_the_invariants(start):
         History.draw(seed).check()
 
 
+@pytest.mark.slow
+def test_a_closing_label_is_removed_although_writes_fail_meanwhile():
+    History.draw(215).check()
+
+
 def list_writes(seed):
     history = History.draw(seed)
     return replace(history, steps=history.steps[:7]).run().api.writes

@@ -512,6 +512,8 @@ class Controller:
             self._schedule_retry(ref)
             return
         self.queue.reset_backoff(ref)
+        if write_result.needs_trim:
+            self.requeue(ref)
         if ref in self._status_delay:
             self.queue.add_after(ref, self._status_delay.get_remaining(ref))
         if plan.requeue_after is not None:

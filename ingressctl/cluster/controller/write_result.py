@@ -42,6 +42,8 @@ class WriteResult:
     """The objects that were applied or patched."""
     new_versions: dict[tuple[Ref, str], str] = field(default_factory=dict)
     """The resourceVersion that each patch produced from the version that it required."""
+    needs_trim: bool = False
+    """Whether an apply changed nothing, so that no watch event will lead to the next attempt."""
 
     def should_raise(self, error: ApiStatusError) -> bool:
         """Record a failed request, and return whether it is retried without a report."""

@@ -291,7 +291,8 @@ class PlanWriter:
         try:
             stored = await self._write_object(apply, action, manager)
         except ApiStatusError as error:
-            self._conflicts.forget(apply.ref)
+            if action != "trim":  # otherwise the retry would be an apply, which was not enough
+                self._conflicts.forget(apply.ref)
             if result.should_raise(error):
                 raise
             await self._handle_apply_error(apply, error, result)
@@ -302,6 +303,9 @@ class PlanWriter:
         result.writes += 1
         result.written.add(apply.ref)
         self._record_write(apply.ref, stored, action)
+        if action == "apply" and apply.stored and not apply.is_shared:
+            _, version, _ = serialization.get_identity(stored)
+            result.needs_trim |= version == version_of(apply.stored)
 
     async def _write_object(self, apply: Apply, action: WriteAction, manager: str) -> StoreItem:
         if apply.method == "apply":

@@ -13,6 +13,7 @@ from ingressctl.api.formats.mappings import get_mapping, omit_empty, omit_keys
 from ingressctl.api.refs import Kind, Raw, annotations_of, kind_of, labels_of, uid_of
 from ingressctl.core.drift import server_defaults
 from ingressctl.core.kinds import DEPLOYMENT, KNATIVE_SERVICE, SERVICE
+from ingressctl.core.routing.envoy_proxies import ENVOY_PROXY
 from ingressctl.plan.manifests import last_applied
 from ingressctl.plan.manifests.field_owners import FieldOwners, ListKeys
 from ingressctl.plan.manifests.last_applied import Method
@@ -43,6 +44,11 @@ _DEFAULTS: Mapping[Kind, server_defaults.Defaults] = {
     **server_defaults.OF_BUILT_IN_KINDS,
     ("", "Namespace"): {"spec.finalizers": (["kubernetes"],)},
     KNATIVE_SERVICE: {"enableServiceLinks": (False,)},
+    ENVOY_PROXY: {
+        "envoyService.externalTrafficPolicy": ("Local",),
+        "envoyService.type": ("LoadBalancer",),
+        "logging.level": ({"default": "warn"},),
+    },
 }
 """The defaults that the simulated admission of an update would not set again."""
 

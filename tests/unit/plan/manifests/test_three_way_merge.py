@@ -56,6 +56,20 @@ def test_helm_4_applies_its_annotations_without_rendering_them():
     assert merged["metadata"]["annotations"] == HELM
 
 
+@pytest.mark.parametrize(("level", "is_kept"), [("warn", True), ("debug", False)])
+def test_an_envoy_proxy_keeps_the_defaults_of_its_crd(level, is_kept):
+    def build(metadata, service, **spec):
+        provider = {"kubernetes": {"envoyService": {"type": "ClusterIP", **service}}}
+        header = {"apiVersion": "gateway.envoyproxy.io/v1alpha1", "kind": "EnvoyProxy"}
+        return {**header, "metadata": metadata, "spec": {"provider": provider, **spec}}
+
+    logging = {"level": {"default": level}}
+    live = build({"name": "a", "uid": "1"}, {"externalTrafficPolicy": "Local"}, logging=logging)
+    merged = overlay.merge_object(live, build({"name": "a"}, {}))["spec"]
+    assert merged["provider"] == live["spec"]["provider"]
+    assert ("logging" in merged) == is_kept
+
+
 def model(predictor, **metadata):
     return {
         "apiVersion": "serving.kserve.io/v1beta1",

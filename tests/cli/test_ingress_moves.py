@@ -106,6 +106,18 @@ def test_correcting_a_mistyped_gateway_leaves_no_address(run):
     assert not list_warnings(run("check", before, build(**BOTH)))
 
 
+@pytest.mark.parametrize("gateway", ["edge/typo", "elsewhere/public"])
+def test_only_the_routes_own_policy_follows_it_to_an_unknown_gateway(run, gateway):
+    selector = {"kind": "HTTPRoute", "matchLabels": {"serving.kserve.io/inferenceservice": "fraud"}}
+    own = POLICY | {
+        "metadata": {"name": "login", "namespace": "shop"},
+        "spec": {"targetSelectors": [selector], "basicAuth": POLICY["spec"]["basicAuth"]},
+    }
+    before, after = build(**MOVED), build(**MOVED, kserveIngressGateway=gateway)
+    assert OPENS not in list_warnings(run("check", [*before, own], [*after, own]))
+    assert OPENS in list_warnings(run("check", [*before, POLICY], [*after, POLICY]))
+
+
 def test_a_gateway_that_may_exist_outside_the_input_has_an_address(run):
     before = build(**BOTH, kserveIngressGateway="elsewhere/public")
     assert LEAVES in list_warnings(run("check", before, build(**BOTH)))

@@ -16,7 +16,9 @@ def find(route: Raw, rule: str, entry: str, ports: tuple[int, ...], reader: Read
     for attached in route_attachment.attach_route(route, reader=reader):
         if not isinstance(attached, route_attachment.Attachment):
             continue
-        if attached.entry == entry and attached.port in (ports or [attached.port]):
+        # A Gateway outside the input has no known port, but the route's own policy still applies.
+        may_have_port = not (ports and attached.port) or attached.port in ports
+        if attached.entry == entry and may_have_port:
             targets = policies.list_rule_targets(route, rule, attached, reader)
             for policy in policies.find(policies.SECURITY, targets, reader):
                 if policies.is_access_control(policy):

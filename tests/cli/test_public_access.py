@@ -74,6 +74,26 @@ def test_explain_checks_the_certificate_of_the_requested_host(tmp_path, provider
     assert "IC5801" not in explain("http://iris-predictor-lab.example.com")
 
 
+@pytest.mark.parametrize(
+    ("annotations", "expected", "absent"),
+    [
+        ({"ingressctl.dev/hosts": "example.com,*.example.com"}, "IC5881", "IC5801"),
+        ({}, "IC5801", "IC5881"),
+    ],
+)
+def test_only_the_controllers_own_certificate_gets_an_added_domain(
+    api, cluster, annotations, expected, absent
+):
+    secret = Authority().issue_secret("kserve", "tls", "example.com", "*.example.com")
+    secret["metadata"]["annotations"] = annotations
+    api.manifests += [config(), gateway(**HTTPS), runtime(), service(), secret]
+    flags = (*cluster, "--provider", "gateway_api", "--set")
+    assert expected not in run("preview", *flags, f"{SETTING}.urlScheme=https").err
+    done = run("preview", *flags, f'{SETTING}.additionalIngressDomains=["example.org"]')
+    assert expected in done.err
+    assert absent not in done.err
+
+
 def test_describe_names_ingressctl_as_the_creator_of_a_missing_object(api, cluster):
     stored = service()
     stored["metadata"] |= {"uid": "1", "resourceVersion": "1"}

@@ -6,6 +6,7 @@ import pytest
 
 from ingressctl.api.formats import certificates
 from ingressctl.cluster.pki import self_signed
+from ingressctl.core.routing import self_signed_names
 from tests import tls
 from tests.apiserver.replica import eventually
 from tests.controller.guarded_cluster import OLD, TYPO, cluster
@@ -30,7 +31,7 @@ async def wait_for_names(server, domain):
 
 def build_earlier_secret(*names, days=825):
     secret = tls.Authority().issue_secret("gw", "self-signed", *names, days=days)
-    secret["metadata"]["annotations"] = {self_signed.HOSTS_ANNOTATION: ",".join(names)}
+    secret["metadata"]["annotations"] = {self_signed_names.HOSTS_ANNOTATION: ",".join(names)}
     secret["metadata"]["labels"] = {self_signed.MANAGED_BY: "Helm"}
     return secret
 
@@ -51,7 +52,7 @@ def build_earlier_secret(*names, days=825):
     ],
 )
 def test_the_names_cover_every_valid_configured_host(ingress, names):
-    assert list(self_signed.list_names(json.dumps(ingress))) == names
+    assert list(self_signed_names.list_names(json.dumps(ingress))) == names
 
 
 async def test_an_existing_certificate_is_kept_until_a_new_domain_is_approved(cluster, server):

@@ -14,7 +14,6 @@ import time
 from collections.abc import Callable, Sequence
 from datetime import datetime, timedelta
 
-from ingressctl.api import dns
 from ingressctl.api.formats import certificates
 from ingressctl.api.kserve import configmaps
 from ingressctl.api.refs import Raw, annotations_of, labels_of, version_of
@@ -22,26 +21,13 @@ from ingressctl.cluster.background_task import BackgroundTask
 from ingressctl.cluster.client.api_errors import ApiStatusError
 from ingressctl.cluster.client.rest import APPLY_PATCH, RestClient, TransportError, get_if_exists
 from ingressctl.cluster.pki import authority
+from ingressctl.core.routing.self_signed_names import HOSTS_ANNOTATION, list_names
 
 LOG = logging.getLogger("ingressctl.certificates")
 
-HOSTS_ANNOTATION = "ingressctl.dev/hosts"
-"""Lists the certificate's names. A Secret without it belongs to the user and is never changed."""
 MANAGED_BY = "app.kubernetes.io/managed-by"
 LIFETIME, RENEW_BEFORE = timedelta(days=825), timedelta(days=30)
 POLL_SECONDS, RESYNC_SECONDS, RETRY_SECONDS = 0.1, 20.0, 2.0
-
-
-def list_names(ingress: str) -> tuple[str, ...]:
-    """Return the DNS names that an `ingress` key needs. Raises ConfigError."""
-    config = configmaps.parse_ingress(ingress or None, gateway_optional=True)
-    domains = (config.ingressDomain, *config.additionalIngressDomains)
-    names = [name.lower() for domain in domains for name in (domain, f"*.{domain}")]
-    for host in (config.modelHost, *config.pathTemplateHosts):
-        if not certificates.is_covered(host, names):
-            names.append(host.lower())
-    valid = (name for name in names if not dns.subdomain_fault(name.removeprefix("*.")))
-    return tuple(dict.fromkeys(valid))
 
 
 def is_current(secret: Raw, names: Sequence[str], now: datetime) -> bool:

@@ -585,3 +585,21 @@ rotated.
 Fix: Renew the certificate and update the Secret. With cert-manager, `kubectl describe certificate`
 shows why the renewal fails.
 """
+
+SELF_SIGNED_CERTIFICATE_IS_REPLACED = define(
+    "IC5881",
+    "warning",
+    "self-signed certificate is replaced",
+    "the controller will replace this certificate to cover {names}, and clients that trust only "
+    "the old one will refuse to connect",
+    "give the clients the new certificate, or set the chart value tls.secretName to your own",
+)
+"""Cause: The settings have a domain that the controller's self-signed certificate does not cover.
+It issues a new one as soon as the change takes effect, which also serves the existing hosts.
+
+Example: `example.org` is added to `additionalIngressDomains`, while clients pass the old
+certificate to `curl --cacert`.
+
+Fix: Fetch the certificate again after the change. To avoid the interruption, first switch to a
+certificate from an authority that the clients trust.
+"""

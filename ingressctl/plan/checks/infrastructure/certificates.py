@@ -13,6 +13,7 @@ from functools import cache, cached_property
 
 from ingressctl.api import dns
 from ingressctl.api.formats import certificates
+from ingressctl.api.kserve import configmaps
 from ingressctl.api.kserve.configmaps import ConfigError
 from ingressctl.api.kserve.inferenceservices import TLS_ANNOTATION
 from ingressctl.api.refs import (
@@ -30,7 +31,7 @@ from ingressctl.core.kinds import KNATIVE_SERVICE, SECRET
 from ingressctl.core.model import GatewayRef, Route
 from ingressctl.core.provider import get_traits
 from ingressctl.core.results.outcome import Finding, Outcome
-from ingressctl.core.routing import knative_hosts
+from ingressctl.core.routing import knative_hosts, self_signed_names
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.checks import CheckContext, get_spec
 from ingressctl.core.table import host_matches
@@ -157,7 +158,26 @@ class _Coverage:
             self._report_unusable(ref, str(error))
             return None
         self._check_expiry(ref, certificate)
+        if self_signed_names.HOSTS_ANNOTATION in annotations_of(secret):
+            return self._predict_self_signed(ref, certificate)
         return certificate.dns_names
+
+    def _predict_self_signed(self, ref: Ref, stored: certificates.Certificate) -> tuple[str, ...]:
+        """Return the names that the controller's own certificate has under the new settings."""
+        reader = self._context.reader
+        config = Ref("", "ConfigMap", reader.settings.config_namespace, configmaps.NAME)
+        ingress = reader.config(config.namespace, config.name, "ingress")
+        try:
+            names = self_signed_names.list_names(ingress) if ingress else ()
+        except ConfigError:  # reported by another check
+            return stored.dns_names
+        added = ", ".join(name for name in names if not stored.covers(name))
+        if not added:
+            return stored.dns_names
+        self.findings.append(
+            Finding.of(codes.SELF_SIGNED_CERTIFICATE_IS_REPLACED, ref, config, names=added)
+        )
+        return names
 
     def _report_unusable(self, secret: Ref, text: str) -> None:
         self.findings.append(Finding.of(codes.UNUSABLE_TLS_SECRET, secret, text=text))

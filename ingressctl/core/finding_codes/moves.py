@@ -57,3 +57,20 @@ Example: `ingress-class` in `config-network` changes from Istio to Gateway API d
 Fix: Retry failed requests in the clients, or change the class of one service at a time. See
 docs/guides/move-gateways.md.
 """
+
+MOVE_ENDS_BEFORE_CLASS_CHANGE = define(
+    "IC4904",
+    "warning",
+    "move ends before the ingress class has changed",
+    "the hosts that Knative publishes for it stop answering at the gateway of provider {provider}, "
+    "because its ingress class is still {ingress_class}",
+    "keep ingress.additionalProviders until you have changed the ingress class",
+)
+"""Cause: Outside a move, only the gateway of the ingress class serves the hosts of Knative-mode
+components, tags and graphs. Beside KServe, `status.url` is such a host.
+
+Example: `gateway_api` is the primary provider, DNS has moved, and `istio` is removed from
+`additionalProviders` while it is still the ingress class.
+
+Fix: Change the ingress class first. See docs/guides/move-gateways.md.
+"""

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from collections import Counter
 from collections.abc import Iterator, Mapping
 
 from ingressctl.api.formats.mappings import get_mapping, get_text, list_items
@@ -48,20 +49,19 @@ def iter_findings(
 def _iter_left_gateways(
     changes: tuple[TrafficChange, ...], before: RoutingState
 ) -> Iterator[Finding]:
-    by_owner: dict[Ref, list[TrafficChange]] = {}
+    """Group an owner's hosts by the gateways that they leave, which need not be the same."""
+    groups: dict[tuple[Ref, str], list[TrafficChange]] = {}
     for change in changes:
-        left = tuple(
-            name for name in change.left_gateways if not _is_missing(name, change.host, before)
-        )
+        left = [name for name in change.left_gateways if not _is_missing(name, change.host, before)]
         if change.is_public and left:
-            by_owner.setdefault(change.owner, []).append(
-                replace(change, detail="", left_gateways=left)
+            groups.setdefault((change.owner, ", ".join(left)), []).append(
+                replace(change, detail="")
             )
-    is_summarized = len(by_owner) > MAX_SEPARATE_FINDINGS
-    for owner, own in by_owner.items():
-        urls = f"URLs of {len(by_owner)} objects" if is_summarized else _summarize(own)
-        gateways = sorted({name for change in own for name in change.left_gateways})
-        yield Finding.of(codes.HOST_LEAVES_GATEWAY, owner, urls=urls, gateways=", ".join(gateways))
+    counts = Counter(gateways for _, gateways in groups)
+    for (owner, gateways), own in groups.items():
+        is_summarized = counts[gateways] > MAX_SEPARATE_FINDINGS
+        urls = f"URLs of {counts[gateways]} objects" if is_summarized else _summarize(own)
+        yield Finding.of(codes.HOST_LEAVES_GATEWAY, owner, urls=urls, gateways=gateways)
 
 
 def _is_missing(gateway: str, host: str, state: RoutingState) -> bool:

@@ -13,6 +13,9 @@ WEIGHTS = keys.WEIGHTS
 PROVISIONAL_HOSTS = "ingressctl.dev/provisional-hosts"
 """Route annotation that lists the hosts added by a change that the mass-change guard holds."""
 
+COMPONENT_HOSTS = "ingressctl.dev/component-hosts"
+"""Route annotation such as ``a.example.com=predictor,b.example.com=predictor/latest``."""
+
 
 def is_paused(obj: Raw | None) -> bool:
     """Return whether the object's pause annotation is "true"."""

@@ -20,10 +20,12 @@ from tests import tiers
 from tests.simulator import installations
 from tests.simulator.cluster import Cluster
 from tests.simulator.history import MODES, Run
-from tests.simulator.manifests import Desired
+from tests.simulator.manifests import PREDICT, Call, Desired
 from tests.simulator.steps import Step
 
 MODEL_HOST = "llm.example.org"
+OLD, NEW = "example.com", "example.net"
+PATHS = {"pathTemplate": "/{{ .Namespace }}/{{ .Name }}"}
 FEATURES = {
     "keys": {API_KEYS: "keys"},
     "limit": {RATE_LIMIT: "100/s"},
@@ -31,7 +33,7 @@ FEATURES = {
     "open": {},
 }
 CHANGES = {
-    "domain": {"domain": "example.net"},
+    "domain": {"domain": NEW},
     "gateway": dict.fromkeys(("ingressGateway", "kserveIngressGateway"), "gateways/pubilc"),
 }
 EDITS = ("canary", "weight", "promote", "model", "transformer", "tags", "keys", "crash")
@@ -44,6 +46,20 @@ class Annotated(Desired):
     def _build_service(self):
         metadata = {"annotations": FEATURES[self.feature]}
         return apply_merge_patch(super()._build_service(), {"metadata": metadata})
+
+
+@dataclass(frozen=True)
+class Moving(Annotated):
+    """A service that has clients in several domains, at its hosts and at its path."""
+
+    called: tuple[str, ...] = (OLD,)
+
+    def list_own_calls(self):
+        calls = []
+        for domain in self.called:
+            calls += Desired.list_own_calls(replace(self, domain=domain))
+            calls.append(Call(domain, f"/{self.names.namespace}/{self.names.name}{PREDICT}"))
+        return calls
 
 
 class GuardedRun(Run):
@@ -64,6 +80,10 @@ class GuardedRun(Run):
         self._apply_config()
         self._settle()
 
+    def edit(self, **fields):
+        self._apply(replace(self.states[-1], **fields))
+        self._settle()
+
     def approve(self, desired):
         self._approved = self.held_id
         self._apply(desired)
@@ -80,7 +100,9 @@ class GuardedRun(Run):
 def start(gateway, first, seed=0):
     installation = installations.BY_NAME[gateway]
     options = replace_record(installation.options, guard=GuardOptions(minimum=1))
-    with Cluster(replace(installation, options=options), seed) as cluster:
+    with Cluster(
+        replace(installation, options=options, has_choice=bool(first.gateways)), seed
+    ) as cluster:
         run = GuardedRun(cluster, first)
         run.invariants.excuse_readiness()  # the hold's own Event is a Warning
         yield run
@@ -114,3 +136,42 @@ def check(change, seed):
         run.configure({})
         run.cluster.run(10)  # after a crash, the new controller reviews before it stores anything
         assert not run.held_id
+
+
+MOVES = [*product(("envoy_gateway", "istio"), MODES, ("open", "keys", "chosen"), (True, False))]
+QUICK_MOVES = [("envoy_gateway", "Knative", "open", False), ("istio", "Knative", "chosen", True)]
+
+
+@pytest.mark.parametrize(
+    ("gateway", "mode", "feature", "is_listed"),
+    [pytest.param(*case, marks=() if case in QUICK_MOVES else pytest.mark.soak) for case in MOVES],
+)
+def test_clients_move_to_a_new_domain_during_its_hold(gateway, mode, feature, is_listed):
+    """Once a new URL has answered, neither an edit nor an approval may interrupt it."""
+    settings = PATHS | {"additionalIngressDomains": [OLD, NEW] if is_listed else []}
+    chosen = (installations.PUBLIC_GATEWAY,) if feature == "chosen" else ()
+    first = Moving(mode, mode, has_tags=True, has_keys=feature == "keys", gateways=chosen)
+    with start(gateway, first) as run:
+        run.configure(settings)
+        run.configure(settings | {"domain": NEW})
+        run.edit(called=(OLD, NEW))
+        for name in ("canary", "crash", "promote"):
+            run.take(Step(name))
+        run.edit(called=(NEW,))
+        run.approve(replace(run.states[-1], domain=NEW))
+        run.configure(PATHS | {"domain": NEW})
+        run.approve(run.states[-1])
+        assert not any(map(run.invariants.find_failure, run.states[-1].list_calls()))
+        assert not [ref for ref in run.cluster.api.objects if "provisional" in ref.name]
+
+
+@pytest.mark.parametrize("gateway", tiers.sample(["istio", "envoy_gateway"]))
+def test_a_private_component_of_a_paused_service_loses_its_new_host_too(gateway):
+    chosen = (installations.PUBLIC_GATEWAY,)
+    first = Annotated("Knative", "Knative", explainer="e1", gateways=chosen)
+    call = Call(replace(first, domain=NEW).format_host("m-explainer"))
+    with start(gateway, first) as run:
+        run.configure({"domain": NEW})
+        assert not run.invariants.find_failure(call)
+        run.edit(obstacle="pause", private_component="explainer")
+        assert "404" in run.invariants.find_failure(call)

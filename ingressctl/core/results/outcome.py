@@ -151,6 +151,8 @@ class PrunePolicy(Value, frozen=True, rename={"remove_public": "hidden"}):
     access: Access | None = None
     refs: frozenset[Ref] = frozenset()
     """The route objects that additional providers keep. The primary's routes may be complete."""
+    hosts: frozenset[str] = frozenset()
+    """The hosts that retained routes keep although their domain is not configured."""
 
     @property
     def retains_any(self) -> bool:

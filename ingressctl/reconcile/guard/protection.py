@@ -93,11 +93,12 @@ class Protector:
             return self._protect_knative_route(obj, step, reconcile, now)
         if not self._may_remove_hosts(step) or _is_shutting_down(obj):
             return None
+        reconcile = provisional.keep_hosts(reconcile, self._current)
         old = self._replay(obj, reconcile, now)
         if step.is_withdrawn and (old is None or old.is_withdrawn):
             return None  # the hosts would be unprotected, and not because of the held change
         evidence = _drop_unprotected(self._gather_evidence(obj, step, old), step)
-        final = self._after.reconcile(obj, reconcile, self._providers, now) if self._after else step
+        final = self._predict(obj, reconcile, now) or step
         removed = self._reader.find_removed(evidence, final)
         if cluster_local.is_marked_private(obj) and self._has_public_hosts(step, evidence, old):
             return self._protect_private(step, old, evidence, removed)
@@ -224,6 +225,13 @@ class Protector:
         # No object shows that these xDS routes were served, and a guess must not publish them.
         return None if old.output.routes and not self._has_baseline else old
 
+    def _predict(self, obj: Raw, reconcile: Reconcile, now: datetime) -> ReconcileResult | None:
+        """Return the result once Knative has applied the change, if its settings are part of it."""
+        if self._after is None:
+            return None
+        upcoming = self._after.predict_component_urls(obj)
+        return self._after.reconcile(upcoming, reconcile, self._providers, now)
+
     def _gather_evidence(
         self, obj: Raw, step: ReconcileResult, old: ReconcileResult | None
     ) -> HostEvidence:
@@ -292,7 +300,8 @@ class Protector:
         if not names or old.outcome.provider != new.outcome.provider:
             return old
         changed = self._cache if self._after is None else self._after
-        extended = provisional.extend_source(source, changed, names, self._known_domains)
+        upcoming = obj if self._after is None else self._after.predict_component_urls(obj)
+        extended = provisional.extend_source(source, upcoming, changed, names, self._known_domains)
         both = before.reconcile(obj, extended, self._providers, now)
         self._current.forget_derived_values()
         served = self._reader.read(both.output.objects)

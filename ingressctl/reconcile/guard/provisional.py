@@ -11,25 +11,47 @@ from collections.abc import Collection
 from datetime import datetime
 
 from ingressctl.api.refs import Raw
-from ingressctl.core.control_annotations import PROVISIONAL_HOSTS
-from ingressctl.core.model import HostGroup, Route
+from ingressctl.core.control_annotations import COMPONENT_HOSTS, PROVISIONAL_HOSTS
+from ingressctl.core.model import HostGroup, Pairs, Route
 from ingressctl.core.results.outcome import Outcome
 from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.core.source.interface import Reconcile
 from ingressctl.core.values import replace
 from ingressctl.reconcile import pipeline
+from ingressctl.reconcile.guard import recovery
+from ingressctl.reconcile.guard.replay import Replay
 
 MAX_HOSTNAMES = 16
 """The limit of one HTTPRoute."""
 
 
+def keep_hosts(source: Reconcile, changed: Replay) -> Reconcile:
+    """Return a reconciler whose retained routes keep the new hosts that they already have.
+
+    Under the accepted settings, those would count as hosts of a deleted additional domain.
+    """
+
+    def reconcile(obj: Raw, *, reader: Reader, now: datetime) -> Outcome:
+        outcome = source(obj, reader=reader, now=now)
+        if not outcome.keep.retains_any:
+            return outcome
+        hosts = frozenset(recovery.list_upcoming_hosts(obj, changed))
+        return replace(outcome, keep=replace(outcome.keep, hosts=hosts))
+
+    return reconcile
+
+
 def extend_source(
-    source: Reconcile, changed: Snapshot, names: Collection[str], domains: tuple[str, ...]
+    source: Reconcile,
+    upcoming: Raw,
+    changed: Snapshot,
+    names: Collection[str],
+    domains: tuple[str, ...],
 ) -> Reconcile:
     """Return a reconciler that also routes the hosts `names`, as `source` does in `changed`.
 
-    Only those in `domains` get TLS entries, because a mistyped name would block the renewal of a
-    certificate that the old hosts share.
+    `upcoming` is the object as it will be there. Only hosts in `domains` get TLS entries, because a
+    mistyped name would block the renewal of a certificate that the old hosts share.
     """
     secured = {name for name in names if name.endswith(domains)}
 
@@ -39,7 +61,7 @@ def extend_source(
         )
         after.additional_provider = reader.additional_provider
         after.pinned_provider = reader.pinned_provider
-        old, new = source(obj, reader=reader, now=now), source(obj, reader=after, now=now)
+        old, new = source(obj, reader=reader, now=now), source(upcoming, reader=after, now=now)
         routes = add_hosts(old.routes, new.routes, names)
         return replace(old, routes=tuple(_add_tls(route, new.routes, secured) for route in routes))
 
@@ -58,10 +80,19 @@ def add_hosts(
         for group in desired_groups.get(route.ref, ()):
             if hosts := tuple(host for host in group.hosts if host.name in names):
                 _merge_group(groups, replace(group, hosts=hosts))
-        merged.append(
-            replace(route, groups=tuple(groups), annotations=(*route.annotations, marker))
-        )
+        annotations = (*_merge_component_hosts(route, desired), marker)
+        merged.append(replace(route, groups=tuple(groups), annotations=annotations))
     return tuple(merged)
+
+
+def _merge_component_hosts(route: Route, desired: tuple[Route, ...]) -> Pairs:
+    """Record the component of each new host, which must close if that becomes private."""
+    versions = (route, *(other for other in desired if other.ref == route.ref))
+    values = (dict(version.annotations).get(COMPONENT_HOSTS, "") for version in versions)
+    merged = ",".join(sorted({entry for value in values for entry in value.split(",") if entry}))
+    return tuple(
+        (key, merged if key == COMPONENT_HOSTS else value) for key, value in route.annotations
+    )
 
 
 def _add_tls(route: Route, desired: tuple[Route, ...], names: Collection[str]) -> Route:
@@ -79,4 +110,5 @@ def _merge_group(groups: list[HostGroup], new: HostGroup) -> None:
         if replace(group, hosts=new.hosts) == new and len(hosts) <= MAX_HOSTNAMES:
             groups[index] = replace(group, hosts=hosts)
             return
-    groups.append(replace(new, suffix=f"provisional-{len(groups)}"))
+    # The suffix names an HTTPRoute, so it must not change when a tag's group comes or goes.
+    groups.append(replace(new, suffix=f"provisional-{new.suffix or 'main'}"))

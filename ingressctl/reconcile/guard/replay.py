@@ -11,11 +11,14 @@ from __future__ import annotations
 import contextlib
 from collections.abc import Iterator, Mapping
 from datetime import datetime
+from urllib.parse import urlsplit
 
+from ingressctl.api.formats.mappings import get_text
+from ingressctl.api.formats.merge_patch import apply_merge_patch
 from ingressctl.api.kserve.configmaps import ConfigError
-from ingressctl.api.refs import Raw, Ref, kind_of, ref_of
+from ingressctl.api.refs import Raw, Ref, kind_of, labels_of, owner_of, ref_of
 from ingressctl.core.kinds import KNATIVE_SERVICE
-from ingressctl.core.naming import InvalidNameError
+from ingressctl.core.naming import InvalidNameError, is_in_cluster
 from ingressctl.core.passes import ownership
 from ingressctl.core.provider import Provider
 from ingressctl.core.routing import knative_hosts
@@ -63,15 +66,35 @@ class Replay(Snapshot):
         finally:
             self.forget_derived_values()
 
-    def list_claimed_hosts(self, obj: Raw) -> set[str]:
-        """Return the public hosts that one object claims, whether or not it is ready."""
+    def predict_component_urls(self, obj: Raw) -> Raw:
+        """Return a service whose status has the public hosts of its Knative Services in this view.
+
+        With its stored URLs, it would seem to be in the middle of a move. It would then wait for
+        Knative, and build no routes, at times when the real service does not wait.
+        """
+        for child in self.owned(owner_of(obj)):
+            if kind_of(child) != KNATIVE_SERVICE:
+                continue
+            component = labels_of(child).get("component", "")
+            stored = urlsplit(get_text(obj, "status", "components", component, "url"))
+            host = urlsplit(get_text(child, "status", "url")).netloc
+            if self._is_public(stored.netloc) and self._is_public(host):
+                urls = {component: {"url": f"{stored.scheme}://{host}"}}
+                obj = apply_merge_patch(obj, {"status": {"components": urls}})
+        return obj
+
+    def _is_public(self, host: str) -> bool:
+        return bool(host) and not is_in_cluster(host, self.settings.cluster_domain)
+
+    def list_claimed_hosts(self, obj: Raw) -> list[str]:
+        """Return an object's claimed public hosts, the main one first, even if it is not ready."""
         reader = Reader(self, self.settings, providers={})
-        names: set[str] = set()
+        names: list[str] = []
         for claimant in pipeline.CLAIMANTS:
             if claimant.kind == kind_of(obj):
                 with contextlib.suppress(Exception):  # the object's own reconcile reports it
                     claims = filter(ownership.is_desired, claimant.of(obj, reader))
-                    names.update(claim.host for claim in claims)
+                    names.extend(claim.host for claim in claims)
         self.forget_derived_values()
         return names
 

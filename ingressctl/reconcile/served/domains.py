@@ -31,6 +31,7 @@ def restrict(served: Served, reader: Reader) -> Served:
     prefix, current = find_current_hosts(served.obj, reader)
     if not prefix:
         return served
+    current |= served.outcome.keep.hosts
 
     def is_current(host: Host) -> bool:
         return host.origin != "additional" or host.name in current

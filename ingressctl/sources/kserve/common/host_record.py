@@ -13,12 +13,10 @@ from typing import NamedTuple
 from ingressctl.api.formats import urls
 from ingressctl.api.formats.mappings import get_mapping, get_text, list_items
 from ingressctl.api.refs import Raw, annotations_of, owner_of
+from ingressctl.core.control_annotations import COMPONENT_HOSTS
 from ingressctl.core.model import Pairs
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.status import stored_routes
-
-ANNOTATION = "ingressctl.dev/component-hosts"
-"""Its value looks like ``a.example.com=predictor,b.example.com=predictor/latest``."""
 
 
 class Target(NamedTuple):
@@ -31,7 +29,7 @@ class Target(NamedTuple):
 def build_annotations(targets: Mapping[str, Target]) -> Pairs:
     """Return the annotation for these hosts, or nothing if there are none."""
     entries = (f"{host}={'/'.join(filter(None, target))}" for host, target in targets.items())
-    return ((ANNOTATION, ",".join(sorted(entries))),) if targets else ()
+    return ((COMPONENT_HOSTS, ",".join(sorted(entries))),) if targets else ()
 
 
 def read(obj: Raw, reader: Reader) -> Iterator[tuple[str, Target]]:
@@ -40,7 +38,7 @@ def read(obj: Raw, reader: Reader) -> Iterator[tuple[str, Target]]:
     The status has the same facts for xDS routes, and for route objects from before the annotation.
     """
     for route in stored_routes.list_objects(owner_of(obj), reader):
-        for entry in filter(None, annotations_of(route).get(ANNOTATION, "").split(",")):
+        for entry in filter(None, annotations_of(route).get(COMPONENT_HOSTS, "").split(",")):
             host, _, target = entry.partition("=")
             component, _, tag = target.partition("/")
             yield host, Target(component, tag)

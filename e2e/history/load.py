@@ -106,12 +106,14 @@ class Load:
         self._settled = len(self._states) - 1
         self._settled_at += [time.monotonic()] * (len(self._states) - len(self._settled_at))
 
-    async def start(self, rate: float) -> None:
-        """Start sending this many requests per second."""
+    async def start(self, rate: float, *, after_first_success: bool = False) -> None:
+        """Start sending this many requests per second, at once or when each URL has answered."""
         self._session = aiohttp.ClientSession(
             connector=aiohttp.TCPConnector(limit=0),
             timeout=aiohttp.ClientTimeout(total=TIMEOUT_SECONDS),
         )
+        if after_first_success:
+            await asyncio.gather(*map(self._wait_for_success, self._service.list_urls()))
         self._sending = asyncio.create_task(self._send_steadily(rate))
 
     async def stop(self) -> None:
@@ -133,6 +135,13 @@ class Load:
         """Return how many requests were sent, and which failed."""
         total = f"{self._service.namespace}: {self.sent} requests, {len(self.failures)} failed"
         return "\n  ".join((total, *summarize(self.failures)))
+
+    async def _wait_for_success(self, url: Url) -> None:
+        for _ in range(TIMEOUT_SECONDS):
+            if url.kind in self.unready or (await self._post(url, {"x-api-key": KEY})).pod:
+                return
+            await asyncio.sleep(1)
+        raise TimeoutError(f"{url} does not answer")
 
     async def _send_steadily(self, rate: float) -> None:
         requests = itertools.product((True, True, False), self._service.list_urls())

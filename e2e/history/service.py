@@ -14,6 +14,7 @@ from ingressctl.api.access import settings
 MODES = ("Standard", "Knative")
 NAME = "iris"
 GRAPH = "chain"
+INGRESS_DOMAIN = "example.com"
 KEY = "the-key-of-alice"
 DRAIN_SECONDS = 10
 
@@ -43,6 +44,7 @@ class Service:
     installation: Installation
     mode: str
     namespace: str
+    ingress_domain: str = INGRESS_DOMAIN
 
     @property
     def domain(self) -> str:
@@ -58,16 +60,17 @@ class Service:
     def list_urls(self) -> list[Url]:
         """Return every URL that it has in some state."""
         has_dots = self.mode == "Knative" and self.installation.has_login  # Knative's own template
-        predictor = f"{NAME}-predictor{'.' if has_dots else '-'}{self.namespace}.example.com"
+        suffix = f"{self.namespace}.{self.ingress_domain}"
+        predictor = f"{NAME}-predictor{'.' if has_dots else '-'}{suffix}"
         host = predictor.replace("-predictor", "")
         urls = [
             Url("service", host),
             Url("tag", host, tag="prev" if self.mode == "Knative" else "stable"),
-            Url("graph", f"{GRAPH}-{self.namespace}.example.com"),
+            Url("graph", f"{GRAPH}-{suffix}"),
             Url("predictor", predictor),
             Url("domain", self.domain),
         ]
-        path = Url("path", "example.com", f"/serving/{self.namespace}/{NAME}")
+        path = Url("path", self.ingress_domain, f"/serving/{self.namespace}/{NAME}")
         return [*urls, path] if self.installation.has_paths else urls
 
     def build_prerequisites(self) -> list[Object]:

@@ -8,7 +8,7 @@ from e2e.addons import chart, envoy_gateway, istio_mesh, manifests, traefik
 from e2e.bed import bed as beds
 from e2e.history import load
 from e2e.history.installations import ENVOY_GATEWAY_PAGE, Installation
-from e2e.history.moves import NEW_ADDRESS, OLD_ADDRESS, Move, add_documented
+from e2e.history.moves import NEW_ADDRESS, NEW_GATEWAY, OLD, Move, add_documented
 from e2e.history.service import Service
 from e2e.history.steps import State
 from e2e.mesh import scenarios
@@ -70,18 +70,18 @@ def move_from_ingress(bed, move, installed):
     dropped = add_documented(primary, "4. Drop the old provider")
     assert codes.HOST_LEAVES_GATEWAY not in move.upgrade("add", added)
     envoy_gateway.expose(bed, "ingressctl", NEW_ADDRESS)
-    move.start_clients(NEW_ADDRESS)
+    move.start_clients(NEW_GATEWAY)
     move.edit("canary")
     assert codes.HOST_LEAVES_GATEWAY not in move.upgrade("primary", primary)
     move.edit("promote")
-    move.stop_clients(OLD_ADDRESS)
+    move.stop_clients(OLD)
     assert codes.HOST_LEAVES_GATEWAY in move.upgrade("drop", dropped)
     move.wait_until_gone("ingresses.networking.k8s.io")
 
     move.upgrade("undo the drop", primary)
-    move.start_clients(OLD_ADDRESS)
+    move.start_clients(OLD)
     move.upgrade("undo the primary", added)
-    move.stop_clients(NEW_ADDRESS)
+    move.stop_clients(NEW_GATEWAY)
     with pytest.raises(AssertionError, match="would delete the gateway_api Gateway"):
         move.upgrade("too early", installed)
     move.upgrade("undo the addition", add_documented(added, "4. Drop the old provider"))
@@ -95,22 +95,22 @@ def move_from_istio(bed, move, installed):
     dropped = add_documented(new_class, "4. Drop the old provider")
     assert codes.HOST_LEAVES_GATEWAY not in move.upgrade("add", added)
     envoy_gateway.expose(bed, "ingressctl-ingressctl", NEW_ADDRESS)
-    move.start_clients(NEW_ADDRESS)
+    move.start_clients(NEW_GATEWAY)
     move.edit("canary")
     assert codes.HOST_LEAVES_GATEWAY not in move.upgrade("primary", primary)
     move.edit("promote")
     assert codes.CLASS_CHANGE_MAY_FAIL_REQUESTS in move.upgrade("class", new_class)
     move.wait_until_gone("virtualservices", KINGRESS_ROUTES)
-    move.stop_clients(OLD_ADDRESS)
+    move.stop_clients(OLD)
     assert codes.HOST_LEAVES_GATEWAY in move.upgrade("drop", dropped)
     move.wait_until_gone("virtualservices")
 
     move.upgrade("undo the drop", new_class)
-    move.start_clients(OLD_ADDRESS)
+    move.start_clients(OLD)
     move.upgrade("undo the class", primary)
     move.wait_until_gone("httproutes", KINGRESS_ROUTES)
     move.upgrade("undo the primary", added)
-    move.stop_clients(NEW_ADDRESS)
+    move.stop_clients(NEW_GATEWAY)
     move.upgrade("undo the addition", add_documented(added, "4. Drop the old provider"))
     move.wait_until_gone("httproutes,referencegrants")
     move.upgrade("clean up", installed)
@@ -127,7 +127,7 @@ def test_there_and_back(bed, pods, layer):
     move = Move(bed, shell, states)
     with move.serve():
         (move_from_istio if layer is FROM_ISTIO else move_from_ingress)(bed, move, installed)
-    failures = [failure for client in move.finished for failure in client.failures]
+    failures = move.list_failures()
     chart.check_controllers(bed)
     if 0 < len(failures) <= MAX_HANDOVER_FAILURES and all(map(is_handover, failures)):
         pytest.xfail("Envoy Gateway fails a request when another HTTPRoute takes over its host")

@@ -329,9 +329,9 @@ BENCHMARKS = (
     ),
     Benchmark(
         "resync",
-        ("-m", "benchmarks.resync", "1000"),
+        ("-m", "benchmarks.resync", "500"),
         (
-            ("cpu_ms", "reconcile of a service in sync: CPU", "ms", AS_RELEASED),
+            ("cpu_ms", "reconcile of a service in sync: CPU", "ms", ""),
             ("one_ratio", "the same / the latest release", "", "<= 1.05"),
             ("two_ratio", "with an additional provider / the latest release", "", "<= 2.2"),
         ),

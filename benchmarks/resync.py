@@ -1,46 +1,63 @@
 """Compare the CPU time of reconciling services that are in sync with that of the previous release.
 
 ``python -m benchmarks.resync N`` prints JSON. Each release reconciles the objects that it would
-have written itself. The runs alternate, and the fastest of each counts.
+have written itself. The runs alternate, and a ratio is the median of those of the rounds.
 """
 
 from __future__ import annotations
 
 import json
 import os
+import statistics
 import subprocess
 import sys
 from pathlib import Path
 
 from e2e.bed import releases
 
-ROUNDS = 5
+ROUNDS = 21
+
+_MEASURE = """
+import sys
+from benchmarks.first_pass import measure_first_pass
+
+arguments = [sys.argv[1:]] if sys.argv[1:] else []
+print(measure_first_pass(sys.stdin.buffer.read().splitlines(), *arguments)["pass_cpu"])
+"""
+"""Runs in either checkout. Before 0.7.0, the function took no additional providers."""
 
 
-def measure_pass(folder: Path, size: int, *additional: str) -> float:
-    """Return the CPU seconds of one pass over all services, by the release in `folder`."""
-    command = (sys.executable, "-m", "benchmarks.first_pass", str(size), *additional)
-    env = {**os.environ, "PYTHONPATH": str(folder)}
-    output = subprocess.run(command, cwd=folder, env=env, check=True, stdout=subprocess.PIPE).stdout
-    return float(json.loads(output)["pass_cpu"])
+class Cluster:
+    """The objects of the release in `folder`. Building them takes far longer than a pass."""
+
+    def __init__(self, folder: Path, size: int, *additional: str) -> None:
+        self._folder, self._additional = folder, additional
+        self._objects = self._run_python("-m", "benchmarks.first_pass", str(size), "make")
+
+    def measure_pass(self) -> float:
+        """Return the CPU seconds of one pass over all services, in a new process."""
+        return float(self._run_python("-c", _MEASURE, stdin=self._objects))
+
+    def _run_python(self, *arguments: str, stdin: bytes = b"") -> bytes:
+        command = (sys.executable, *arguments, *self._additional)
+        env = {**os.environ, "PYTHONPATH": str(self._folder)}
+        return subprocess.check_output(command, cwd=self._folder, env=env, input=stdin)
 
 
 def main() -> None:
-    """Measure both releases and print the ratio."""
+    """Measure both releases and print the ratios."""
     size, previous = int(sys.argv[1]), releases.ensure_checkout(releases.LATEST)
-    rounds = [
-        (
-            measure_pass(releases.ROOT, size),
-            measure_pass(releases.ROOT, size, "istio"),
-            measure_pass(previous, size),
-        )
-        for _ in range(ROUNDS)
-    ]
-    one, two, released = map(min, zip(*rounds, strict=True))
+    releases.compile_package(previous)
+    clusters = (
+        Cluster(releases.ROOT, size),
+        Cluster(previous, size),
+        Cluster(releases.ROOT, size, "istio"),
+    )
+    rounds = [[cluster.measure_pass() for cluster in clusters] for _ in range(ROUNDS)]
     figures = {
-        "cpu_ms": 1000 * one / size,
-        "one_ratio": one / released,
-        "two_ratio": two / released,
+        "cpu_ms": 1000 * statistics.median(one for one, _, _ in rounds) / size,
+        "one_ratio": statistics.median(one / released for one, released, _ in rounds),
+        "two_ratio": statistics.median(two / released for _, released, two in rounds),
     }
     print(json.dumps(figures))
 

@@ -13,12 +13,14 @@ from ingressctl.api.kserve import kserve_controller
 from ingressctl.api.kserve.rollouts import PLAN_ANNOTATION
 from ingressctl.cli.canary import promotion
 from ingressctl.cluster.client.rest import RestClient
+from ingressctl.plan.describe.inspector import Description
 from tests.apiserver import fake_controllers
 from tests.apiserver.replica import TIMEOUT_SECONDS, eventually, running_replica
 from tests.cli.cli_runner import run
 from tests.cli.compare_servers import predict, route_by_tag, serve
 from tests.controller.steps import SERVICE, annotate
 from tests.unit.plan.describe import owner_chains
+from tests.unit.plan.describe import test_update_failures as updates
 from tests.unit.plan.installation.objects import deployment
 
 WAIT = "wait isvc/m --for rollout --timeout"
@@ -168,6 +170,17 @@ async def test_beside_kserve_a_canary_stays_until_the_predictor_has_its_model(
     assert done.code == 0, done.err
     assert "waiting for the traffic to leave" in done.err
     assert "canary" not in server.get(SERVICE, "m")["spec"]
+
+
+async def test_beside_kserve_a_crash_ends_the_promotion(server, cli, monkeypatch):
+    crashing = updates.describe(*updates.start_update("CrashLoopBackOff"))
+    failures = list(crashing.list_update_failures())
+    monkeypatch.setattr(Description, "list_update_failures", lambda _: iter(failures))
+    monkeypatch.setattr(promotion.ClusterPromotion, "_get_generation", lambda *_: object())
+    done = await cli("canary m promote --beside kserve --timeout 30s")
+    assert (done.code, get_weight(server)) == (3, 10), done.err
+    assert "Pod a/new-x: CrashLoopBackOff" in done.err
+    assert "restore the earlier spec.predictor" in done.err
 
 
 @pytest.mark.slow

@@ -79,11 +79,7 @@ class ClusterPromotion:
                 lambda state: self._get_generation(state.snapshot) != generation,
                 min(seconds, REACTION_SECONDS),
             )
-        if not self._wait(self._has_new_pods, seconds):
-            self._give_up(
-                f"{self._predictor} has not replaced its pods after {seconds:g}s. spec.predictor "
-                f"has the new model, and {canary} keeps its share"
-            )
+        self._wait_for_pods(canary, seconds)
         # 2. Take the canary out of the routes, because KServe deletes its Service before that.
         drain = replace(self._request, stage="drain")
         self._save(drain)
@@ -94,6 +90,25 @@ class ClusterPromotion:
             time.sleep(PROPAGATION_SECONDS)
         # 3. Remove it.
         self._save(self._request)
+
+    def _wait_for_pods(self, canary: str, seconds: float) -> None:
+        """Wait until the predictor has replaced its pods, or exit as soon as a new one crashes."""
+        crashes: list[str] = []
+
+        def is_over(state: Description) -> bool:
+            if self._has_new_pods(state):
+                return True
+            failures = state.list_update_failures()
+            crashes.extend(cause.text for cause in failures if cause.reason == "CrashLoopBackOff")
+            return bool(crashes)
+
+        if not self._wait(is_over, seconds):
+            self._give_up(
+                f"{self._predictor} has not replaced its pods after {seconds:g}s. spec.predictor "
+                f"has the new model, and {canary} keeps its share"
+            )
+        if crashes:
+            self._give_up(crashes[0], "fix the crash, or restore the earlier spec.predictor")
 
     def _save(self, request: Request) -> bool:
         """Save one edit, and return whether it changed the spec."""
@@ -133,9 +148,9 @@ class ClusterPromotion:
         replicas = get_mapping(deployment, "spec").get("replicas", 1)
         return bool(workload_progress.count_pods(deployment) >= replicas)
 
-    def _give_up(self, reason: str) -> NoReturn:
+    def _give_up(self, reason: str, next_step: str = "promote again") -> NoReturn:
         ref = self._target.ref
-        remedy = f"see ingressctl describe isvc/{ref.name} -n {ref.namespace}, then promote again"
+        remedy = f"see ingressctl describe isvc/{ref.name} -n {ref.namespace}, then {next_step}"
         self._printer.print_error(Problem(f"{ref} is not promoted yet: {reason}", remedy))
         raise typer.Exit(exit_status.NOT_READY)
 

@@ -8,6 +8,7 @@ failing.
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Mapping
+from itertools import dropwhile
 from typing import Any, Literal, NamedTuple
 
 from ingressctl.api.refs import Raw, is_terminating, ref_of
@@ -218,18 +219,26 @@ def _find_failing_containers(containers: Iterable[Mapping[str, Any]]) -> Iterato
         reason = str(waiting.get("reason") or "")
         if reason and reason not in _STARTING:
             before = (last.get("terminated") or {}).get("message") or ""
-            detail = str(before or waiting.get("message") or "").strip()
+            detail = _summarize_log(str(before or waiting.get("message") or ""))
             yield ReadyState(
                 "False", reason, f"container {item.get('name')}: {detail or 'waiting'}"
             )
         elif terminated and terminated.get("exitCode"):
-            detail = str(
-                terminated.get("message") or f"exited with code {terminated['exitCode']}"
-            ).strip()
+            message = terminated.get("message") or f"exited with code {terminated['exitCode']}"
+            detail = _summarize_log(str(message))
             name = item.get("name")
             yield ReadyState(
                 "False", str(terminated.get("reason") or "Error"), f"container {name}: {detail}"
             )
+
+
+def _summarize_log(message: str) -> str:
+    """Return a termination message on one line, and of a Python traceback only the exception."""
+    lines = message.strip().splitlines()
+    frames = [index for index, line in enumerate(lines) if line.startswith('  File "')]
+    if frames:
+        lines = list(dropwhile(lambda line: line.startswith(" "), lines[frames[-1] :])) or lines
+    return " ".join(line.strip() for line in lines)
 
 
 def _read_http_route(obj: Raw) -> ReadyState:

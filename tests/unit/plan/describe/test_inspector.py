@@ -270,6 +270,23 @@ def test_ready_state_is_derived_from_the_status(
     assert ready_state.get_state(build_object(group, kind, "x", status=status)) == state
 
 
+@pytest.mark.parametrize(
+    ("message", "summary"),
+    [
+        (
+            'Traceback:\n  File "a.py", line 1\n    load()\nOSError: no\nmodel\n',
+            "OSError: no model",
+        ),
+        ('Traceback:\n  File "a.py"', 'Traceback: File "a.py"'),
+        ("panic: no model\nexit 2", "panic: no model exit 2"),
+    ],
+)
+def test_a_termination_message_takes_one_line(message, summary):
+    container = {"name": "c", "state": {"terminated": {"exitCode": 1, "message": message}}}
+    pod = build_object("v1", "Pod", "x", status={"containerStatuses": [container]})
+    assert ready_state.get_state(pod).message == f"container c: {summary}"
+
+
 def test_status_of_an_earlier_generation_is_outdated() -> None:
     obj = owner_chains.service(**ready("True"), observedGeneration=1)
     obj["metadata"]["generation"] = 2

@@ -61,6 +61,10 @@ class Moving(Annotated):
             calls.append(Call(domain, f"/{self.names.namespace}/{self.names.name}{PREDICT}"))
         return calls
 
+    def list_graph_calls(self):
+        versions = (replace(self, domain=domain) for domain in self.called)
+        return [call for version in versions for call in Desired.list_graph_calls(version)]
+
 
 class GuardedRun(Run):
     """The invariants do not know of the held change, so they expect what was served before it."""
@@ -147,22 +151,40 @@ QUICK_MOVES = [("envoy_gateway", "Knative", "open", False), ("istio", "Knative",
     [pytest.param(*case, marks=() if case in QUICK_MOVES else pytest.mark.soak) for case in MOVES],
 )
 def test_clients_move_to_a_new_domain_during_its_hold(gateway, mode, feature, is_listed):
-    """Once a new URL has answered, neither an edit nor an approval may interrupt it."""
-    settings = PATHS | {"additionalIngressDomains": [OLD, NEW] if is_listed else []}
     chosen = (installations.PUBLIC_GATEWAY,) if feature == "chosen" else ()
     first = Moving(mode, mode, has_tags=True, has_keys=feature == "keys", gateways=chosen)
     with start(gateway, first) as run:
-        run.configure(settings)
-        run.configure(settings | {"domain": NEW})
-        run.edit(called=(OLD, NEW))
-        for name in ("canary", "crash", "promote"):
-            run.take(Step(name))
-        run.edit(called=(NEW,))
-        run.approve(replace(run.states[-1], domain=NEW))
-        run.configure(PATHS | {"domain": NEW})
-        run.approve(run.states[-1])
-        assert not any(map(run.invariants.find_failure, run.states[-1].list_calls()))
-        assert not [ref for ref in run.cluster.api.objects if "provisional" in ref.name]
+        change_domain(run, map(Step, ("canary", "crash", "promote")), is_listed=is_listed)
+
+
+def change_domain(run, steps, *, is_listed):
+    """Once a new URL has answered, neither a step nor an approval may interrupt it."""
+    settings = PATHS | {"additionalIngressDomains": [OLD, NEW] if is_listed else []}
+    run.configure(settings)
+    run.configure(settings | {"domain": NEW})
+    run.edit(called=(OLD, NEW))
+    for step in steps:
+        run.take(step)
+    run.edit(called=(NEW,), obstacle="")
+    run.approve(replace(run.states[-1], domain=NEW))
+    run.configure(PATHS | {"domain": NEW})
+    run.approve(run.states[-1])
+    assert not any(map(run.invariants.find_failure, run.states[-1].list_calls()))
+    assert not [ref for ref in run.cluster.api.objects if "provisional" in ref.name]
+
+
+@pytest.mark.soak
+@pytest.mark.parametrize("seed", range(24))
+def test_random_edits_with_clients_in_both_domains(seed):
+    random = Random(seed)
+    gateway = random.choice(("istio", "envoy_gateway"))
+    chosen = (installations.PUBLIC_GATEWAY,) if seed % 3 == 2 else ()
+    modes = MODES[seed % 2], random.choice(MODES)
+    first = Moving(*modes, has_tags=True, graph_timeout=1, gateways=chosen)
+    names = random.choices((*EDITS, "explainer", "graph", "remove-canary", "invalid-spec"), k=3)
+    steps = [Step("canary"), *(Step(name, random.randrange(4)) for name in names)]
+    with start(gateway, first, seed) as run:
+        change_domain(run, steps, is_listed=True)
 
 
 @pytest.mark.parametrize("gateway", tiers.sample(["istio", "envoy_gateway"]))

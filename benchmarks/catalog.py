@@ -331,7 +331,7 @@ BENCHMARKS = (
         "resync",
         ("-m", "benchmarks.resync", "500"),
         (
-            ("cpu_ms", "reconcile of a service in sync: CPU", "ms", ""),
+            ("cpu_ms", "reconcile of a service in sync: CPU", "ms", AS_RELEASED),
             ("one_ratio", "the same / the latest release", "", "<= 1.05"),
             ("two_ratio", "with an additional provider / the latest release", "", "<= 2.2"),
         ),

@@ -11,16 +11,16 @@ import pytest
 
 from ingressctl.api.kserve import kserve_controller
 from ingressctl.api.kserve.rollouts import PLAN_ANNOTATION
+from ingressctl.api.refs import Ref
 from ingressctl.cli.canary import promotion
 from ingressctl.cluster.client.rest import RestClient
-from ingressctl.plan.describe.inspector import Description
+from ingressctl.plan.describe.inspector import Description, RootCause
 from tests.apiserver import fake_controllers
 from tests.apiserver.replica import TIMEOUT_SECONDS, eventually, running_replica
 from tests.cli.cli_runner import run
 from tests.cli.compare_servers import predict, route_by_tag, serve
 from tests.controller.steps import SERVICE, annotate
 from tests.unit.plan.describe import owner_chains
-from tests.unit.plan.describe import test_update_failures as updates
 from tests.unit.plan.installation.objects import deployment
 
 WAIT = "wait isvc/m --for rollout --timeout"
@@ -173,8 +173,7 @@ async def test_beside_kserve_a_canary_stays_until_the_predictor_has_its_model(
 
 
 async def test_beside_kserve_a_crash_ends_the_promotion(server, cli, monkeypatch):
-    crashing = updates.describe(*updates.start_update("CrashLoopBackOff"))
-    failures = list(crashing.list_update_failures())
+    failures = [RootCause(Ref("", "Pod", "a", "new-x"), "CrashLoopBackOff", "no model")]
     monkeypatch.setattr(Description, "list_update_failures", lambda _: iter(failures))
     monkeypatch.setattr(promotion.ClusterPromotion, "_get_generation", lambda *_: object())
     done = await cli("canary m promote --beside kserve --timeout 30s")

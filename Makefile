@@ -14,7 +14,7 @@ help:
 	@echo "make test   run the tests that need no cluster"
 	@echo "make test-slow  run their further seeds and load tests, and those that compile Go"
 	@echo "make check  check formatting, types, import layers and released interfaces"
-	@echo "make e2e    run test-slow, then the tests on a real API server, istiod and a real node (needs Go and root)"
+	@echo "make e2e    run most of test-slow, then the tests on a real API server, istiod and a real node (needs Go and root)"
 	@echo "make e2e-full  also run every provider, Knative's conformance suites and the long scenarios"
 	@echo "make e2e-llama  serve a small language model with llama.cpp (downloads 500 MB)"
 	@echo "make soak   run the long fuzz, load and fault tests"
@@ -32,11 +32,11 @@ help:
 # are used.
 BUILDERS := $(abspath $(VENV)/builders)
 HELMS := $(patsubst %,$(abspath $(VENV))/helm-%/bin/helm,3.19.0 4.2.0)
+PYTEST = PATH="$(BUILDERS)/bin:$(abspath $(VENV))/helm-4.2.0/bin:$$PATH" $(BIN)/python -m pytest -n 2 --dist worksteal
 test: TIER = not slow
 test-slow: TIER = slow
 test test-slow: $(STAMP) $(if $(shell command -v micromamba),$(BUILDERS)/bin/kustomize $(HELMS))
-	PATH="$(BUILDERS)/bin:$(abspath $(VENV))/helm-4.2.0/bin:$$PATH" $(BIN)/python -m pytest -n 2 --dist worksteal \
-	    -m '$(TIER) and not soak and not full' tests $(ARGS)
+	$(PYTEST) -m '$(TIER) and not soak and not full' tests $(addprefix --ignore=,$(SKIPPED)) $(ARGS)
 
 $(BUILDERS)/bin/kustomize: | $(STAMP)
 	micromamba create -qy -p $(BUILDERS) -c conda-forge kustomize=5.8.1 kubernetes-client=1.34.3
@@ -56,6 +56,9 @@ PROGRAMS = build
 JOBS ?= 2
 e2e: GROUPS = e2e-rest e2e-node e2e-traffic e2e-history-istio e2e-history-others
 e2e-full: GROUPS = e2e-traffic e2e-history-others e2e-history-istio e2e-rest e2e-node e2e-conformance
+# `make test` has a sample of these folders' seeds and variants, and the release check has the rest.
+SAMPLED_TESTS = tests/simulator tests/properties
+e2e: SKIPPED = $(SAMPLED_TESTS)
 e2e: STAGES = e2e-groups
 e2e-full: STAGES = e2e-groups e2e-pairs
 e2e-full: llama-files
@@ -64,7 +67,7 @@ ifdef ARGS
 	$(MAKE) PROGRAMS=$(PROGRAMS) e2e-build
 	$(E2E) e2e $(ARGS)
 else
-	$(MAKE) --output-sync --jobs=2 PROGRAMS=$(PROGRAMS) e2e-build test-slow
+	$(MAKE) --output-sync --jobs=2 PROGRAMS=$(PROGRAMS) SKIPPED='$(SKIPPED)' e2e-build test-slow
 	$(MAKE) --keep-going --jobs=1 MARKERS='$(MARKERS)' GROUPS='$(GROUPS)' $(STAGES)
 endif
 
@@ -155,7 +158,7 @@ soak-crashes: $(STAMP)
 	INGRESSCTL_EVERY_WRITE=1 $(E2E) $(CRASH_TESTS) e2e/tests/install/test_install_upgrade.py
 
 # The parts run one at a time, because most of them send load. Each can be repeated alone.
-RELEASE_CHECKS = release-upgrade release-conformance release-pairs release-histories release-fuzz release-chaos
+RELEASE_CHECKS = release-upgrade release-conformance release-seeds release-pairs release-histories release-fuzz release-chaos
 .PHONY: release-check $(RELEASE_CHECKS)
 release-check: $(STAMP)
 	$(MAKE) --jobs=1 --keep-going $(RELEASE_CHECKS)
@@ -172,6 +175,9 @@ release-upgrade: $(STAMP)
 release-conformance: $(STAMP)
 	$(BIN)/python -m e2e.bed build-all
 	$(E2E) $(CONFORMANCE_TESTS) -k 'envoy and not envoy_gateway' $(ARGS)
+
+release-seeds: $(STAMP) $(BUILDERS)/bin/kustomize $(HELMS)
+	$(PYTEST) -m 'slow and not soak and not full' $(SAMPLED_TESTS) $(ARGS)
 
 release-pairs: $(STAMP)
 	$(BIN)/python -m e2e.bed build

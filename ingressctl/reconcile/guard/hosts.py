@@ -6,6 +6,7 @@ from collections.abc import Container, Iterable, Mapping
 
 from ingressctl.api.knative import ingresses
 from ingressctl.api.refs import Raw, Ref, annotations_of, is_alias, kind_of, owner_of, ref_of
+from ingressctl.core import naming
 from ingressctl.core.control_annotations import PROVISIONAL_HOSTS, is_paused
 from ingressctl.core.extensions import get_format
 from ingressctl.core.model import Route
@@ -151,6 +152,12 @@ def read_reported_host(obj: Raw) -> frozenset[str]:
     url = read_reported_url(obj)
     host = url.partition("://")[2].partition("/")[0].partition(":")[0]
     return frozenset({host} if host else ())
+
+
+def select_public(names: set[str], owner: Ref, cluster_domain: str) -> set[str]:
+    """Return those of an owner's hosts that are not in-cluster names."""
+    names = naming.select_public(names, cluster_domain)
+    return {name for name in names if not is_cluster_local(name, owner, cluster_domain)}
 
 
 def is_cluster_local(host: str, owner: Ref, cluster_domain: str) -> bool:

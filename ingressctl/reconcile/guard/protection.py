@@ -21,7 +21,6 @@ from ingressctl.api.refs import (
     ref_of,
 )
 from ingressctl.api.switches import Switch
-from ingressctl.core import naming
 from ingressctl.core.control_annotations import PROVISIONAL_HOSTS
 from ingressctl.core.kinds import KNATIVE_SERVICE
 from ingressctl.core.provider import Provider
@@ -253,9 +252,7 @@ class Protector:
         return old.outcome.keep.retains_any and self._may_use_xds(old)
 
     def _select_public(self, step: ReconcileResult, names: set[str]) -> set[str]:
-        domain = self._settings.cluster_domain
-        names = naming.select_public(names, domain)
-        return {name for name in names if not hosts.is_cluster_local(name, step.ref, domain)}
+        return hosts.select_public(names, step.ref, self._settings.cluster_domain)
 
     def _has_public_hosts(
         self, step: ReconcileResult, evidence: HostEvidence, old: ReconcileResult | None

@@ -7,10 +7,9 @@ depend on readiness, so they are compared instead.
 from __future__ import annotations
 
 from ingressctl.api.refs import Raw, ref_of
-from ingressctl.core import naming
 from ingressctl.core.control_annotations import is_paused
 from ingressctl.core.results.outcome import Outcome
-from ingressctl.reconcile.guard.hosts import HostEvidence, is_cluster_local, list_hosts
+from ingressctl.reconcile.guard.hosts import HostEvidence, list_hosts, select_public
 from ingressctl.reconcile.guard.replay import Replay
 
 
@@ -41,9 +40,7 @@ def find_removed_hosts(obj: Raw, evidence: HostEvidence, before: Replay, after: 
         return lost & served
     # The main host has become an additional one. The host of the service's path, and those of its
     # Knative components, have no claim and no additional domains, so they are still lost.
-    domain = before.settings.cluster_domain
-    unclaimed = naming.select_public(served, domain).difference(new)
-    return {name for name in unclaimed if not is_cluster_local(name, ref_of(obj), domain)}
+    return select_public(served, ref_of(obj), before.settings.cluster_domain).difference(new)
 
 
 def _omit_status(obj: Raw, *fields: str) -> Raw:

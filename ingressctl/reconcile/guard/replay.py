@@ -25,6 +25,7 @@ from ingressctl.core.routing import knative_hosts
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Claim, Claimant, Reader, Snapshot, precedence
 from ingressctl.core.source.interface import Reconcile
+from ingressctl.core.status.stored_routes import OtherKinds
 from ingressctl.reconcile import pipeline
 from ingressctl.reconcile.guard.baseline import RoutingInputs
 from ingressctl.reconcile.pipeline import ReconcileResult
@@ -72,9 +73,7 @@ class Replay(Snapshot):
         With its stored URLs, it would seem to be in the middle of a move. It would then wait for
         Knative, and build no routes, at times when the real service does not wait.
         """
-        for child in self.owned(owner_of(obj)):
-            if kind_of(child) != KNATIVE_SERVICE:
-                continue
+        for child in self.owned(owner_of(obj), but=OtherKinds({KNATIVE_SERVICE})):
             component = labels_of(child).get("component", "")
             stored = urlsplit(get_text(obj, "status", "components", component, "url"))
             host = urlsplit(get_text(child, "status", "url")).netloc

@@ -13,7 +13,6 @@ from functools import cache, cached_property
 
 from ingressctl.api import dns
 from ingressctl.api.formats import certificates
-from ingressctl.api.kserve import configmaps
 from ingressctl.api.kserve.configmaps import ConfigError
 from ingressctl.api.kserve.inferenceservices import TLS_ANNOTATION
 from ingressctl.api.refs import (
@@ -37,6 +36,7 @@ from ingressctl.core.source.checks import CheckContext, get_spec
 from ingressctl.core.table import host_matches
 from ingressctl.plan.checks.infrastructure import tls_listeners
 from ingressctl.plan.checks.infrastructure.tls_listeners import TlsListener
+from ingressctl.reconcile.resources import cache_filter
 
 CERT_MANAGER_CERTIFICATE: Kind = ("cert-manager.io", "Certificate")
 
@@ -165,7 +165,7 @@ class _Coverage:
     def _predict_self_signed(self, ref: Ref, stored: certificates.Certificate) -> tuple[str, ...]:
         """Return the names that the controller's own certificate has under the new settings."""
         reader = self._context.reader
-        config = Ref("", "ConfigMap", reader.settings.config_namespace, configmaps.NAME)
+        config = cache_filter.get_config_map_ref(reader.settings)
         ingress = reader.config(config.namespace, config.name, "ingress")
         try:
             names = self_signed_names.list_names(ingress) if ingress else ()

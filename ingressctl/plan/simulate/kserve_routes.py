@@ -96,6 +96,10 @@ def _is_running(obj: Raw | None) -> bool:
     return bool(obj and route_status.is_kserve_kind(obj) and uid_of(obj) and obj.get("status"))
 
 
+def _is_ready(service: Raw) -> bool:
+    return conditions.get_status(service["status"], "Ready") == "True"
+
+
 def _predict_unchanged(
     steps: Iterable[ReconcileResult], overlaid: Overlay, base: Reader, now: datetime
 ) -> dict[Ref, ReconcileResult]:
@@ -125,8 +129,7 @@ def _find_difference(
     service: Raw, unchanged: ReconcileResult, stored: Sequence[Raw], base: Reader
 ) -> str:
     """Describe how a settled service's stored routes differ from the predicted ones, or give ""."""
-    is_settled = conditions.get_status(service["status"], "Ready") == "True"
-    if not is_settled or _is_written_by_ingressctl(service, stored):
+    if not _is_ready(service) or _is_written_by_ingressctl(service, stored):
         return ""
     for desired in unchanged.output.objects:
         ref = ref_of(desired)
@@ -201,11 +204,13 @@ def _report_abandoned(
 ) -> Iterator[Finding]:
     """Report the stored routes whose names KServe does not generate.
 
-    Those of a private service or of a removed component have findings of their own.
+    Those of a private service or of a removed component have findings of their own. While a
+    component is unready, KServe generates only some routes and leaves the others as they are. They
+    still carry the requests to the previous revision, so none is reported then.
     """
     generated = {ref_of(obj) for obj in unchanged.output.objects}
     is_known = bool(generated) or kind_of(service) == inferencegraphs.KIND
-    if not is_known or is_marked_private(service):
+    if not is_known or not _is_ready(service) or is_marked_private(service):
         return
     removed = {ref_of(obj).name for obj in kserve_behavior.list_leftovers(service, base)}
     for route in map(ref_of, stored):

@@ -29,7 +29,7 @@ from e2e.pods.network import commands
 from e2e.scale import cluster
 from ingressctl.cluster.client import codec
 from ingressctl.cluster.client.rest import RestClient
-from ingressctl.core.serving import resources
+from ingressctl.extensions.serving import resources
 
 PROGRAMS = (
     *(programs.ETCD, programs.APISERVER, programs.KUBECTL, programs.HELM),

@@ -18,8 +18,8 @@ from e2e.bed import go_build, helm, programs
 from e2e.bed.bed import Bed
 from e2e.bed.processes import Process
 from e2e.controllers import Controller
-from ingressctl.core.serving.activator import stats_stream
-from ingressctl.core.serving.activator.stats_stream import Report, Stat
+from ingressctl.extensions.serving.activator import stats_stream
+from ingressctl.extensions.serving.activator.stats_stream import Report, Stat
 
 KNATIVE_PROGRAM = next(program for program in programs.KNATIVE if program.name == "autoscaler")
 

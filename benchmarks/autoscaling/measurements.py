@@ -22,10 +22,10 @@ from e2e.scale import cluster, processes
 from ingressctl.api.refs import Ref, ref_of
 from ingressctl.cluster.cache.informers import Informer, InformerState, InformerTiming
 from ingressctl.cluster.client.rest import RestClient
-from ingressctl.core.autoscaling.decision import TICK_SECONDS
 from ingressctl.core.kinds import Resource
-from ingressctl.core.serving.resources import DEPLOYMENT
 from ingressctl.core.store import serialization
+from ingressctl.extensions.autoscaling.decision import TICK_SECONDS
+from ingressctl.extensions.serving.resources import DEPLOYMENT
 
 Figures = dict[str, float]
 

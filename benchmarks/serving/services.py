@@ -15,7 +15,7 @@ from e2e.scale import cluster
 from ingressctl.api.refs import Raw
 from ingressctl.cluster.client import codec
 from ingressctl.cluster.client.rest import RestClient
-from ingressctl.core.serving.resources import KSERVICE
+from ingressctl.extensions.serving.resources import KSERVICE
 
 IMAGES = {"timed-model": (sys.executable, "-I", "-S", str(Path(__file__).with_name("model.py")))}
 IDLE = {"initial-scale": "0"}

@@ -7,12 +7,13 @@ import sys
 from collections.abc import Iterator
 from importlib import resources
 
+from ingressctl import finding_codes
 from ingressctl.cli.exit_status import CommandError
 from ingressctl.cli.output import layout
 from ingressctl.cli.output.console import Colorizer, Printer
-from ingressctl.core import finding_codes, findings
-from ingressctl.core.finding_codes import documentation
-from ingressctl.core.finding_codes.documentation import Documentation
+from ingressctl.core import findings
+from ingressctl.finding_codes import documentation
+from ingressctl.finding_codes.documentation import Documentation
 
 MAX_WIDTH = 100
 

@@ -11,10 +11,10 @@ from ingressctl.api.knative import ingresses
 from ingressctl.api.refs import Kind
 from ingressctl.cli import suggestions
 from ingressctl.cli.exit_status import CommandError
-from ingressctl.core.kingress import adapter_registry
 from ingressctl.core.provider import Provider
 from ingressctl.core.settings import Settings
 from ingressctl.core.source.interface import Reconcile
+from ingressctl.extensions.kingress import adapter_registry
 from ingressctl.reconcile.resources import rbac
 from ingressctl.sources import registry
 

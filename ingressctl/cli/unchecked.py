@@ -11,9 +11,9 @@ from ingressctl.api.refs import Raw, Ref, controller_of, kind_of, ref_of, uid_of
 from ingressctl.cli import diagnostics, options
 from ingressctl.cli.inputs.command_context import CommandContext
 from ingressctl.cli.inputs.loaded_manifests import LoadedManifests
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Snapshot
+from ingressctl.finding_codes import codes
 from ingressctl.plan.checks import finding_report
 from ingressctl.plan.coverage import gaps, objects, unrendered
 from ingressctl.plan.coverage.gaps import Gap

@@ -10,11 +10,11 @@ from ingressctl.api.refs import Raw, Ref, owner_of, ref_of
 from ingressctl.core.backend_metrics import USE_QUERY, Measurement
 from ingressctl.core.extensions import get_extensions
 from ingressctl.core.kinds import SERVICE
-from ingressctl.core.kingress import adapter_registry, classes
 from ingressctl.core.model import Service
-from ingressctl.core.second_hop import envoy_hop, hop_usage
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.status import stored_routes
+from ingressctl.extensions.kingress import adapter_registry, classes
+from ingressctl.extensions.second_hop import envoy_hop, hop_usage
 
 
 def locate_service(owner: Raw, name: str, provider: str, reader: Reader) -> Measurement:

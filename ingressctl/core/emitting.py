@@ -5,10 +5,10 @@ from __future__ import annotations
 from typing import Any
 
 from ingressctl.api.formats.mappings import omit_empty
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.model import Route
 from ingressctl.core.results.outcome import Finding
-from ingressctl.core.second_hop.envoy_hop import share_at_hop
+from ingressctl.extensions.second_hop.envoy_hop import share_at_hop
+from ingressctl.finding_codes import codes
 
 __all__ = ["frame", "loss", "share_at_hop"]
 

@@ -4,14 +4,14 @@ from __future__ import annotations
 
 from ingressctl.api.kserve import configmaps
 from ingressctl.api.refs import Raw, Ref
-from ingressctl.core.finding_codes import codes
-from ingressctl.core.kingress import adapter_registry, classes
 from ingressctl.core.model import Access
 from ingressctl.core.passes import tenancy
 from ingressctl.core.provider import get_traits
 from ingressctl.core.results.outcome import Finding
-from ingressctl.core.second_hop import envoy_hop
 from ingressctl.core.snapshot import Reader
+from ingressctl.extensions.kingress import adapter_registry, classes
+from ingressctl.extensions.second_hop import envoy_hop
+from ingressctl.finding_codes import codes
 
 
 def is_authentication_required(namespace: str, reader: Reader) -> bool:

@@ -7,8 +7,8 @@ from __future__ import annotations
 
 from typing import Generic, Literal, TypeVar, cast
 
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.results.outcome import Finding
+from ingressctl.finding_codes import codes
 
 _T = TypeVar("_T")
 

@@ -5,10 +5,10 @@ from __future__ import annotations
 import shlex
 from string import Formatter
 
-import ingressctl.core.finding_codes.codes  # noqa: F401 - defines every code, and is never deferred
+import ingressctl.finding_codes.codes  # noqa: F401 - defines every code, and is never deferred
 from ingressctl.api.limits import shorten
-from ingressctl.core.finding_codes.definition import DEFINITIONS, FindingDefinition
 from ingressctl.core.results.outcome import Finding, Level
+from ingressctl.finding_codes.definition import DEFINITIONS, FindingDefinition
 
 TABLE: dict[str, FindingDefinition] = DEFINITIONS
 

@@ -13,13 +13,13 @@ from typing import Any, Literal, Protocol, get_args, runtime_checkable
 from typing_extensions import TypeVar
 
 from ingressctl.api.refs import Kind, Owner, Raw, Ref
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.model import Route
 from ingressctl.core.results.gateway_waits import GatewayWait
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.results.shared_objects import SharedChanges
 from ingressctl.core.table import Table
 from ingressctl.core.values import Value
+from ingressctl.finding_codes import codes
 
 Capability = Literal[
     "header-match",

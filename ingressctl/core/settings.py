@@ -59,7 +59,7 @@ class Settings(Record, dict=True):
     completes_rollouts: bool = False
     """Whether a preview assumes that the pods which a change starts become ready."""
     has_second_hop: bool = False
-    """Whether other gateways forward to `gateway_service`; see `core.second_hop.envoy_hop`."""
+    """Whether other gateways forward to `gateway_service`; see `extensions.second_hop`."""
     has_llm_services: bool = False
     """Whether the controller watches LLMInferenceServices, to publish them at the model host."""
     has_sleep_hooks: bool = True

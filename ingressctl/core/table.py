@@ -18,7 +18,6 @@ from typing import Literal
 from ingressctl.api.formats import re2
 from ingressctl.api.refs import Ref
 from ingressctl.core.cors import ANY_ORIGIN
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.model import (
     Access,
     Filter,
@@ -34,6 +33,7 @@ from ingressctl.core.model import (
 from ingressctl.core.normalization import Normalization
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.values import Value, keep_dataclass_functions, replace
+from ingressctl.finding_codes import codes
 
 NO_BACKEND = 503
 """HTTP status for a rule that has no backend with a positive weight."""

@@ -7,9 +7,9 @@ from collections.abc import Iterable, Mapping
 from ingressctl.api.annotations import registry
 from ingressctl.core.compat import differences
 from ingressctl.core.compat.difference_tables.difference import Difference
-from ingressctl.core.kingress.adapter_registry import get_adapter
 from ingressctl.core.provider import EVERYTHING, EXTENDED, Provider, get_traits
 from ingressctl.core.source.permissions import READ, ROUTES, WRITES, PolicyRule
+from ingressctl.extensions.kingress.adapter_registry import get_adapter
 from ingressctl.reconcile.resources import rbac
 
 CAPABILITIES: Mapping[str, str] = {

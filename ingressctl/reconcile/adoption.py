@@ -16,14 +16,14 @@ from ingressctl.api.refs import Kind, Raw, Ref, is_terminating, kind_of, labels_
 from ingressctl.core import findings
 from ingressctl.core.control_annotations import is_paused
 from ingressctl.core.drift import managed_fields
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.installed import load_providers
 from ingressctl.core.kinds import COLLECTOR, CONFIG_MAP, SCALED_OBJECT, Resource
-from ingressctl.core.kingress import adapter_registry
 from ingressctl.core.results.outcome import FREEZE, PRUNE_PUBLIC, Event, Finding, Outcome
-from ingressctl.core.serving import resources
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Reader
+from ingressctl.extensions.kingress import adapter_registry
+from ingressctl.extensions.serving import resources
+from ingressctl.finding_codes import codes
 
 
 class _ChildLabeling(NamedTuple):

@@ -23,9 +23,9 @@ from ingressctl.core.kinds import (
 )
 from ingressctl.core.provider import get_traits
 from ingressctl.core.results.shared_objects import SharedChanges
-from ingressctl.core.second_hop import envoy_hop
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.status import stored_routes
+from ingressctl.extensions.second_hop import envoy_hop
 from ingressctl.providers.gateway_api.knative import route_grants
 from ingressctl.reconcile.served.state import Served
 

@@ -10,17 +10,17 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from ingressctl.api.refs import Raw, owner_of, ref_of
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.installed import find_traits
 from ingressctl.core.provider import ProviderOutput
 from ingressctl.core.results.gateway_waits import GatewayWait
 from ingressctl.core.results.outcome import Finding, Outcome
-from ingressctl.core.second_hop import hop_routes
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.write_policy import WritePolicy
 from ingressctl.core.status import conditions
 from ingressctl.core.status.conditions import ADDITIONAL_ROUTES_READY, ConditionState
 from ingressctl.core.values import Value, replace
+from ingressctl.extensions.second_hop import hop_routes
+from ingressctl.finding_codes import codes
 from ingressctl.reconcile.diff import sync_and_prune
 from ingressctl.reconcile.served.state import Routes, Served
 

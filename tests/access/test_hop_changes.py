@@ -9,9 +9,9 @@ from ingressctl.api.knative import ingresses
 from ingressctl.api.refs import ref_of
 from ingressctl.core.drift import managed_fields
 from ingressctl.core.kinds import DEPLOYMENT, KNATIVE_SERVICE
-from ingressctl.core.serving.resources import ENDPOINT_SLICE
 from ingressctl.core.snapshot import Snapshot
 from ingressctl.core.status import conditions, route_record
+from ingressctl.extensions.serving.resources import ENDPOINT_SLICE
 from tests.access import builders
 from tests.access.builders import NOW
 from tests.access.hop_steps import go_live, reconcile

@@ -11,11 +11,11 @@ from ingressctl.api.refs import Ref, ref_of
 from ingressctl.core import findings, waits
 from ingressctl.core.drift import managed_fields
 from ingressctl.core.model import ROUTED, External
-from ingressctl.core.second_hop import envoy_hop
-from ingressctl.core.serving.resources import ENDPOINT_SLICE
 from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.core.status import conditions, route_record, stored_routes
 from ingressctl.core.table import Request
+from ingressctl.extensions.second_hop import envoy_hop
+from ingressctl.extensions.serving.resources import ENDPOINT_SLICE
 from ingressctl.plan.routing import proxy_routes
 from ingressctl.plan.simulate import engine
 from ingressctl.plan.traffic.checks import url_traces

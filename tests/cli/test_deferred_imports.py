@@ -20,7 +20,7 @@ UNUSED_BY_PREVIEW = (
     "api.comparison.tally",
     "api.formats.gjson.*",
     "cli.output.route_map.*",
-    "core.autoscaling.*",
+    "extensions.autoscaling.*",
     "providers.*.knative.adapter",
     "sources.*.canary_edits.*",
     "sources.knative.ingress.reconcile",

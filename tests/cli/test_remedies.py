@@ -117,7 +117,7 @@ GIVEN_ONLY_WHERE_READ = {
     "IC5006",
     "IC8005",
     "IC8006",
-    "core/model_host/membership.py",
+    "extensions/model_host/membership.py",
     "providers/contour/lowering.py",
     # These are about the weights of existing canaries.
     "providers/contour/provider.py",

@@ -4,8 +4,8 @@ import pytest
 
 from ingressctl.api.refs import Ref
 from ingressctl.cli import unchecked
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.results.outcome import Finding
+from ingressctl.finding_codes import codes
 from tests import tiers
 from tests.cli.traffic_reports import preview, service
 

@@ -10,7 +10,7 @@ import pytest
 
 from ingressctl.cli import finding_help
 from ingressctl.core import findings
-from ingressctl.core.finding_codes import documentation, routes
+from ingressctl.finding_codes import documentation, routes
 from tests import tiers
 from tests.cli.cli_runner import run
 from tests.cli.conftest import alone  # noqa: F401
@@ -25,7 +25,7 @@ def test_every_code_has_a_plain_title():
     untitled = [
         code for code, row in findings.TABLE.items() if not re.fullmatch(r"\w[^{}]+", row.title)
     ]
-    assert not untitled, "give each a title without arguments in ingressctl/core/finding_codes"
+    assert not untitled, "give each a title without arguments in ingressctl/finding_codes"
 
 
 def test_every_code_has_a_cause_an_example_and_a_fix():

@@ -15,9 +15,9 @@ from ingressctl.api.knative import keys
 from ingressctl.cluster.activator.revision_cache import RevisionCache
 from ingressctl.cluster.client.connection import KubeOptions
 from ingressctl.cluster.client.rest import RestClient
-from ingressctl.core.serving.activator import sidecar, stats_stream
 from ingressctl.dataplane.activator.in_cluster.revision_table import QueueSettings
 from ingressctl.dataplane.activator.in_cluster.service import ActivatorService, ServiceSettings
+from ingressctl.extensions.serving.activator import sidecar, stats_stream
 from ingressctl.providers.envoy.activation.activator_bootstrap import (
     BootstrapOptions,
     build_bootstrap,

@@ -9,7 +9,7 @@ import grpc
 import pytest
 from aiohttp import web
 
-from ingressctl.core.serving.activator.stats_stream import Report, Stat
+from ingressctl.extensions.serving.activator.stats_stream import Report, Stat
 from tests.apiserver.replica import TIMEOUT_SECONDS, eventually
 from tests.envoy.activator_rig import (
     LOOPBACK,

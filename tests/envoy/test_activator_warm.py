@@ -10,8 +10,8 @@ import aiohttp
 import grpc
 import pytest
 
-from ingressctl.core.serving.activator import affinity
 from ingressctl.dataplane.activator.in_cluster.warm import routes, xds_server
+from ingressctl.extensions.serving.activator import affinity
 from tests.apiserver.replica import TIMEOUT_SECONDS, eventually
 from tests.envoy.activator_rig import (
     LOOPBACK,

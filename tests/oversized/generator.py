@@ -204,7 +204,8 @@ def _load_schemas() -> dict[tuple[str, str], Raw]:
 @cache
 def _list_annotations(api_version: str) -> list[str]:
     root = Path(ingressctl.__file__).parent
-    paths = (path for part in ("api", "core", "sources") for path in (root / part).rglob("*.py"))
+    parts = ("api", "core", "extensions", "finding_codes", "sources")
+    paths = (path for part in parts for path in (root / part).rglob("*.py"))
     source = "".join(path.read_text() for path in paths)
     keys = set(
         re.findall(r'"([a-z.]*(?:ingressctl\.dev|kserve\.io|knative\.dev)/[\w.-]+)"', source)

@@ -8,8 +8,8 @@ import pytest
 from ingressctl.api.knative import ingresses, keys
 from ingressctl.api.kserve import rollouts
 from ingressctl.api.refs import controller_ref, labels_of, owner_of, ref_of
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.snapshot import Reader, Snapshot
+from ingressctl.finding_codes import codes
 from ingressctl.plan.simulate import engine
 from ingressctl.reconcile import adoption
 from tests import tiers

@@ -8,9 +8,9 @@ import pytest
 
 from ingressctl.api.refs import ref_of
 from ingressctl.core.results.outcome import Outcome
-from ingressctl.core.serving import resources
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Snapshot
+from ingressctl.extensions.serving import resources
 from ingressctl.plan.simulate import engine
 from ingressctl.reconcile.diff import exact_updates
 from tests.apiserver import builders

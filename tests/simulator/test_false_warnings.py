@@ -4,8 +4,8 @@ import pytest
 
 from ingressctl.api.refs import Ref, ref_of
 from ingressctl.core.kinds import DEPLOYMENT, SERVICE
-from ingressctl.core.serving.resources import SERVERLESS_SERVICE
 from ingressctl.core.status import conditions
+from ingressctl.extensions.serving.resources import SERVERLESS_SERVICE
 from tests.simulator.deployment import start
 from tests.simulator.manifests import GRAPH, Desired
 

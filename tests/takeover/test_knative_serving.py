@@ -13,9 +13,9 @@ from ingressctl.api.knative import keys
 from ingressctl.api.refs import labels_of, ref_of
 from ingressctl.api.switches import Switch
 from ingressctl.core.compat.differences import Compat
-from ingressctl.core.serving import resources
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Snapshot
+from ingressctl.extensions.serving import resources
 from ingressctl.plan.simulate import engine
 from ingressctl.sources.knative.revision.deployment import INPUTS_LABEL
 from tests import tiers

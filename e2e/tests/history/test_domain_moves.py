@@ -11,7 +11,7 @@ from e2e.history.moves import NEW_DOMAIN, OLD, Move
 from e2e.history.service import MODES, Service
 from e2e.history.steps import State
 from ingressctl.api.formats.merge_patch import apply_merge_patch
-from ingressctl.core.finding_codes import codes
+from ingressctl.finding_codes import codes
 
 pytestmark = pytest.mark.full
 

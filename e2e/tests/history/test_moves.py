@@ -12,7 +12,7 @@ from e2e.history.moves import NEW_ADDRESS, NEW_GATEWAY, OLD, Move, add_documente
 from e2e.history.service import Service
 from e2e.history.steps import State
 from e2e.mesh import scenarios
-from ingressctl.core.finding_codes import codes
+from ingressctl.finding_codes import codes
 
 
 def install_nginx(bed):

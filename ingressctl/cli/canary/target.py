@@ -13,8 +13,8 @@ from ingressctl.cli.inputs import command_context
 from ingressctl.cli.inputs.command_context import CommandContext
 from ingressctl.cli.output.console import Printer
 from ingressctl.core import findings
-from ingressctl.core.serving.resources import REVISION
 from ingressctl.core.snapshot import Reader, Snapshot
+from ingressctl.extensions.serving.resources import REVISION
 from ingressctl.plan.checks import ignored_settings
 from ingressctl.plan.describe.inspector import Description
 from ingressctl.plan.routing.effective_state import EffectiveState

@@ -13,8 +13,8 @@ from ingressctl.api.refs import Raw, uid_of
 from ingressctl.cli.canary.target import Target
 from ingressctl.cli.exit_status import Problem
 from ingressctl.core import finding_facts, findings, losses
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.results.outcome import Finding
+from ingressctl.finding_codes import codes
 from ingressctl.plan.checks import finding_report
 from ingressctl.plan.describe import rollout_state
 from ingressctl.reconcile import pipeline

@@ -16,7 +16,7 @@ import typer
 from ingressctl.api.switches import Switch
 from ingressctl.cli import options
 from ingressctl.cli.exit_status import CommandError
-from ingressctl.core.serving.activator import sidecar, stats_stream
+from ingressctl.extensions.serving.activator import sidecar, stats_stream
 
 if TYPE_CHECKING:
     from ingressctl.cluster.activator.revision_cache import RevisionCache

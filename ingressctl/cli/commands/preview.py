@@ -17,9 +17,9 @@ from ingressctl.cli.inputs.command_context import CommandContext
 from ingressctl.cli.output import console, layout, markdown, preview_format, traffic_format, verdict
 from ingressctl.cli.output.finding_groups import merge_losses
 from ingressctl.cli.output.progress import Progress
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.findings import is_warning_or_error
 from ingressctl.core.results.outcome import Finding
+from ingressctl.finding_codes import codes
 from ingressctl.plan.checks import finding_report, mode_settings, runner
 from ingressctl.plan.describe import cluster_state
 from ingressctl.plan.preview import builder, redaction, standing_findings

@@ -8,9 +8,9 @@ from ingressctl.api.records import replace
 from ingressctl.api.refs import Ref
 from ingressctl.cli.inputs.command_context import CommandContext
 from ingressctl.core import finding_facts
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.findings import is_warning_or_error
 from ingressctl.core.results.outcome import Finding, Origin
+from ingressctl.finding_codes import codes
 from ingressctl.plan.checks.finding_report import Comparison
 from ingressctl.plan.coverage import screening
 from ingressctl.plan.coverage.relations import RelatedObjects

@@ -17,10 +17,10 @@ from ingressctl.cli.inputs import denials
 from ingressctl.cli.output.console import Printer
 from ingressctl.core.kinds import CONFIG_MAP, DEPLOYMENT, ENDPOINT_SLICE, SECRET, Resource
 from ingressctl.core.results.outcome import Origin
-from ingressctl.core.serving import resources as serving
 from ingressctl.core.settings import Part, Settings
 from ingressctl.core.snapshot import Kind, Snapshot
 from ingressctl.core.source.permissions import KNATIVE
+from ingressctl.extensions.serving import resources as serving
 from ingressctl.plan.installation import controllers
 from ingressctl.plan.manifests.loader import Diagnostic
 from ingressctl.plan.manifests.overlay import Overlay

@@ -15,9 +15,9 @@ from ingressctl.cli.inputs.loaded_manifests import LoadedManifests, UnitIndex
 from ingressctl.cli.inputs.repository import versions
 from ingressctl.cli.output.console import Printer
 from ingressctl.cli.output.progress import Progress
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.kinds import ARGO_APPLICATION
 from ingressctl.core.results.outcome import Finding
+from ingressctl.finding_codes import codes
 from ingressctl.plan.manifests import folder_filter, helm_releases
 from ingressctl.plan.manifests.loader import Document
 from ingressctl.plan.repository import deployers, environments, relevance

@@ -15,10 +15,10 @@ from ingressctl.cli.inputs import cluster_reader
 from ingressctl.cli.inputs.cluster_reader import BaseSnapshot
 from ingressctl.cli.output.console import Printer
 from ingressctl.core.kinds import CONFIG_MAP, GATEWAY, SERVICE
-from ingressctl.core.serving import resources
 from ingressctl.core.settings import Settings
 from ingressctl.core.source import permissions
 from ingressctl.core.source.checks import get_spec
+from ingressctl.extensions.serving import resources
 from ingressctl.plan.installation import controllers
 from ingressctl.plan.manifests import overlay
 from ingressctl.reconcile import pipeline

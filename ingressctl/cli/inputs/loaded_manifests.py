@@ -9,8 +9,8 @@ from ingressctl.api.formats.spelling import format_list
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.cli.exit_status import Problem
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.results.outcome import Finding, Origin
+from ingressctl.finding_codes import codes
 from ingressctl.plan.manifests import folder_filter, helm_releases, kserve_chart, loader
 from ingressctl.plan.manifests.loader import Diagnostic, Document
 from ingressctl.plan.repository import unrendered

@@ -16,9 +16,9 @@ from ingressctl.cli.inputs import cluster_reader
 from ingressctl.cli.inputs.command_context import CommandContext
 from ingressctl.cli.output.console import Printer
 from ingressctl.core.controller import Controller
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.kinds import CONFIG_MAP
 from ingressctl.core.results.outcome import Finding
+from ingressctl.finding_codes import codes
 from ingressctl.plan.checks.infrastructure.installation import UPDATE_CRDS
 from ingressctl.plan.manifests.last_applied import Method
 from ingressctl.plan.manifests.overlay import InputObject

@@ -7,8 +7,8 @@ from collections.abc import Iterable
 from ingressctl.api.records import replace
 from ingressctl.core import finding_facts, losses
 from ingressctl.core import findings as table
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.results.outcome import Finding
+from ingressctl.finding_codes import codes
 from ingressctl.plan.checks import finding_report
 from ingressctl.plan.checks.finding_report import FindingGroup
 

@@ -6,8 +6,8 @@ from collections.abc import Iterable
 
 from ingressctl.api.formats.spelling import format_list
 from ingressctl.core import finding_facts
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.results.outcome import Finding
+from ingressctl.finding_codes import codes
 
 _ASSUMPTIONS = {
     codes.DEFAULT_RUNTIME_ASSUMED: ("runtime", finding_facts.ASSUMED_RUNTIME),

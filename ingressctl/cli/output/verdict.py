@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 
 from ingressctl.core import finding_facts, losses
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.results.outcome import Finding
+from ingressctl.finding_codes import codes
 from ingressctl.plan.coverage import uncompared
 from ingressctl.plan.preview.builder import Preview
 from ingressctl.plan.traffic.checks import url_checker

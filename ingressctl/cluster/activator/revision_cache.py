@@ -13,17 +13,17 @@ from ingressctl.api.refs import Raw, Ref, labels_of, ref_of
 from ingressctl.cluster.cache.informers import Informer, InformerState, InformerTiming
 from ingressctl.cluster.client.rest import RestClient
 from ingressctl.core.kinds import Resource
-from ingressctl.core.serving import resources
-from ingressctl.core.serving.activator import parsing
-from ingressctl.core.serving.activator.state import (
+from ingressctl.core.store import serialization
+from ingressctl.core.store.serialization import StoreItem
+from ingressctl.extensions.serving import resources
+from ingressctl.extensions.serving.activator import parsing
+from ingressctl.extensions.serving.activator.state import (
     MeshConfig,
     Position,
     PrivateService,
     RevisionKey,
     RevisionState,
 )
-from ingressctl.core.store import serialization
-from ingressctl.core.store.serialization import StoreItem
 
 T = TypeVar("T")
 

@@ -12,10 +12,10 @@ from yarl import URL
 from ingressctl.cluster.client import codec
 from ingressctl.cluster.client.backoff import Backoff
 from ingressctl.cluster.tasks import cancel_all
-from ingressctl.core.serving import resources
-from ingressctl.core.serving.activator import stats_stream
-from ingressctl.core.serving.activator.stats_stream import Report
 from ingressctl.core.snapshot import Snapshot
+from ingressctl.extensions.serving import resources
+from ingressctl.extensions.serving.activator import stats_stream
+from ingressctl.extensions.serving.activator.stats_stream import Report
 
 LOG = logging.getLogger("ingressctl.autoscaler")
 

@@ -11,7 +11,7 @@ from google.protobuf import descriptor_pb2, message_factory
 from google.protobuf.message import DecodeError
 
 from ingressctl.api.knative import ports
-from ingressctl.core.autoscaling.collector import Usage
+from ingressctl.extensions.autoscaling.collector import Usage
 
 PORT = ports.METRICS["http-autometric"]
 PATH = "/metrics"

@@ -11,11 +11,11 @@ from collections.abc import Callable
 from typing import NamedTuple
 
 from ingressctl.cluster.autoscaler.scraper import Scrape, Scraper
-from ingressctl.core.autoscaling.collector import Collector, Usage
-from ingressctl.core.autoscaling.decider import Decider
-from ingressctl.core.autoscaling.decision import TICK_SECONDS
-from ingressctl.core.autoscaling.load import Load
 from ingressctl.core.results.scaling import ScalingRequest, ScrapeFailure
+from ingressctl.extensions.autoscaling.collector import Collector, Usage
+from ingressctl.extensions.autoscaling.decider import Decider
+from ingressctl.extensions.autoscaling.decision import TICK_SECONDS
+from ingressctl.extensions.autoscaling.load import Load
 
 LOG = logging.getLogger("ingressctl.autoscaler")
 

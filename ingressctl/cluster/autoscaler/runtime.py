@@ -18,13 +18,13 @@ from ingressctl.cluster.autoscaler import scraper
 from ingressctl.cluster.autoscaler.activator_streams import ActivatorStreams, list_activators
 from ingressctl.cluster.autoscaler.metrics import AutoscalerMetrics, create_lateness_histogram
 from ingressctl.cluster.autoscaler.revision_scaler import Callbacks, RevisionScaler
-from ingressctl.core.autoscaling.collector import Usage
 from ingressctl.core.results.scaling import ScalingRequest, ScalingState, ScrapeFailure
-from ingressctl.core.serving import resources
-from ingressctl.core.serving.activator import stats_stream
-from ingressctl.core.serving.activator.stats_stream import Report
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Snapshot
+from ingressctl.extensions.autoscaling.collector import Usage
+from ingressctl.extensions.serving import resources
+from ingressctl.extensions.serving.activator import stats_stream
+from ingressctl.extensions.serving.activator.stats_stream import Report
 
 DISCOVERY_SECONDS = 0.25
 """The interval at which the cache is checked for new activators."""

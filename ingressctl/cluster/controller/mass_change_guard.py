@@ -25,9 +25,9 @@ from ingressctl.cluster.client.rest import TransportError
 from ingressctl.cluster.controller.baseline_store import BaselineStore
 from ingressctl.cluster.controller.guard_reporter import GuardReporter
 from ingressctl.core.provider import Provider
-from ingressctl.core.serving.resources import ROUTE
 from ingressctl.core.source.interface import Reconcile
 from ingressctl.core.values import replace
+from ingressctl.extensions.serving.resources import ROUTE
 from ingressctl.reconcile import pipeline
 from ingressctl.reconcile.guard.approval import APPROVAL
 from ingressctl.reconcile.guard.baseline import (

@@ -14,9 +14,9 @@ from collections.abc import Container
 from ingressctl.api import backups
 from ingressctl.api.refs import Kind, Raw, Ref, ref_of
 from ingressctl.cluster.background_task import BackgroundTask
-from ingressctl.core.serving import resources
 from ingressctl.core.snapshot import Snapshot
 from ingressctl.core.store.serialization import SerializedObject
+from ingressctl.extensions.serving import resources
 from ingressctl.reconcile import adoption
 from ingressctl.reconcile.pipeline import ReconcileResult
 

@@ -11,9 +11,9 @@ from ingressctl.api.formats.timestamps import format_timestamp
 from ingressctl.api.refs import Raw, Ref
 from ingressctl.cluster.client.api_errors import ApiStatusError
 from ingressctl.core import finding_facts, findings
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.status import conditions, route_status
+from ingressctl.finding_codes import codes
 from ingressctl.reconcile.writes.write_plan import WritePlan
 
 REJECTION_REASONS = {

@@ -9,12 +9,12 @@ from ingressctl.api.formats import key_servers
 from ingressctl.api.kserve import configmaps
 from ingressctl.api.refs import Raw
 from ingressctl.core.access import policy
-from ingressctl.core.finding_codes import codes
-from ingressctl.core.kingress import lookups
 from ingressctl.core.model import Access
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.values import replace
+from ingressctl.extensions.kingress import lookups
+from ingressctl.finding_codes import codes
 
 REASONS = {
     codes.INVALID_ACCESS_SETTING: "AccessPolicyInvalid",

@@ -10,13 +10,13 @@ from collections.abc import Iterator
 
 from ingressctl.api.refs import Owner, Ref, labels_of
 from ingressctl.api.switches import Switch
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.kinds import KNATIVE_INGRESS, KNATIVE_SERVICE
 from ingressctl.core.model import Host, HostGroup, Route
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Claim, Reader
 from ingressctl.core.status import stored_routes
 from ingressctl.core.values import replace
+from ingressctl.finding_codes import codes
 
 CODE = codes.HOST_CONFLICT
 

@@ -10,11 +10,11 @@ from collections.abc import Mapping
 from ingressctl.api.kserve import configmaps
 from ingressctl.api.kserve.tenants import TenantPolicy
 from ingressctl.api.refs import Ref
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.model import Host, Route
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.values import replace
+from ingressctl.finding_codes import codes
 
 CODE = codes.HOST_NOT_ALLOWED
 RESERVED = codes.HOST_RESERVED_FOR_MODELS

@@ -8,11 +8,11 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.model import HostGroup, Route
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.values import replace
+from ingressctl.finding_codes import codes
 
 
 def apply(

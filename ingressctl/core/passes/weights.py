@@ -9,10 +9,10 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ingressctl.api.traffic import FULL_PERCENT
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.model import Route, Rule
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader
+from ingressctl.finding_codes import codes
 
 
 def apply(

@@ -11,8 +11,6 @@ from ingressctl.api.kserve.rollouts import RolloutState
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Kind, Raw, Ref
 from ingressctl.api.refusals import FieldError
-from ingressctl.core.finding_codes import codes
-from ingressctl.core.finding_codes.definition import Level as Level  # noqa: PLC0414 - re-export
 from ingressctl.core.model import Access, Route
 from ingressctl.core.results.digests import DigestRequest
 from ingressctl.core.results.gateway_waits import GatewayWait
@@ -21,6 +19,8 @@ from ingressctl.core.results.scaling import ScalingRequest
 from ingressctl.core.results.shared_objects import Finalizers, SharedChanges
 from ingressctl.core.settings import Part
 from ingressctl.core.values import Value
+from ingressctl.finding_codes import codes
+from ingressctl.finding_codes.definition import Level as Level  # noqa: PLC0414 - re-export
 
 
 @dataclass(frozen=True, slots=True)

@@ -7,8 +7,8 @@ from collections.abc import Iterator
 from ingressctl.api.refs import Raw, ref_of
 from ingressctl.api.schemas import unknown_fields
 from ingressctl.api.schemas.unknown_fields import FieldTree
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.results.outcome import Finding
+from ingressctl.finding_codes import codes
 
 
 def report(obj: Raw, tree: FieldTree, kind: str = "") -> Iterator[Finding]:

@@ -19,11 +19,11 @@ from ingressctl.api.kserve.inferenceservices import (
     RETIRED_VISIBILITY,
 )
 from ingressctl.api.refs import MAPPINGS, Raw, ref_of
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.routing import knative_hosts
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.values import Value
+from ingressctl.finding_codes import codes
 
 KEYS = (KNATIVE_VISIBILITY, KSERVE_VISIBILITY)
 ALL_KEYS = (*KEYS, RETIRED_VISIBILITY)

@@ -7,10 +7,10 @@ from collections.abc import Callable
 from http import HTTPStatus
 from typing import Literal
 
-from ingressctl.core.serving.activator import affinity
-from ingressctl.core.serving.activator.state import Timeouts
 from ingressctl.dataplane.activator.ext_proc import Request, Target
 from ingressctl.dataplane.activator.throttler import Throttler, UnavailableError
+from ingressctl.extensions.serving.activator import affinity
+from ingressctl.extensions.serving.activator.state import Timeouts
 
 Result = Literal["canceled", "forwarded", "unavailable", "timeout"]
 

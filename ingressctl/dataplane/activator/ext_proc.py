@@ -19,9 +19,9 @@ from envoy.service.ext_proc.v3.external_processor_pb2 import (
     ProcessingResponse,
 )
 
-from ingressctl.core.autoscaling import interface
-from ingressctl.core.serving.activator import header_protocol, sidecar
 from ingressctl.dataplane.activator.grpc_server import Call
+from ingressctl.extensions.autoscaling import interface
+from ingressctl.extensions.serving.activator import header_protocol, sidecar
 
 _GRPC_UNAVAILABLE, _GRPC_DEADLINE_EXCEEDED = 14, 4
 _GRPC_CODES = {

@@ -7,7 +7,7 @@ import random
 from collections.abc import Mapping, Sequence
 from enum import StrEnum
 
-from ingressctl.core.serving.activator import affinity
+from ingressctl.extensions.serving.activator import affinity
 
 _MAX_PACKED_CONCURRENCY = 3
 

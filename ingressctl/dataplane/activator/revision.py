@@ -6,13 +6,13 @@ import asyncio
 import time
 from collections.abc import Sequence
 
-from ingressctl.core.autoscaling.autoscaler import Autoscaler
-from ingressctl.core.autoscaling.interface import ScaleHandler
 from ingressctl.core.results.scaling import ScalingSpec
-from ingressctl.core.serving.activator.state import Timeouts
 from ingressctl.dataplane.activator.admission import Admission
 from ingressctl.dataplane.activator.ext_proc import Request, Target
 from ingressctl.dataplane.activator.throttler import MAX_REQUESTS, Throttler
+from ingressctl.extensions.autoscaling.autoscaler import Autoscaler
+from ingressctl.extensions.autoscaling.interface import ScaleHandler
+from ingressctl.extensions.serving.activator.state import Timeouts
 
 
 class ActiveRevision:

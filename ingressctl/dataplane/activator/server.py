@@ -9,12 +9,12 @@ import time
 from http import HTTPStatus
 from pathlib import Path
 
-from ingressctl.core.autoscaling import interface
-from ingressctl.core.autoscaling.decision import TICK_SECONDS
 from ingressctl.core.results.scaling import ScalingSpec
 from ingressctl.dataplane.activator.ext_proc import Request
 from ingressctl.dataplane.activator.grpc_server import Call, GrpcServer
 from ingressctl.dataplane.activator.revision import ActiveRevision
+from ingressctl.extensions.autoscaling import interface
+from ingressctl.extensions.autoscaling.decision import TICK_SECONDS
 
 
 class ActivatorServer:

@@ -6,8 +6,8 @@ import asyncio
 from collections import Counter, OrderedDict
 from collections.abc import Sequence
 
-from ingressctl.core.serving.activator import affinity
 from ingressctl.dataplane.activator.load_balancer import LoadBalancer, Policy
+from ingressctl.extensions.serving.activator import affinity
 
 MAX_REQUESTS = 10_000
 

@@ -14,9 +14,9 @@ from ingressctl.api.records import Record, replace
 from ingressctl.api.refs import Ref, annotations_of, ref_of
 from ingressctl.core import finding_facts
 from ingressctl.core import findings as table
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.results.outcome import Finding, Level, Origin, ReconcileFailure
 from ingressctl.core.snapshot import Snapshot
+from ingressctl.finding_codes import codes
 
 if TYPE_CHECKING:  # importing this loads every source, which `version` does not need
     from ingressctl.reconcile.pipeline import ReconcileResult

@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 from ingressctl.core import losses
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.settings import Settings
+from ingressctl.finding_codes import codes
 from ingressctl.plan.checks import runner
 from ingressctl.plan.manifests.overlay import Overlay
 from ingressctl.plan.simulate.engine import Simulation

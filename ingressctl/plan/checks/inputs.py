@@ -13,11 +13,11 @@ from ingressctl.api import limits
 from ingressctl.api.refs import Raw, Ref, ref_of, uid_of
 from ingressctl.api.schemas import knative_fields
 from ingressctl.api.schemas.unknown_fields import FieldTree
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.kinds import LLM_CONFIG, LLM_INFERENCE_SERVICE
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.source import field_findings
 from ingressctl.core.source.checks import CheckContext, get_spec
+from ingressctl.finding_codes import codes
 from ingressctl.plan.manifests import folder_filter, loader, variables
 from ingressctl.reconcile.admission import annotation_checks
 from ingressctl.reconcile.resources import kinds

@@ -7,11 +7,11 @@ from collections.abc import Iterator
 from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.kserve import inferenceservices
 from ingressctl.api.refs import Raw, Ref, controller_ref, ref_of
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.kinds import KNATIVE_SERVICE
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.checks import CheckContext
+from ingressctl.finding_codes import codes
 from ingressctl.plan.manifests import overlay
 from ingressctl.plan.simulate import knative_webhook
 

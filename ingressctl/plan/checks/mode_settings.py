@@ -12,11 +12,11 @@ from urllib.parse import urlsplit
 from ingressctl.api.kserve import configmaps
 from ingressctl.api.records import Record
 from ingressctl.api.refs import Ref
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.kinds import CONFIG_MAP, KNATIVE_SERVICE
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Snapshot
+from ingressctl.finding_codes import codes
 from ingressctl.plan.manifests.overlay import Overlay
 from ingressctl.plan.simulate.engine import Simulation
 

@@ -9,9 +9,9 @@ from collections.abc import Iterator, Mapping
 
 from ingressctl.api.refs import Ref, owner_of, ref_of
 from ingressctl.core.control_annotations import is_paused
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.source.checks import CheckContext, get_spec
+from ingressctl.finding_codes import codes
 
 
 def check(context: CheckContext) -> Iterator[Finding]:

@@ -9,12 +9,12 @@ from collections.abc import Container, Iterable, Iterator, Mapping
 
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Ref, ref_of
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.core.source.checks import Check, CheckContext
 from ingressctl.core.source.installation import Installation
+from ingressctl.finding_codes import codes
 from ingressctl.plan.checks import finding_report, inputs, knative_rejections, pauses
 from ingressctl.plan.checks.infrastructure import (
     activator,

@@ -5,11 +5,11 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable
 
 from ingressctl.api.refs import Kind, Ref
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.kinds import CONFIG_MAP
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Snapshot
+from ingressctl.finding_codes import codes
 from ingressctl.plan.checks import runner
 from ingressctl.plan.simulate.engine import Simulation
 from ingressctl.plan.simulate.unreadable_inputs import RUNTIME_KINDS

@@ -8,8 +8,8 @@ from typing import NamedTuple
 from ingressctl.api.formats.spelling import format_list
 from ingressctl.api.records import Record, replace
 from ingressctl.api.refs import Ref
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.results.outcome import Finding, Origin
+from ingressctl.finding_codes import codes
 from ingressctl.plan.checks.finding_report import Suppression
 
 MAX_NAMES = 5

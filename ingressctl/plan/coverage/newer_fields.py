@@ -8,8 +8,8 @@ from __future__ import annotations
 from ingressctl.api.formats import field_paths
 from ingressctl.api.refs import Raw, kind_of
 from ingressctl.api.schemas import knative_fields, unknown_fields
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.source import field_findings
+from ingressctl.finding_codes import codes
 
 
 def list_changed(before: Raw | None, after: Raw | None) -> list[str]:

@@ -14,11 +14,11 @@ from ingressctl.core.backend_metrics import Measurement
 from ingressctl.core.kinds import DEPLOYMENT, KNATIVE_SERVICE
 from ingressctl.core.model import Service
 from ingressctl.core.provider import Provider
-from ingressctl.core.second_hop import envoy_hop
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.status import conditions
 from ingressctl.core.values import replace
+from ingressctl.extensions.second_hop import envoy_hop
 from ingressctl.plan.describe.inspector import Description
 from ingressctl.plan.describe.traffic_splits import REVISION, TrafficSplit
 

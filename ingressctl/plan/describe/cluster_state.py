@@ -6,12 +6,12 @@ from collections.abc import Iterable, Iterator
 
 from ingressctl.api.refs import Raw, controller_of, is_terminating, ref_of, uid_of
 from ingressctl.core import findings
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.kinds import DEPLOYMENT
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Snapshot
 from ingressctl.core.source.checks import CheckContext
 from ingressctl.core.source.installation import Installation
+from ingressctl.finding_codes import codes
 from ingressctl.plan.describe import owner_chain, ready_state
 from ingressctl.reconcile.resources import kind_names
 from ingressctl.sources import registry

@@ -29,16 +29,16 @@ from ingressctl.api.refs import (
 from ingressctl.core import findings as table
 from ingressctl.core import naming
 from ingressctl.core.control_annotations import PAUSED
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.kinds import DEPLOYMENT, GATEWAY, INGRESS_CLASS, ISTIO_GATEWAY
 from ingressctl.core.provider import Provider
 from ingressctl.core.results.outcome import Finding, ReconcileFailure
-from ingressctl.core.serving.resources import DOMAIN_MAPPING, KSERVICE
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.core.source.cluster_local import is_marked_private
 from ingressctl.core.status import route_record, route_status
 from ingressctl.core.table import Table, host_matches
+from ingressctl.extensions.serving.resources import DOMAIN_MAPPING, KSERVICE
+from ingressctl.finding_codes import codes
 from ingressctl.plan.checks import runner, unreadable
 from ingressctl.plan.describe import (
     installation_outages,

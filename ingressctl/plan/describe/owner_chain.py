@@ -22,9 +22,9 @@ from ingressctl.api.refs import (
     ref_of,
 )
 from ingressctl.core.kinds import GATEWAY, INGRESS_CLASS, ISTIO_GATEWAY, VIRTUAL_SERVICE
-from ingressctl.core.second_hop import hop_usage
-from ingressctl.core.serving.resources import CONFIGURATION, POD_AUTOSCALER, REVISION
 from ingressctl.core.snapshot import Snapshot
+from ingressctl.extensions.second_hop import hop_usage
+from ingressctl.extensions.serving.resources import CONFIGURATION, POD_AUTOSCALER, REVISION
 from ingressctl.plan.describe import ready_state
 from ingressctl.plan.describe.ready_state import ReadyState
 from ingressctl.providers.istio.gateways import qualify_name

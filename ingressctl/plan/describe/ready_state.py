@@ -22,9 +22,9 @@ from ingressctl.core.kinds import (
     POD,
     REPLICA_SET,
 )
-from ingressctl.core.serving.resources import POD_AUTOSCALER, SERVERLESS_SERVICE
 from ingressctl.core.snapshot import Kind
 from ingressctl.core.status import route_status
+from ingressctl.extensions.serving.resources import POD_AUTOSCALER, SERVERLESS_SERVICE
 from ingressctl.plan.describe import probe_failures
 from ingressctl.plan.manifests import overlay
 from ingressctl.providers.contour import status as contour_status

@@ -6,8 +6,8 @@ from ingressctl.api.knative import keys
 from ingressctl.api.records import Record
 from ingressctl.api.refs import Raw, labels_of
 from ingressctl.core.results.scaling import SCALE_REASON
-from ingressctl.core.serving.resources import POD_AUTOSCALER
 from ingressctl.core.snapshot import Snapshot
+from ingressctl.extensions.serving.resources import POD_AUTOSCALER
 from ingressctl.plan.describe import ready_state
 from ingressctl.plan.describe.owner_chain import OwnerNode
 from ingressctl.plan.routing import activator_path

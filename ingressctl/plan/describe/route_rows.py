@@ -12,7 +12,6 @@ from ingressctl.api.knative import ingresses
 from ingressctl.api.records import Record, replace
 from ingressctl.api.refs import Ref, controller_ref
 from ingressctl.core.model import HeaderMatch, Match, Redirect, Service, WeightedBackend
-from ingressctl.core.second_hop.envoy_hop import ENVOY
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.table import (
     MODEL_HEADER,
@@ -26,6 +25,7 @@ from ingressctl.core.table import (
     pattern_fault,
     sources,
 )
+from ingressctl.extensions.second_hop.envoy_hop import ENVOY
 from ingressctl.plan.describe import ready_state
 from ingressctl.plan.describe.tag_routes import TagRoute
 from ingressctl.plan.routing import host_tables

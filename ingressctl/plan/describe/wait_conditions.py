@@ -25,11 +25,11 @@ from ingressctl.api.refs import (
     ref_of,
 )
 from ingressctl.core.access import checks as access_checks
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.kinds import DEPLOYMENT
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Snapshot
+from ingressctl.finding_codes import codes
 from ingressctl.plan.describe import (
     idle_canaries,
     owner_chain,

@@ -13,9 +13,9 @@ from ingressctl.api.access.credentials import CredentialsError
 from ingressctl.api.records import Record
 from ingressctl.api.refs import Raw
 from ingressctl.core.access import policy
-from ingressctl.core.kingress import lookups
 from ingressctl.core.model import Access
 from ingressctl.core.snapshot import Reader
+from ingressctl.extensions.kingress import lookups
 
 T = TypeVar("T")
 

@@ -9,8 +9,8 @@ from ingressctl.api.formats import terminal_text
 from ingressctl.core import findings
 from ingressctl.core.access import policy
 from ingressctl.core.results.outcome import Finding
-from ingressctl.core.second_hop.envoy_hop import ENVOY
 from ingressctl.core.table import Hop, NoRoute, Request, SkippedRule
+from ingressctl.extensions.second_hop.envoy_hop import ENVOY
 from ingressctl.plan.explain import hop_timeouts
 from ingressctl.plan.explain.model import Attempt, Branch, Explanation, iter_leaves
 from ingressctl.plan.routing import activator_path

@@ -10,11 +10,11 @@ from ingressctl.api.kserve import inferenceservices
 from ingressctl.api.kserve.configmaps import ConfigError
 from ingressctl.api.refs import Raw, Ref, controller_ref
 from ingressctl.core.kinds import KNATIVE_REVISION, KNATIVE_SERVICE
-from ingressctl.core.kingress.adapter import read_config
 from ingressctl.core.model import Service, WeightedBackend
 from ingressctl.core.provider import get_traits
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.table import TableRule
+from ingressctl.extensions.kingress.adapter import read_config
 from ingressctl.plan.checks import knative_services
 from ingressctl.plan.explain.model import HopTimeout, Leaf
 from ingressctl.reconcile import registry

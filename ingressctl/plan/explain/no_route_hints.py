@@ -15,13 +15,13 @@ from ingressctl.api.kserve.inferencegraphs import KIND as GRAPH
 from ingressctl.api.kserve.inferenceservices import KIND, STOP_ANNOTATION
 from ingressctl.api.refs import Kind, Raw, Ref, owner_of, ref_of
 from ingressctl.core import finding_facts, findings, losses
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.kinds import SERVICE
 from ingressctl.core.provider import Provider
 from ingressctl.core.results.outcome import Finding, Origin
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.core.table import Request
+from ingressctl.finding_codes import codes
 from ingressctl.plan.explain.hints import addressees
 from ingressctl.plan.manifests.overlay import Overlay
 from ingressctl.plan.routing.host_index import ANY_HOST, list_host_patterns

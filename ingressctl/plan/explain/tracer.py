@@ -14,13 +14,13 @@ from datetime import UTC, datetime
 from ingressctl.api.inference_pools import Pool
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Ref
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.model import Access, Service, WeightedBackend
 from ingressctl.core.provider import Provider
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.core.table import Hop, NoRoute, Request, Table
+from ingressctl.finding_codes import codes
 from ingressctl.plan.checks import missing_services
 from ingressctl.plan.explain import (
     authentication,

@@ -6,8 +6,8 @@ from collections.abc import Iterable, Iterator
 from datetime import datetime, timedelta
 
 from ingressctl.api.refs import Raw, ref_of
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.results.outcome import Finding
+from ingressctl.finding_codes import codes
 
 _RECONCILER_PACKAGE = ".knative.dev.serving.pkg.reconciler."
 """A reconciler's Lease is named after its Go type. Those of the network adapters differ."""

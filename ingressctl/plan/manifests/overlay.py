@@ -18,7 +18,6 @@ from ingressctl.api.kserve import configmaps
 from ingressctl.api.records import Record, replace
 from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.api.schemas import statuses
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.kinds import (
     ARGO_APPLICATION,
     ARGO_APPLICATION_SET,
@@ -30,6 +29,7 @@ from ingressctl.core.kinds import (
 from ingressctl.core.results.outcome import Finding, Origin
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Snapshot
+from ingressctl.finding_codes import codes
 from ingressctl.plan.manifests import apply_notices, ownership, three_way_merge
 from ingressctl.plan.manifests.loader import Diagnostic, Document
 from ingressctl.reconcile.admission.admission_review import ReviewResult

@@ -18,13 +18,13 @@ from ingressctl.api.records import Record, replace
 from ingressctl.api.refs import Raw, Ref, controller_of, controller_ref, kind_of, ref_of, uid_of
 from ingressctl.core.compat.differences import Compat
 from ingressctl.core.drift import managed_fields
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.kinds import DOMAIN_MAPPING, KNATIVE_INGRESS
 from ingressctl.core.provider import Provider
 from ingressctl.core.results.outcome import Finding, Origin, ReconcileFailure
-from ingressctl.core.serving.resources import DEPLOYMENT, HPA, KSERVICE
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Reader, Snapshot
+from ingressctl.extensions.serving.resources import DEPLOYMENT, HPA, KSERVICE
+from ingressctl.finding_codes import codes
 from ingressctl.plan.checks import finding_report, inputs, runner
 from ingressctl.plan.describe import tag_routes
 from ingressctl.plan.manifests import ownership
@@ -32,7 +32,13 @@ from ingressctl.plan.manifests.overlay import InputObject, Overlay
 from ingressctl.plan.preview import attribution, descendants, diff, runtime_fields, sample_requests
 from ingressctl.plan.preview.attribution import SwitchIds
 from ingressctl.plan.preview.diff import Action, Change
-from ingressctl.plan.simulate import dry_run, engine, prediction, revision_history, rollout
+from ingressctl.plan.simulate import (
+    dry_run,
+    engine,
+    prediction,
+    revision_history,
+    workload_completion,
+)
 from ingressctl.plan.simulate.engine import Simulation
 from ingressctl.reconcile import pipeline, registry
 from ingressctl.reconcile.admission import admission_review
@@ -240,7 +246,7 @@ class _PreviewRun:
         snapshot = dry_run.readmit(
             items, revision_history.add_to_other_services(self.overlay), settings
         )
-        return rollout.run(
+        return workload_completion.run(
             self.overlay,
             settings,
             now=self.now,

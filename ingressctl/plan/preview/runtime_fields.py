@@ -7,7 +7,7 @@ Endpoints, so a simulation cannot predict these fields of an object that is alre
 from __future__ import annotations
 
 from ingressctl.api.refs import Raw, controller_ref, kind_of
-from ingressctl.core.serving import resources
+from ingressctl.extensions.serving import resources
 from ingressctl.plan.manifests import overlay
 
 _SPEC_FIELDS = {

@@ -10,9 +10,9 @@ from datetime import datetime
 
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Ref, get_manifest
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.provider import Provider
 from ingressctl.core.settings import Settings
+from ingressctl.finding_codes import codes
 from ingressctl.plan.checks import finding_report, runner
 from ingressctl.plan.checks.finding_report import Comparison
 from ingressctl.plan.manifests import ownership

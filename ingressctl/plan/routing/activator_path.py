@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 from ingressctl.api.refs import Ref
-from ingressctl.core.serving.resources import SERVERLESS_SERVICE
 from ingressctl.core.snapshot import Snapshot
 from ingressctl.core.source.checks import get_spec
+from ingressctl.extensions.serving.resources import SERVERLESS_SERVICE
 
 
 def is_in_path(namespace: str, revision: str, snapshot: Snapshot) -> bool | None:

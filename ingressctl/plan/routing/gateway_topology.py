@@ -27,9 +27,9 @@ from ingressctl.core.model import External, Service, Target
 from ingressctl.core.naming import internal_host
 from ingressctl.core.routing import gateway_services
 from ingressctl.core.routing.gateway_services import GatewayService
-from ingressctl.core.second_hop import envoy_hop
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.table import Table
+from ingressctl.extensions.second_hop import envoy_hop
 from ingressctl.plan.checks import knative_services
 from ingressctl.plan.routing import cluster_dns
 from ingressctl.providers.contour import config as contour_config

@@ -9,13 +9,13 @@ from ingressctl.api.knative import ingresses, names
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, annotations_of, is_alias, owner_of, ref_of
 from ingressctl.core.kinds import KNATIVE_INGRESS
-from ingressctl.core.kingress import adapter_registry, routes
 from ingressctl.core.provider import Provider, ProviderOutput
-from ingressctl.core.second_hop import envoy_hop
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.core.status import route_record
 from ingressctl.core.table import host_matches
+from ingressctl.extensions.kingress import adapter_registry, routes
+from ingressctl.extensions.second_hop import envoy_hop
 from ingressctl.plan.manifests import overlay
 from ingressctl.plan.manifests.overlay import Overlay
 from ingressctl.reconcile import pipeline

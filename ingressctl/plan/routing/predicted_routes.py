@@ -12,11 +12,11 @@ from collections.abc import Container, Iterable, Iterator, Mapping
 from ingressctl.api.records import Record
 from ingressctl.api.refs import Raw, Ref, controller_ref, kind_of, owner_of, ref_of
 from ingressctl.core.access import policy
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.kinds import CONFIG_MAP, KNATIVE_ROUTE, KNATIVE_SERVICE, VIRTUAL_SERVICE
 from ingressctl.core.results.outcome import Finding
-from ingressctl.core.second_hop import envoy_hop
 from ingressctl.core.snapshot import Reader
+from ingressctl.extensions.second_hop import envoy_hop
+from ingressctl.finding_codes import codes
 from ingressctl.sources.knative.prediction import network_objects, traffic
 from ingressctl.sources.knative.prediction.network_objects import Prediction
 from ingressctl.sources.kserve.common import configuration

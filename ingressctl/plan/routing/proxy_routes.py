@@ -15,7 +15,6 @@ from ingressctl.api.model_host import lists_models
 from ingressctl.api.records import Record, replace
 from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.core import naming
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.kinds import KNATIVE_INGRESS, KNATIVE_SERVICE, LLM_INFERENCE_SERVICE
 from ingressctl.core.model import Route
 from ingressctl.core.provider import Provider, ProviderOutput, TableBuilder
@@ -24,6 +23,7 @@ from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.core.status import route_record
 from ingressctl.core.table import Table
+from ingressctl.finding_codes import codes
 from ingressctl.plan.checks import inputs
 from ingressctl.plan.manifests.overlay import Overlay
 from ingressctl.plan.routing import knative_ingresses, predicted_routes

@@ -12,11 +12,11 @@ from datetime import datetime
 
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Kind, Raw, Ref, controller_ref, ref_of
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.kinds import KNATIVE_SERVICE
 from ingressctl.core.provider import Provider
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Snapshot
+from ingressctl.finding_codes import codes
 from ingressctl.plan.manifests import overlay
 from ingressctl.plan.manifests.overlay import BaseSimulation, Overlay
 from ingressctl.plan.simulate import engine, restores, revision_history, stored_modes

@@ -14,11 +14,11 @@ from ingressctl.api.kserve import inferenceservices
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, get_manifest, ref_of, uid_of
 from ingressctl.core import finding_facts
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.kinds import CONFIG_MAP
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Snapshot
+from ingressctl.finding_codes import codes
 from ingressctl.plan.manifests.overlay import InputObject, Overlay
 from ingressctl.plan.simulate import serving_storage
 from ingressctl.reconcile.admission import admission_review

@@ -155,7 +155,7 @@ class Simulation:
     providers: Mapping[str, Provider] | None = None
     """The providers that it ran with, if they were given."""
     started: frozenset[Ref] = frozenset()
-    """The workloads of running services whose new pods `rollout` assumed to become ready."""
+    """The workloads of running services whose new pods are assumed to become ready."""
 
 
 class _Run(NamedTuple):

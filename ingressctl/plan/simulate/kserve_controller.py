@@ -16,7 +16,6 @@ from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, get_manifest, kind_of, ref_of
 from ingressctl.api.switches import Switch
 from ingressctl.core.access import policy
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.kinds import (
     DEPLOYMENT,
     KNATIVE_INGRESS,
@@ -29,6 +28,7 @@ from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.core.source.interface import Reconcile
 from ingressctl.core.status import route_status
+from ingressctl.finding_codes import codes
 from ingressctl.plan.simulate import kserve_behavior
 from ingressctl.reconcile import pipeline
 

@@ -16,7 +16,6 @@ from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, kind_of, owner_of, ref_of, uid_of
 from ingressctl.core.drift import managed_fields
 from ingressctl.core.extensions import get_format
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.kinds import CONFIG_MAP, HTTP_ROUTE
 from ingressctl.core.provider import Provider
 from ingressctl.core.results.outcome import Finding
@@ -24,6 +23,7 @@ from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.cluster_local import is_marked_private
 from ingressctl.core.status import conditions, route_status, stored_routes
+from ingressctl.finding_codes import codes
 from ingressctl.plan.manifests.overlay import Overlay
 from ingressctl.plan.simulate import dry_run, engine, kserve_behavior
 from ingressctl.plan.simulate.engine import Simulation

@@ -24,8 +24,8 @@ from ingressctl.plan.simulate import (
     kserve_routes,
     openshift_ai,
     revision_history,
-    rollout,
     unreadable_inputs,
+    workload_completion,
 )
 from ingressctl.plan.simulate.engine import Simulation
 from ingressctl.reconcile.pipeline import ReconcileResult
@@ -59,7 +59,7 @@ def predict(
     if only == frozenset():
         simulation = Simulation(snapshot, (), 0, snapshot, now, providers)
     else:
-        simulation = rollout.run(
+        simulation = workload_completion.run(
             admitted, settings, now=now, providers=providers, only=only, snapshot=snapshot
         )
         simulation = kserve_routes.correct(

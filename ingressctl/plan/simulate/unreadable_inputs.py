@@ -6,12 +6,12 @@ from ingressctl.api.formats.mappings import get_text
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref
 from ingressctl.core import finding_facts
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.kinds import CONFIG_MAP
 from ingressctl.core.provider import empty_output
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Snapshot
+from ingressctl.finding_codes import codes
 from ingressctl.plan.manifests import ownership
 from ingressctl.plan.simulate.engine import Simulation
 from ingressctl.reconcile.pipeline import ReconcileResult

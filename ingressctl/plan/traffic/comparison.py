@@ -24,8 +24,8 @@ from ingressctl.core.kinds import (
     LLM_INFERENCE_SERVICE,
 )
 from ingressctl.core.model import PathMatch
-from ingressctl.core.serving.resources import SERVERLESS_SERVICE
 from ingressctl.core.table import Request, TableRule, VirtualHost
+from ingressctl.extensions.serving.resources import SERVERLESS_SERVICE
 from ingressctl.plan.routing import cluster_dns
 from ingressctl.plan.routing.gateway_topology import MESH
 from ingressctl.plan.traffic import llm_selectors, probes

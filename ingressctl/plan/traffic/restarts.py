@@ -11,7 +11,7 @@ from ingressctl.core.drift import workloads
 from ingressctl.core.kinds import DEPLOYMENT, KNATIVE_SERVICE, LLM_INFERENCE_SERVICE
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Reader, Snapshot
-from ingressctl.plan.simulate import engine, knative_webhook, kserve_controller, rollout
+from ingressctl.plan.simulate import engine, knative_webhook, kserve_controller, workload_completion
 from ingressctl.plan.simulate.engine import Simulation
 from ingressctl.plan.traffic.model import TrafficChange
 from ingressctl.reconcile import pipeline
@@ -86,7 +86,9 @@ def _iter_desired(
     changes = engine.ChangeSet(
         ref
         for ref in refs
-        if rollout.may_affect_pods(before.start.get(ref), after.start.get(ref), settings)
+        if workload_completion.may_affect_pods(
+            before.start.get(ref), after.start.get(ref), settings
+        )
     )
     changes.sources = False  # host claims do not affect pods
     for step in steps:

@@ -11,10 +11,10 @@ from ingressctl.api.formats import durations
 from ingressctl.api.kserve.configmaps import ConfigError
 from ingressctl.api.refs import Raw, Ref
 from ingressctl.core.kinds import SECRET, SERVICE
-from ingressctl.core.kingress.adapter import read_config
-from ingressctl.core.kingress.config_parsing import parse_reference, parse_yaml
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.values import Value
+from ingressctl.extensions.kingress.adapter import read_config
+from ingressctl.extensions.kingress.config_parsing import parse_reference, parse_yaml
 from ingressctl.providers.contour.http_proxy import NO_TIMEOUT
 
 NAME = "config-contour"

@@ -13,9 +13,9 @@ from ingressctl.api.formats.mappings import omit_empty
 from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.core.model import ACME_PATH
 from ingressctl.core.results.shared_objects import SharedChanges
-from ingressctl.core.second_hop import envoy_hop
-from ingressctl.core.second_hop.envoy_hop import share_all
 from ingressctl.core.snapshot import Reader
+from ingressctl.extensions.second_hop import envoy_hop
+from ingressctl.extensions.second_hop.envoy_hop import share_all
 from ingressctl.providers.contour import http_proxy
 from ingressctl.providers.contour.http_proxy import NO_TIMEOUT
 

@@ -12,12 +12,12 @@ from dataclasses import dataclass, field
 
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, ref_of
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.kinds import HTTP_PROXY
 from ingressctl.core.model import HeaderMatch, Redirect
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.table import RejectedRoute, Table, TableRule, VirtualHost
+from ingressctl.finding_codes import codes
 from ingressctl.providers.contour import conditions, http_proxy, route_rules, warming
 
 BAD_INCLUDE_STATUS = 502

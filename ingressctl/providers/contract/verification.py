@@ -7,13 +7,13 @@ from collections.abc import Iterable, Iterator, Sequence
 
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, ref_of
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.model import GatewayRef, Route
 from ingressctl.core.passes import visibility
 from ingressctl.core.provider import Provider, ProviderOutput, get_traits
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.core.table import Hop, NoRoute, Request, Table
+from ingressctl.finding_codes import codes
 from ingressctl.providers.contract import cases, environment, probes
 from ingressctl.providers.contract.cases import Case
 from ingressctl.providers.contract.probes import Probe

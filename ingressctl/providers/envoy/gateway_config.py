@@ -8,9 +8,9 @@ from ingressctl.api.kserve import configmaps
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Ref
 from ingressctl.core.kinds import CONFIG_MAP, SECRET
-from ingressctl.core.kingress.adapter import read_config
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Reader, Snapshot
+from ingressctl.extensions.kingress.adapter import read_config
 from ingressctl.providers.envoy.knative import config, gateways, trust
 from ingressctl.providers.envoy.last_valid import LastValid
 from ingressctl.providers.envoy.options import Authorization, GatewayOptions

@@ -10,10 +10,10 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import NamedTuple
 
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.kinds import KNATIVE_INGRESS
 from ingressctl.core.model import GatewayRef, Host, HostGroup, Route
 from ingressctl.core.results.outcome import Finding
+from ingressctl.finding_codes import codes
 from ingressctl.providers.envoy import names, pinning
 
 

@@ -9,8 +9,8 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from ingressctl.core.model import HeaderMatch, HostGroup, Rule, ServeModels, Service
-from ingressctl.core.serving.activator import affinity
 from ingressctl.core.values import replace
+from ingressctl.extensions.serving.activator import affinity
 
 if TYPE_CHECKING:  # every command imports this module, and few need protobuf
     from envoy.config.route.v3 import route_components_pb2 as components

@@ -14,7 +14,6 @@ from ingressctl.api.refs import Raw
 from ingressctl.core.backend_metrics import NamedMeter
 from ingressctl.core.deferred import DeferredModule
 from ingressctl.core.extensions import Extensions
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.kinds import ENDPOINT_SLICE
 from ingressctl.core.model import Route
 from ingressctl.core.provider import (
@@ -31,6 +30,7 @@ from ingressctl.core.results.outcome import Finding
 from ingressctl.core.routing import alias_service
 from ingressctl.core.snapshot import Kind, Reader
 from ingressctl.core.table import Table
+from ingressctl.finding_codes import codes
 from ingressctl.providers.envoy import host_bindings
 from ingressctl.providers.envoy.security import certificate_selection
 

@@ -11,8 +11,8 @@ from typing import Any
 
 from ingressctl.api.gateway_features import Feature, Implementation
 from ingressctl.api.refs import Raw, Ref
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.results.outcome import Finding
+from ingressctl.finding_codes import codes
 from ingressctl.providers.gateway_api import features
 
 Losses = dict[str, str]

@@ -6,8 +6,8 @@ from collections.abc import Collection
 
 from ingressctl.api.refs import Ref
 from ingressctl.core.results.shared_objects import SharedChanges
-from ingressctl.core.second_hop import envoy_hop
 from ingressctl.core.snapshot import Reader
+from ingressctl.extensions.second_hop import envoy_hop
 from ingressctl.providers.gateway_api import backends
 
 

@@ -13,11 +13,11 @@ from typing import Any, Literal
 from ingressctl.api.records import Record
 from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.core import namespace_selectors
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.model import MESH
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Kind, Reader
 from ingressctl.core.table import RejectedRoute, host_matches
+from ingressctl.finding_codes import codes
 from ingressctl.providers.gateway_api import (
     certificate_refs,
     implementations,

@@ -7,9 +7,9 @@ from typing import NamedTuple
 
 from ingressctl.api.formats.mappings import get_mapping, list_items
 from ingressctl.api.refs import Raw, controller_ref, ref_of
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.kinds import POOLS
 from ingressctl.core.results.outcome import Finding
+from ingressctl.finding_codes import codes
 
 _FAILURES = (
     ("Accepted", "False"),

@@ -12,8 +12,8 @@ from typing import Literal
 
 from ingressctl.api.records import Record
 from ingressctl.api.refs import Raw, Ref, annotations_of, format_annotation_path, ref_of
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.results.outcome import Finding
+from ingressctl.finding_codes import codes
 
 PREFIX = "nginx.ingress.kubernetes.io/"
 BACKEND_PROTOCOL = f"{PREFIX}backend-protocol"

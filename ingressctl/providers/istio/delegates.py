@@ -8,10 +8,10 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ingressctl.api.refs import Raw, Ref, ref_of
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.kinds import VIRTUAL_SERVICE
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader
+from ingressctl.finding_codes import codes
 from ingressctl.providers.istio import gateways
 
 _STRING_MATCHES = ("uri", "scheme", "method", "authority")

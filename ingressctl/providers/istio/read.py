@@ -17,13 +17,13 @@ from typing import Literal, NamedTuple
 
 from ingressctl.api.refs import Raw, Ref, kind_of, ref_of
 from ingressctl.core import naming
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.kinds import ISTIO_GATEWAY, VIRTUAL_SERVICE
 from ingressctl.core.model import HeaderMatch, Match, Redirect
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.table import RejectedRoute, Table, TableMatch, TableRule, VirtualHost, patterns
 from ingressctl.core.values import replace
+from ingressctl.finding_codes import codes
 from ingressctl.providers.istio import gateways, routes, workloads
 from ingressctl.providers.istio.gateways import MESH, GatewayServer
 from ingressctl.providers.istio.knative import aliases

@@ -6,7 +6,6 @@ from collections.abc import Iterator, Mapping
 from typing import Any
 
 from ingressctl.api.refs import Raw, Ref, ref_of
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.model import (
     External,
     Filter,
@@ -26,6 +25,7 @@ from ingressctl.core.routing.service_protocols import list_ports
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.table import TableMatch, TableRule
 from ingressctl.core.values import replace
+from ingressctl.finding_codes import codes
 from ingressctl.providers.istio import delegates, gateways, subsets
 from ingressctl.providers.istio.workloads import Workload
 

@@ -6,12 +6,12 @@ from ingressctl.api.formats.mappings import get_mapping, list_items
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, ref_of
 from ingressctl.core import naming
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.kinds import DESTINATION_RULE
 from ingressctl.core.model import Service, WeightedBackend
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.table import NO_BACKEND, InvalidBackend, TableRule, patterns
+from ingressctl.finding_codes import codes
 from ingressctl.providers.istio import gateways
 
 

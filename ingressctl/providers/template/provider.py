@@ -14,7 +14,6 @@ from ingressctl.api import dns
 from ingressctl.api.refs import Raw, Ref, kind_of, ref_of
 from ingressctl.core import lowering
 from ingressctl.core.extensions import Extensions
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.model import Route
 from ingressctl.core.provider import (
     Capability,
@@ -26,6 +25,7 @@ from ingressctl.core.provider import (
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Kind, Reader
 from ingressctl.core.table import Table
+from ingressctl.finding_codes import codes
 from ingressctl.providers.template import context, definition, expressions, sandbox, table_reader
 from ingressctl.providers.template.definition import (
     Definition,

@@ -14,10 +14,10 @@ from typing import NamedTuple
 from ingressctl.api.knative.autoscaler_config import AutoscalerConfig
 from ingressctl.api.kserve.configmaps import ConfigError
 from ingressctl.api.records import Record, replace
-from ingressctl.core.autoscaling.interface import Activator
 from ingressctl.core.model import Service
 from ingressctl.core.results.scaling import ScalingSpec
 from ingressctl.core.snapshot import Snapshot
+from ingressctl.extensions.autoscaling.interface import Activator
 from ingressctl.providers.envoy import names, snapshot
 from ingressctl.providers.envoy.activation import activator as activator_config
 from ingressctl.providers.envoy.upstream.service_discovery import Address

@@ -7,8 +7,8 @@ from collections.abc import Callable, Iterable
 from typing import Any
 
 from ingressctl.api.records import Record
-from ingressctl.core.autoscaling.interface import Activator
 from ingressctl.core.results.scaling import Decision, ScalingSpec
+from ingressctl.extensions.autoscaling.interface import Activator
 from ingressctl.proxy.local import command_process
 from ingressctl.proxy.local.command_process import HOST, CommandProcess
 from ingressctl.proxy.local.probes import Probe

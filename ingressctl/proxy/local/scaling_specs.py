@@ -9,9 +9,9 @@ from ingressctl.api.knative.autoscaler_config import AutoscalerConfig
 from ingressctl.api.kserve.configmaps import ConfigError
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Ref
-from ingressctl.core.autoscaling import spec
 from ingressctl.core.results.scaling import ScalingSpec
 from ingressctl.core.snapshot import Snapshot
+from ingressctl.extensions.autoscaling import spec
 from ingressctl.proxy.local.workloads import Workload
 
 DEFAULT_MAX_REPLICAS = 4

@@ -20,9 +20,9 @@ from ingressctl.api.model_host import INNER_HOST_SUFFIX
 from ingressctl.api.records import Record, replace
 from ingressctl.api.refs import Ref, controller_ref
 from ingressctl.core import findings
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.results.outcome import Finding, ReconcileFailure
 from ingressctl.core.snapshot import Reader, Snapshot
+from ingressctl.finding_codes import codes
 from ingressctl.plan.describe import tag_routes
 from ingressctl.plan.manifests import folder_filter
 from ingressctl.plan.routing import proxy_routes, served_revisions

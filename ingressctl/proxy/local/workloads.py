@@ -13,9 +13,9 @@ from ingressctl.api.kserve.inferenceservices import Component
 from ingressctl.api.refs import Raw, Ref, annotations_of, labels_of, ref_of
 from ingressctl.core.kinds import KNATIVE_SERVICE
 from ingressctl.core.model import Service
-from ingressctl.core.serving.resources import REVISION
 from ingressctl.core.snapshot import Snapshot
 from ingressctl.core.source.checks import get_spec
+from ingressctl.extensions.serving.resources import REVISION
 from ingressctl.plan.explain.graph_resolver import strip_revision
 
 _MAIN_CONTAINER = "kserve-container"

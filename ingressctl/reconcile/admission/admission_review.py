@@ -12,12 +12,12 @@ from ingressctl.api.admission import FieldError, size
 from ingressctl.api.records import Record
 from ingressctl.api.refs import Kind, Raw, Ref, ref_of, uid_of
 from ingressctl.api.schemas import shapes
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Snapshot
 from ingressctl.core.source.interface import Admit
 from ingressctl.core.status.route_status import is_kserve_kind
+from ingressctl.finding_codes import codes
 from ingressctl.reconcile.resources import kinds
 from ingressctl.sources import registry
 

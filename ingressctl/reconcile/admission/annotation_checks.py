@@ -12,7 +12,6 @@ from ingressctl.api.knative import keys
 from ingressctl.api.kserve import inferencegraphs, inferenceservices
 from ingressctl.api.refs import Raw, Ref, controller_of, group_of, kind_of, ref_of
 from ingressctl.core import findings
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.kinds import (
     DOMAIN_MAPPING,
     KNATIVE_CONFIGURATION,
@@ -20,6 +19,7 @@ from ingressctl.core.kinds import (
     KNATIVE_SERVICE,
 )
 from ingressctl.core.results.outcome import Event, Finding
+from ingressctl.finding_codes import codes
 
 _GENERATING_GROUPS = ("serving.kserve.io", "serving.knative.dev")
 _PARENT_LABELS = {

@@ -21,10 +21,10 @@ from ingressctl.api.records import Record
 from ingressctl.api.refs import Raw, Ref, kind_of, ref_of
 from ingressctl.api.switches import Switch
 from ingressctl.core import findings
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source import annotation_errors
+from ingressctl.finding_codes import codes
 from ingressctl.reconcile.admission import (
     admission_review,
     annotation_checks,

@@ -20,14 +20,14 @@ from ingressctl.api.refs import (
 )
 from ingressctl.core import enforceability
 from ingressctl.core.access import policy
-from ingressctl.core.finding_codes import codes
-from ingressctl.core.kingress import classes
 from ingressctl.core.model import Access
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.routing import knative_hosts
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.cluster_local import is_marked_private
 from ingressctl.core.source.interface import Gateways
+from ingressctl.extensions.kingress import classes
+from ingressctl.finding_codes import codes
 from ingressctl.reconcile.admission import annotation_checks
 from ingressctl.sources import registry
 

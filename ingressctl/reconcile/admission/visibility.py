@@ -6,10 +6,10 @@ from ingressctl.api.annotations.registry import KSERVE
 from ingressctl.api.refs import Raw
 from ingressctl.api.switches import Switch
 from ingressctl.core import findings
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.results.outcome import Event, Finding
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Reader, Snapshot
+from ingressctl.finding_codes import codes
 from ingressctl.sources import registry
 
 

@@ -15,8 +15,8 @@ from ingressctl.core.control_annotations import is_paused
 from ingressctl.core.drift import managed_fields, spec_comparison, workloads
 from ingressctl.core.results.outcome import Patch
 from ingressctl.core.routing.headless import is_headless
-from ingressctl.core.serving import resources
 from ingressctl.core.snapshot import Reader
+from ingressctl.extensions.serving import resources
 
 Fields = Mapping[str, Any]
 

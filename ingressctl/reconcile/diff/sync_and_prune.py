@@ -14,11 +14,11 @@ from ingressctl.api.refs import Owner, Raw, Ref, controller_ref, is_alias, ref_o
 from ingressctl.api.switches import Switch
 from ingressctl.core.drift import managed_fields
 from ingressctl.core.extensions import get_format
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.kinds import KNATIVE_INGRESS, LLM_INFERENCE_SERVICE, SERVICE
 from ingressctl.core.results.outcome import Finding, PrunePolicy
 from ingressctl.core.snapshot import Kind, Reader
 from ingressctl.core.values import Value
+from ingressctl.finding_codes import codes
 from ingressctl.reconcile.diff import equality, exact_updates, workload_updates
 
 

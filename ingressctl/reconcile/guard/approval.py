@@ -8,11 +8,11 @@ import msgspec
 
 from ingressctl.api.annotations import keys
 from ingressctl.api.refs import Ref, annotations_of
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Snapshot
 from ingressctl.core.source.checks import CheckContext
+from ingressctl.finding_codes import codes
 from ingressctl.reconcile.guard.baseline import Baseline
 from ingressctl.reconcile.resources import cache_filter, rbac
 

@@ -25,13 +25,13 @@ from ingressctl.core.control_annotations import PROVISIONAL_HOSTS
 from ingressctl.core.kinds import KNATIVE_SERVICE
 from ingressctl.core.provider import Provider
 from ingressctl.core.results.outcome import PrunePolicy
-from ingressctl.core.second_hop import envoy_hop
-from ingressctl.core.serving.resources import ROUTE
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.core.source import cluster_local
 from ingressctl.core.source.interface import Reconcile
 from ingressctl.core.values import Value, replace
+from ingressctl.extensions.second_hop import envoy_hop
+from ingressctl.extensions.serving.resources import ROUTE
 from ingressctl.reconcile import pipeline
 from ingressctl.reconcile.guard import (
     addresses,

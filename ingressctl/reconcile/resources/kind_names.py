@@ -29,8 +29,8 @@ from ingressctl.core.kinds import (
     VIRTUAL_SERVICE,
     Resource,
 )
-from ingressctl.core.serving import resources as serving
 from ingressctl.core.snapshot import Kind
+from ingressctl.extensions.serving import resources as serving
 from ingressctl.reconcile.resources.kinds import RESOURCES, SERVING_ONLY
 from ingressctl.sources import registry
 

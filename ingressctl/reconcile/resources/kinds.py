@@ -12,8 +12,8 @@ from ingressctl.api.formats import spelling
 from ingressctl.api.kinds import ENVOY_GATEWAY_GROUP, ENVOY_GATEWAY_POLICIES
 from ingressctl.core.kinds import INFERENCE_GRAPH, LLM_CONFIG, Resource
 from ingressctl.core.kinds import INFERENCE_SERVICE as INFERENCE_SERVICE  # noqa: PLC0414
-from ingressctl.core.serving import resources as serving
 from ingressctl.core.snapshot import Kind
+from ingressctl.extensions.serving import resources as serving
 from ingressctl.sources import registry
 
 KSERVE = "serving.kserve.io"

@@ -24,11 +24,8 @@ from ingressctl.core.kinds import (
     SERVICE,
     Resource,
 )
-from ingressctl.core.kingress import adapter as adapters
-from ingressctl.core.kingress import adapter_registry
 from ingressctl.core.provider import get_traits
 from ingressctl.core.routing import alias_service
-from ingressctl.core.serving.resources import ENDPOINT_SLICE, ENDPOINTS, REVISION
 from ingressctl.core.settings import Part
 from ingressctl.core.snapshot import Kind
 from ingressctl.core.source import permissions
@@ -44,6 +41,9 @@ from ingressctl.core.source.permissions import (
     PolicyRule,
 )
 from ingressctl.core.source.pod_mutation import PODS
+from ingressctl.extensions.kingress import adapter as adapters
+from ingressctl.extensions.kingress import adapter_registry
+from ingressctl.extensions.serving.resources import ENDPOINT_SLICE, ENDPOINTS, REVISION
 from ingressctl.reconcile.resources import kind_names, kinds
 from ingressctl.sources import registry
 

@@ -12,17 +12,17 @@ from ingressctl.api.refs import Raw, Ref, labels_of, owner_of, ref_of
 from ingressctl.core import enforceability, findings
 from ingressctl.core.access import checks
 from ingressctl.core.extensions import get_format
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.kinds import KNATIVE_SERVICE
-from ingressctl.core.kingress import adapter_registry, classes
 from ingressctl.core.model import Access, Route
 from ingressctl.core.results.outcome import Event, Finding, Outcome
 from ingressctl.core.route_format import Backend
 from ingressctl.core.routing import knative_hosts
-from ingressctl.core.second_hop import envoy_hop
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.status import conditions, stored_routes
 from ingressctl.core.values import replace
+from ingressctl.extensions.kingress import adapter_registry, classes
+from ingressctl.extensions.second_hop import envoy_hop
+from ingressctl.finding_codes import codes
 from ingressctl.reconcile.served import visibility
 from ingressctl.reconcile.served.state import Served
 

@@ -15,9 +15,9 @@ from ingressctl.api.formats.merge_patch import build_merge_patch
 from ingressctl.api.refs import Raw, Ref, ref_of, version_of
 from ingressctl.core.extensions import get_format
 from ingressctl.core.results.outcome import Patch
-from ingressctl.core.second_hop import envoy_hop
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.values import replace
+from ingressctl.extensions.second_hop import envoy_hop
 from ingressctl.reconcile.served import domains, tenancy
 from ingressctl.reconcile.served.state import Served
 

@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from ingressctl.api.refs import ref_of
 from ingressctl.core.control_annotations import is_external
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.installed import find_traits
 from ingressctl.core.results.outcome import Finding
-from ingressctl.core.second_hop import envoy_hop, hop_routes
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.values import replace
+from ingressctl.extensions.second_hop import envoy_hop, hop_routes
+from ingressctl.finding_codes import codes
 from ingressctl.reconcile.served.state import Served
 from ingressctl.sources import registry
 

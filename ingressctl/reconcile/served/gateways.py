@@ -12,14 +12,14 @@ from ingressctl.api.knative import ingresses
 from ingressctl.api.kserve.configmaps import ConfigError
 from ingressctl.api.refs import Raw, Ref, labels_of, ref_of
 from ingressctl.core.extensions import get_format
-from ingressctl.core.finding_codes import codes
-from ingressctl.core.kingress import classes
 from ingressctl.core.model import Route
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source import cluster_local
 from ingressctl.core.source.gateway_choice import GatewayChoice
 from ingressctl.core.values import replace
+from ingressctl.extensions.kingress import classes
+from ingressctl.finding_codes import codes
 from ingressctl.providers.gateway_api.knative import config as gateway_api_config
 from ingressctl.providers.istio.knative import config as istio_config
 from ingressctl.reconcile.served import access, domains, visibility

@@ -23,7 +23,6 @@ from ingressctl.api.refs import (
 )
 from ingressctl.core import findings
 from ingressctl.core.extensions import get_format
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.kinds import INGRESS
 from ingressctl.core.model import GatewayRef, Route
 from ingressctl.core.passes import tenancy
@@ -31,6 +30,7 @@ from ingressctl.core.results.outcome import Event, Finding
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.status import route_record, stored_routes
 from ingressctl.core.values import replace
+from ingressctl.finding_codes import codes
 from ingressctl.providers.ingress import controller_annotations, read
 from ingressctl.reconcile.served import access
 from ingressctl.reconcile.served.state import Served

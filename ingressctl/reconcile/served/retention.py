@@ -11,14 +11,14 @@ from datetime import datetime
 
 from ingressctl.api.refs import Kind, Raw
 from ingressctl.core.control_annotations import is_paused
-from ingressctl.core.kingress import adapter_registry
 from ingressctl.core.results.outcome import Outcome
-from ingressctl.core.second_hop import envoy_hop, hop_routes, hop_usage
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.interface import Source
 from ingressctl.core.source.write_policy import WritePolicy
 from ingressctl.core.status import route_record
 from ingressctl.core.values import replace
+from ingressctl.extensions.kingress import adapter_registry
+from ingressctl.extensions.second_hop import envoy_hop, hop_routes, hop_usage
 from ingressctl.reconcile import registry as provider_registry
 from ingressctl.reconcile.served import former_hosts
 from ingressctl.reconcile.served.state import Routes, Served

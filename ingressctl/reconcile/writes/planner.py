@@ -15,12 +15,12 @@ from typing import NamedTuple
 from ingressctl.api.refs import Kind, Raw, Ref, ref_of, uid_of, version_of
 from ingressctl.core import control_annotations, waits
 from ingressctl.core.control_annotations import is_paused
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.results.outcome import Finding, Outcome, ReportRejection
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.core.status import conditions, route_record, route_status
 from ingressctl.core.values import replace
+from ingressctl.finding_codes import codes
 from ingressctl.reconcile.admission import annotation_checks, visibility
 from ingressctl.reconcile.diff import sync_and_prune
 from ingressctl.reconcile.pipeline import ReconcileResult

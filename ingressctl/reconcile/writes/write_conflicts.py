@@ -19,9 +19,9 @@ from ingressctl.api.formats.merge_patch import build_merge_patch
 from ingressctl.api.refs import Ref, version_of
 from ingressctl.core import finding_facts
 from ingressctl.core.drift import managed_fields
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.store import serialization
+from ingressctl.finding_codes import codes
 from ingressctl.reconcile.writes.planner import Apply
 
 MAX_REWRITES, WINDOW_SECONDS, BACKOFF_SECONDS = 3, 60.0, 600.0

@@ -12,10 +12,10 @@ import selectors
 import pytest
 from envoy.service.ext_proc.v3.external_processor_pb2 import ProcessingRequest, ProcessingResponse
 
-from ingressctl.core.serving.activator import parsing
 from ingressctl.dataplane.activator.admission import Admission
 from ingressctl.dataplane.activator.ext_proc import Request, Target
 from ingressctl.dataplane.activator.throttler import Throttler
+from ingressctl.extensions.serving.activator import parsing
 from tests.envoy import activator_rig as rigs
 
 REVISION = "real-namespace/real-name"

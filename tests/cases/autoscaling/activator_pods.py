@@ -6,15 +6,15 @@ from dataclasses import replace
 
 import pytest
 
-from ingressctl.core.serving.activator import parsing
-from ingressctl.core.serving.activator.backends import (
+from ingressctl.extensions.serving.activator import parsing
+from ingressctl.extensions.serving.activator.backends import (
     Backends,
     ProbeOutcome,
     assign_pods,
     assign_service,
 )
-from ingressctl.core.serving.activator.load import LoadTracker
-from ingressctl.core.serving.activator.state import (
+from ingressctl.extensions.serving.activator.load import LoadTracker
+from ingressctl.extensions.serving.activator.state import (
     MeshConfig,
     Pods,
     Position,

@@ -14,12 +14,12 @@ from ingressctl.cluster.autoscaler import pod_stats, revision_scaler
 from ingressctl.cluster.autoscaler.pod_stats import PodStat
 from ingressctl.cluster.autoscaler.runtime import AutoscalerRuntime
 from ingressctl.cluster.autoscaler.scraper import Scraper
-from ingressctl.core.autoscaling import decision
-from ingressctl.core.autoscaling.collector import Collector, Usage
-from ingressctl.core.autoscaling.decision import History, Recommendation
 from ingressctl.core.results.scaling import Decision, Pod, ScalingRequest, ScrapeTarget
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Snapshot
+from ingressctl.extensions.autoscaling import decision
+from ingressctl.extensions.autoscaling.collector import Collector, Usage
+from ingressctl.extensions.autoscaling.decision import History, Recommendation
 from tests.cases.autoscaling import decisions, settings
 from tests.unit.sources.knative.pod_autoscaler.cluster import Cluster
 

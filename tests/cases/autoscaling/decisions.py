@@ -5,11 +5,11 @@ from __future__ import annotations
 import math
 from dataclasses import replace
 
-from ingressctl.core.autoscaling import decision
-from ingressctl.core.autoscaling.decider import Decider
-from ingressctl.core.autoscaling.decision import History
-from ingressctl.core.autoscaling.load import Load
 from ingressctl.core.results.scaling import Decision
+from ingressctl.extensions.autoscaling import decision
+from ingressctl.extensions.autoscaling.decider import Decider
+from ingressctl.extensions.autoscaling.decision import History
+from ingressctl.extensions.autoscaling.load import Load
 from tests.cases.autoscaling import settings
 
 

@@ -11,10 +11,10 @@ from ingressctl.cluster.controller import probe_client
 from ingressctl.core.compat.differences import Compat
 from ingressctl.core.results.probes import ProbeResult
 from ingressctl.core.results.scaling import Decision, ScalingState
-from ingressctl.core.serving import resources
 from ingressctl.core.settings import Settings
 from ingressctl.core.status import conditions
 from ingressctl.core.values import replace as replace_value
+from ingressctl.extensions.serving import resources
 from ingressctl.sources.knative.metric import reconcile as metric_reconciler
 from ingressctl.sources.knative.pod_autoscaler import kpa
 from ingressctl.sources.knative.pod_autoscaler.state import AutoscalerReconciliation

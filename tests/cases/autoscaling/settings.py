@@ -13,8 +13,8 @@ from ingressctl.api.knative import (
 )
 from ingressctl.api.knative.admission.fields import Node
 from ingressctl.api.kserve.configmaps import ConfigError
-from ingressctl.core.autoscaling import decision, spec
 from ingressctl.core.results.scaling import Decision
+from ingressctl.extensions.autoscaling import decision, spec
 
 SPEC_FIELDS = {
     "scaling_metric": "metric",

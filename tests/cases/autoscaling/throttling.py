@@ -7,11 +7,11 @@ from collections import Counter
 
 import pytest
 
-from ingressctl.core.serving.activator import backends
-from ingressctl.core.serving.activator.state import Position
 from ingressctl.dataplane.activator import load_balancer
 from ingressctl.dataplane.activator.load_balancer import LoadBalancer, Policy
 from ingressctl.dataplane.activator.throttler import MAX_REQUESTS, Throttler
+from ingressctl.extensions.serving.activator import backends
+from ingressctl.extensions.serving.activator.state import Position
 from tests.cases.autoscaling import activator_handlers, activator_pods
 
 ENDPOINT = "127.0.0.1:1"

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from ingressctl.core.autoscaling.load import RequestMeter, Window
+from ingressctl.extensions.autoscaling.load import RequestMeter, Window
 
 PROXIED = "left out: internals of the queue-proxy, which tells proxied requests from direct ones"
 INTERNAL_OPERATIONS = ("buckets", "sum", "bucket-count")

@@ -10,8 +10,8 @@ import msgspec
 
 from ingressctl.api.knative import ingresses
 from ingressctl.api.refs import ref_of
-from ingressctl.core.kingress.adapter import TranslationError
 from ingressctl.core.snapshot import Snapshot
+from ingressctl.extensions.kingress.adapter import TranslationError
 from ingressctl.providers.istio.knative import virtual_services
 from ingressctl.reconcile import pipeline, registry
 from tests import tls

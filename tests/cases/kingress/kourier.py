@@ -16,8 +16,8 @@ from cryptography import x509
 from ingressctl.api.knative.ingresses import HASH_HEADER
 from ingressctl.api.refs import ref_of
 from ingressctl.core.kinds import SECRET
-from ingressctl.core.kingress.adapter import TranslationError
 from ingressctl.core.model import External
+from ingressctl.extensions.kingress.adapter import TranslationError
 from ingressctl.providers.envoy import config_dump, names, snapshot
 from ingressctl.providers.envoy.gateway_config import GatewayConfig
 from ingressctl.providers.envoy.options import GatewayOptions

@@ -20,11 +20,11 @@ import yaml
 from ingressctl.api.knative import ingresses
 from ingressctl.api.refs import Raw, Ref, controller_ref, ref_of
 from ingressctl.core.compat.differences import Compat
-from ingressctl.core.kingress import adapter as adapters
-from ingressctl.core.kingress import adapter_registry
-from ingressctl.core.kingress.adapter import HasPassed, Probe, Translation
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Reader, Snapshot
+from ingressctl.extensions.kingress import adapter as adapters
+from ingressctl.extensions.kingress import adapter_registry
+from ingressctl.extensions.kingress.adapter import HasPassed, Probe, Translation
 from ingressctl.reconcile import pipeline, registry
 from ingressctl.reconcile.resources import kinds
 from ingressctl.reconcile.writes import planner

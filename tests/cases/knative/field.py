@@ -24,12 +24,12 @@ from ingressctl.api.refs import (
     ref_of,
 )
 from ingressctl.core import values
-from ingressctl.core.kingress import adapter_registry
 from ingressctl.core.results.outcome import Outcome
-from ingressctl.core.serving import resources
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Kind, Reader, Snapshot
 from ingressctl.core.source.interface import Reconcile
+from ingressctl.extensions.kingress import adapter_registry
+from ingressctl.extensions.serving import resources
 from ingressctl.reconcile import pipeline, registry
 from ingressctl.sources.knative.domain_mapping import checks as mapping_checks
 from ingressctl.sources.knative.route import rollout

@@ -2,8 +2,8 @@
 
 from ingressctl.api.refs import Ref
 from ingressctl.core import finding_facts, findings, losses
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.results.outcome import Finding
+from ingressctl.finding_codes import codes
 
 IRIS = Ref("serving.kserve.io", "InferenceService", "ml", "iris")
 

@@ -14,7 +14,7 @@ from ingressctl.cli.inputs import command_context
 from ingressctl.cli.output.console import Printer
 from ingressctl.cluster.comparison import answering_pods
 from ingressctl.core.kinds import SERVICE
-from ingressctl.core.serving.resources import POD
+from ingressctl.extensions.serving.resources import POD
 
 
 def wait(

@@ -14,8 +14,8 @@ from ingressctl.cli.canary.target import Target
 from ingressctl.cli.exit_status import CommandError
 from ingressctl.core import remedies
 from ingressctl.core.kinds import DEPLOYMENT, KNATIVE_REVISION
-from ingressctl.core.second_hop import envoy_hop
 from ingressctl.core.source.canary_edits import Request
+from ingressctl.extensions.second_hop import envoy_hop
 from ingressctl.plan.describe import update_failures
 from ingressctl.plan.describe.inspector import Description
 from ingressctl.plan.describe.tag_routes import TagRoute

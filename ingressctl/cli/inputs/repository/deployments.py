@@ -18,9 +18,9 @@ from ingressctl.cli.exit_status import CommandError
 from ingressctl.cli.inputs.loaded_manifests import LoadedManifests
 from ingressctl.cli.inputs.repository.rendering import Renderer
 from ingressctl.cli.output import progress
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.kinds import ARGO_APPLICATION, ARGO_APPLICATION_SET, FLUX_KUSTOMIZATION
 from ingressctl.core.results.outcome import Finding, Origin
+from ingressctl.finding_codes import codes
 from ingressctl.plan.manifests import flux_values, folder_filter, variables
 from ingressctl.plan.manifests.loader import Diagnostic, Document
 from ingressctl.plan.manifests.values import iter_objects

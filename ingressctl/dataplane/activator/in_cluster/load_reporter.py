@@ -10,10 +10,10 @@ from collections.abc import Awaitable, Callable, Mapping
 
 from aiohttp import web
 
-from ingressctl.core.serving.activator import stats_stream
-from ingressctl.core.serving.activator.load import LoadTracker
-from ingressctl.core.serving.activator.state import RevisionKey
-from ingressctl.core.serving.activator.warm_load import WarmLoad
+from ingressctl.extensions.serving.activator import stats_stream
+from ingressctl.extensions.serving.activator.load import LoadTracker
+from ingressctl.extensions.serving.activator.state import RevisionKey
+from ingressctl.extensions.serving.activator.warm_load import WarmLoad
 
 _MAX_UNSENT_REPORTS = 2000
 

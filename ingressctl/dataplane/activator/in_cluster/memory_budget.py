@@ -6,11 +6,11 @@ from collections import Counter
 from collections.abc import Mapping
 from typing import NamedTuple
 
-from ingressctl.core.serving.activator import header_protocol, sidecar
-from ingressctl.core.serving.activator.state import RevisionKey
-from ingressctl.core.serving.activator.warm_route import MAX_BODY_BYTES, SizeClass
 from ingressctl.dataplane.activator.ext_proc import Request
 from ingressctl.dataplane.activator.throttler import UnavailableError
+from ingressctl.extensions.serving.activator import header_protocol, sidecar
+from ingressctl.extensions.serving.activator.state import RevisionKey
+from ingressctl.extensions.serving.activator.warm_route import MAX_BODY_BYTES, SizeClass
 
 DEFAULT_MIB = 640
 

@@ -13,9 +13,9 @@ from prometheus_client import (
     generate_latest,
 )
 
-from ingressctl.core.serving.activator.state import RevisionKey
 from ingressctl.dataplane.activator.in_cluster.memory_budget import MemoryBudget
 from ingressctl.dataplane.activator.in_cluster.revision_pods import RevisionPods
+from ingressctl.extensions.serving.activator.state import RevisionKey
 
 _PREFIX = "ingressctl_activator"
 _REVISION = ("namespace", "revision")

@@ -6,9 +6,9 @@ from http import HTTPStatus
 
 import aiohttp
 
-from ingressctl.core.serving.activator import header_protocol
-from ingressctl.core.serving.activator.backends import ProbeOutcome
-from ingressctl.core.serving.activator.state import RevisionState
+from ingressctl.extensions.serving.activator import header_protocol
+from ingressctl.extensions.serving.activator.backends import ProbeOutcome
+from ingressctl.extensions.serving.activator.state import RevisionState
 
 _TIMEOUT = aiohttp.ClientTimeout(total=11, sock_connect=0.3)
 """A queue-proxy holds a probe for up to 10 s, and answers as soon as its container is ready."""

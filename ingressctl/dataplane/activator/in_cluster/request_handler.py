@@ -9,9 +9,6 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from http import HTTPStatus
 
-from ingressctl.core.serving.activator import header_protocol, sidecar
-from ingressctl.core.serving.activator.header_protocol import REQUEST_ID, Headers, Reply
-from ingressctl.core.serving.activator.state import RevisionKey, RevisionState
 from ingressctl.dataplane.activator.admission import Admission
 from ingressctl.dataplane.activator.ext_proc import Request, Target
 from ingressctl.dataplane.activator.grpc_server import Call
@@ -19,6 +16,9 @@ from ingressctl.dataplane.activator.in_cluster.read_ahead import ReadAheadReques
 from ingressctl.dataplane.activator.in_cluster.revision_pods import RevisionPods
 from ingressctl.dataplane.activator.in_cluster.revision_table import DELETED, RevisionTable
 from ingressctl.dataplane.activator.throttler import UnavailableError
+from ingressctl.extensions.serving.activator import header_protocol, sidecar
+from ingressctl.extensions.serving.activator.header_protocol import REQUEST_ID, Headers, Reply
+from ingressctl.extensions.serving.activator.state import RevisionKey, RevisionState
 
 _NOT_SYNCED = "the activator has not listed the cluster's revisions yet"
 _MAX_RETRIES = 5

@@ -6,10 +6,10 @@ import asyncio
 import time
 from collections.abc import Awaitable, Callable
 
-from ingressctl.core.serving.activator.backends import Backends, ProbeOutcome
-from ingressctl.core.serving.activator.state import RevisionState
-from ingressctl.core.serving.activator.warm_load import WarmLoad
 from ingressctl.dataplane.activator.throttler import Throttler
+from ingressctl.extensions.serving.activator.backends import Backends, ProbeOutcome
+from ingressctl.extensions.serving.activator.state import RevisionState
+from ingressctl.extensions.serving.activator.warm_load import WarmLoad
 
 Probe = Callable[[str, RevisionState], Awaitable[ProbeOutcome]]
 

@@ -5,13 +5,13 @@ from __future__ import annotations
 from collections.abc import Callable
 
 from ingressctl.api.records import Record
-from ingressctl.core.serving.activator.state import RevisionKey, RevisionSource
 from ingressctl.dataplane.activator import load_balancer
 from ingressctl.dataplane.activator.in_cluster.load_reporter import LoadReporter
 from ingressctl.dataplane.activator.in_cluster.memory_budget import DEFAULT_MIB, MemoryBudget
 from ingressctl.dataplane.activator.in_cluster.metrics import ActivatorMetrics
 from ingressctl.dataplane.activator.in_cluster.revision_pods import Probe, RevisionPods
 from ingressctl.dataplane.activator.throttler import MAX_REQUESTS, Throttler
+from ingressctl.extensions.serving.activator.state import RevisionKey, RevisionSource
 
 DELETED = "the revision was deleted"
 

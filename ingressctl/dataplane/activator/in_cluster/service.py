@@ -11,8 +11,6 @@ from pathlib import Path
 from aiohttp import web
 
 from ingressctl.api.records import Record
-from ingressctl.core.serving.activator import header_protocol, sidecar, stats_stream
-from ingressctl.core.serving.activator.state import RevisionSource
 from ingressctl.dataplane.activator.grpc_server import GrpcServer, Handler
 from ingressctl.dataplane.activator.in_cluster import drain
 from ingressctl.dataplane.activator.in_cluster.envoy_admin import EnvoyAdmin
@@ -20,6 +18,8 @@ from ingressctl.dataplane.activator.in_cluster.probe_client import ProbeClient
 from ingressctl.dataplane.activator.in_cluster.request_handler import RequestHandler
 from ingressctl.dataplane.activator.in_cluster.revision_table import QueueSettings, RevisionTable
 from ingressctl.dataplane.activator.in_cluster.warm.path import WarmPath
+from ingressctl.extensions.serving.activator import header_protocol, sidecar, stats_stream
+from ingressctl.extensions.serving.activator.state import RevisionSource
 
 Listen = Callable[[web.AppRunner, int], Awaitable[None]]
 

@@ -5,12 +5,12 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ingressctl.api.refs import Raw, Ref, ref_of
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.kinds import DEPLOYMENT, SERVICE
 from ingressctl.core.results.outcome import Finding
-from ingressctl.core.serving.resources import POD_AUTOSCALER, SERVERLESS_SERVICE
 from ingressctl.core.snapshot import Snapshot
 from ingressctl.core.source.checks import CheckContext, get_spec
+from ingressctl.extensions.serving.resources import POD_AUTOSCALER, SERVERLESS_SERVICE
+from ingressctl.finding_codes import codes
 from ingressctl.plan.installation import controllers
 from ingressctl.plan.manifests import overlay
 

@@ -25,7 +25,6 @@ from ingressctl.api.refs import (
     ref_of,
 )
 from ingressctl.core import naming
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.kinds import KNATIVE_SERVICE, SECRET
 from ingressctl.core.model import GatewayRef, Route
 from ingressctl.core.provider import get_traits
@@ -34,6 +33,7 @@ from ingressctl.core.routing import knative_hosts, self_signed_names
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.checks import CheckContext, get_spec
 from ingressctl.core.table import host_matches
+from ingressctl.finding_codes import codes
 from ingressctl.plan.checks.infrastructure import tls_listeners
 from ingressctl.plan.checks.infrastructure.tls_listeners import TlsListener
 from ingressctl.reconcile.resources import cache_filter

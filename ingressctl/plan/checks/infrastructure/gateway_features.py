@@ -8,7 +8,6 @@ from ingressctl.api.gateway_features import Feature, Implementation
 from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.core import remedies
 from ingressctl.core.controller import Controller
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.kinds import (
     GATEWAY,
     GRPC_ROUTE,
@@ -20,6 +19,7 @@ from ingressctl.core.kinds import (
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.routing.service_protocols import list_ports
 from ingressctl.core.source.checks import CheckContext, get_spec
+from ingressctl.finding_codes import codes
 from ingressctl.plan.checks.infrastructure import health_checks
 from ingressctl.providers.gateway_api import (
     backends,

@@ -11,7 +11,6 @@ from collections.abc import Iterator
 
 from ingressctl.api.refs import Ref, ref_of
 from ingressctl.core import presence
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.kinds import (
     GATEWAY,
     GATEWAY_CLASS,
@@ -26,6 +25,7 @@ from ingressctl.core.kinds import (
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Kind
 from ingressctl.core.source.checks import CheckContext, get_spec
+from ingressctl.finding_codes import codes
 from ingressctl.plan.manifests import overlay
 from ingressctl.providers.istio import gateways as istio
 

@@ -7,10 +7,10 @@ from collections.abc import Iterator
 from ingressctl.api.formats.mappings import get_mapping, get_text, list_items
 from ingressctl.api.gateway_features import Implementation
 from ingressctl.api.refs import Raw, Ref, labels_of, ref_of
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.kinds import DEPLOYMENT
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.source.checks import CheckContext
+from ingressctl.finding_codes import codes
 
 _PATHS_BY_IMAGE = {"vllm": "/health", "tritonserver": "/v2/health/ready"}
 

@@ -8,9 +8,7 @@ from ingressctl.api.formats.mappings import get_mapping, list_items
 from ingressctl.api.kserve.rollouts import PLAN_PATH, read_plan
 from ingressctl.api.model_host import lists_models
 from ingressctl.api.refs import Raw, Ref, controller_of, labels_of, ref_of
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.kinds import DEPLOYMENT, KNATIVE_INGRESS, LLM_INFERENCE_SERVICE, SERVICE
-from ingressctl.core.model_host import membership
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Kind
 from ingressctl.core.source.checks import CheckContext, get_spec
@@ -22,6 +20,8 @@ from ingressctl.core.source.installation import (
     list_selected_labels,
 )
 from ingressctl.core.source.permissions import KINGRESS, LLM_SERVICES, SERVING, WORKLOADS
+from ingressctl.extensions.model_host import membership
+from ingressctl.finding_codes import codes
 from ingressctl.plan.installation import controllers, knative_leases
 from ingressctl.reconcile.resources import kind_names, kinds, rbac
 from ingressctl.sources import registry

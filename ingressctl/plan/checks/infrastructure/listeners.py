@@ -10,12 +10,12 @@ from collections import defaultdict
 from collections.abc import Iterator
 
 from ingressctl.api.refs import Ref
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.provider import get_traits, list_route_kinds
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.source import route_tables
 from ingressctl.core.source.checks import CheckContext
 from ingressctl.core.table import Table
+from ingressctl.finding_codes import codes
 from ingressctl.plan.checks.routes import redirect_bypass
 
 IGNORED_CODES = frozenset(

@@ -9,7 +9,6 @@ from ingressctl.api.formats.mappings import get_mapping, get_text, list_items
 from ingressctl.api.kserve import configmaps
 from ingressctl.api.kserve.inferenceservices import TLS_ANNOTATION
 from ingressctl.api.refs import Raw, Ref, annotations_of, kind_of, ref_of
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.kinds import (
     GATEWAY,
     GATEWAY_CLASS,
@@ -23,6 +22,7 @@ from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.core.source.checks import get_spec
 from ingressctl.core.values import Value
+from ingressctl.finding_codes import codes
 from ingressctl.providers.gateway_api import route_attachment
 from ingressctl.sources import registry
 from ingressctl.sources.kserve.common import configuration

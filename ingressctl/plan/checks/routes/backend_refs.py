@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.kinds import GRPC_ROUTE, HTTP_ROUTE
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.source.checks import CheckContext
+from ingressctl.finding_codes import codes
 
 
 def check(context: CheckContext) -> Iterator[Finding]:

@@ -6,10 +6,10 @@ from collections.abc import Iterator
 from typing import NamedTuple
 
 from ingressctl.api.refs import Raw, Ref, is_alias
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.kinds import HTTP_PROXY, HTTP_ROUTE, INGRESS, SERVICE, VIRTUAL_SERVICE
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.source.checks import CheckContext, get_spec
+from ingressctl.finding_codes import codes
 from ingressctl.plan.checks import missing_services
 from ingressctl.plan.simulate import openshift_ai
 

@@ -8,10 +8,10 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ingressctl.api.refs import Raw, Ref
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.kinds import GATEWAY, HTTP_PROXY, HTTP_ROUTE
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.source.checks import CheckContext, get_spec
+from ingressctl.finding_codes import codes
 from ingressctl.plan.manifests import overlay
 from ingressctl.providers.gateway_api import backends, certificate_refs, listeners
 

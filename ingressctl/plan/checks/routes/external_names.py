@@ -5,12 +5,12 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ingressctl.api.refs import Ref, is_alias
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.kinds import GATEWAY, HTTP_PROXY, KNATIVE_SERVICE, SERVICE
 from ingressctl.core.model import MESH, Service
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.source import route_tables
 from ingressctl.core.source.checks import CheckContext
+from ingressctl.finding_codes import codes
 from ingressctl.plan.checks import knative_services
 from ingressctl.providers.gateway_api import implementations
 

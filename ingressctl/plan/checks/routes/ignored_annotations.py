@@ -12,11 +12,11 @@ from ingressctl.api.annotations.registry import KSERVE
 from ingressctl.api.refs import Raw, kind_of
 from ingressctl.core.access import policy
 from ingressctl.core.extensions import get_format
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.kinds import HTTP_ROUTE, INGRESS, OPENSHIFT_ROUTE
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.checks import CheckContext, ResultView
+from ingressctl.finding_codes import codes
 from ingressctl.providers.ingress import controller_annotations, read
 from ingressctl.reconcile.served import ingress_protections
 

@@ -10,13 +10,13 @@ from collections.abc import Iterator
 
 from ingressctl.api.kserve import inferenceservices
 from ingressctl.api.refs import Raw, Ref
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.kinds import INGRESS
 from ingressctl.core.model import Service, WeightedBackend
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.routing import service_protocols
 from ingressctl.core.source import route_tables
 from ingressctl.core.source.checks import CheckContext, get_spec
+from ingressctl.finding_codes import codes
 from ingressctl.providers.ingress.nginx_annotations import BACKEND_PROTOCOL
 
 _NAMES = {"http": "HTTP/1.1", "https": "HTTPS", "h2c": "gRPC", "h2": "gRPC over TLS"}

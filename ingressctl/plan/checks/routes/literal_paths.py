@@ -5,12 +5,12 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.provider import list_route_kinds
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.source import route_tables
 from ingressctl.core.source.checks import CheckContext
 from ingressctl.core.table import TableRule
+from ingressctl.finding_codes import codes
 
 _PROVIDERS = ("gateway_api", "istio")
 """Ingress controllers and Contour give some of these characters a meaning."""

@@ -10,12 +10,12 @@ from collections.abc import Iterator
 from ingressctl.api.annotations import keys
 from ingressctl.api.refs import Ref, annotations_of
 from ingressctl.core import remedies
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.kinds import INFERENCE_GRAPH, INFERENCE_SERVICE
 from ingressctl.core.model import Redirect
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.source.checks import CheckContext
 from ingressctl.core.table import Table, TableRule, VirtualHost, host_matches
+from ingressctl.finding_codes import codes
 from ingressctl.plan.checks import rule_coverage
 
 

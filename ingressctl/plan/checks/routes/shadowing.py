@@ -12,13 +12,13 @@ from typing import NamedTuple
 from ingressctl.api.kserve import llm_services
 from ingressctl.api.refs import Raw, Ref, controller_of, labels_of
 from ingressctl.core import remedies
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.kinds import HTTP_ROUTE, INGRESS, LLM_INFERENCE_SERVICE, VIRTUAL_SERVICE
 from ingressctl.core.model import Target
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.source import route_tables
 from ingressctl.core.source.checks import CheckContext, get_age_key, get_spec
 from ingressctl.core.table import Table, TableRule, VirtualHost, patterns
+from ingressctl.finding_codes import codes
 from ingressctl.plan.checks import rule_coverage
 from ingressctl.providers.ingress import read as ingresses
 from ingressctl.providers.istio.gateways import MESH, qualify_name

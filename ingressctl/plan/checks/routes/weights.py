@@ -7,10 +7,10 @@ from typing import NamedTuple
 
 from ingressctl.api.formats.mappings import get_text, list_items
 from ingressctl.api.refs import Kind, Raw, Ref
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.kinds import GRPC_ROUTE, HTTP_PROXY, HTTP_ROUTE, VIRTUAL_SERVICE
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.source.checks import CheckContext, get_spec
+from ingressctl.finding_codes import codes
 
 
 class _SplitFormat(NamedTuple):

@@ -12,11 +12,11 @@ from typing import Any
 
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, annotations_of, labels_of, ref_of
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.kinds import AUTHORIZATION_POLICY, GATEWAY
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.table import Request
+from ingressctl.finding_codes import codes
 from ingressctl.plan.explain.checks.policy_rules import (
     HEADER_KEY,
     PROBE_PATHS,

@@ -6,7 +6,6 @@ from collections.abc import Iterator
 
 from ingressctl.api.refs import Raw, Ref, controller_ref, is_alias, ref_of
 from ingressctl.core import naming
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.installed import find_traits
 from ingressctl.core.kinds import DESTINATION_RULE, HTTP_ROUTE
 from ingressctl.core.model import Service
@@ -14,6 +13,7 @@ from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.checks import get_spec
 from ingressctl.core.table import Hop
+from ingressctl.finding_codes import codes
 from ingressctl.plan.checks import knative_rejections, knative_services
 from ingressctl.plan.checks.routes import cross_namespace
 from ingressctl.plan.explain.checks import gateway_checks, service_checks

@@ -11,11 +11,11 @@ from itertools import product
 
 from ingressctl.api.refs import Raw, Ref, controller_of, ref_of
 from ingressctl.core import presence
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.kinds import DEPLOYMENT, GATEWAY, ISTIO_GATEWAY, SERVICE
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.checks import get_spec
+from ingressctl.finding_codes import codes
 from ingressctl.plan.explain.checks import service_checks
 from ingressctl.plan.routing import cluster_dns, pod_templates
 from ingressctl.plan.routing.gateway_topology import GatewayTopology

@@ -7,7 +7,6 @@ from collections.abc import Iterator
 from ingressctl.api.knative import ports
 from ingressctl.api.refs import Raw, Ref, annotations_of, labels_of, ref_of
 from ingressctl.core import naming
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.kinds import (
     AUTHORIZATION_POLICY,
     DEPLOYMENT,
@@ -17,9 +16,10 @@ from ingressctl.core.kinds import (
 from ingressctl.core.model import WeightedBackend
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.routing import headless
-from ingressctl.core.second_hop import envoy_hop
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.checks import get_spec
+from ingressctl.extensions.second_hop import envoy_hop
+from ingressctl.finding_codes import codes
 from ingressctl.plan.checks import knative_services
 from ingressctl.plan.explain.checks import authorization
 from ingressctl.plan.installation import controllers

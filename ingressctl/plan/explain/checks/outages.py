@@ -6,13 +6,13 @@ from ingressctl.api.formats.mappings import get_list, get_mapping
 from ingressctl.api.kserve import inferenceservices
 from ingressctl.api.records import Record, replace
 from ingressctl.api.refs import Ref
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.installed import find_traits
 from ingressctl.core.kinds import NETWORK_POLICY
 from ingressctl.core.model import Service
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.routing.headless import is_headless
 from ingressctl.core.snapshot import Reader
+from ingressctl.finding_codes import codes
 from ingressctl.plan.checks import knative_services
 from ingressctl.plan.explain.walker import Edge, Step
 from ingressctl.plan.routing import activator_path, connection_ends, network_policies

@@ -6,14 +6,14 @@ from collections.abc import Iterator
 
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Ref, labels_of, ref_of
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.installed import find_traits
 from ingressctl.core.model import Service
 from ingressctl.core.results.outcome import Finding
-from ingressctl.core.second_hop.envoy_hop import ENVOY
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.checks import get_spec
 from ingressctl.core.table import Hop, NoRoute, Table
+from ingressctl.extensions.second_hop.envoy_hop import ENVOY
+from ingressctl.finding_codes import codes
 from ingressctl.plan.checks import knative_services
 from ingressctl.plan.explain.checks import (
     authorization,

@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ingressctl.api.refs import Raw, labels_of, ref_of
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.kinds import (
     ENVOY_FILTER,
     REQUEST_AUTHENTICATION,
@@ -16,6 +15,7 @@ from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.checks import get_spec
 from ingressctl.core.table import Request
+from ingressctl.finding_codes import codes
 from ingressctl.plan.explain.checks import authorization
 from ingressctl.providers.istio.workloads import Workload
 

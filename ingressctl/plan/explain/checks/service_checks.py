@@ -12,11 +12,11 @@ from ingressctl.api.formats import spelling
 from ingressctl.api.kserve import inferenceservices
 from ingressctl.api.refs import Raw, Ref, controller_of, is_alias, ref_of
 from ingressctl.core import naming, presence
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.kinds import KNATIVE_SERVICE, SERVICE
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.checks import get_spec
+from ingressctl.finding_codes import codes
 from ingressctl.plan.routing import pod_templates
 from ingressctl.plan.routing.pod_templates import PodTemplate
 from ingressctl.providers.istio import subsets

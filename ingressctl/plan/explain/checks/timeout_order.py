@@ -8,9 +8,9 @@ from itertools import pairwise
 from ingressctl.api.formats.mappings import get_mapping, get_text, list_items
 from ingressctl.api.kserve import inferencegraphs, inferenceservices
 from ingressctl.api.refs import Raw, Ref, kind_of, ref_of
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Snapshot
+from ingressctl.finding_codes import codes
 from ingressctl.plan.explain import hop_timeouts
 from ingressctl.plan.explain.hints import addressees
 from ingressctl.plan.explain.model import Leaf

@@ -5,12 +5,12 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ingressctl.api.refs import Ref
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.model import Service, WeightedBackend
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.routing.headless import is_headless
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.table import TableRule
+from ingressctl.finding_codes import codes
 from ingressctl.plan.checks import missing_services
 from ingressctl.plan.explain import dead_ends
 from ingressctl.plan.explain.walker import Edge

@@ -7,11 +7,11 @@ from collections.abc import Iterator
 from ingressctl.api.formats.mappings import get_list, get_mapping, get_text
 from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.core import presence
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.kinds import GATEWAY, HTTP_ROUTE, KNATIVE_SERVICE
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.checks import CheckContext
+from ingressctl.finding_codes import codes
 from ingressctl.providers.gateway_api.envoy_gateway import policies
 
 _SECTIONS = {"Gateway": "listeners", "HTTPRoute": "rules", "GRPCRoute": "rules"}

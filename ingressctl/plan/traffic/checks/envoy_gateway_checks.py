@@ -8,7 +8,6 @@ from ingressctl.api.knative.ingresses import INGRESS_LABEL
 from ingressctl.api.kserve import inferenceservices, route_labels
 from ingressctl.api.refs import Raw, Ref, labels_of, ref_of
 from ingressctl.core import remedies
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.kinds import GATEWAY, KNATIVE_SERVICE
 from ingressctl.core.model import Service
 from ingressctl.core.results.outcome import Finding
@@ -16,6 +15,7 @@ from ingressctl.core.routing import envoy_proxies, service_protocols
 from ingressctl.core.source import route_tables
 from ingressctl.core.source.checks import CheckContext, get_spec
 from ingressctl.core.table import TableRule
+from ingressctl.finding_codes import codes
 from ingressctl.plan.routing import gateway_topology
 from ingressctl.plan.routing.gateway_topology import GatewayTopology
 from ingressctl.providers.gateway_api.envoy_gateway import behavior, policies

@@ -9,7 +9,6 @@ from ingressctl.api.kserve import inferencegraphs, inferenceservices
 from ingressctl.api.refs import Ref, labels_of, owner_of, ref_of
 from ingressctl.core import remedies
 from ingressctl.core.access import policy
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.kinds import HTTP_ROUTE, INGRESS, KNATIVE_SERVICE, SERVICE
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader
@@ -21,6 +20,7 @@ from ingressctl.core.source.cluster_local import (
 )
 from ingressctl.core.status import private_tags
 from ingressctl.core.table import Table
+from ingressctl.finding_codes import codes
 from ingressctl.plan.explain.tracer import Tracer
 from ingressctl.plan.traffic import backend_owners, entry_points
 from ingressctl.plan.traffic.entry_points import EntryPoint

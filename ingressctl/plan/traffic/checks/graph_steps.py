@@ -13,7 +13,6 @@ from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.kserve import inferencegraphs, inferenceservices
 from ingressctl.api.refs import Raw, Ref, annotations_of, is_alias, labels_of, ref_of
 from ingressctl.core import naming, presence
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.kinds import SERVICE
 from ingressctl.core.model import Service
 from ingressctl.core.results.outcome import Finding
@@ -21,6 +20,7 @@ from ingressctl.core.routing import service_protocols
 from ingressctl.core.routing.headless import is_headless
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.table import Request
+from ingressctl.finding_codes import codes
 from ingressctl.plan.checks import knative_services
 from ingressctl.plan.explain.tracer import Tracer
 from ingressctl.plan.routing import cluster_dns

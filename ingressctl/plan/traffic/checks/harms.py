@@ -12,9 +12,9 @@ from ingressctl.api.kserve import inferenceservices
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref
 from ingressctl.core import naming, presence
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.kinds import GATEWAY, HTTP_ROUTE, ISTIO_GATEWAY, VIRTUAL_SERVICE
 from ingressctl.core.results.outcome import Finding
+from ingressctl.finding_codes import codes
 from ingressctl.plan.traffic import affected_requests, llm_selectors
 from ingressctl.plan.traffic.model import ChangeKind, TrafficChange
 from ingressctl.plan.traffic.routing_state import RoutingState

@@ -10,10 +10,10 @@ from ingressctl.api.kserve.inferenceservices import InferenceService
 from ingressctl.api.kserve.releases import Feature
 from ingressctl.api.refs import Ref, controller_ref
 from ingressctl.core import finding_facts
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.model import Service
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader
+from ingressctl.finding_codes import codes
 from ingressctl.plan.traffic.model import TrafficChange
 from ingressctl.plan.traffic.served_models import ServedModels
 

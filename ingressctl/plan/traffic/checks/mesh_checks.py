@@ -7,13 +7,13 @@ from collections.abc import Iterator
 from ingressctl.api.knative import names
 from ingressctl.api.kserve import inferenceservices, rollouts
 from ingressctl.api.refs import Raw, Ref, ref_of
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.kinds import DEPLOYMENT, KNATIVE_SERVICE, SERVICE
 from ingressctl.core.model import Service
 from ingressctl.core.results.outcome import Finding
-from ingressctl.core.second_hop import hop_usage
 from ingressctl.core.source import route_tables
 from ingressctl.core.source.checks import CheckContext, get_spec
+from ingressctl.extensions.second_hop import hop_usage
+from ingressctl.finding_codes import codes
 from ingressctl.plan.explain.checks import authorization, mesh_path
 from ingressctl.plan.installation import controllers
 from ingressctl.providers.istio import gateways, mesh

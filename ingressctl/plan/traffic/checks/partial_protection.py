@@ -7,12 +7,12 @@ from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from ingressctl.api.formats.spelling import format_list
 from ingressctl.api.kserve import route_labels
 from ingressctl.api.refs import Kind, Ref, kind_of, ref_of
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.kinds import AUTHORIZATION_POLICY, HTTP_ROUTE, INGRESS
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.checks import CheckContext
 from ingressctl.core.table import Request
+from ingressctl.finding_codes import codes
 from ingressctl.plan.explain.checks import authorization
 from ingressctl.plan.routing import public_endpoints, security_policies
 from ingressctl.plan.routing.public_endpoints import Endpoint

@@ -6,9 +6,9 @@ from collections.abc import Iterator
 
 from ingressctl.api.kserve import rollouts
 from ingressctl.api.kserve.rollouts import Progress
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Snapshot
+from ingressctl.finding_codes import codes
 from ingressctl.plan.simulate.engine import Simulation
 
 

@@ -13,13 +13,13 @@ from ingressctl.api.records import Record
 from ingressctl.api.refs import Raw, Ref, controller_of, kind_of, labels_of, ref_of
 from ingressctl.core.kinds import KNATIVE_SERVICE
 from ingressctl.core.provider import list_route_kinds
-from ingressctl.core.second_hop import envoy_hop
-from ingressctl.core.serving.resources import DOMAIN_MAPPING
 from ingressctl.core.source import route_tables
 from ingressctl.core.source.checks import CheckContext
 from ingressctl.core.status import route_status
 from ingressctl.core.table import Request, TableRule, VirtualHost, mismatch
 from ingressctl.core.values import replace
+from ingressctl.extensions.second_hop import envoy_hop
+from ingressctl.extensions.serving.resources import DOMAIN_MAPPING
 from ingressctl.plan.checks import rule_coverage
 from ingressctl.plan.simulate import ready_workloads
 from ingressctl.plan.traffic import probes

@@ -6,9 +6,9 @@ from collections.abc import Iterator
 
 from ingressctl.api.formats.mappings import get_list, get_text
 from ingressctl.api.refs import Ref, labels_of
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.source.checks import get_spec
+from ingressctl.finding_codes import codes
 from ingressctl.plan.installation import controllers
 from ingressctl.plan.traffic.backend_changes import BackendChanges
 from ingressctl.plan.traffic.routing_state import RoutingState, iter_services

@@ -11,13 +11,13 @@ from itertools import chain, islice, product
 
 from ingressctl.api.refs import Raw, Ref, kind_of, ref_of
 from ingressctl.core import findings
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.model import Service, Target
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.results.probes import Scheme
 from ingressctl.core.source.checks import CheckContext
 from ingressctl.core.table import Hop, Request, VirtualHost
 from ingressctl.core.values import replace
+from ingressctl.finding_codes import codes
 from ingressctl.plan.checks import knative_services
 from ingressctl.plan.describe import owner_chain, ready_state
 from ingressctl.plan.explain import pool_members

@@ -11,10 +11,10 @@ from datetime import UTC, datetime
 from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.kserve import inferencegraphs, inferenceservices
 from ingressctl.api.refs import Raw, Ref, controller_ref
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.settings import Settings
 from ingressctl.core.source.checks import CheckContext
+from ingressctl.finding_codes import codes
 from ingressctl.plan.checks import runner
 from ingressctl.plan.explain.checks.pools import pool_checks
 from ingressctl.plan.explain.tracer import Tracer

@@ -9,10 +9,13 @@ from ingressctl.api.knative.ingresses import KIngress
 from ingressctl.api.refs import Raw, labels_of
 from ingressctl.api.switches import Switch
 from ingressctl.core import naming
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.kinds import HTTP_PROXY
-from ingressctl.core.kingress import children, routes
-from ingressctl.core.kingress.adapter import (
+from ingressctl.core.results.outcome import Finding
+from ingressctl.core.results.shared_objects import SharedChanges
+from ingressctl.core.snapshot import Reader
+from ingressctl.core.status import conditions
+from ingressctl.extensions.kingress import children, routes
+from ingressctl.extensions.kingress.adapter import (
     Access,
     HasPassed,
     LoadBalancer,
@@ -21,11 +24,8 @@ from ingressctl.core.kingress.adapter import (
     Translation,
     TranslationError,
 )
-from ingressctl.core.results.outcome import Finding
-from ingressctl.core.results.shared_objects import SharedChanges
-from ingressctl.core.second_hop import envoy_hop, hop_usage
-from ingressctl.core.snapshot import Reader
-from ingressctl.core.status import conditions
+from ingressctl.extensions.second_hop import envoy_hop, hop_usage
+from ingressctl.finding_codes import codes
 from ingressctl.providers.contour import config, forwarding, status
 from ingressctl.providers.contour.knative import backends, endpoint_probe, labels, proxies
 

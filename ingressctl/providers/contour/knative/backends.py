@@ -10,11 +10,11 @@ from ingressctl.api.refs import Raw, Ref
 from ingressctl.api.switches import Switch
 from ingressctl.core import presence
 from ingressctl.core.kinds import SERVICE
-from ingressctl.core.kingress import lookups, routes
 from ingressctl.core.model import ACME_PATH
 from ingressctl.core.routing import service_protocols
-from ingressctl.core.second_hop import envoy_hop
 from ingressctl.core.snapshot import Reader
+from ingressctl.extensions.kingress import lookups, routes
+from ingressctl.extensions.second_hop import envoy_hop
 from ingressctl.providers.contour import forwarding
 from ingressctl.providers.contour.http_proxy import build_headers_policy
 from ingressctl.providers.contour.knative import labels

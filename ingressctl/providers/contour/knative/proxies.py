@@ -12,8 +12,8 @@ from ingressctl.api.knative.ingresses import CONTOUR_PARENT_LABEL, KIngress, Pat
 from ingressctl.api.kserve import route_labels
 from ingressctl.api.refs import Raw, labels_of, ref_of
 from ingressctl.api.switches import Switch
-from ingressctl.core.kingress import children
 from ingressctl.core.snapshot import Reader
+from ingressctl.extensions.kingress import children
 from ingressctl.providers.contour import http_proxy
 from ingressctl.providers.contour.config import ContourConfig, Installation
 from ingressctl.providers.contour.http_proxy import (

@@ -19,9 +19,9 @@ from envoy.extensions.filters.network.http_connection_manager.v3 import (
 )
 from envoy.extensions.upstreams.http.v3.http_protocol_options_pb2 import HttpProtocolOptions
 
-from ingressctl.core.autoscaling import interface
 from ingressctl.core.model import COMMAND_HEADER
-from ingressctl.core.serving.activator import affinity
+from ingressctl.extensions.autoscaling import interface
+from ingressctl.extensions.serving.activator import affinity
 from ingressctl.providers.envoy import names
 from ingressctl.providers.envoy.listener import listeners
 from ingressctl.providers.envoy.models import scripts

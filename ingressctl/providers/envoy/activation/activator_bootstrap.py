@@ -25,8 +25,8 @@ from google.protobuf.json_format import MessageToDict
 
 from ingressctl.api.knative import ports
 from ingressctl.api.records import Record
-from ingressctl.core.autoscaling import interface
-from ingressctl.core.serving.activator import header_protocol, sidecar, warm_load
+from ingressctl.extensions.autoscaling import interface
+from ingressctl.extensions.serving.activator import header_protocol, sidecar, warm_load
 from ingressctl.providers.envoy.activation import activator as shared
 from ingressctl.providers.envoy.activation import warm_listener
 from ingressctl.providers.envoy.listener import listeners

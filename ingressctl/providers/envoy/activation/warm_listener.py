@@ -9,9 +9,9 @@ from envoy.extensions.filters.network.http_connection_manager.v3 import (
     http_connection_manager_pb2 as manager,
 )
 
-from ingressctl.core.autoscaling.interface import ENDPOINT_NAMESPACE
-from ingressctl.core.serving.activator import header_protocol, sidecar, warm_load
-from ingressctl.core.serving.activator.state import RevisionKey
+from ingressctl.extensions.autoscaling.interface import ENDPOINT_NAMESPACE
+from ingressctl.extensions.serving.activator import header_protocol, sidecar, warm_load
+from ingressctl.extensions.serving.activator.state import RevisionKey
 from ingressctl.providers.envoy.listener import listeners
 
 _REVISION, _LIMIT = (f"%METADATA(ROUTE:{ENDPOINT_NAMESPACE}:{key})%" for key in ("name", "limit"))

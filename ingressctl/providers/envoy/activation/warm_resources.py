@@ -18,9 +18,9 @@ from envoy.extensions.load_balancing_policies.least_request.v3.least_request_pb2
 from google.protobuf.message import Message
 from google.protobuf.wrappers_pb2 import BytesValue, StringValue
 
-from ingressctl.core.serving.activator import affinity, header_protocol, sidecar, warm_route
-from ingressctl.core.serving.activator.state import RevisionKey
-from ingressctl.core.serving.activator.warm_route import SizeClass, WarmOptions, WarmRoute
+from ingressctl.extensions.serving.activator import affinity, header_protocol, sidecar, warm_route
+from ingressctl.extensions.serving.activator.state import RevisionKey
+from ingressctl.extensions.serving.activator.warm_route import SizeClass, WarmOptions, WarmRoute
 from ingressctl.providers.envoy.activation import activator as shared
 from ingressctl.providers.envoy.activation import activator_bootstrap as bootstrap
 from ingressctl.providers.envoy.activation import warm_listener

@@ -9,8 +9,12 @@ from ingressctl.api.knative.ingresses import CLUSTER_LOCAL, EXTERNAL, KIngress
 from ingressctl.api.refs import Kind
 from ingressctl.api.switches import Switch
 from ingressctl.core.kinds import ENDPOINT_SLICE, SECRET
-from ingressctl.core.kingress import lookups
-from ingressctl.core.kingress.adapter import (
+from ingressctl.core.model import Route
+from ingressctl.core.results.outcome import Finding
+from ingressctl.core.results.shared_objects import SharedChanges
+from ingressctl.core.snapshot import Reader
+from ingressctl.extensions.kingress import lookups
+from ingressctl.extensions.kingress.adapter import (
     Access,
     HasPassed,
     LoadBalancer,
@@ -20,10 +24,6 @@ from ingressctl.core.kingress.adapter import (
     TranslationError,
     read_config,
 )
-from ingressctl.core.model import Route
-from ingressctl.core.results.outcome import Finding
-from ingressctl.core.results.shared_objects import SharedChanges
-from ingressctl.core.snapshot import Reader
 from ingressctl.providers.envoy.knative import backends, config, gateways, routing, trust
 from ingressctl.providers.envoy.options import DEFAULTS
 

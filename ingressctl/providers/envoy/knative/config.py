@@ -10,9 +10,9 @@ from ingressctl.api.formats import durations
 from ingressctl.api.kserve.configmaps import EXAMPLE_KEY, ConfigError
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Ref
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.kinds import CONFIG_MAP, SECRET
 from ingressctl.core.results.outcome import Finding
+from ingressctl.finding_codes import codes
 from ingressctl.providers.envoy.options import Authorization, GatewayOptions
 
 NAME = "config-kourier"

@@ -6,7 +6,7 @@ from envoy.config.core.v3 import base_pb2
 from envoy.config.route.v3 import route_components_pb2 as components
 
 from ingressctl.core.model import Rule, ServeModels, Service, Target
-from ingressctl.core.serving.activator import affinity
+from ingressctl.extensions.serving.activator import affinity
 from ingressctl.providers.envoy import pinning
 from ingressctl.providers.envoy.models import scripts
 

@@ -12,7 +12,7 @@ from envoy.config.cluster.v3 import cluster_pb2, outlier_detection_pb2
 from envoy.config.route.v3 import route_components_pb2
 from envoy.extensions.retry.host.previous_hosts.v3 import previous_hosts_pb2
 
-from ingressctl.core.serving.activator import affinity
+from ingressctl.extensions.serving.activator import affinity
 
 RETRIES = 3
 

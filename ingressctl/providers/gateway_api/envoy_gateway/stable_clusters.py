@@ -9,10 +9,10 @@ from __future__ import annotations
 
 from ingressctl.api.gateway_features import ENVOY_GATEWAY
 from ingressctl.api.refs import Ref
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.model import VARIANT_HEADER, HostGroup, Rule
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.values import replace
+from ingressctl.finding_codes import codes
 
 
 def arrange(group: HostGroup) -> HostGroup:

@@ -9,12 +9,18 @@ from ingressctl.api.knative.ingresses import KIngress
 from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.api.switches import Switch
 from ingressctl.core.kinds import GATEWAY, HTTP_ROUTE, REFERENCE_GRANT
-from ingressctl.core.kingress import lookups, routes
-from ingressctl.core.kingress.adapter import Access, HasPassed, LoadBalancer, Pending, Translation
 from ingressctl.core.results.shared_objects import SharedChanges
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.status import conditions
 from ingressctl.core.values import replace
+from ingressctl.extensions.kingress import lookups, routes
+from ingressctl.extensions.kingress.adapter import (
+    Access,
+    HasPassed,
+    LoadBalancer,
+    Pending,
+    Translation,
+)
 from ingressctl.providers.gateway_api import forwarding, https_hosts, route_conditions
 from ingressctl.providers.gateway_api.knative import (
     addresses,

@@ -11,11 +11,11 @@ from ingressctl.api.gateway_features import Feature, Implementation, Implementat
 from ingressctl.api.kserve.configmaps import ConfigError
 from ingressctl.api.refs import Ref
 from ingressctl.core.kinds import GATEWAY, SERVICE
-from ingressctl.core.kingress.adapter import read_config
-from ingressctl.core.kingress.config_parsing import parse_reference, parse_yaml
 from ingressctl.core.model import GatewayRef
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.values import Value, replace
+from ingressctl.extensions.kingress.adapter import read_config
+from ingressctl.extensions.kingress.config_parsing import parse_reference, parse_yaml
 from ingressctl.providers.gateway_api import implementations
 
 NAME = "config-gateway"

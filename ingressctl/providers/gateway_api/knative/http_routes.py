@@ -11,9 +11,9 @@ from ingressctl.api.knative.keys import LAST_APPLIED
 from ingressctl.api.knative.names import build_child_metadata
 from ingressctl.api.refs import Raw
 from ingressctl.api.schemas import route_limits
-from ingressctl.core.kingress import children
-from ingressctl.core.kingress.adapter import TranslationError
 from ingressctl.core.model import GatewayRef
+from ingressctl.extensions.kingress import children
+from ingressctl.extensions.kingress.adapter import TranslationError
 from ingressctl.providers.gateway_api import emit
 
 VISIBILITY_LABEL = "networking.knative.dev/visibility"

@@ -8,10 +8,10 @@ from collections.abc import Sequence
 from ingressctl.api.knative.ingresses import CLUSTER_LOCAL, EXTERNAL, KIngress
 from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.api.switches import Switch
-from ingressctl.core.finding_codes import codes
-from ingressctl.core.kingress.adapter import TranslationError
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader
+from ingressctl.extensions.kingress.adapter import TranslationError
+from ingressctl.finding_codes import codes
 from ingressctl.providers.gateway_api.https_redirect import HTTPS_PORT
 from ingressctl.providers.gateway_api.route_attachment import NAMESPACE_NAME
 

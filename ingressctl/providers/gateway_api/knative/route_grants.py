@@ -11,9 +11,9 @@ from ingressctl.api.refs import Raw, Ref, labels_of, ref_of
 from ingressctl.core.kinds import HTTP_ROUTE, REFERENCE_GRANT, SERVICE
 from ingressctl.core.results.shared_objects import SharedChanges, SharedObject
 from ingressctl.core.route_format import parse_service
-from ingressctl.core.second_hop import envoy_hop
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.status import stored_routes
+from ingressctl.extensions.second_hop import envoy_hop
 from ingressctl.providers.gateway_api import backends
 from ingressctl.providers.gateway_api.knative import config
 from ingressctl.providers.gateway_api.route_format import HttpRouteFormat

@@ -10,10 +10,10 @@ from ingressctl.api.knative import ingresses
 from ingressctl.api.knative.ingresses import HASH_HEADER, HASH_OVERRIDE, Path, Split
 from ingressctl.api.refs import Raw
 from ingressctl.api.switches import Switch
-from ingressctl.core.kingress import routes
 from ingressctl.core.model import ACME_PATH, NO_TIMEOUT, Redirect
-from ingressctl.core.second_hop import envoy_hop
 from ingressctl.core.snapshot import Reader
+from ingressctl.extensions.kingress import routes
+from ingressctl.extensions.second_hop import envoy_hop
 from ingressctl.providers.gateway_api import emit
 from ingressctl.providers.gateway_api.inactive_rules import is_probe
 from ingressctl.providers.gateway_api.knative.config import ConfiguredGateway

@@ -8,14 +8,14 @@ from ingressctl.api.knative.ingresses import CLUSTER_LOCAL, EXTERNAL, KIngress
 from ingressctl.api.refs import Raw, Ref, labels_of, ref_of
 from ingressctl.api.switches import Switch
 from ingressctl.core import presence
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.kinds import REFERENCE_GRANT, SECRET
-from ingressctl.core.kingress import children
-from ingressctl.core.kingress.adapter import Translation, TranslationError
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.results.shared_objects import SharedChanges, SharedObject
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.values import replace
+from ingressctl.extensions.kingress import children
+from ingressctl.extensions.kingress.adapter import Translation, TranslationError
+from ingressctl.finding_codes import codes
 from ingressctl.providers.gateway_api.knative import grants, listeners
 
 

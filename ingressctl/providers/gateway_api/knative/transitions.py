@@ -21,9 +21,9 @@ from typing import NamedTuple
 from ingressctl.api.knative import ingresses
 from ingressctl.api.knative.ingresses import KIngress
 from ingressctl.api.refs import Raw
-from ingressctl.core.kingress import routes
-from ingressctl.core.second_hop import envoy_hop
 from ingressctl.core.snapshot import Reader
+from ingressctl.extensions.kingress import routes
+from ingressctl.extensions.second_hop import envoy_hop
 from ingressctl.providers.gateway_api import inactive_rules
 from ingressctl.providers.gateway_api.inactive_rules import is_probe
 from ingressctl.providers.gateway_api.knative import rules

@@ -11,13 +11,13 @@ from ingressctl.api.kserve.configmaps import ConfigError
 from ingressctl.api.refs import Raw, ref_of
 from ingressctl.api.switches import Switch
 from ingressctl.core import remedies
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.kinds import ISTIO_GATEWAY, SECRET, VIRTUAL_SERVICE
-from ingressctl.core.kingress import children
-from ingressctl.core.kingress.adapter import Access, HasPassed, LoadBalancer, Translation
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.results.shared_objects import SharedChanges, SharedObject
 from ingressctl.core.snapshot import Reader
+from ingressctl.extensions.kingress import children
+from ingressctl.extensions.kingress.adapter import Access, HasPassed, LoadBalancer, Translation
+from ingressctl.finding_codes import codes
 from ingressctl.providers.istio.knative import (
     cleanup,
     config,

@@ -9,8 +9,8 @@ from ingressctl.api.knative.istio_config import IstioConfig
 from ingressctl.api.refs import Raw, Ref
 from ingressctl.api.switches import Switch
 from ingressctl.core.kinds import ISTIO_GATEWAY, SECRET
-from ingressctl.core.kingress import children
 from ingressctl.core.snapshot import Reader
+from ingressctl.extensions.kingress import children
 from ingressctl.providers.istio import gateways
 from ingressctl.providers.istio.knative import secret_copies, tls_gateways
 from ingressctl.providers.istio.workloads import ROOT_NAMESPACE

@@ -8,9 +8,9 @@ from ingressctl.api.knative import istio_config
 from ingressctl.api.knative.ingresses import CLUSTER_LOCAL, EXTERNAL, Visibility
 from ingressctl.api.knative.istio_config import NAME, IstioConfig
 from ingressctl.api.kserve.configmaps import ConfigError
-from ingressctl.core.kingress.adapter import read_config
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Reader
+from ingressctl.extensions.kingress.adapter import read_config
 
 HTTPS_PORTS: Mapping[Visibility, int] = {EXTERNAL: 443, CLUSTER_LOCAL: 8444}
 

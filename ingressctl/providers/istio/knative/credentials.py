@@ -8,9 +8,9 @@ from ingressctl.api.records import Record
 from ingressctl.api.refs import Raw, Ref, ref_of, uid_of
 from ingressctl.api.switches import Switch
 from ingressctl.core.kinds import SECRET
-from ingressctl.core.kingress.adapter import TranslationError
 from ingressctl.core.passes import tenancy
 from ingressctl.core.snapshot import Reader
+from ingressctl.extensions.kingress.adapter import TranslationError
 from ingressctl.providers.istio.knative import lookups
 
 

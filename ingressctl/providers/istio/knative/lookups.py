@@ -8,8 +8,8 @@ from __future__ import annotations
 
 from ingressctl.api.knative.ingresses import KIngress
 from ingressctl.api.refs import Raw, Ref
-from ingressctl.core.kingress.adapter import TranslationError
 from ingressctl.core.snapshot import Reader
+from ingressctl.extensions.kingress.adapter import TranslationError
 
 _DEFAULT_SELECTOR = {"istio": "ingressgateway"}
 

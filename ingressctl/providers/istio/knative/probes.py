@@ -11,10 +11,10 @@ from ingressctl.api.knative.ingresses import EXTERNAL, KIngress, Visibility
 from ingressctl.api.knative.istio_config import ConfiguredGateway
 from ingressctl.api.refs import Raw, Ref
 from ingressctl.api.switches import Switch
-from ingressctl.core.kingress import lookups
-from ingressctl.core.kingress.adapter import Pending, Probe
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.status.conditions import HOST_NOT_ON_GATEWAY
+from ingressctl.extensions.kingress import lookups
+from ingressctl.extensions.kingress.adapter import Pending, Probe
 from ingressctl.providers.istio import gateways, unbound_hosts
 from ingressctl.providers.istio.gateways import GatewayServer
 from ingressctl.providers.istio.knative import tls_gateways

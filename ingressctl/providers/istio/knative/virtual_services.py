@@ -12,9 +12,9 @@ from ingressctl.api.kserve import route_labels
 from ingressctl.api.refs import Raw
 from ingressctl.api.switches import Switch
 from ingressctl.core import naming
-from ingressctl.core.kingress import routes
 from ingressctl.core.model import ACME_PATH
 from ingressctl.core.snapshot import Reader
+from ingressctl.extensions.kingress import routes
 from ingressctl.providers.istio import emit
 from ingressctl.providers.istio.gateways import MESH
 

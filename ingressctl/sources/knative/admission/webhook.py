@@ -19,10 +19,10 @@ from ingressctl.api.refs import Kind, Raw, controller_of, ref_of
 from ingressctl.api.refusals import take_errors
 from ingressctl.core.kinds import Resource
 from ingressctl.core.results.outcome import Finding
-from ingressctl.core.serving import resources
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.core.source.interface import Admit
+from ingressctl.extensions.serving import resources
 from ingressctl.sources.knative.admission import offline
 from ingressctl.sources.knative.checks import config_maps
 

@@ -5,9 +5,9 @@ from __future__ import annotations
 from ingressctl.api.knative import keys
 from ingressctl.api.knative.admission.normalization import normalize
 from ingressctl.api.refs import Raw, labels_of, ref_of
-from ingressctl.core.serving.resources import REVISION
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.status import conditions
+from ingressctl.extensions.serving.resources import REVISION
 from ingressctl.sources.knative.admission import offline
 from ingressctl.sources.knative.configuration.templates import get_template
 

@@ -17,11 +17,11 @@ from ingressctl.api.knative.admission import warnings
 from ingressctl.api.knative.serving_config import ConfigKeyError
 from ingressctl.api.kserve.configmaps import ConfigError
 from ingressctl.api.refs import Raw, Ref, ref_of
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.kinds import CONFIG_MAP
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Snapshot
+from ingressctl.finding_codes import codes
 
 VALIDATORS: Mapping[str, Callable[[Mapping[str, str]], object]] = {
     serving_config.DEFAULTS: serving_config.parse_defaults,

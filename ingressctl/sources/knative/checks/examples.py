@@ -8,9 +8,9 @@ from ingressctl.api.knative import config_mistakes, network_config, serving_conf
 from ingressctl.api.kserve import config_checks
 from ingressctl.api.kserve.configmaps import EXAMPLE_KEY, ConfigError
 from ingressctl.api.refs import Raw, annotations_of, ref_of
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.source.checks import CheckContext
+from ingressctl.finding_codes import codes
 from ingressctl.sources.knative.checks import config_maps
 
 _PARSERS: Mapping[str, Callable[[Mapping[str, str]], object]] = {

@@ -7,10 +7,8 @@ from collections.abc import Iterable, Iterator
 from ingressctl.api.kserve import configmaps
 from ingressctl.api.refs import Ref, annotations_of, is_alias
 from ingressctl.core import naming
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.installed import find_traits
 from ingressctl.core.kinds import CONFIG_MAP, KNATIVE_SERVICE, SERVICE
-from ingressctl.core.kingress import classes
 from ingressctl.core.model import External, RewriteHost, Service, SetHeaders, WeightedBackend
 from ingressctl.core.provider import Traits
 from ingressctl.core.results.outcome import Finding
@@ -18,6 +16,8 @@ from ingressctl.core.snapshot import Reader
 from ingressctl.core.source import route_tables
 from ingressctl.core.source.checks import CheckContext, get_spec
 from ingressctl.core.table import Request, TableRule, apply_filters, set_headers
+from ingressctl.extensions.kingress import classes
+from ingressctl.finding_codes import codes
 from ingressctl.sources.knative.common import gateways
 from ingressctl.sources.knative.domain_mapping import checks as mapping_checks
 from ingressctl.sources.knative.route import hosts

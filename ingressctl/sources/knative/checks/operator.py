@@ -6,10 +6,10 @@ from collections.abc import Iterator
 
 from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.refs import Raw, annotations_of, ref_of
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.kinds import DEPLOYMENT, KNATIVE_SERVING
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.source.checks import CheckContext
+from ingressctl.finding_codes import codes
 from ingressctl.sources.knative.common import gateways
 
 _LAYERS = ("contour", "istio", "kourier")

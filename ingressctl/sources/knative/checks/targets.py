@@ -6,12 +6,12 @@ from collections.abc import Iterator
 from functools import partial
 
 from ingressctl.api.refs import Kind, Raw, Ref, controller_ref, labels_of, ref_of, uid_of
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.kinds import KNATIVE_CONFIGURATION, KNATIVE_ROUTE, KNATIVE_SERVICE
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Snapshot
 from ingressctl.core.source.checks import CheckContext, get_spec
 from ingressctl.core.status import conditions
+from ingressctl.finding_codes import codes
 from ingressctl.sources.knative.common import resolution
 
 _FIX_TARGET = "point the target at a ready Revision, or remove it"

@@ -14,14 +14,14 @@ from ingressctl.api.switches import Switch
 from ingressctl.core import enforceability
 from ingressctl.core.access import policy
 from ingressctl.core.access.protection import Protection
-from ingressctl.core.finding_codes import codes
-from ingressctl.core.kingress import adapter_registry
 from ingressctl.core.model import Access
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.route_format import Backend
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.status import route_record
 from ingressctl.core.values import replace
+from ingressctl.extensions.kingress import adapter_registry
+from ingressctl.finding_codes import codes
 from ingressctl.sources.knative.common.backends import HOLDERS, BackendSearch
 
 

@@ -16,11 +16,11 @@ from ingressctl.api.kserve import inferencegraphs, inferenceservices, route_labe
 from ingressctl.api.refs import Raw, Ref, controller_of, is_alias, kind_of, ref_of
 from ingressctl.core.control_annotations import is_paused
 from ingressctl.core.kinds import DEPLOYMENT, KNATIVE_SERVICE, SERVICE
-from ingressctl.core.kingress import adapter_registry, classes, routes
 from ingressctl.core.route_format import Backend, parse_service
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.cluster_local import is_marked_private
 from ingressctl.core.status import stored_routes
+from ingressctl.extensions.kingress import adapter_registry, classes, routes
 
 HOLDERS = (inferenceservices.KIND, inferencegraphs.KIND, KNATIVE_SERVICE, ingresses.KIND)
 """The kinds that can declare a policy, in order of precedence."""

@@ -8,8 +8,8 @@ from ingressctl.api.formats import go_values
 from ingressctl.api.records import Record
 from ingressctl.api.refs import Raw, ref_of
 from ingressctl.core.routing import knative_hosts
-from ingressctl.core.serving.resources import CERTIFICATE
 from ingressctl.core.status import conditions
+from ingressctl.extensions.serving.resources import CERTIFICATE
 from ingressctl.sources.knative.common import child_ingress
 from ingressctl.sources.knative.common.child_ingress import Tls
 from ingressctl.sources.knative.common.reconciliation import (

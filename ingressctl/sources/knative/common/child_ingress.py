@@ -11,13 +11,13 @@ from ingressctl.api.records import Record
 from ingressctl.api.refs import Raw, Ref, annotations_of, owner_of, ref_of
 from ingressctl.core import findings
 from ingressctl.core.access.checks import REASONS
-from ingressctl.core.kingress import classes
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.routing import knative_hosts
-from ingressctl.core.serving.resources import KINGRESS
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.status import conditions
 from ingressctl.core.values import replace
+from ingressctl.extensions.kingress import classes
+from ingressctl.extensions.serving.resources import KINGRESS
 from ingressctl.sources.knative.common import access
 from ingressctl.sources.knative.common.reconciliation import (
     Reconciliation,

@@ -22,8 +22,14 @@ from ingressctl.api.refs import (
     version_of,
 )
 from ingressctl.core.results.outcome import Patch
-from ingressctl.core.serving import generations
-from ingressctl.core.serving.resources import CONFIGURATION, KINGRESS, KSERVICE, REVISION, ROUTE
+from ingressctl.extensions.serving import generations
+from ingressctl.extensions.serving.resources import (
+    CONFIGURATION,
+    KINGRESS,
+    KSERVICE,
+    REVISION,
+    ROUTE,
+)
 from ingressctl.sources.knative.common.reconciliation import Reconciliation, get_readiness
 
 ROUTE_FINALIZER = "routes.serving.knative.dev"

@@ -11,8 +11,8 @@ from ingressctl.api.knative.gc_config import GcConfig
 from ingressctl.api.knative.serving_config import ConfigKeyError
 from ingressctl.api.refs import Raw, annotations_of, is_terminating, ref_of
 from ingressctl.core.results.outcome import Event
-from ingressctl.core.serving import generations
-from ingressctl.core.serving.resources import KSERVICE, ROUTE
+from ingressctl.extensions.serving import generations
+from ingressctl.extensions.serving.resources import KSERVICE, ROUTE
 from ingressctl.sources.knative.common import labeler
 from ingressctl.sources.knative.common.reconciliation import Reconciliation, read_config_map
 

@@ -9,11 +9,11 @@ from typing import Any
 
 from ingressctl.api.refs import Raw, Ref, controller_ref, is_terminating, kind_of, ref_of
 from ingressctl.core.results.outcome import Event, Outcome
-from ingressctl.core.serving import generations
-from ingressctl.core.serving.resources import REVISION
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.status import conditions
 from ingressctl.core.values import replace
+from ingressctl.extensions.serving import generations
+from ingressctl.extensions.serving.resources import REVISION
 from ingressctl.sources.knative.common import labeler
 from ingressctl.sources.knative.common.condition_set import READY
 from ingressctl.sources.knative.common.reconciliation import Reconciliation, get_readiness

@@ -2,7 +2,7 @@
 
 Revisions are numbered by their Configuration's `metadata.generation`, which a restore resets to 1.
 Without a correction, the oldest Revision would pass for the current one and get its traffic. This
-module finds the right number, and `core.serving.generations` stores it as an offset.
+module finds the right number, and `extensions.serving.generations` stores it as an offset.
 """
 
 from __future__ import annotations
@@ -12,8 +12,8 @@ from collections.abc import Iterator, Sequence
 from ingressctl.api import backups
 from ingressctl.api.knative import names
 from ingressctl.api.refs import Raw, annotations_of, labels_of, ref_of
-from ingressctl.core.serving import generations
-from ingressctl.core.serving.resources import KINGRESS, KSERVICE, ROUTE
+from ingressctl.extensions.serving import generations
+from ingressctl.extensions.serving.resources import KINGRESS, KSERVICE, ROUTE
 from ingressctl.sources.knative.common import labeler
 from ingressctl.sources.knative.common.reconciliation import Reconciliation
 from ingressctl.sources.knative.configuration import templates

@@ -7,8 +7,8 @@ from collections.abc import Sequence
 from ingressctl.api.formats.timestamps import format_timestamp
 from ingressctl.api.knative import keys, names
 from ingressctl.api.refs import Raw, annotations_of, labels_of, uid_of
-from ingressctl.core.serving import generations
-from ingressctl.core.serving.resources import REVISION
+from ingressctl.extensions.serving import generations
+from ingressctl.extensions.serving.resources import REVISION
 from ingressctl.sources.knative.common import labeler
 from ingressctl.sources.knative.common.reconciliation import Reconciliation
 from ingressctl.sources.knative.configuration import templates

@@ -5,11 +5,11 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from ingressctl.core.deferred import DeferredModule
-from ingressctl.core.serving import resources
 from ingressctl.core.source import permissions, write_policy
 from ingressctl.core.source.columns import Column, build_status_cell
 from ingressctl.core.source.interface import Commands, Source, Writes
 from ingressctl.core.source.permissions import SERVING
+from ingressctl.extensions.serving import resources
 
 if TYPE_CHECKING:
     from ingressctl.sources.knative.configuration import reconcile

@@ -9,8 +9,8 @@ from ingressctl.api.knative.serving_config import ConfigKeyError, Defaults, Feat
 from ingressctl.api.refs import Raw
 from ingressctl.api.schemas import shapes
 from ingressctl.core.results.outcome import ReconcileFailure
-from ingressctl.core.serving.resources import REVISION
 from ingressctl.core.snapshot import Reader
+from ingressctl.extensions.serving.resources import REVISION
 from ingressctl.sources.knative.common.reconciliation import Reconciliation, read_config_map
 
 

@@ -6,13 +6,13 @@ from collections.abc import Iterator
 
 from ingressctl.api.refs import Raw, Ref, group_of, ref_of
 from ingressctl.core import presence
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.kinds import KNATIVE_SERVICE
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.routing import knative_hosts
-from ingressctl.core.serving.resources import DOMAIN_MAPPING
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.checks import get_spec
+from ingressctl.extensions.serving.resources import DOMAIN_MAPPING
+from ingressctl.finding_codes import codes
 from ingressctl.sources.knative.domain_mapping import claims
 
 KIND = DOMAIN_MAPPING.identity

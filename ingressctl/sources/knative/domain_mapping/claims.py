@@ -10,8 +10,8 @@ from ingressctl.core.passes import tenancy
 from ingressctl.core.results.outcome import Outcome, Patch, ReconcileFailure
 from ingressctl.core.results.shared_objects import SharedChanges, SharedObject
 from ingressctl.core.routing import knative_hosts
-from ingressctl.core.serving.resources import DOMAIN_CLAIM, DOMAIN_MAPPING, KINGRESS
 from ingressctl.core.snapshot import Reader
+from ingressctl.extensions.serving.resources import DOMAIN_CLAIM, DOMAIN_MAPPING, KINGRESS
 from ingressctl.sources.knative.common import child_ingress
 from ingressctl.sources.knative.common.reconciliation import Reconciliation
 

@@ -11,8 +11,8 @@ from ingressctl.api.refs import Raw, is_terminating, ref_of
 from ingressctl.core.results.outcome import Outcome, ReconcileFailure
 from ingressctl.core.results.shared_objects import Finalizers
 from ingressctl.core.routing import knative_hosts
-from ingressctl.core.serving.resources import CERTIFICATE
 from ingressctl.core.snapshot import Reader
+from ingressctl.extensions.serving.resources import CERTIFICATE
 from ingressctl.sources.knative.common import certificates, child_ingress
 from ingressctl.sources.knative.common.certificates import PROVISIONED
 from ingressctl.sources.knative.common.child_ingress import (

@@ -9,11 +9,11 @@ from ingressctl.api.knative import ingresses
 from ingressctl.api.refs import Raw, format_annotation_path
 from ingressctl.api.schemas import unknown_fields
 from ingressctl.api.schemas.unknown_fields import FieldTree, build_tree
-from ingressctl.core.finding_codes import codes
-from ingressctl.core.kingress import adapter_registry
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.source import field_findings
 from ingressctl.core.source.checks import CheckContext
+from ingressctl.extensions.kingress import adapter_registry
+from ingressctl.finding_codes import codes
 
 _PATH = build_tree(
     "appendHeaders path rewriteHost",

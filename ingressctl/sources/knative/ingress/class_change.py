@@ -10,12 +10,12 @@ from ingressctl.api.kserve import inferenceservices
 from ingressctl.api.refs import Raw, Ref, controller_ref, owner_of, ref_of
 from ingressctl.core import waits
 from ingressctl.core.kinds import HTTP_ROUTE, VIRTUAL_SERVICE
-from ingressctl.core.kingress import adapter_registry
 from ingressctl.core.results.outcome import Outcome
 from ingressctl.core.route_format import parse_service
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.status import conditions, stored_routes
 from ingressctl.core.values import replace
+from ingressctl.extensions.kingress import adapter_registry
 
 
 def retire_previous_routes(obj: Raw, outcome: Outcome, reader: Reader, now: datetime) -> Outcome:

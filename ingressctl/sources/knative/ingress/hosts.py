@@ -12,15 +12,15 @@ from ingressctl.api.observed_generation import is_observed
 from ingressctl.api.refs import Raw, Ref, owner_of
 from ingressctl.api.switches import Switch
 from ingressctl.core import kinds
-from ingressctl.core.finding_codes import codes
-from ingressctl.core.kingress import classes
 from ingressctl.core.model import ACME_PATH
 from ingressctl.core.passes import ownership, tenancy
 from ingressctl.core.results.outcome import Finding
-from ingressctl.core.second_hop import envoy_hop
 from ingressctl.core.snapshot import Claim, Reader
 from ingressctl.core.status import conditions, stored_routes
 from ingressctl.core.values import replace
+from ingressctl.extensions.kingress import classes
+from ingressctl.extensions.second_hop import envoy_hop
+from ingressctl.finding_codes import codes
 from ingressctl.sources.knative.ingress import model_host, problems, status
 
 _ANY_HOST = ("*",)

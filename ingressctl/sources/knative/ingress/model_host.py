@@ -15,10 +15,10 @@ from ingressctl.api.kserve import inferenceservices
 from ingressctl.api.kserve.route_labels import SERVICE_LABEL
 from ingressctl.api.refs import Raw, Ref, annotations_of, ref_of
 from ingressctl.core.model import ServeModels
-from ingressctl.core.model_host import membership, model_names
 from ingressctl.core.passes import tenancy
 from ingressctl.core.snapshot import Claim, Reader
 from ingressctl.core.source.model_host import Joined, Routes
+from ingressctl.extensions.model_host import membership, model_names
 from ingressctl.sources.knative.domain_mapping.kingress import UID_LABEL as MAPPING_LABEL
 
 

@@ -8,11 +8,11 @@ from ingressctl.api.formats import certificates
 from ingressctl.api.knative.ingresses import KIngress
 from ingressctl.api.refs import Ref
 from ingressctl.core import presence
-from ingressctl.core.finding_codes import codes
-from ingressctl.core.kingress import routes
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.values import Value
+from ingressctl.extensions.kingress import routes
+from ingressctl.finding_codes import codes
 
 INVALID_SPEC = "InvalidSpec"
 DOMAIN_CONFLICT = "DomainConflict"

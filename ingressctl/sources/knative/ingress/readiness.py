@@ -10,10 +10,10 @@ from typing import NamedTuple, Protocol
 from ingressctl.api.knative.ingresses import CLUSTER_LOCAL, EXTERNAL, KIngress, Path
 from ingressctl.api.refs import Raw, Ref
 from ingressctl.core.kinds import ENDPOINT_SLICE
-from ingressctl.core.kingress.adapter import Probe
 from ingressctl.core.results.probes import ProbeRequest, ProbeResult, ProbeResults
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.values import Value
+from ingressctl.extensions.kingress.adapter import Probe
 
 SERVICE_LABEL = "kubernetes.io/service-name"
 HEALTH_PATH = "/healthz"

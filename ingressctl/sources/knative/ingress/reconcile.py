@@ -15,13 +15,13 @@ from ingressctl.api.switches import Switch
 from ingressctl.core import findings
 from ingressctl.core.access.checks import REASONS
 from ingressctl.core.access.protection import Protection
-from ingressctl.core.kingress import adapter_registry
-from ingressctl.core.kingress.adapter import Translation, TranslationError
 from ingressctl.core.results.outcome import FREEZE, Outcome, PrunePolicy, ReconcileFailure
 from ingressctl.core.results.shared_objects import Finalizers
-from ingressctl.core.second_hop import hop_ingress
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.values import replace
+from ingressctl.extensions.kingress import adapter_registry
+from ingressctl.extensions.kingress.adapter import Translation, TranslationError
+from ingressctl.extensions.second_hop import hop_ingress
 from ingressctl.sources.knative.common import access
 from ingressctl.sources.knative.ingress import (
     class_change,

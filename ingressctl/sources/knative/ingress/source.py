@@ -9,7 +9,6 @@ from ingressctl.api.refs import Raw
 from ingressctl.core.deferred import DeferredModule
 from ingressctl.core.drift import managed_fields
 from ingressctl.core.kinds import SECRET, Resource
-from ingressctl.core.serving import resources
 from ingressctl.core.source import permissions, write_policy
 from ingressctl.core.source.columns import Column
 from ingressctl.core.source.interface import (
@@ -23,6 +22,7 @@ from ingressctl.core.source.interface import (
 )
 from ingressctl.core.source.permissions import KINGRESS
 from ingressctl.core.store import withheld_secrets
+from ingressctl.extensions.serving import resources
 from ingressctl.sources.knative.ingress import checks
 
 if TYPE_CHECKING:

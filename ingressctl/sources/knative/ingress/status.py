@@ -12,9 +12,9 @@ from ingressctl.api import limits
 from ingressctl.api.formats.mappings import omit_empty
 from ingressctl.api.observed_generation import get_generation
 from ingressctl.api.refs import Raw, Ref
-from ingressctl.core.kingress.adapter import LoadBalancer, Pending, Translation
 from ingressctl.core.status import conditions
 from ingressctl.core.status.conditions import ConditionState
+from ingressctl.extensions.kingress.adapter import LoadBalancer, Pending, Translation
 from ingressctl.sources.knative.ingress.problems import DOMAIN_CONFLICT, Problem
 
 CONFIGURED = "NetworkConfigured"

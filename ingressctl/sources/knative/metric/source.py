@@ -5,10 +5,10 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from ingressctl.core.deferred import DeferredModule
-from ingressctl.core.serving import resources
 from ingressctl.core.source import permissions, write_policy
 from ingressctl.core.source.interface import Source, Writes
 from ingressctl.core.source.permissions import SERVING
+from ingressctl.extensions.serving import resources
 
 if TYPE_CHECKING:
     from ingressctl.sources.knative.metric import reconcile

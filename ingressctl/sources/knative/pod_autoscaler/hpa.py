@@ -8,7 +8,7 @@ from typing import Any
 from ingressctl.api.formats import quantities
 from ingressctl.api.refs import Raw, annotations_of, labels_of
 from ingressctl.api.switches import Switch
-from ingressctl.core.serving import resources
+from ingressctl.extensions.serving import resources
 from ingressctl.sources.knative.pod_autoscaler.state import (
     ACTIVE,
     INITIALIZED,

@@ -7,7 +7,6 @@ import math
 from ingressctl.api.knative import keys
 from ingressctl.api.knative.autoscaler_config import AutoscalerConfig
 from ingressctl.api.refs import Raw, annotations_of, labels_of, uid_of
-from ingressctl.core.autoscaling import decider, decision
 from ingressctl.core.results.scaling import (
     SCALE_REASON,
     Decision,
@@ -15,7 +14,8 @@ from ingressctl.core.results.scaling import (
     ScalingSpec,
     ScalingState,
 )
-from ingressctl.core.serving import resources
+from ingressctl.extensions.autoscaling import decider, decision
+from ingressctl.extensions.serving import resources
 from ingressctl.sources.knative.common import labeler
 from ingressctl.sources.knative.pod_autoscaler import pods, scale_to_zero
 from ingressctl.sources.knative.pod_autoscaler.state import (

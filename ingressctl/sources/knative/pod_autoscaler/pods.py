@@ -9,8 +9,8 @@ from ingressctl.api.refs import Raw, is_terminating, labels_of
 from ingressctl.core import naming
 from ingressctl.core.results.scaling import Pod, ScrapeMode, ScrapeTarget
 from ingressctl.core.routing import knative_hosts
-from ingressctl.core.serving import resources
 from ingressctl.core.status import conditions
+from ingressctl.extensions.serving import resources
 from ingressctl.sources.knative.common.reconciliation import Reconciliation
 
 _MESH_MODES: dict[str, ScrapeMode] = {"enabled": "service", "disabled": "pods"}

@@ -13,12 +13,12 @@ from ingressctl.api.formats import go_values
 from ingressctl.api.knative import deployment_config, keys, ports
 from ingressctl.api.kserve.configmaps import ConfigError
 from ingressctl.api.refs import Raw, annotations_of
-from ingressctl.core.autoscaling.decision import LAST_REPLICA
 from ingressctl.core.results.probes import ProbeRequest
 from ingressctl.core.results.scaling import Decision
-from ingressctl.core.serving import resources
-from ingressctl.core.serving.activator import stats_stream
 from ingressctl.core.status import conditions
+from ingressctl.extensions.autoscaling.decision import LAST_REPLICA
+from ingressctl.extensions.serving import resources
+from ingressctl.extensions.serving.activator import stats_stream
 from ingressctl.sources.knative.common.reconciliation import read_config_map
 from ingressctl.sources.knative.pod_autoscaler import pods
 from ingressctl.sources.knative.pod_autoscaler.state import ACTIVE, AutoscalerReconciliation

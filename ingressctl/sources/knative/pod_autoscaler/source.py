@@ -6,11 +6,11 @@ from typing import TYPE_CHECKING
 
 from ingressctl.api.records import replace
 from ingressctl.core.deferred import DeferredModule
-from ingressctl.core.serving import resources
 from ingressctl.core.source import permissions, write_policy
 from ingressctl.core.source.columns import Column, build_status_cell
 from ingressctl.core.source.interface import Commands, Inputs, Source, Writes
 from ingressctl.core.source.permissions import SERVING
+from ingressctl.extensions.serving import resources
 from ingressctl.sources.knative.pod_autoscaler import pod_cache
 
 if TYPE_CHECKING:

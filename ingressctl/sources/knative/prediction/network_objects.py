@@ -29,13 +29,13 @@ from ingressctl.api.refs import (
 )
 from ingressctl.core import naming
 from ingressctl.core.kinds import CONFIG_MAP, Resource
-from ingressctl.core.kingress import adapter_registry, classes
-from ingressctl.core.kingress.adapter import Adapter, Translation, TranslationError
 from ingressctl.core.results.outcome import Finding, Outcome
-from ingressctl.core.serving import resources
-from ingressctl.core.serving.resources import KINGRESS, REVISION, ROUTE, SERVICE
 from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.core.source import cluster_local
+from ingressctl.extensions.kingress import adapter_registry, classes
+from ingressctl.extensions.kingress.adapter import Adapter, Translation, TranslationError
+from ingressctl.extensions.serving import resources
+from ingressctl.extensions.serving.resources import KINGRESS, REVISION, ROUTE, SERVICE
 from ingressctl.sources.knative.common import child_ingress
 from ingressctl.sources.knative.common.resolution import TrafficTarget
 from ingressctl.sources.knative.domain_mapping import claims, reference

@@ -5,7 +5,7 @@ from __future__ import annotations
 from ingressctl.api.formats.mappings import omit_empty
 from ingressctl.api.knative import keys
 from ingressctl.api.refs import Raw, annotations_of, labels_of
-from ingressctl.core.serving import resources
+from ingressctl.extensions.serving import resources
 from ingressctl.sources.knative.common.reconciliation import Reconciliation
 from ingressctl.sources.knative.revision import readiness
 from ingressctl.sources.knative.revision.view import AUTOSCALING_GROUP, Revision

@@ -13,7 +13,7 @@ from collections.abc import Mapping
 from ingressctl.api.knative import keys
 from ingressctl.api.knative.autoscaling import Annotations
 from ingressctl.api.refs import Raw, annotations_of, labels_of
-from ingressctl.core.serving import resources
+from ingressctl.extensions.serving import resources
 from ingressctl.sources.knative.common.reconciliation import Reconciliation, get_annotated_seconds
 from ingressctl.sources.knative.revision import pod_template, queue_proxy
 from ingressctl.sources.knative.revision.config import RevisionConfig

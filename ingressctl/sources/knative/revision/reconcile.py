@@ -8,10 +8,10 @@ from ingressctl.api.kserve.configmaps import ConfigError
 from ingressctl.api.refs import Raw, is_terminating
 from ingressctl.core.results.digests import DigestRequest
 from ingressctl.core.results.outcome import Outcome, ReconcileFailure
-from ingressctl.core.serving import resources
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.status import conditions
 from ingressctl.core.values import replace
+from ingressctl.extensions.serving import resources
 from ingressctl.sources.knative.common import labeler
 from ingressctl.sources.knative.common.reconciliation import NotOwnedError, Reconciliation
 from ingressctl.sources.knative.revision import autoscaler, deployment, images, readiness

@@ -10,10 +10,10 @@ from ingressctl.api.records import Record
 from ingressctl.api.refs import Raw, Ref, labels_of, ref_of
 from ingressctl.api.switches import Switch
 from ingressctl.core import remedies
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.routing import knative_hosts
 from ingressctl.core.snapshot import Reader
+from ingressctl.finding_codes import codes
 from ingressctl.sources.knative.common import child_ingress, private_rules, resolution
 from ingressctl.sources.knative.common.child_ingress import NO_TLS, Tls
 from ingressctl.sources.knative.common.private_rules import TAG_HEADER

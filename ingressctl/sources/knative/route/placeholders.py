@@ -7,7 +7,7 @@ from collections.abc import Mapping, Sequence
 from ingressctl.api.knative import ingresses, keys
 from ingressctl.api.refs import Raw, annotations_of, labels_of, ref_of
 from ingressctl.core.routing.knative_hosts import CLUSTER_LOCAL
-from ingressctl.core.serving.resources import ENDPOINTS, SERVICE
+from ingressctl.extensions.serving.resources import ENDPOINTS, SERVICE
 from ingressctl.sources.knative.common.private_rules import is_placeholder_private
 from ingressctl.sources.knative.common.reconciliation import Reconciliation
 from ingressctl.sources.knative.route import hosts

@@ -15,9 +15,15 @@ from ingressctl.core import naming
 from ingressctl.core.results.outcome import Event, Outcome, ReconcileFailure
 from ingressctl.core.results.shared_objects import Finalizers
 from ingressctl.core.routing import knative_hosts
-from ingressctl.core.serving.resources import CERTIFICATE, ENDPOINTS, KINGRESS, REVISION, SERVICE
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.status.conditions import Status
+from ingressctl.extensions.serving.resources import (
+    CERTIFICATE,
+    ENDPOINTS,
+    KINGRESS,
+    REVISION,
+    SERVICE,
+)
 from ingressctl.sources.knative.common import certificates, child_ingress, labeler, resolution
 from ingressctl.sources.knative.common.certificates import Certificate
 from ingressctl.sources.knative.common.child_ingress import INGRESS_READY, HttpOptionError

@@ -9,7 +9,7 @@ from ingressctl.api.knative import keys
 from ingressctl.api.refs import Raw, labels_of, ref_of
 from ingressctl.core.passes import tenancy
 from ingressctl.core.routing import knative_hosts
-from ingressctl.core.serving.resources import CERTIFICATE
+from ingressctl.extensions.serving.resources import CERTIFICATE
 from ingressctl.sources.knative.common import certificates
 from ingressctl.sources.knative.common.certificates import (
     CLUSTER_LOCAL,

@@ -7,11 +7,11 @@ from collections.abc import Iterator
 from ingressctl.api.kserve.inferenceservices import KNATIVE_VISIBILITY
 from ingressctl.api.refs import Raw, controller_of
 from ingressctl.core.results.outcome import Finding
-from ingressctl.core.serving import resources
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source import visibility_mistakes
 from ingressctl.core.source.checks import CheckContext
 from ingressctl.core.source.visibility_mistakes import LabeledObject
+from ingressctl.extensions.serving import resources
 
 _GENERATING_GROUPS = ("serving.kserve.io", "serving.knative.dev")
 

@@ -9,7 +9,7 @@ from collections.abc import Sequence
 
 from ingressctl.api.knative import ports
 from ingressctl.api.refs import Raw
-from ingressctl.core.serving import resources
+from ingressctl.extensions.serving import resources
 from ingressctl.sources.knative.common.reconciliation import Reconciliation
 from ingressctl.sources.knative.serverless_service import services, subset
 

@@ -14,11 +14,11 @@ from ingressctl.api.knative.names import build_child_metadata
 from ingressctl.api.refs import Owner, Raw, Ref, labels_of, owner_of
 from ingressctl.core import naming
 from ingressctl.core.kinds import DESTINATION_RULE, VIRTUAL_SERVICE
-from ingressctl.core.kingress import adapter_registry
 from ingressctl.core.results.outcome import Outcome
 from ingressctl.core.routing import knative_hosts
-from ingressctl.core.serving import resources
 from ingressctl.core.snapshot import Kind, Reader
+from ingressctl.extensions.kingress import adapter_registry
+from ingressctl.extensions.serving import resources
 
 _INGRESS_CLASS = ingresses.expand_class("istio")
 _PASSTHROUGH_HEADER = "K-Passthrough-Lb"

@@ -10,9 +10,9 @@ from ingressctl.api.refs import Raw, Ref, is_terminating, kind_of
 from ingressctl.api.switches import Switch
 from ingressctl.core import waits
 from ingressctl.core.results.outcome import Outcome, ReconcileFailure
-from ingressctl.core.serving import resources
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.values import replace
+from ingressctl.extensions.serving import resources
 from ingressctl.sources.knative.common.reconciliation import NotOwnedError, Reconciliation
 from ingressctl.sources.knative.serverless_service import endpoints, pod_addressability, services
 

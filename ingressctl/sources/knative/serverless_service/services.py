@@ -13,7 +13,7 @@ from ingressctl.api.knative import keys, ports
 from ingressctl.api.knative.names import build_child_name
 from ingressctl.api.refs import Raw, annotations_of, labels_of
 from ingressctl.core.kinds import Resource
-from ingressctl.core.serving import resources
+from ingressctl.extensions.serving import resources
 from ingressctl.sources.knative.common.reconciliation import Reconciliation
 
 

@@ -11,10 +11,10 @@ from ingressctl.api.knative.admission import defaulting, normalization
 from ingressctl.api.observed_generation import is_observed
 from ingressctl.api.refs import Raw, Ref, annotations_of, labels_of, ref_of
 from ingressctl.core.kinds import Resource
-from ingressctl.core.serving.resources import CONFIGURATION, ROUTE
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source import cluster_local
 from ingressctl.core.source.visibility import PUBLIC, Visibility
+from ingressctl.extensions.serving.resources import CONFIGURATION, ROUTE
 from ingressctl.sources.knative.common import labeler
 from ingressctl.sources.knative.common.reconciliation import Reconciliation
 from ingressctl.sources.knative.configuration import templates

@@ -9,9 +9,9 @@ from typing import Any
 
 from ingressctl.api.refs import Raw, Ref, is_terminating, owner_of
 from ingressctl.core.results.outcome import Outcome
-from ingressctl.core.serving.resources import CONFIGURATION, REVISION
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.values import replace
+from ingressctl.extensions.serving.resources import CONFIGURATION, REVISION
 from ingressctl.sources.knative.common.reconciliation import NotOwnedError, Reconciliation
 from ingressctl.sources.knative.configuration import revisions, templates
 from ingressctl.sources.knative.configuration.reconcile import LATEST_CREATED, LATEST_READY

@@ -5,7 +5,6 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from ingressctl.core.deferred import DeferredModule
-from ingressctl.core.serving.resources import CONFIGURATION, KSERVICE, REVISION, ROUTE
 from ingressctl.core.source import permissions, write_policy
 from ingressctl.core.source.columns import Column, build_status_cell
 from ingressctl.core.source.interface import (
@@ -19,6 +18,7 @@ from ingressctl.core.source.interface import (
     Writes,
 )
 from ingressctl.core.source.permissions import SERVING
+from ingressctl.extensions.serving.resources import CONFIGURATION, KSERVICE, REVISION, ROUTE
 from ingressctl.sources.knative.admission import offline
 from ingressctl.sources.knative.checks import local_gateway, operator, targets
 from ingressctl.sources.knative.route import visibility

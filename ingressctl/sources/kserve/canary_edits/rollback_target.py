@@ -17,8 +17,8 @@ from ingressctl.api.knative import keys
 from ingressctl.api.kserve.inferenceservices import InferenceService
 from ingressctl.api.refs import Raw, ref_of
 from ingressctl.core.kinds import KNATIVE_REVISION
-from ingressctl.core.serving import generations
 from ingressctl.core.snapshot import Reader
+from ingressctl.extensions.serving import generations
 from ingressctl.sources.kserve.inferenceservice.status import revisions
 
 

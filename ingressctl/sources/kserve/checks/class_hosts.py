@@ -8,12 +8,12 @@ from contextlib import suppress
 from ingressctl.api.kserve import inferencegraphs, inferenceservices
 from ingressctl.api.kserve.configmaps import ConfigError
 from ingressctl.api.refs import Raw, Ref, controller_ref
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.kinds import DOMAIN_MAPPING, KNATIVE_INGRESS, KNATIVE_ROUTE, KNATIVE_SERVICE
-from ingressctl.core.kingress import classes
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source import cluster_local
+from ingressctl.extensions.kingress import classes
+from ingressctl.finding_codes import codes
 from ingressctl.sources.kserve.checks.context import KServeContext
 from ingressctl.sources.kserve.common import (
     configuration,

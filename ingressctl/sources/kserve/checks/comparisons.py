@@ -13,9 +13,9 @@ from ingressctl.api.kserve.inferenceservices import InferenceService
 from ingressctl.api.kserve.rollout_plans import Compare
 from ingressctl.api.refs import Raw, Ref, uid_of
 from ingressctl.core import presence
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.kinds import CONFIG_MAP
 from ingressctl.core.results.outcome import Finding
+from ingressctl.finding_codes import codes
 from ingressctl.sources.kserve.checks.context import KServeContext
 from ingressctl.sources.kserve.inferenceservice import inference_paths
 

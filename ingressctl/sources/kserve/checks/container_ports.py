@@ -13,8 +13,8 @@ from typing import NamedTuple
 from ingressctl.api.formats.mappings import get_text, list_items
 from ingressctl.api.kserve.inferenceservices import InferenceService
 from ingressctl.api.refs import Raw, Ref
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.results.outcome import Finding
+from ingressctl.finding_codes import codes
 from ingressctl.sources.kserve.checks.context import KServeContext
 from ingressctl.sources.kserve.common import servers
 from ingressctl.sources.kserve.inferenceservice.podspec import pods

@@ -11,7 +11,6 @@ from ingressctl.api.kserve.inferenceservices import InferenceService
 from ingressctl.api.refs import INGRESS_CLASS_ANNOTATION, Ref
 from ingressctl.api.switches import Switch
 from ingressctl.core import installed, remedies
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.kinds import (
     GATEWAY,
     HTTP_ROUTE,
@@ -21,6 +20,7 @@ from ingressctl.core.kinds import (
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.routing import knative_hosts
 from ingressctl.core.source.checks import get_spec
+from ingressctl.finding_codes import codes
 from ingressctl.sources.kserve.checks.context import KServeContext
 
 

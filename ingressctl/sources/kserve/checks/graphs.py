@@ -12,8 +12,8 @@ from collections.abc import Iterator
 from ingressctl.api.admission.graphs import cross_graph, locations
 from ingressctl.api.formats import urls
 from ingressctl.api.kserve import inferencegraphs
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.results.outcome import Finding
+from ingressctl.finding_codes import codes
 from ingressctl.sources.kserve.checks.context import KServeContext
 from ingressctl.sources.kserve.common import configuration
 

@@ -7,11 +7,11 @@ from collections.abc import Iterator
 from ingressctl.api.kserve import configmaps, inferencegraphs, inferenceservices
 from ingressctl.api.kserve.configmaps import IngressConfig
 from ingressctl.api.refs import Raw, Ref, uid_of
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.installation import InstalledController
 from ingressctl.core.source.permissions import ROUTES, WRITES
+from ingressctl.finding_codes import codes
 from ingressctl.sources.kserve.checks.context import KServeContext
 from ingressctl.sources.kserve.common import configuration
 

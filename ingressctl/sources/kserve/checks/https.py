@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.results.outcome import Finding
+from ingressctl.finding_codes import codes
 from ingressctl.sources.kserve.checks.context import KServeContext
 
 

@@ -10,11 +10,11 @@ from ingressctl.api.kserve.inferenceservices import InferenceService
 from ingressctl.api.kserve.releases import Feature
 from ingressctl.api.refs import Ref, annotations_of, labels_of, uid_of
 from ingressctl.api.switches import Switch
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.kinds import HTTP_ROUTE
 from ingressctl.core.provider import get_traits
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader
+from ingressctl.finding_codes import codes
 from ingressctl.sources.kserve.checks.context import KServeContext
 from ingressctl.sources.kserve.inferenceservice import in_cluster
 from ingressctl.sources.kserve.inferenceservice.workloads import split_bypass

@@ -12,9 +12,9 @@ from ingressctl.api.kserve.inferenceservices import (
     is_tag_routing_requested,
 )
 from ingressctl.api.refs import format_annotation_path
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.source.checks import get_spec
+from ingressctl.finding_codes import codes
 from ingressctl.sources.kserve.checks.context import KServeContext
 
 # The checks of scaling settings report the autoscaling annotations.

@@ -9,7 +9,6 @@ from ingressctl.api.kserve.inferenceservices import InferenceService
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.core import finding_facts
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.installed import find_traits
 from ingressctl.core.kinds import CLUSTER_SERVING_RUNTIME, CONFIG_MAP, DEPLOYMENT, INGRESS_CLASS
 from ingressctl.core.provider import get_traits
@@ -22,6 +21,7 @@ from ingressctl.core.source.installation import (
     list_selected_labels,
 )
 from ingressctl.core.source.permissions import WORKLOADS, WRITES
+from ingressctl.finding_codes import codes
 from ingressctl.sources.kserve.checks import handover
 from ingressctl.sources.kserve.checks.context import KServeContext
 from ingressctl.sources.kserve.common import configuration, deployment_modes, gateways, models

@@ -13,10 +13,10 @@ from ingressctl.api.kserve.inferenceservices import (
 )
 from ingressctl.api.refs import Ref
 from ingressctl.core import naming
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.cluster_local import has_any_local_label
+from ingressctl.finding_codes import codes
 from ingressctl.sources.kserve.inferenceservice.routes import component_hosts
 
 

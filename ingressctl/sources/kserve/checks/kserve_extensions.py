@@ -16,10 +16,10 @@ from ingressctl.api.refs import (
     kind_of,
     owner_of,
 )
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.kinds import SERVICE
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.source.cluster_local import is_marked_private
+from ingressctl.finding_codes import codes
 from ingressctl.sources.kserve.checks.context import KServeContext
 
 

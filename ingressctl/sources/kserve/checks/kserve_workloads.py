@@ -8,10 +8,10 @@ from ingressctl.api.formats.mappings import get_text
 from ingressctl.api.kserve.inferenceservices import FieldTypeError, InferenceService
 from ingressctl.api.kserve.releases import Feature
 from ingressctl.api.refs import Ref, kind_of, ref_of, uid_of
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.kinds import DEPLOYMENT, HTTP_ROUTE, KNATIVE_SERVICE
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.source.cluster_local import has_knative_local_label
+from ingressctl.finding_codes import codes
 from ingressctl.sources.kserve.checks.context import KServeContext
 from ingressctl.sources.kserve.inferencegraph import graph_json
 from ingressctl.sources.kserve.inferenceservice import views

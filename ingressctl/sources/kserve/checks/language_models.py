@@ -9,11 +9,11 @@ from ingressctl.api import model_host as api
 from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.knative import serving_config
 from ingressctl.api.refs import Raw, Ref, format_annotation_path, ref_of
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.kinds import KNATIVE_SERVICE
 from ingressctl.core.results.outcome import Finding
-from ingressctl.core.serving.resources import REVISION
 from ingressctl.core.source.checks import get_spec
+from ingressctl.extensions.serving.resources import REVISION
+from ingressctl.finding_codes import codes
 from ingressctl.sources.kserve.checks.context import KServeContext
 
 

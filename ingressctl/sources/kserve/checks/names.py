@@ -13,10 +13,10 @@ from ingressctl.api.kserve.derived_names import DerivedName
 from ingressctl.api.kserve.inferenceservices import InferenceService
 from ingressctl.api.refs import Owner, Raw, Ref, annotations_of, owner_of, ref_of
 from ingressctl.core import naming
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.kinds import HTTP_ROUTE, KNATIVE_SERVICE, SERVICE
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.source.checks import get_spec
+from ingressctl.finding_codes import codes
 from ingressctl.sources.kserve.checks.context import KServeContext
 from ingressctl.sources.kserve.common import configuration
 

@@ -13,9 +13,9 @@ from ingressctl.api.formats.mappings import get_text
 from ingressctl.api.kserve.inferenceservices import KIND, Component, InferenceService
 from ingressctl.api.refs import Ref
 from ingressctl.core import naming
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.kinds import KNATIVE_SERVICE, SERVICE
 from ingressctl.core.results.outcome import Finding
+from ingressctl.finding_codes import codes
 from ingressctl.sources.kserve.checks import in_cluster_split
 from ingressctl.sources.kserve.checks.context import KServeContext
 

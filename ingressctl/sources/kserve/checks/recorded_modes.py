@@ -10,8 +10,8 @@ from ingressctl.api.kserve import configmaps
 from ingressctl.api.kserve.inferenceservices import MODE_ANNOTATION, InferenceService
 from ingressctl.api.kserve.releases import Feature
 from ingressctl.api.refs import format_annotation_path
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.results.outcome import Finding
+from ingressctl.finding_codes import codes
 from ingressctl.sources.kserve.checks.context import KServeContext
 from ingressctl.sources.kserve.common import release_gaps
 

@@ -9,11 +9,11 @@ from typing import Any
 from ingressctl.api.kserve.inferenceservices import InferenceService
 from ingressctl.api.refs import Raw, Ref, labels_of
 from ingressctl.core import naming
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.kinds import HTTP_ROUTE, INGRESS, KNATIVE_SERVICE, VIRTUAL_SERVICE
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Kind
 from ingressctl.core.source.checks import get_spec
+from ingressctl.finding_codes import codes
 from ingressctl.sources.kserve.checks.context import KServeContext
 
 OWNER_LABEL = "serving.kserve.io/inferenceservice"

@@ -7,10 +7,10 @@ from collections.abc import Iterator
 from ingressctl.api.formats import spelling
 from ingressctl.api.kserve import inferenceservices
 from ingressctl.api.refs import Raw, Ref, annotations_of, uid_of
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.kinds import LLM_INFERENCE_SERVICE, Resource
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.source.checks import CheckContext, get_spec
+from ingressctl.finding_codes import codes
 from ingressctl.sources.kserve.pods import names
 
 _GROUP = "serving.kserve.io"

@@ -8,9 +8,9 @@ from typing import TYPE_CHECKING
 from ingressctl.api.kserve import rollouts
 from ingressctl.api.refs import Raw
 from ingressctl.core.deferred import DeferredModule
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader
+from ingressctl.finding_codes import codes
 from ingressctl.sources.kserve import admission
 from ingressctl.sources.kserve.checks.context import KServeContext
 from ingressctl.sources.kserve.inferenceservice.rollout import target

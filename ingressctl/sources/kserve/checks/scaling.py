@@ -11,9 +11,9 @@ from ingressctl.api.knative import autoscaler_config, autoscaling, autoscaling_h
 from ingressctl.api.kserve import configmaps, inferencegraphs
 from ingressctl.api.kserve.inferenceservices import MODE_ANNOTATION, InferenceService
 from ingressctl.api.refs import Raw, Ref, annotations_of
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.source.checks import get_spec
+from ingressctl.finding_codes import codes
 from ingressctl.sources.kserve.checks.context import KServeContext
 from ingressctl.sources.kserve.common import configuration
 from ingressctl.sources.kserve.common.autoscaling import CLASS_ANNOTATION

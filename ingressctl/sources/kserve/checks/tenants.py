@@ -6,9 +6,9 @@ from collections.abc import Iterator
 
 from ingressctl.api.kserve import configmaps
 from ingressctl.api.refs import annotations_of, format_annotation_path
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.passes import tenancy
 from ingressctl.core.results.outcome import Finding
+from ingressctl.finding_codes import codes
 from ingressctl.sources.kserve.checks.context import KServeContext
 from ingressctl.sources.kserve.common import configuration, metadata
 

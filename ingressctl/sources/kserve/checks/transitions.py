@@ -12,10 +12,10 @@ from ingressctl.api.refs import Raw, Ref, ref_of, uid_of
 from ingressctl.api.switches import Switch
 from ingressctl.core import remedies
 from ingressctl.core.drift import workloads
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.kinds import DEPLOYMENT, KNATIVE_SERVICE, SERVICE
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader, Snapshot
+from ingressctl.finding_codes import codes
 from ingressctl.sources.kserve.checks.context import KServeContext
 from ingressctl.sources.kserve.common import private_hosts
 from ingressctl.sources.kserve.inferenceservice import reconcile, views

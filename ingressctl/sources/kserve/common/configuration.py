@@ -16,10 +16,10 @@ from ingressctl.api.kserve.config_checks import InvalidKey
 from ingressctl.api.kserve.releases import Feature
 from ingressctl.api.refs import Ref
 from ingressctl.api.switches import Switch
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.values import Value
+from ingressctl.finding_codes import codes
 
 NAME = configmaps.NAME
 

@@ -7,7 +7,6 @@ from collections.abc import Sequence
 from ingressctl.api.kserve.configmaps import IngressConfig
 from ingressctl.api.kserve.inferenceservices import GATEWAYS_ANNOTATION
 from ingressctl.api.refs import Raw, Ref, annotations_of, format_annotation_path, ref_of
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.installed import find_traits, suggest_providers
 from ingressctl.core.model import GatewayRef
 from ingressctl.core.passes import tenancy
@@ -15,6 +14,7 @@ from ingressctl.core.provider import get_traits
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.gateway_choice import GatewayChoice
+from ingressctl.finding_codes import codes
 from ingressctl.sources.kserve.common import (
     configuration,
     gateways,

@@ -9,9 +9,9 @@ from __future__ import annotations
 from ingressctl.api.knative import ingresses
 from ingressctl.api.refs import Raw, Ref, kind_of, owner_of, ref_of
 from ingressctl.core.kinds import KNATIVE_INGRESS
-from ingressctl.core.kingress import classes
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.status import stored_routes
+from ingressctl.extensions.kingress import classes
 from ingressctl.sources.kserve.common import configuration, gateway_choice, provider_moves
 
 PROVIDER_BY_CLASS = {

@@ -10,9 +10,14 @@ from ingressctl.core.installed import find_traits
 from ingressctl.core.kinds import SERVICE
 from ingressctl.core.model import NO_TIMEOUT, Host, HostGroup, Route, Rule
 from ingressctl.core.results.shared_objects import SharedChanges
-from ingressctl.core.second_hop import hop_routes
-from ingressctl.core.second_hop.envoy_hop import LABEL, MODEL_HOST_PURPOSE, EnvoyHop, share_all
 from ingressctl.core.snapshot import Reader
+from ingressctl.extensions.second_hop import hop_routes
+from ingressctl.extensions.second_hop.envoy_hop import (
+    LABEL,
+    MODEL_HOST_PURPOSE,
+    EnvoyHop,
+    share_all,
+)
 from ingressctl.sources.kserve.common import configuration, gateways, public_access
 
 

@@ -13,7 +13,6 @@ from ingressctl.api.refs import Raw
 from ingressctl.api.schemas import statuses
 from ingressctl.api.switches import Switch
 from ingressctl.core import findings, naming
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.kinds import KNATIVE_SERVICE
 from ingressctl.core.model import Route
 from ingressctl.core.results.outcome import (
@@ -31,6 +30,7 @@ from ingressctl.core.source import cluster_local
 from ingressctl.core.status import route_status
 from ingressctl.core.status.conditions import Conditions, ConditionState
 from ingressctl.core.values import replace
+from ingressctl.finding_codes import codes
 from ingressctl.sources.kserve.common import (
     claim_priority,
     configuration,

@@ -5,7 +5,6 @@ from __future__ import annotations
 from ingressctl.api.kserve.configmaps import ConfigError
 from ingressctl.api.refs import Ref
 from ingressctl.core import findings, naming, passes
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.model import Route
 from ingressctl.core.results.gateway_waits import GatewayWait
 from ingressctl.core.results.outcome import (
@@ -15,9 +14,10 @@ from ingressctl.core.results.outcome import (
     PrunePolicy,
     ReconcileFailure,
 )
-from ingressctl.core.second_hop import hop_usage
 from ingressctl.core.status.conditions import ConditionState, Status
 from ingressctl.core.values import Value, replace
+from ingressctl.extensions.second_hop import hop_usage
+from ingressctl.finding_codes import codes
 from ingressctl.sources.kserve.common import (
     knative_moves,
     provider_moves,

@@ -17,9 +17,9 @@ from ingressctl.api.kserve.inferenceservices import FieldTypeError, InferenceSer
 from ingressctl.api.model_host import lists_models
 from ingressctl.api.refs import Raw
 from ingressctl.core import naming
-from ingressctl.core.model_host import model_names
-from ingressctl.core.second_hop import envoy_hop
 from ingressctl.core.snapshot import Claim, Reader
+from ingressctl.extensions.model_host import model_names
+from ingressctl.extensions.second_hop import envoy_hop
 from ingressctl.sources.kserve.common import (
     claim_priority,
     configuration,

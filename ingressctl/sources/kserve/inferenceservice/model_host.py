@@ -10,9 +10,9 @@ from ingressctl.api.formats.mappings import get_mapping, list_items
 from ingressctl.api.formats.url_paths import is_path_prefix
 from ingressctl.api.kserve import inferenceservices
 from ingressctl.api.refs import Raw
-from ingressctl.core.model_host import membership
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.model_host import Joined, Routes
+from ingressctl.extensions.model_host import membership
 from ingressctl.sources.kserve.common import servers
 
 _HUGGING_FACE_PREFIX = "/openai"

@@ -11,7 +11,6 @@ from ingressctl.api.kserve.inferenceservices import (
 )
 from ingressctl.api.kserve.releases import Feature
 from ingressctl.api.refs import Raw
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.results.outcome import (
     KEEP_ALL,
     Event,
@@ -24,6 +23,7 @@ from ingressctl.core.snapshot import Reader
 from ingressctl.core.source import cluster_local
 from ingressctl.core.status import conditions
 from ingressctl.core.values import replace
+from ingressctl.finding_codes import codes
 from ingressctl.sources.kserve.common import claim_priority
 from ingressctl.sources.kserve.inferenceservice import readiness
 from ingressctl.sources.kserve.inferenceservice.reconcile_state import StatusDraft

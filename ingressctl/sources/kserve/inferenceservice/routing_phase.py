@@ -13,9 +13,9 @@ from ingressctl.core.results.outcome import (
     KEEP_ALL,
     ReconcileFailure,
 )
-from ingressctl.core.second_hop import hop_usage
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.values import replace
+from ingressctl.extensions.second_hop import hop_usage
 from ingressctl.sources.kserve.common import (
     configuration,
     knative_moves,

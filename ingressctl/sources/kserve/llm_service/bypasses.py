@@ -12,12 +12,12 @@ from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.core import presence
 from ingressctl.core.access import policy
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.kinds import HTTP_ROUTE, LLM_INFERENCE_SERVICE, SERVICE
 from ingressctl.core.model import Access
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.routing import gateway_services
 from ingressctl.core.snapshot import Reader
+from ingressctl.finding_codes import codes
 from ingressctl.sources.kserve.llm_service import (
     names,
     references,

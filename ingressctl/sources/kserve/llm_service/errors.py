@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 from ingressctl.api.refs import Ref
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.results.outcome import Finding
+from ingressctl.finding_codes import codes
 
 
 class PredictionError(Exception):

@@ -28,11 +28,11 @@ from ingressctl.core.model import (
     SetHeaders,
     WeightedBackend,
 )
-from ingressctl.core.model_host import membership, model_names
 from ingressctl.core.results.outcome import Finding, Outcome
-from ingressctl.core.second_hop import envoy_hop, hop_routes
 from ingressctl.core.snapshot import Claim, Reader
 from ingressctl.core.source.model_host import Joined, Routes
+from ingressctl.extensions.model_host import membership, model_names
+from ingressctl.extensions.second_hop import envoy_hop, hop_routes
 from ingressctl.sources.kserve.common import configuration, deployment_modes
 from ingressctl.sources.kserve.llm_service import bypasses, groups, names, serving_gateway
 from ingressctl.sources.kserve.llm_service.serving_gateway import NoGatewayError, ServingGateway

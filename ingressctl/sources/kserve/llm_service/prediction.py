@@ -8,11 +8,11 @@ from dataclasses import dataclass, field
 from ingressctl.api import inference_pools
 from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.refs import Raw, Ref, ref_of
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.kinds import INFERENCE_POOL, LEGACY_INFERENCE_POOL
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.routing import gateway_services
 from ingressctl.core.snapshot import Reader
+from ingressctl.finding_codes import codes
 from ingressctl.sources.kserve.llm_service import (
     addresses,
     backends,

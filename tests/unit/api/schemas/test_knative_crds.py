@@ -2,7 +2,7 @@
 
 from ingressctl.api.schemas import knative_crds
 from ingressctl.core.kinds import Resource
-from ingressctl.core.serving import resources
+from ingressctl.extensions.serving import resources
 from tools import crds
 
 

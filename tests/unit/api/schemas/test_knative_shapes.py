@@ -3,7 +3,7 @@
 import pytest
 
 from ingressctl.api.schemas import shapes
-from ingressctl.core.serving import resources
+from ingressctl.extensions.serving import resources
 
 
 @pytest.mark.parametrize(

@@ -9,7 +9,7 @@ import pytest
 from aiohttp import web
 
 from ingressctl.cluster.autoscaler import activator_streams, pod_stats, revision_scaler, scraper
-from ingressctl.core.serving.activator import stats_stream
+from ingressctl.extensions.serving.activator import stats_stream
 
 
 def encode_stat(pod="pod", concurrency=0.0, proxied=0.0):

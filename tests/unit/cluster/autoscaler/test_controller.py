@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from ingressctl.core.serving.activator.stats_stream import Report, Stat
+from ingressctl.extensions.serving.activator.stats_stream import Report, Stat
 from tests.apiserver.replica import eventually
 from tests.apiserver.server import ApiServer
 from tests.serving.cluster import (

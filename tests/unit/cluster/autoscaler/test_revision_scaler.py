@@ -7,9 +7,9 @@ import pytest
 from ingressctl.api.knative.autoscaler_config import AutoscalerConfig
 from ingressctl.api.knative.autoscaling import Annotations
 from ingressctl.cluster.autoscaler.revision_scaler import Callbacks, RevisionScaler
-from ingressctl.core.autoscaling import spec
-from ingressctl.core.autoscaling.collector import Usage
 from ingressctl.core.results.scaling import Pod, ScalingRequest
+from ingressctl.extensions.autoscaling import spec
+from ingressctl.extensions.autoscaling.collector import Usage
 
 SPEC = spec.resolve(Annotations({}), AutoscalerConfig(), container_concurrency=1)
 

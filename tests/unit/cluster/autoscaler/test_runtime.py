@@ -13,12 +13,12 @@ from ingressctl.api.knative.autoscaling import Annotations
 from ingressctl.api.refs import ref_of
 from ingressctl.cluster.autoscaler.activator_streams import list_activators
 from ingressctl.cluster.autoscaler.runtime import AutoscalerRuntime
-from ingressctl.core.autoscaling import spec
-from ingressctl.core.autoscaling.collector import Usage
 from ingressctl.core.results.scaling import Pod, ScalingRequest, ScrapeTarget
-from ingressctl.core.serving.activator.stats_stream import Report, Stat
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Snapshot
+from ingressctl.extensions.autoscaling import spec
+from ingressctl.extensions.autoscaling.collector import Usage
+from ingressctl.extensions.serving.activator.stats_stream import Report, Stat
 from tests.unit.cluster.autoscaler.conftest import encode_stat
 from tests.unit.cluster.autoscaler.endpoint_slices import build_slice
 from tests.unit.sources.knative.pod_autoscaler.cluster import Cluster

@@ -11,10 +11,10 @@ from ingressctl.api.formats import image_references
 from ingressctl.cluster.images import addresses, registry_client, resolver
 from ingressctl.core.compat.differences import KSERVE
 from ingressctl.core.results.digests import DigestRequest
-from ingressctl.core.serving.resources import REVISION
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.core.status import conditions
+from ingressctl.extensions.serving.resources import REVISION
 from ingressctl.sources.knative.revision.reconcile import reconcile
 from tests import tls
 from tests.unit.cluster.images.registry import (

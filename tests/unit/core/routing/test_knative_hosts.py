@@ -6,10 +6,10 @@ import pytest
 
 from ingressctl.api.kserve.configmaps import ConfigError
 from ingressctl.core import naming
-from ingressctl.core.kingress import lookups
 from ingressctl.core.routing import knative_hosts
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Reader, Snapshot
+from ingressctl.extensions.kingress import lookups
 
 
 def reads(domains: dict[str, str] | None = None, network: dict[str, str] | None = None) -> Reader:

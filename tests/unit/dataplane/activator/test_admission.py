@@ -9,10 +9,10 @@ import asyncio
 import pytest
 from envoy.service.ext_proc.v3.external_processor_pb2 import ProcessingResponse
 
-from ingressctl.core.serving.activator.state import Timeouts
 from ingressctl.dataplane.activator.admission import Admission
 from ingressctl.dataplane.activator.ext_proc import Request, Target
 from ingressctl.dataplane.activator.throttler import Throttler
+from ingressctl.extensions.serving.activator.state import Timeouts
 
 LONG_TIMEOUT, SHORT_TIMEOUT, LONG_WAIT = 300, 50, 100
 

@@ -6,15 +6,15 @@ import socket
 
 import pytest
 
-from ingressctl.core.serving.activator.backends import ProbeOutcome
-from ingressctl.core.serving.activator.state import (
+from ingressctl.dataplane.activator.in_cluster.probe_client import ProbeClient
+from ingressctl.extensions.serving.activator.backends import ProbeOutcome
+from ingressctl.extensions.serving.activator.state import (
     MeshConfig,
     PrivateService,
     RevisionSpec,
     RevisionState,
     Timeouts,
 )
-from ingressctl.dataplane.activator.in_cluster.probe_client import ProbeClient
 
 SPEC = RevisionSpec(Timeouts(300))
 STATE = RevisionState(SPEC)

@@ -6,11 +6,16 @@ import asyncio
 
 from envoy.service.ext_proc.v3.external_processor_pb2 import ProcessingRequest, ProcessingResponse
 
-from ingressctl.core.serving.activator import header_protocol, sidecar
-from ingressctl.core.serving.activator.backends import ProbeOutcome
-from ingressctl.core.serving.activator.state import Pods, RevisionSpec, RevisionState, Timeouts
 from ingressctl.dataplane.activator.in_cluster.request_handler import RequestHandler
 from ingressctl.dataplane.activator.in_cluster.revision_table import QueueSettings, RevisionTable
+from ingressctl.extensions.serving.activator import header_protocol, sidecar
+from ingressctl.extensions.serving.activator.backends import ProbeOutcome
+from ingressctl.extensions.serving.activator.state import (
+    Pods,
+    RevisionSpec,
+    RevisionState,
+    Timeouts,
+)
 from tests.apiserver.replica import TIMEOUT_SECONDS
 
 

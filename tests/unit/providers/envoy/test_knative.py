@@ -5,9 +5,9 @@ import pytest
 from ingressctl.api.kserve.configmaps import ConfigError
 from ingressctl.api.refs import Ref
 from ingressctl.core import findings
-from ingressctl.core.kingress.adapter import TranslationError
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Snapshot
+from ingressctl.extensions.kingress.adapter import TranslationError
 from ingressctl.providers.envoy import names
 from ingressctl.providers.envoy.gateway_config import GatewayConfig
 from ingressctl.providers.envoy.options import DEFAULTS

@@ -11,10 +11,10 @@ from ingressctl.api import model_host as api
 from ingressctl.api.annotations import validation
 from ingressctl.api.kserve import configmaps
 from ingressctl.api.refs import ref_of
-from ingressctl.core.model_host import model_names
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Snapshot
 from ingressctl.core.status import conditions, route_record
+from ingressctl.extensions.model_host import model_names
 from ingressctl.plan.simulate import engine
 from tests.access import builders
 from tests.model_manifests import HOST, config, domain, knative_service, service, with_metadata

@@ -7,14 +7,14 @@ import math
 import time
 from collections.abc import Mapping
 
-from ingressctl.core.serving.activator.state import RevisionKey
-from ingressctl.core.serving.activator.warm_load import WarmLoad
-from ingressctl.core.serving.activator.warm_route import WarmOptions
 from ingressctl.dataplane.activator.in_cluster.envoy_admin import EnvoyAdmin
 from ingressctl.dataplane.activator.in_cluster.revision_table import RevisionTable
 from ingressctl.dataplane.activator.in_cluster.warm.routes import WarmRoutes
 from ingressctl.dataplane.activator.in_cluster.warm.sampler import WarmSampler
 from ingressctl.dataplane.activator.in_cluster.warm.xds_server import XdsServer
+from ingressctl.extensions.serving.activator.state import RevisionKey
+from ingressctl.extensions.serving.activator.warm_load import WarmLoad
+from ingressctl.extensions.serving.activator.warm_route import WarmOptions
 
 
 class WarmPath:

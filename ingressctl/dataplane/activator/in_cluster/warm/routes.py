@@ -8,13 +8,13 @@ import time
 from dataclasses import dataclass, field
 from functools import lru_cache
 
-from ingressctl.core.serving.activator import affinity, header_protocol
-from ingressctl.core.serving.activator.header_protocol import Headers
-from ingressctl.core.serving.activator.state import RevisionKey, RevisionSource
-from ingressctl.core.serving.activator.warm_route import WarmOptions, WarmRoute
 from ingressctl.dataplane.activator.in_cluster.memory_budget import MemoryBudget
 from ingressctl.dataplane.activator.in_cluster.revision_pods import RevisionPods
 from ingressctl.dataplane.activator.in_cluster.warm.xds_server import XdsServer
+from ingressctl.extensions.serving.activator import affinity, header_protocol
+from ingressctl.extensions.serving.activator.header_protocol import Headers
+from ingressctl.extensions.serving.activator.state import RevisionKey, RevisionSource
+from ingressctl.extensions.serving.activator.warm_route import WarmOptions, WarmRoute
 from ingressctl.providers.envoy.activation import warm_resources
 
 IDLE_SECONDS = 60

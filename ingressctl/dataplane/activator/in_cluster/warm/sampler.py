@@ -6,10 +6,10 @@ import asyncio
 import time
 from collections.abc import Callable, Mapping
 
-from ingressctl.core.serving.activator import warm_load
-from ingressctl.core.serving.activator.state import RevisionKey
-from ingressctl.core.serving.activator.warm_load import WarmLoad, WarmMeter
 from ingressctl.dataplane.activator.in_cluster.envoy_admin import EnvoyAdmin
+from ingressctl.extensions.serving.activator import warm_load
+from ingressctl.extensions.serving.activator.state import RevisionKey
+from ingressctl.extensions.serving.activator.warm_load import WarmLoad, WarmMeter
 
 _QUERY = f"/stats?type=Counters&filter=^{warm_load.PREFIX}"
 _WAIT_SECONDS = 0.4

@@ -11,10 +11,10 @@ from collections.abc import Iterator
 from ingressctl.api.formats.mappings import get_list, get_mapping
 from ingressctl.api.gateway_features import ENVOY_GATEWAY
 from ingressctl.api.refs import Raw, ref_of
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.kinds import DEPLOYMENT, INFERENCE_POOL, LEGACY_INFERENCE_POOL
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader
+from ingressctl.finding_codes import codes
 from ingressctl.plan.explain.checks.pools import uses
 from ingressctl.plan.explain.checks.pools.uses import PoolUse
 from ingressctl.providers.gateway_api import implementations

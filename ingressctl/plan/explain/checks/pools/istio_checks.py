@@ -13,12 +13,12 @@ from collections.abc import Container, Iterator
 from ingressctl.api.formats.mappings import get_list, get_mapping
 from ingressctl.api.inference_pools import Pool
 from ingressctl.api.refs import Raw, Ref, controller_of, labels_of, ref_of
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.kinds import DEPLOYMENT, HTTP_ROUTE
 from ingressctl.core.naming import internal_host
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.checks import get_age_key, get_spec
+from ingressctl.finding_codes import codes
 from ingressctl.plan.explain import pool_members
 from ingressctl.plan.explain.checks import authorization
 from ingressctl.plan.explain.checks.pools import uses

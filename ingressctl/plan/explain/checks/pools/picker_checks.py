@@ -7,10 +7,10 @@ from collections.abc import Iterable, Iterator
 from ingressctl.api.inference_pools import Pool
 from ingressctl.api.refs import Ref, is_alias
 from ingressctl.core import presence
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.checks import get_spec
+from ingressctl.finding_codes import codes
 from ingressctl.plan.explain.checks import service_checks
 from ingressctl.plan.explain.checks.pools import uses
 from ingressctl.plan.routing import pod_templates

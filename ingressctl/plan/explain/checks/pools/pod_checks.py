@@ -9,11 +9,11 @@ from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.inference_pools import Pool
 from ingressctl.api.refs import controller_ref, labels_of
 from ingressctl.core import presence
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.kinds import DEPLOYMENT, LLM_INFERENCE_SERVICE, POOLS, SERVICE
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.routing.headless import is_headless
 from ingressctl.core.snapshot import Reader
+from ingressctl.finding_codes import codes
 from ingressctl.plan.explain import pool_members
 from ingressctl.plan.explain.checks import service_checks
 from ingressctl.plan.explain.checks.pools import uses

@@ -11,8 +11,8 @@ import re
 from ingressctl.api.formats import masking
 from ingressctl.api.refs import Raw
 from ingressctl.api.switches import Switch
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.results.outcome import Finding
+from ingressctl.finding_codes import codes
 from ingressctl.sources.kserve.inferenceservice.errors import ComponentError, TwoLocationsError
 from ingressctl.sources.kserve.inferenceservice.phase_result import ComponentsResult
 from ingressctl.sources.kserve.inferenceservice.podspec import webhook_annotations

@@ -7,10 +7,10 @@ from collections.abc import Iterator
 from ingressctl.api.kserve.model_records import ModelRecord
 from ingressctl.api.kserve.rollout_plans import Plan
 from ingressctl.api.kserve.rollouts import Progress
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.status import workload_progress
 from ingressctl.core.values import Value
+from ingressctl.finding_codes import codes
 from ingressctl.sources.kserve.inferenceservice.rollout import model_identity, storage
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
 

@@ -13,12 +13,12 @@ from ingressctl.api.kserve.rollouts import PLAN_PATH, RolloutState
 from ingressctl.api.refs import Ref
 from ingressctl.core import backend_metrics, backend_series
 from ingressctl.core.backend_metrics import Measurement
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.kinds import KNATIVE_REVISION, KNATIVE_SERVICE
 from ingressctl.core.model import Rule, Service
 from ingressctl.core.results.outcome import Finding, Outcome
-from ingressctl.core.second_hop import envoy_hop
 from ingressctl.core.values import replace
+from ingressctl.extensions.second_hop import envoy_hop
+from ingressctl.finding_codes import codes
 from ingressctl.sources.kserve.common import deployment_modes
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
 from ingressctl.sources.kserve.inferenceservice.workloads.grace_periods import DEFAULT_TIMEOUT

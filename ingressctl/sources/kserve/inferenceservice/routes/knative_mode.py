@@ -9,13 +9,13 @@ from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.refs import Ref
 from ingressctl.api.switches import Switch
 from ingressctl.core import naming
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.kinds import KNATIVE_SERVICE
 from ingressctl.core.model import Route
 from ingressctl.core.results.outcome import KEEP_ALL, Finding, ReconcileFailure
 from ingressctl.core.source import cluster_local
 from ingressctl.core.status import stored_routes
 from ingressctl.core.status.conditions import get_status
+from ingressctl.finding_codes import codes
 from ingressctl.sources.kserve.common import claim_priority, domain_templates, visibility
 from ingressctl.sources.kserve.inferenceservice import readiness
 from ingressctl.sources.kserve.inferenceservice.reconcile_state import RoutingContext, RoutingResult

@@ -7,11 +7,11 @@ from ingressctl.api.kserve.releases import Feature
 from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.api.switches import Switch
 from ingressctl.core import naming
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.model import HostGroup, Route
 from ingressctl.core.results.gateway_waits import GatewayWait
 from ingressctl.core.results.outcome import KEEP_ALL, Finding, PrunePolicy, ReconcileFailure
 from ingressctl.core.values import replace
+from ingressctl.finding_codes import codes
 from ingressctl.sources.kserve.common import domain_templates, ingress_extras, visibility
 from ingressctl.sources.kserve.inferenceservice import in_cluster, readiness, service_ports
 from ingressctl.sources.kserve.inferenceservice.reconcile_state import RoutingContext, RoutingResult

@@ -10,10 +10,10 @@ from ingressctl.api.kserve.inferenceservices import TAG_ANNOTATION, InferenceSer
 from ingressctl.api.refs import format_annotation_path
 from ingressctl.api.switches import Switch
 from ingressctl.core import naming
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.model import Host, HostGroup, Rule
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader
+from ingressctl.finding_codes import codes
 from ingressctl.sources.kserve.common import domain_templates, visibility
 from ingressctl.sources.kserve.inferenceservice.reconcile_state import RoutingContext
 from ingressctl.sources.kserve.inferenceservice.routes import (

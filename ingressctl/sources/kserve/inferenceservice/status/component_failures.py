@@ -5,8 +5,8 @@ from __future__ import annotations
 from ingressctl.api.formats.mappings import get_mapping, get_text
 from ingressctl.api.kserve.releases import Feature
 from ingressctl.api.switches import Switch
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.results.outcome import Event, Finding, ReconcileFailure
+from ingressctl.finding_codes import codes
 from ingressctl.sources.kserve.inferenceservice import readiness
 from ingressctl.sources.kserve.inferenceservice.errors import (
     ComponentError,

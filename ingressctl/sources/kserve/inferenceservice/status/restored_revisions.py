@@ -11,10 +11,10 @@ from ingressctl.api.formats.mappings import get_mapping, omit_empty
 from ingressctl.api.refs import Ref
 from ingressctl.api.traffic import FULL_PERCENT
 from ingressctl.core import findings
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.results.outcome import Event, Finding
-from ingressctl.core.serving import generations
-from ingressctl.core.serving.resources import CONFIGURATION, KSERVICE, REVISION
+from ingressctl.extensions.serving import generations
+from ingressctl.extensions.serving.resources import CONFIGURATION, KSERVICE, REVISION
+from ingressctl.finding_codes import codes
 from ingressctl.sources.kserve.inferenceservice.phase_result import ComponentsResult
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
 

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from ingressctl.api.kserve import inferenceservices
 from ingressctl.api.switches import Switch
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.results.outcome import Event, Finding
+from ingressctl.finding_codes import codes
 from ingressctl.sources.kserve.inferenceservice.phase_result import ComponentsResult
 from ingressctl.sources.kserve.inferenceservice.podspec import predictor_pod, runtime_selection
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope

@@ -23,8 +23,8 @@ from ingressctl.api.refs import Raw, annotations_of, labels_of
 from ingressctl.api.switches import Switch
 from ingressctl.core.drift import spec_comparison
 from ingressctl.core.kinds import KNATIVE_SERVICE
-from ingressctl.core.serving.resources import REVISION
 from ingressctl.core.status import conditions, route_status
+from ingressctl.extensions.serving.resources import REVISION
 from ingressctl.sources.kserve.inferenceservice import readiness
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
 from ingressctl.sources.kserve.inferenceservice.status import restored_revisions, workload_status

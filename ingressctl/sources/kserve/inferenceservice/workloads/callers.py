@@ -18,9 +18,9 @@ from ingressctl.api.kserve.inferenceservices import InferenceService
 from ingressctl.api.refs import Raw, Ref, annotations_of, labels_of, ref_of
 from ingressctl.core import naming
 from ingressctl.core.kinds import SERVICE
-from ingressctl.core.serving.resources import DOMAIN_MAPPING
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.values import Value, replace
+from ingressctl.extensions.serving.resources import DOMAIN_MAPPING
 
 INJECT = "sidecar.istio.io/inject"
 _PREDICTOR_HOST = re.compile(r"--predictor_host[= ]+([^\s:]+)")

@@ -20,10 +20,10 @@ from ingressctl.api.switches import Switch
 from ingressctl.core.drift import workloads
 from ingressctl.core.kinds import DEPLOYMENT, SERVICE
 from ingressctl.core.route_format import has_service_reference
-from ingressctl.core.second_hop import hop_usage
 from ingressctl.core.source import scaling
 from ingressctl.core.status import stored_routes, workload_progress
 from ingressctl.core.values import replace
+from ingressctl.extensions.second_hop import hop_usage
 from ingressctl.sources.kserve.inferenceservice import readiness
 from ingressctl.sources.kserve.inferenceservice.phase_result import ComponentsResult
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope

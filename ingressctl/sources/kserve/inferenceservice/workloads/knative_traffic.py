@@ -22,11 +22,11 @@ from ingressctl.api.switches import Switch
 from ingressctl.api.traffic import FULL_PERCENT
 from ingressctl.core import naming
 from ingressctl.core.drift import workloads
-from ingressctl.core.finding_codes import codes
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.routing import knative_hosts
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.status import conditions
+from ingressctl.finding_codes import codes
 from ingressctl.sources.kserve.inferenceservice.status.revisions import get_latest_percent
 
 LATEST = "latest"

@@ -11,7 +11,7 @@ from datetime import datetime
 from ingressctl.api.kserve.inferenceservices import Canary
 from ingressctl.api.kserve.releases import Feature
 from ingressctl.api.switches import Switch
-from ingressctl.core.second_hop import hop_usage
+from ingressctl.extensions.second_hop import hop_usage
 from ingressctl.sources.kserve.inferenceservice.errors import (
     ComponentError,
 )

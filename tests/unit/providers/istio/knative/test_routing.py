@@ -2,7 +2,7 @@
 
 import pytest
 
-from ingressctl.core.kingress.adapter import LoadBalancer
+from ingressctl.extensions.kingress.adapter import LoadBalancer
 from tests.unit.providers.istio.knative import builders
 from tests.unit.providers.istio.knative.builders import (
     HOST,

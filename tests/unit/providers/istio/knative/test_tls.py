@@ -5,7 +5,7 @@ import json
 import pytest
 
 from ingressctl.api.refs import ref_of
-from ingressctl.core.kingress.adapter import TranslationError
+from ingressctl.extensions.kingress.adapter import TranslationError
 from ingressctl.providers.istio.knative import secret_copies
 from tests.cli.cli_runner import run
 from tests.unit.providers.istio.knative import builders

@@ -1,6 +1,11 @@
 import pytest
 
-from ingressctl.core.serving.resources import CERTIFICATE, DOMAIN_CLAIM, DOMAIN_MAPPING, KINGRESS
+from ingressctl.extensions.serving.resources import (
+    CERTIFICATE,
+    DOMAIN_CLAIM,
+    DOMAIN_MAPPING,
+    KINGRESS,
+)
 from ingressctl.sources.knative.domain_mapping.reconcile import FINALIZER
 from tests.unit.sources.knative.route.cluster import Cluster
 

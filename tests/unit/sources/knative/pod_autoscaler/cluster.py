@@ -8,9 +8,9 @@ from datetime import UTC, datetime, timedelta
 from ingressctl.api.refs import owner_of
 from ingressctl.core.results.probes import ProbeResult
 from ingressctl.core.results.scaling import Decision, ScalingState, ScrapeFailure
-from ingressctl.core.serving import resources
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Reader, Snapshot
+from ingressctl.extensions.serving import resources
 from ingressctl.sources.knative.pod_autoscaler import reconcile
 
 NOW = datetime(2026, 1, 1, 12, tzinfo=UTC)

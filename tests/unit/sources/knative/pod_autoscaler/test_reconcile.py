@@ -6,9 +6,9 @@ import pytest
 
 from ingressctl.core.results.probes import ProbeResult
 from ingressctl.core.results.scaling import SCALE_REASON, ScrapeFailure
-from ingressctl.core.serving import resources
 from ingressctl.core.settings import Settings
 from ingressctl.core.status import conditions
+from ingressctl.extensions.serving import resources
 from ingressctl.sources.knative.metric import reconcile as metric_reconciler
 from tests.unit.sources.knative.pod_autoscaler.cluster import (
     ACTIVATOR,

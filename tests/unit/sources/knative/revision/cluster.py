@@ -5,10 +5,10 @@ from datetime import UTC, datetime
 from ingressctl.api.formats.merge_patch import apply_merge_patch
 from ingressctl.api.refs import Ref
 from ingressctl.core.kinds import Resource
-from ingressctl.core.serving.resources import DEPLOYMENT, REVISION, SERVERLESS_SERVICE
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Snapshot
 from ingressctl.core.status import conditions
+from ingressctl.extensions.serving.resources import DEPLOYMENT, REVISION, SERVERLESS_SERVICE
 from ingressctl.plan.simulate import engine
 from ingressctl.sources.knative.revision import reconcile as revision
 from ingressctl.sources.knative.serverless_service import reconcile as serverless_service

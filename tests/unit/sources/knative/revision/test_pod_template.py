@@ -4,7 +4,7 @@ import json
 
 import pytest
 
-from ingressctl.core.serving.resources import REVISION
+from ingressctl.extensions.serving.resources import REVISION
 from tests.unit.sources.knative.revision.cluster import Cluster, build_spec, deploy, get_env
 
 QUEUE = "queue.sidecar.serving.knative.dev/"

@@ -3,7 +3,7 @@
 import pytest
 
 from ingressctl.api.knative import keys
-from ingressctl.core.serving.resources import DEPLOYMENT, POD, POD_AUTOSCALER, REVISION
+from ingressctl.extensions.serving.resources import DEPLOYMENT, POD, POD_AUTOSCALER, REVISION
 from tests.unit.sources.knative.revision.cluster import WORKLOAD, Cluster, build_spec, deploy
 
 PROGRESSING = {"type": "Progressing", "status": "True"}

@@ -3,7 +3,7 @@
 import pytest
 
 from ingressctl.api.knative import deployment_config
-from ingressctl.core.serving.resources import DEPLOYMENT, POD_AUTOSCALER, REVISION
+from ingressctl.extensions.serving.resources import DEPLOYMENT, POD_AUTOSCALER, REVISION
 from ingressctl.sources.knative.revision.deployment import INPUTS_LABEL
 from tests.unit.sources.knative.revision.cluster import WORKLOAD, Cluster, build_spec, deploy
 

@@ -6,16 +6,16 @@ from datetime import UTC, datetime, timedelta
 from ingressctl.api.formats.merge_patch import apply_merge_patch
 from ingressctl.api.refs import Ref
 from ingressctl.core.kinds import Resource
-from ingressctl.core.serving.resources import (
+from ingressctl.core.settings import Settings
+from ingressctl.core.snapshot import Snapshot
+from ingressctl.core.status import conditions
+from ingressctl.extensions.serving.resources import (
     CONFIGURATION,
     DOMAIN_MAPPING,
     KINGRESS,
     REVISION,
     ROUTE,
 )
-from ingressctl.core.settings import Settings
-from ingressctl.core.snapshot import Snapshot
-from ingressctl.core.status import conditions
 from ingressctl.plan.simulate import engine
 from ingressctl.sources.knative.domain_mapping import reconcile as domain_mapping
 from ingressctl.sources.knative.route import reconcile as route

@@ -1,4 +1,4 @@
-from ingressctl.core.serving.resources import CERTIFICATE, KINGRESS, ROUTE, SERVICE
+from ingressctl.extensions.serving.resources import CERTIFICATE, KINGRESS, ROUTE, SERVICE
 from tests.unit.sources.knative.route.cluster import LATEST, Cluster
 
 HOST = "iris.ml.example.com"

@@ -3,7 +3,7 @@ import random
 
 import pytest
 
-from ingressctl.core.serving.resources import KINGRESS, ROUTE
+from ingressctl.extensions.serving.resources import KINGRESS, ROUTE
 from ingressctl.sources.knative.common.resolution import TrafficTarget, group_by_tag
 from ingressctl.sources.knative.route import rollout
 from ingressctl.sources.knative.route.rollout import SECOND

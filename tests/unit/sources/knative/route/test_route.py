@@ -2,8 +2,8 @@ from dataclasses import replace
 
 import pytest
 
-from ingressctl.core.serving.resources import ENDPOINTS, KINGRESS, REVISION, ROUTE, SERVICE
 from ingressctl.core.snapshot import Reader, Snapshot
+from ingressctl.extensions.serving.resources import ENDPOINTS, KINGRESS, REVISION, ROUTE, SERVICE
 from ingressctl.sources.knative.route import reconcile
 from tests.unit.sources.knative.route.cluster import GATEWAY, LATEST, PRIVATE, Cluster
 

@@ -2,8 +2,8 @@ import pytest
 
 from ingressctl.api.refs import ref_of
 from ingressctl.core.compat.differences import KSERVE
-from ingressctl.core.serving.resources import KINGRESS, REVISION, ROUTE, SERVICE
 from ingressctl.core.snapshot import Reader
+from ingressctl.extensions.serving.resources import KINGRESS, REVISION, ROUTE, SERVICE
 from ingressctl.sources.knative.route import hosts
 from tests.unit.sources.knative.route.cluster import (
     CONFIG_MAP,

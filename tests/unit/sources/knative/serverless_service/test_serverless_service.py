@@ -2,7 +2,12 @@
 
 import pytest
 
-from ingressctl.core.serving.resources import DEPLOYMENT, ENDPOINTS, SERVERLESS_SERVICE, SERVICE
+from ingressctl.extensions.serving.resources import (
+    DEPLOYMENT,
+    ENDPOINTS,
+    SERVERLESS_SERVICE,
+    SERVICE,
+)
 from ingressctl.sources.knative.serverless_service import subset
 from tests.unit.sources.knative.revision.cluster import Cluster
 

@@ -8,10 +8,10 @@ from datetime import UTC, datetime, timedelta
 from ingressctl.api.formats.merge_patch import apply_merge_patch
 from ingressctl.api.knative import keys
 from ingressctl.api.refs import Ref, annotations_of, labels_of, ref_of
-from ingressctl.core.serving.resources import CONFIGURATION, KSERVICE, REVISION, ROUTE
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.core.status import conditions
+from ingressctl.extensions.serving.resources import CONFIGURATION, KSERVICE, REVISION, ROUTE
 from ingressctl.reconcile.served import visibility
 from ingressctl.reconcile.served.state import Served
 from ingressctl.sources.knative.common import labeler

@@ -5,7 +5,7 @@ from datetime import timedelta
 import pytest
 
 from ingressctl.api.knative import keys
-from ingressctl.core.serving.resources import CONFIGURATION, KSERVICE, REVISION, ROUTE
+from ingressctl.extensions.serving.resources import CONFIGURATION, KSERVICE, REVISION, ROUTE
 from tests.unit.sources.knative.service.cluster import pinned, template
 
 CREATED, LAST_ACTIVE = "retain-since-create-time", "retain-since-last-active-time"

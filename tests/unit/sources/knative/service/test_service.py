@@ -4,7 +4,7 @@ import pytest
 
 from ingressctl.api.knative import keys
 from ingressctl.api.refs import annotations_of
-from ingressctl.core.serving.resources import CONFIGURATION, KSERVICE, REVISION, ROUTE
+from ingressctl.extensions.serving.resources import CONFIGURATION, KSERVICE, REVISION, ROUTE
 from tests.unit.sources.knative.service.cluster import Cluster, pinned, template
 
 

@@ -3,7 +3,7 @@
 import pytest
 
 from ingressctl.api.kserve.inferenceservices import TAG_ANNOTATION
-from ingressctl.core.finding_codes import codes
+from ingressctl.finding_codes import codes
 from ingressctl.sources.kserve.inferenceservice.workloads import knative_traffic
 from tests.unit.sources.kserve.inferenceservice import builders
 from tests.unit.sources.kserve.inferenceservice.builders import reconcile, service

@@ -1,0 +1,6 @@
+"""The pure parts of the extensions that both sources and providers need.
+
+Sources and providers never import each other, so what an extension shares between them is here:
+the autoscaler's decisions, Knative Serving's types, the KIngress contract, membership in the model
+host, and the second hop. Each builds on `core`.
+"""

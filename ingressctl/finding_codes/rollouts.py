@@ -1,0 +1,417 @@
+"""Findings IC70xx to IC73xx: rollouts and risky changes."""
+
+from __future__ import annotations
+
+from ingressctl.finding_codes.definition import define
+
+RECONCILIATION_PAUSED = define(
+    "IC7101",
+    "info",
+    "reconciliation paused",
+    "{object} has the annotation ingressctl.dev/paused, so no changes are applied for it",
+    "remove the annotation to resume",
+)
+"""Cause: The object has the annotation `ingressctl.dev/paused`, so the controller does not apply
+changes to it or, for a service, to its children.
+
+Example: A service was paused during an incident. A later edit of its canary's weight has no effect.
+
+Fix: Remove the annotation to resume. Run `ingressctl preview` first to see what has accumulated.
+"""
+
+CHANGE_WAITS_FOR_PAUSE = define(
+    "IC7105",
+    "warning",
+    "change waits for a pause to end",
+    "{object} is paused, so no traffic moves and no pod changes until the pause ends; "
+    "only hosts that must close are closed",
+    "remove the annotation ingressctl.dev/paused to apply the change",
+)
+"""Cause: The object has the annotation `ingressctl.dev/paused`. The preview shows what happens once
+you remove it. Until then, even a withdrawn canary keeps its share.
+
+Example: The canary keeps half of the traffic.
+
+```diff
+ apiVersion: serving.kserve.io/v1beta1
+ kind: InferenceService
+ metadata:
+   name: iris
+   annotations:
+     serving.kserve.io/deploymentMode: Standard
+     ingressctl.dev/paused: "true"
+ spec:
+   predictor:
+     model: {modelFormat: {name: sklearn}, storageUri: gs://models/iris/1}
+   canary:
+-    - trafficPercent: 50
++    - trafficPercent: 0
+       predictor:
+         name: blue
+         model: {modelFormat: {name: sklearn}, storageUri: gs://models/iris/2}
+```
+
+Fix: Remove the annotation in the same change.
+"""
+
+FIELD_MANAGER_CONFLICT = define(
+    "IC7102",
+    "warning",
+    "field manager conflict",
+    "{manager} keeps changing {fields} of {object}; pausing writes to it for {seconds} s",
+    "stop the other manager from changing these fields, or annotate the object with "
+    "ingressctl.dev/paused",
+)
+"""Cause: Another client keeps changing fields that ingressctl manages. To end the fight, the
+controller stops writing the object for a while, and the other client's values stay.
+
+Example: Argo CD manages a copy of a generated HTTPRoute, and reverts each change of its weights.
+
+Fix: Remove the object from the other tool. If that tool should set the weights, annotate the
+service with `ingressctl.dev/weights: external`. To leave the whole object to it, use
+`ingressctl.dev/paused`.
+"""
+
+STORED_OBJECT_DIFFERS = define(
+    "IC7103",
+    "warning",
+    "stored object differs from the applied one",
+    "the API server stored {object} with different values than were applied: {fields}",
+    "check for a mutating admission webhook that changes these fields",
+)
+"""Cause: The API server accepted a write, but stored other values than were sent. The controller
+does not repeat the write, since the result would be the same.
+
+Example: A mutating policy rewrites the registry of every image, including those in a model's
+Deployment.
+
+Fix: Exempt the generated objects from that webhook, or put the final values into the service's
+spec.
+"""
+
+WRITE_REJECTED = define(
+    "IC7104",
+    "error",
+    "write rejected",
+    "the API server rejected {object}: {text}",
+    "fix the reported problem; the write is retried automatically",
+)
+"""Cause: The API server refused a write of the controller. The cause is usually a quota, an
+admission policy, a missing permission or an invalid value.
+
+Example: The namespace's ResourceQuota allows no further Service, so the canary's Service cannot be
+created.
+
+Fix: Fix the cause in the API server's message. The controller retries by itself.
+"""
+
+MASS_CHANGE_HELD = define(
+    "IC7150",
+    "warning",
+    "mass change held",
+    "the controller in namespace {installation} is holding a change that would remove served "
+    "hosts from many services; the hosts are still served",
+    "revert the change, or approve it with: {command}",
+)
+"""Cause: A change of the routing settings would remove served hosts from many services at once. The
+mass-change guard keeps those hosts until the change is approved.
+
+Example: `ingressDomain` is changed by mistake on a cluster with 200 services.
+
+Fix: Revert the change, or approve it with the `kubectl annotate` command in the finding. See
+docs/operations/mass-change-guard.md.
+"""
+
+ROLLOUT_PLAN_IGNORED = define(
+    "IC7201",
+    "warning",
+    "rollout plan ignored",
+    "the rollout plan has no effect, because {reason}",
+    "{remedy}",
+)
+"""Cause: The service has a rollout plan, but ingressctl does not control its traffic split. In
+Knative mode beside KServe, KServe writes the split. In Standard mode, KServe before 0.20 creates
+no canaries.
+
+Example: The plan never starts.
+
+```yaml
+apiVersion: serving.kserve.io/v1beta1
+kind: InferenceService
+metadata:
+  name: iris
+  annotations:
+    ingressctl.dev/rollout: "steps: [{weight: 10, pause: 5m}, {weight: 100}]"
+spec:
+  predictor:
+    model: {modelFormat: {name: sklearn}, storageUri: gs://models/iris/1}
+```
+
+```sh
+ingressctl check -f example.yaml --against none --write routes
+```
+
+Fix: Let ingressctl write the workloads, with `--write routes,workloads`, or use Standard mode with
+KServe 0.20 or later.
+"""
+
+STABLE_REVISION_NOT_RESTORED = define(
+    "IC7202",
+    "warning",
+    "stable revision not restored",
+    "{revision} of the {component} was not restored, so {effect}",
+    "restore the Revision, or put the model that should serve in the spec and remove "
+    "canaryTrafficPercent or the rollout plan",
+)
+"""Cause: A service was restored from a backup during a canary, but its stable Revision was not. The
+latest revision gets all traffic instead of its share. If its share was 0%, nothing is served.
+A service that KServe stopped has also lost that Revision, and resumes with all traffic on its
+canary.
+
+Example: The backup included InferenceServices, but not Knative's Revisions. A canary at 10% now
+gets 100%.
+
+Fix: Restore the Revision. Otherwise, put the model that should serve into the spec, and remove
+`canaryTrafficPercent` or the rollout plan. See docs/operations/backup.md.
+"""
+
+GATE_WITHOUT_METRICS = define(
+    "IC7203",
+    "warning",
+    "rollout gate cannot measure the canary",
+    "gate {gate} cannot measure the canary: {problem}",
+    "{remedy}",
+)
+"""Cause: A gate of a rollout plan has no metrics for the canary. The controller has no Prometheus,
+or the gateway does not count requests by backend. The rollout does not start, or a healthy canary
+is rolled back. The level is lowered to `info` if the gateway is merely unknown.
+
+Example: A plan has the gate `{metric: error-rate, max: 0.01}`, and the chart value `prometheusUrl`
+is empty.
+
+Fix: Follow the `help` line: set `prometheusUrl`, name the gateway's implementation, or give the
+gate its own query. See docs/reference/rollouts.md.
+"""
+
+COMPARISON_CANNOT_RUN = define(
+    "IC7204",
+    "error",
+    "rollout comparison cannot run",
+    "the plan's comparison cannot run: {problem}",
+    "{remedy}",
+)
+"""Cause: A rollout plan has `compare`, but its ConfigMap is missing or has no valid requests, or
+the controller cannot send them to the model. No canary will get traffic. The level is lowered to
+`info` if the ConfigMap is merely unknown.
+
+Example: The second request is not JSON.
+
+```yaml
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: iris-requests
+data:
+  requests.jsonl: |
+    {"instances": [[6.8, 2.8, 4.8, 1.4]]}
+    {"instances": [[6.0, 3.4, 4.5, 1.6]}
+---
+apiVersion: serving.kserve.io/v1beta1
+kind: InferenceService
+metadata:
+  name: iris
+  annotations:
+    ingressctl.dev/rollout: |
+      compare: {configMap: iris-requests}
+      steps: [{weight: 100}]
+spec:
+  predictor:
+    model: {modelFormat: {name: sklearn}, storageUri: gs://models/iris/1}
+```
+
+Fix: Follow the `help` line. See docs/reference/rollouts.md.
+"""
+
+MODEL_MAY_SKIP_COMPARISON = define(
+    "IC7205",
+    "warning",
+    "new model may get traffic before its comparison",
+    "KServe starts {model} in {backend} without waiting for its {percent}% of the traffic to "
+    "leave, so that model may get requests before it is compared",
+    "promote or abort the canary first, and change its model in a second change",
+)
+"""Cause: A canary with traffic gets another model, and the rollout plan has `compare`. ingressctl
+returns the canary to 0% at once, but KServe replaces its pods at the same time. A pod that is ready
+before the gateway has the new weights gets requests.
+
+Example: KServe runs the workloads. A canary has reached 100%, and the next commit changes its
+`storageUri` instead of promoting it.
+
+Fix: Promote the canary or set it to 0%, wait for the rollout, and then change the model.
+"""
+
+ROLLOUT_STARTS = define(
+    "IC7206",
+    "info",
+    "rollout starts",
+    "this starts the rollout plan: {condition}the canary gets {steps} of the traffic without "
+    "another change",
+    "follow it with ingressctl canary NAME status --watch",
+)
+"""Cause: A service with a rollout plan gets a new canary or another model. A preview shows only the
+first step, and the controller takes the others by itself.
+
+Example: The model of a canary that was rolled back is replaced.
+
+Fix: None is needed if the model is meant to get that traffic.
+"""
+
+MODEL_BYPASSES_PLAN = define(
+    "IC7210",
+    "warning",
+    "model bypasses the rollout plan",
+    "a model gets traffic without the rollout plan's checks, because {problem}",
+    "{remedy}",
+)
+"""Cause: A plan controls one canary, or in Knative mode one component. It cannot hold back an edit
+of a Standard-mode predictor or of its runtime, and it holds nothing back once it is removed or
+skipped. Files do not show which models a cluster has accepted, so there a revert is reported too.
+
+Example: The new model was never a canary.
+
+```diff
+ apiVersion: serving.kserve.io/v1beta1
+ kind: InferenceService
+ metadata:
+   name: iris
+   annotations:
+     serving.kserve.io/deploymentMode: Standard
+     ingressctl.dev/rollout: "steps: [{weight: 10, pause: 5m}, {weight: 100}]"
+ spec:
+   predictor:
+-    model: {modelFormat: {name: sklearn}, storageUri: gs://models/iris/1}
++    model: {modelFormat: {name: sklearn}, storageUri: gs://models/iris/2}
+```
+
+Fix: Put the new model or runtime in `spec.canary`, and promote it after its rollout. To accept a
+model without a rollout, add `skip: REASON` to the plan. See docs/reference/rollouts.md.
+"""
+
+MODEL_ROLLED_BACK = define(
+    "IC7211",
+    "warning",
+    "model was rolled back",
+    "the model of {canary} was rolled back and gets no traffic: {reason}",
+    "revert or replace the model, or raise attempt in the plan to try it again",
+)
+"""Cause: The manifest asks for a model that its rollout plan has rejected, so an earlier one
+serves.
+
+Example: A model fails its comparison, and stays in the manifest.
+
+Fix: Revert the model, which needs no rollout, or replace it. To retry it, raise `attempt` in the
+plan.
+"""
+
+TRAFFIC_RETURNS_TO_PREDICTOR = define(
+    "IC7212",
+    "warning",
+    "traffic returns to an older model",
+    "{condition}this sends the traffic of canary {canary} back to the predictor's older model",
+    "unless that is intended, promote the canary's model to spec.predictor, in this change or an "
+    "earlier one",
+)
+"""Cause: A canary has all traffic, and the change replaces or removes it without promoting it. The
+predictor's model serves again, at least until a new one is ready. The level is lowered to `info`
+for files, which do not show whether a rollout has succeeded.
+
+Example: The canary `v2` has reached 100%, and the next commit gives it the model `v3`. The
+predictor's `v1` serves while `v3` is compared, and stays if `v3` fails.
+
+Fix: Copy the canary's model to `spec.predictor`. The same commit may give the canary a new model.
+"""
+
+ROLLOUT_BLOCKED = define(
+    "IC7213",
+    "warning",
+    "rollout blocked by a transformer",
+    "the rollout cannot proceed, because the transformer calls only the stable predictor",
+    "{remedy}",
+)
+"""Cause: In Standard mode, a transformer calls the predictor's Service, which has no canary pods.
+No request for the service's URL would reach the canary, so the rollout waits.
+
+Example: A service with a transformer gets a rollout plan and a canary.
+
+Fix: Follow the `help` line to split in-cluster traffic, or use Knative mode.
+"""
+
+EDIT_REACHES_REJECTED_MODEL = define(
+    "IC7214",
+    "warning",
+    "edit reaches only the rejected model",
+    "the change of {fields} reaches only the model that was rolled back, not the one that serves",
+    "revert the model in the same change",
+)
+"""Cause: The edited component or canary has a model that was rolled back. In Knative mode, the
+manifest no longer describes the revision that serves, so no edit can change that one.
+
+Example: A model fails its comparison. The next commit raises `minReplicas`, and the new pods get no
+requests.
+
+Fix: Put the model that serves back in the manifest. That needs no rollout.
+"""
+
+ABANDONED_REVISION_GAINS_TRAFFIC = define(
+    "IC7290",
+    "warning",
+    "abandoned revision gains traffic",
+    "revision {revision} was never rolled out, but gets {percent}% of the traffic until the "
+    "new revision is ready",
+    "change the model with canaryTrafficPercent: 0, wait until the new revision is ready, and "
+    "raise or remove the field in a second change",
+)
+"""Cause: The change raises `canaryTrafficPercent` and also creates a new revision. Until that one
+is ready, Knative gives the higher share to the previous canary, which was never rolled out.
+
+Example: A bad canary was set to 0%. The next commit fixes the model and removes
+`canaryTrafficPercent`, so the bad revision gets 100% while the fix starts.
+
+Fix: Keep `canaryTrafficPercent` at 0 until the new revision is ready, and raise it in a second
+change. This is not needed if ingressctl manages the workloads under `--compat better`.
+"""
+
+GRACE_PERIOD_CUTS_REQUESTS = define(
+    "IC7291",
+    "warning",
+    "grace period cuts requests",
+    "this change replaces pods of the {component}, which are killed after {grace} s, although "
+    "a request may take {timeout} s",
+    "set terminationGracePeriodSeconds above {timeout}; it protects the pods that replace "
+    "these, so make that change when no long request is running",
+)
+"""Cause: The change replaces pods whose grace period is shorter than the component's `timeout`.
+Kubernetes kills them while long requests are still running.
+
+Example: A predictor has `timeout: 300` and `terminationGracePeriodSeconds: 30`, and its image
+changes.
+
+Fix: Set `terminationGracePeriodSeconds` above the timeout. That protects only the new pods, so make
+this change when no long request is running.
+"""
+
+PORT_CHANGE_FAILS_REQUESTS = define(
+    "IC7292",
+    "warning",
+    "port change fails requests",
+    "requests to Service {name} may fail while its pods are replaced, because {cause}",
+    "{remedy}",
+)
+"""Cause: The change moves a component to another port, and its Service cannot reach the old and the
+new pods at the same time. Some requests fail during the rolling update.
+
+Example: One edit changes both the number and the name of the container's port.
+
+Fix: Keep the port's name, and let any running update finish first. Otherwise, start a canary with
+the new port, and promote it by name.
+"""

@@ -1,0 +1,368 @@
+"""Findings IC30xx to IC32xx: runtimes, canaries and tags."""
+
+from __future__ import annotations
+
+from ingressctl.finding_codes.definition import define
+
+NO_USABLE_RUNTIME = define(
+    "IC3001",
+    "error",
+    "no usable runtime",
+    "{text}",
+    "{remedy}",
+)
+"""Cause: The pods of a component or canary cannot be built. Usually no ServingRuntime supports the
+model's format, version and protocol, or the runtime that the model names is missing or disabled.
+
+Example: No runtime selects the format `onxx`.
+
+```yaml
+apiVersion: serving.kserve.io/v1beta1
+kind: InferenceService
+metadata:
+  name: iris
+spec:
+  predictor:
+    model: {modelFormat: {name: onxx}, storageUri: gs://models/iris/1}
+```
+
+Fix: Correct `modelFormat`, set `model.runtime` to a runtime that supports it, or install one. If
+the cluster has the runtime but your files do not, use `--against cluster`.
+"""
+
+TAG_HOST_TOO_LONG = define(
+    "IC3201",
+    "error",
+    "tag host too long",
+    "tag {tag} produces the host label {label!r} with {length} characters: must be no more "
+    "than 63 characters; the untagged route is kept",
+    "shorten the name, or remove the enable-tag-routing annotation",
+)
+"""Cause: In Knative mode, a tag is put in front of the component's name in its host, and the result
+exceeds the 63 characters of a DNS label. The tag is left out, so it works neither by host nor by
+header.
+
+Example: `latest-NAME-predictor` has 66 characters.
+
+```yaml
+apiVersion: serving.kserve.io/v1beta1
+kind: InferenceService
+metadata:
+  name: customer-lifetime-value-gradient-boosted-trees-eu
+  annotations: {serving.kserve.io/enable-tag-routing: "true"}
+spec:
+  predictor:
+    model: {modelFormat: {name: sklearn}, storageUri: gs://models/iris/1}
+```
+
+Fix: Shorten the service's name, or remove the annotation `serving.kserve.io/enable-tag-routing`.
+"""
+
+CANARY_PERCENT_IGNORED = define(
+    "IC3202",
+    "error",
+    "canaryTrafficPercent ignored",
+    "canaryTrafficPercent has no effect in Standard mode; the new model receives all traffic at "
+    "once",
+    "{remedy}",
+)
+"""Cause: Only Knative mode reads `canaryTrafficPercent`. In Standard mode, an edit of the model
+replaces the pods, and the new model gets all traffic. Under the default `--compat`, a new manifest
+with the field is rejected with IC1302.
+
+Example: The new model gets 100% of the traffic, not 10%.
+
+```yaml
+apiVersion: serving.kserve.io/v1beta1
+kind: InferenceService
+metadata:
+  name: iris
+  annotations:
+    serving.kserve.io/deploymentMode: Standard
+spec:
+  predictor:
+    model: {modelFormat: {name: sklearn}, storageUri: gs://models/iris/1}
+    canaryTrafficPercent: 10
+```
+
+```sh
+ingressctl check -f example.yaml --against none --compat kserve
+```
+
+Fix: Keep the old model in `spec.predictor`, and put the new one in `spec.canary` with a
+`trafficPercent`. See docs/guides/canaries.md.
+"""
+
+SPEC_CANARY_IGNORED = define(
+    "IC3203",
+    "warning",
+    "spec.canary ignored",
+    "spec.canary has no effect in Knative mode",
+    "{remedy}",
+)
+"""Cause: Only Standard mode reads `spec.canary`. In Knative mode, the canary is not deployed and
+gets no traffic. A new manifest with the field is rejected with IC1302.
+
+Example: A service in Knative mode was stored with `spec.canary` while no webhook validated it.
+
+Fix: In Knative mode, put the new model in `spec.predictor` and set `canaryTrafficPercent` there.
+See docs/guides/canaries.md.
+"""
+
+CANARY_BEHIND_TRANSFORMER = define(
+    "IC3204",
+    "warning",
+    "canary behind a transformer",
+    "the transformer calls the stable predictor directly, so requests through the transformer "
+    "never reach a canary",
+    "{remedy}",
+)
+"""Cause: The gateway sends requests to the transformer, which calls the stable predictor's Service
+directly. No route splits that call, so the canary gets none of these requests.
+
+Example: The canary gets nothing through the service's URL.
+
+```yaml
+apiVersion: serving.kserve.io/v1beta1
+kind: InferenceService
+metadata:
+  name: iris
+  annotations:
+    serving.kserve.io/deploymentMode: Standard
+spec:
+  predictor:
+    model: {modelFormat: {name: sklearn}, storageUri: gs://models/iris/1}
+  transformer:
+    containers: [{name: kserve-container, image: "registry.example.com/prepare:1"}]
+  canary:
+    - trafficPercent: 10
+      predictor:
+        name: blue
+        model: {modelFormat: {name: sklearn}, storageUri: gs://models/iris/2}
+```
+
+Fix: Add the annotation `ingressctl.dev/split-in-cluster: "true"`. With the `istio` and
+`gateway_api` providers, it needs a service mesh; with `envoy`, it does not. Otherwise use Knative
+mode. See docs/guides/canaries.md.
+"""
+
+TAG_ROUTING_IGNORED = define(
+    "IC3205",
+    "warning",
+    "tag routing ignored",
+    "annotation {annotation} has no effect in Standard mode",
+    "enable the compatibility switch tag-routing, or use Knative mode",
+)
+"""Cause: KServe has no tags in Standard mode. ingressctl adds them with the switch `tag-routing`,
+which is off under `--compat kserve`.
+
+Example: The service gets no tag hosts, and the tag header is ignored.
+
+```yaml
+apiVersion: serving.kserve.io/v1beta1
+kind: InferenceService
+metadata:
+  name: iris
+  annotations:
+    serving.kserve.io/deploymentMode: Standard
+    serving.kserve.io/enable-tag-routing: "true"
+spec:
+  predictor:
+    model: {modelFormat: {name: sklearn}, storageUri: gs://models/iris/1}
+```
+
+```sh
+ingressctl check -f example.yaml --against none --compat kserve
+```
+
+Fix: Use `--compat kserve,+tag-routing` for the controller and the CLI, or remove the annotation.
+"""
+
+TIMEOUT_EXCEEDS_MAXIMUM = define(
+    "IC3210",
+    "error",
+    "timeout exceeds Knative's maximum",
+    "{component}.timeout of {wanted} seconds exceeds {setting} ({most}), so Knative rejects "
+    "the revision",
+    "raise {setting} in ConfigMap config-defaults, or lower the timeout",
+)
+"""Cause: A component's `timeout` exceeds Knative's `max-revision-timeout-seconds`, which is 600 by
+default. Knative rejects the revision, so the change is never deployed.
+
+Example: The predictor asks for 15 minutes.
+
+```yaml
+apiVersion: serving.kserve.io/v1beta1
+kind: InferenceService
+metadata: {name: iris}
+spec:
+  predictor:
+    model: {modelFormat: {name: sklearn}, storageUri: gs://models/iris/1}
+    timeout: 900
+```
+
+Fix: Raise `max-revision-timeout-seconds` in the ConfigMap `config-defaults`, or lower the timeout.
+"""
+
+INVALID_TRAFFIC_WEIGHTS = define(
+    "IC3211",
+    "warning",
+    "invalid traffic weights",
+    "the weights of rule {rule} are {weights}; they must add up to 100 and none may be "
+    "negative, or the actual split differs from the configured one",
+    "lower trafficPercent in spec.canary so that the total does not exceed 100",
+)
+"""Cause: The weights of a generated rule do not add up to 100, or one is negative. A gateway
+divides by their sum or rejects the route, so the actual split is not the one that you wrote.
+
+Example: A service was stored with two canaries of 60% each while no webhook validated it. That
+leaves -20 for the stable predictor.
+
+Fix: Lower `trafficPercent` in `spec.canary`, so that the total does not exceed 100.
+"""
+
+KNATIVE_SPLIT_CHANGES = define(
+    "IC3220",
+    "info",
+    "traffic split changes in the Knative Service",
+    "the traffic split changes from {old} to {new}; it is set in {service}, not in the routes",
+    "check that this is the split that you intend; preview -o traffic shows it for each URL",
+)
+"""Cause: The change moves traffic between Knative revisions. That split is part of the Knative
+Service, which KServe writes, so a diff of the routes does not show it.
+
+Example: `canaryTrafficPercent` rises from 10 to 50 for a service that runs beside KServe. Its
+VirtualService stays the same.
+
+Fix: No change is needed. Check that the new split in the message is the one that you intend.
+"""
+
+CANARY_BEFORE_FIRST_ROLLOUT = define(
+    "IC3221",
+    "info",
+    "canary percentage before the first rollout",
+    "canaryTrafficPercent {percent} has no effect yet: {service} has no known rolled-out "
+    "revision, so the first revision receives all traffic",
+    "roll out a first revision, then set the percentage together with the new model; if the "
+    "service is already deployed, compare with --against git:HEAD or --against cluster",
+)
+"""Cause: `canaryTrafficPercent` splits traffic between the latest revision and the last one that
+had all of it. No such earlier revision is known, so the first revision gets everything.
+
+Example: The service is new, or its history is not in the input.
+
+```yaml
+apiVersion: serving.kserve.io/v1beta1
+kind: InferenceService
+metadata: {name: iris}
+spec:
+  predictor:
+    model: {modelFormat: {name: sklearn}, storageUri: gs://models/iris/1}
+    canaryTrafficPercent: 10
+```
+
+Fix: Deploy the stable model first, and then set the percentage together with the new model. If the
+service is already deployed, compare with `--against cluster` or `--against git:HEAD`.
+"""
+
+TAG_HAS_NO_HOST = define(
+    "IC3222",
+    "warning",
+    "tag has no host",
+    "tag {tag} has no host of its own: {text}",
+    "send the header '{header}: {tag}' instead, or shorten the names or change domainTemplate",
+)
+"""Cause: In Standard mode, a tag's host is the domain template applied to `TAG-NAME-predictor`.
+That host is too long, or the template does not use the name. The tag still works by header.
+
+Example: With `stable-` in front, the host's first label has 65 characters.
+
+```yaml
+apiVersion: serving.kserve.io/v1beta1
+kind: InferenceService
+metadata:
+  name: customer-lifetime-value-gradient-boosted
+  annotations:
+    serving.kserve.io/deploymentMode: Standard
+    serving.kserve.io/enable-tag-routing: "true"
+spec:
+  predictor:
+    model: {modelFormat: {name: sklearn}, storageUri: gs://models/iris/1}
+```
+
+Fix: Send the header `Knative-Serving-Tag` to the service's own host, or shorten the name of the
+service or the canary.
+"""
+
+CANARIES_BYPASSED_IN_CLUSTER = define(
+    "IC3230",
+    "warning",
+    "in-cluster traffic bypasses the canaries",
+    "requests from {caller} go directly to the stable predictor and never reach a canary",
+    "{remedy}",
+)
+"""Cause: In Standard mode, the gateway splits the traffic. Callers inside the cluster use the
+stable predictor's Service instead, so they never reach a canary.
+
+Example: A cluster-local service has only such callers, so its canary gets nothing.
+
+```yaml
+apiVersion: serving.kserve.io/v1beta1
+kind: InferenceService
+metadata:
+  name: iris
+  annotations:
+    serving.kserve.io/deploymentMode: Standard
+  labels: {networking.kserve.io/visibility: cluster-local}
+spec:
+  predictor:
+    model: {modelFormat: {name: sklearn}, storageUri: gs://models/iris/1}
+  canary:
+    - trafficPercent: 10
+      predictor:
+        name: blue
+        model: {modelFormat: {name: sklearn}, storageUri: gs://models/iris/2}
+```
+
+Fix: Add the annotation `ingressctl.dev/split-in-cluster: "true"`. With the `istio` and
+`gateway_api` providers, it needs a service mesh; with `envoy`, it does not. Otherwise use Knative
+mode. See docs/guides/canaries.md.
+"""
+
+IN_CLUSTER_SPLIT_UNAVAILABLE = define(
+    "IC3231",
+    "warning",
+    "in-cluster split unavailable",
+    "annotation {annotation} has no effect: {reason}",
+    "{remedy}",
+)
+"""Cause: The service asks for its in-cluster traffic to be split, but the provider or the
+configuration offers no route that could do so. In-cluster callers reach only the stable predictor.
+
+Example: An Ingress never sees requests from inside the cluster.
+
+```yaml
+apiVersion: serving.kserve.io/v1beta1
+kind: InferenceService
+metadata:
+  name: iris
+  annotations:
+    serving.kserve.io/deploymentMode: Standard
+    ingressctl.dev/split-in-cluster: "true"
+spec:
+  predictor:
+    model: {modelFormat: {name: sklearn}, storageUri: gs://models/iris/1}
+  canary:
+    - trafficPercent: 10
+      predictor:
+        name: blue
+        model: {modelFormat: {name: sklearn}, storageUri: gs://models/iris/2}
+```
+
+```sh
+ingressctl check -f example.yaml --against none --provider ingress
+```
+
+Fix: Remove the obstacle that the message names. See docs/guides/canaries.md for what each
+provider needs.
+"""

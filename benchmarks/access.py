@@ -17,9 +17,9 @@ from benchmarks.envoy_gateway import read_memory_percent
 from benchmarks.output import print_figures
 from e2e.gateway_pod import build_rig
 from ingressctl.api.access import credentials, settings
+from ingressctl.api.records import replace
 from ingressctl.core.model import Access, Jwt, RateLimit
 from ingressctl.core.snapshot import Snapshot
-from ingressctl.core.values import replace
 from tests.access import builders
 from tests.envoy import route_builders as build
 

@@ -13,9 +13,9 @@ import time
 
 from benchmarks.output import print_figures
 from e2e.gateway_pod import build_rig
+from ingressctl.api.records import replace
 from ingressctl.core.model import Access, External, RateLimit, WeightedBackend
 from ingressctl.core.snapshot import Snapshot
-from ingressctl.core.values import replace
 from ingressctl.providers.envoy.options import GatewayOptions
 from tests.access import builders
 from tests.envoy import route_builders as build

@@ -9,6 +9,7 @@ from __future__ import annotations
 
 from typing import Literal
 
+from ingressctl.api.records import replace
 from ingressctl.core import emitting, installed
 from ingressctl.core.finding_facts import LossEffect
 from ingressctl.core.model import (
@@ -26,7 +27,7 @@ from ingressctl.core.model import (
 )
 from ingressctl.core.provider import Capability, Provider
 from ingressctl.core.results.outcome import Finding
-from ingressctl.core.values import Value, replace
+from ingressctl.core.values import Value
 
 _DEFAULT_HEADERS = frozenset({"KServe-Isvc-Name", "KServe-Isvc-Namespace"})
 """The request headers that every InferenceService gets, and that no model server requires."""

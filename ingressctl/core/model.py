@@ -14,9 +14,10 @@ from collections.abc import Callable, Iterator
 from typing import Literal, TypeVar
 
 from ingressctl.api.kinds import SERVICE
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Owner, Ref
 from ingressctl.api.traffic import Rewrite
-from ingressctl.core.values import Value, replace
+from ingressctl.core.values import Value
 
 F = TypeVar("F")
 

@@ -16,6 +16,7 @@ from functools import cached_property
 from typing import Literal
 
 from ingressctl.api.formats import re2
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Ref
 from ingressctl.core.cors import ANY_ORIGIN
 from ingressctl.core.model import (
@@ -32,7 +33,7 @@ from ingressctl.core.model import (
 )
 from ingressctl.core.normalization import Normalization
 from ingressctl.core.results.outcome import Finding
-from ingressctl.core.values import Value, keep_dataclass_functions, replace
+from ingressctl.core.values import Value, keep_dataclass_functions
 from ingressctl.finding_codes import codes
 
 NO_BACKEND = 503

@@ -13,6 +13,7 @@ import msgspec
 
 from ingressctl.api.records import replace
 
+# `replace` is a released name of this module.
 __all__ = ["Value", "keep_dataclass_functions", "replace"]
 
 S = TypeVar("S", bound=msgspec.Struct)

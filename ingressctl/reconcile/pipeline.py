@@ -9,6 +9,7 @@ from collections.abc import Mapping
 from datetime import datetime
 from typing import Any, Protocol
 
+from ingressctl.api.records import replace
 from ingressctl.api.refs import (
     Owner,
     Raw,
@@ -36,7 +37,7 @@ from ingressctl.core.snapshot import Claimant, Kind, Lookup, Reader, Snapshot
 from ingressctl.core.source.interface import Reconcile
 from ingressctl.core.source.write_policy import ROUTED, WritePolicy
 from ingressctl.core.status import conditions, route_record, route_status
-from ingressctl.core.values import Value, replace
+from ingressctl.core.values import Value
 from ingressctl.reconcile import adoption, leftovers, provider_passes, registry
 from ingressctl.reconcile.diff import exact_updates, external_weights, shared_sync, staging
 from ingressctl.reconcile.diff.sync_and_prune import SyncResult, compute_changes

@@ -9,6 +9,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, owner_of, ref_of
 from ingressctl.core.installed import find_traits
 from ingressctl.core.provider import ProviderOutput
@@ -18,7 +19,7 @@ from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.write_policy import WritePolicy
 from ingressctl.core.status import conditions
 from ingressctl.core.status.conditions import ADDITIONAL_ROUTES_READY, ConditionState
-from ingressctl.core.values import Value, replace
+from ingressctl.core.values import Value
 from ingressctl.extensions.second_hop import hop_routes
 from ingressctl.finding_codes import codes
 from ingressctl.reconcile.diff import sync_and_prune

@@ -11,13 +11,13 @@ import copy
 import functools
 import time
 from collections.abc import Iterable, Mapping
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, field
 from datetime import datetime
 from pathlib import Path
 from typing import Any
 
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, ref_of
-from ingressctl.core import values
 from ingressctl.core.kinds import KNATIVE_INGRESS
 from ingressctl.core.passes import weights
 from ingressctl.core.results.outcome import Outcome
@@ -208,7 +208,7 @@ def reconcile_with_workloads(obj: Raw, *, reader: Reader, now: datetime) -> Outc
     """Reconcile routes from the stored status and add the service's workloads."""
     routes = phases.reconcile_routes(obj, reader=reader, now=now)
     full = reconcile_fully(obj, reader=reader, now=now)
-    return values.replace(
+    return replace(
         routes,
         children=full.children,
         findings=tuple(dict.fromkeys((*routes.findings, *full.findings))),

@@ -1,9 +1,9 @@
 """Protect routes with API keys and tokens, and call them."""
 
+from ingressctl.api.records import replace
 from ingressctl.core.access.policy import CLIENT_HEADER
 from ingressctl.core.model import Access, Jwt
 from ingressctl.core.snapshot import Snapshot
-from ingressctl.core.values import replace
 from tests.access import builders
 from tests.access.builders import AUDIENCE, ISSUER
 from tests.envoy import route_builders as build

@@ -15,6 +15,7 @@ from aiohttp import web
 
 from ingressctl.api.access import credentials
 from ingressctl.api.knative import ingresses
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Owner, Ref
 from ingressctl.cli import xds_options
 from ingressctl.core.access.policy import CLIENT_HEADER
@@ -34,7 +35,6 @@ from ingressctl.core.model import (
 )
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Reader
-from ingressctl.core.values import replace
 from ingressctl.plan.explain import authentication
 from ingressctl.providers.envoy import config_dump, names
 from ingressctl.providers.envoy.options import GatewayOptions

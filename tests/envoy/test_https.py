@@ -5,8 +5,8 @@ import logging
 
 import pytest
 
+from ingressctl.api.records import replace
 from ingressctl.core.model import Tls
-from ingressctl.core.values import replace
 from tests import tls
 from tests.envoy import https_gateway, route_builders
 from tests.envoy.backends import HOST, ROUTE

@@ -1,8 +1,8 @@
 """HTTPS redirects and CORS in a real Envoy, compared with the route table."""
 
+from ingressctl.api.records import replace
 from ingressctl.core.model import ACME_PATH, Cors, Host
 from ingressctl.core.table import Request
-from ingressctl.core.values import replace
 from ingressctl.providers.envoy.options import GatewayOptions
 from tests.envoy import route_builders as build
 from tests.envoy.rig import Rig

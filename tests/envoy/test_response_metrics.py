@@ -6,8 +6,8 @@ import aiohttp
 from prometheus_client.parser import text_string_to_metric_families
 
 from ingressctl.api.knative.ingresses import HASH_HEADER
+from ingressctl.api.records import replace
 from ingressctl.core.model import RateLimit
-from ingressctl.core.values import replace
 from ingressctl.providers.envoy import names
 from ingressctl.providers.envoy.options import GatewayOptions
 from ingressctl.proxy.local import bootstrap

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import pytest
 
+from ingressctl.api.records import replace
 from ingressctl.core.model import (
     Filter,
     HeaderMatch,
@@ -14,7 +15,6 @@ from ingressctl.core.model import (
     SetHeaders,
 )
 from ingressctl.core.table import Hop, Request, TableMatch, apply_filters
-from ingressctl.core.values import replace
 from tests import tiers
 from tests.envoy import route_builders
 from tests.envoy.rig import Rig

@@ -3,11 +3,11 @@
 import pytest
 
 from ingressctl.api.access import settings
+from ingressctl.api.records import replace
 from ingressctl.api.refs import ref_of
 from ingressctl.core.access import policy
 from ingressctl.core.model import Access, RateLimit
 from ingressctl.core.snapshot import Snapshot
-from ingressctl.core.values import replace
 from ingressctl.providers.envoy import names
 from ingressctl.providers.envoy.options import GatewayOptions
 from ingressctl.proxy.local import bootstrap

@@ -3,12 +3,11 @@
 import asyncio
 import random
 from collections import Counter
-from dataclasses import replace
 
 import pytest
 
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Ref
-from ingressctl.core import values
 from ingressctl.core.kinds import KNATIVE_INGRESS
 from ingressctl.core.model import HeaderMatch, Match, PathMatch, RewritePath
 from ingressctl.core.settings import Settings
@@ -57,7 +56,7 @@ def build_route(name, hosts):
     """No model owns it, because a model's host counts as lost even if a wildcard answers it."""
     built = route(name, hosts)
     ref = Ref(*KNATIVE_INGRESS, built.ref.namespace, name)
-    return values.replace(built, ref=ref, owner=built.owner._replace(ref=ref))
+    return replace(built, ref=ref, owner=built.owner._replace(ref=ref))
 
 
 def sample_request(rng):

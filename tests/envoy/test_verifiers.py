@@ -11,11 +11,11 @@ import pytest
 from aiohttp import web
 
 from ingressctl.api.access import credentials, settings
+from ingressctl.api.records import replace
 from ingressctl.core.access import policy
 from ingressctl.core.model import Access, Jwt, RateLimit
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Reader, Snapshot
-from ingressctl.core.values import replace
 from ingressctl.plan.explain import authentication
 from ingressctl.providers.envoy import config_dump, names, snapshot
 from ingressctl.providers.envoy.access import key_servers

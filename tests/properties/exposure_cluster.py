@@ -3,6 +3,7 @@
 from dataclasses import replace as replace_settings
 
 from ingressctl.api.knative import ingresses
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Ref, is_alias, ref_of
 from ingressctl.core.model import External, Service
 from ingressctl.core.provider import ProviderOutput
@@ -10,7 +11,6 @@ from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.core.status import route_record
 from ingressctl.core.table import Hop, Request
-from ingressctl.core.values import replace
 from ingressctl.plan.simulate import engine, serving_storage
 from ingressctl.reconcile import pipeline, registry
 from tests.access import builders

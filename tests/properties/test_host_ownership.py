@@ -12,12 +12,12 @@ import pytest
 
 from ingressctl.api.formats.timestamps import format_timestamp
 from ingressctl.api.knative import ingresses
+from ingressctl.api.records import replace
 from ingressctl.api.refs import ref_of
 from ingressctl.core import route_format
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.core.status import conditions, route_record, stored_routes
-from ingressctl.core.values import replace
 from ingressctl.plan.manifests import ownership
 from ingressctl.plan.simulate import engine, serving_storage
 from ingressctl.reconcile import pipeline

@@ -7,7 +7,6 @@ from __future__ import annotations
 
 import random
 from collections.abc import Iterator
-from dataclasses import replace
 from datetime import UTC, datetime
 from typing import Any
 
@@ -16,8 +15,8 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from ingressctl.api import dns
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, owner_of, ref_of
-from ingressctl.core import values
 from ingressctl.core.compat.differences import BETTER, KSERVE, Compat
 from ingressctl.core.model import Route, Service
 from ingressctl.core.passes import visibility, weights
@@ -192,7 +191,7 @@ def test_visibility_pass_removes_local_hosts_from_public_gateways(seed: int) -> 
     for route in routes(run(objects, READY)):
         public = [entry for group in route.groups for entry in group.entries]
         wrong = route.with_groups(
-            tuple(values.replace(group, entries=tuple(public)) for group in route.groups)
+            tuple(replace(group, entries=tuple(public)) for group in route.groups)
         )
         (mended,), found = visibility.apply((wrong,), reads)
         exposed = [

@@ -10,10 +10,10 @@ import jsonschema
 import pytest
 import yaml
 
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw
 from ingressctl.cli import templates
 from ingressctl.core.model import HeaderMatch, Match, PathMatch, Tls
-from ingressctl.core.values import replace
 from ingressctl.providers.template import provider
 from tests.unit.providers import routes
 from tests.vendors import modules

@@ -15,7 +15,7 @@ from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass, field
 from datetime import datetime
 
-from ingressctl.api.records import Record
+from ingressctl.api.records import Record, replace
 from ingressctl.api.refs import Kind, Raw, Ref, annotations_of, version_of
 from ingressctl.cluster.background_task import BackgroundTask
 from ingressctl.cluster.cache.cluster_cache import ClusterCache
@@ -26,7 +26,6 @@ from ingressctl.cluster.controller.baseline_store import BaselineStore
 from ingressctl.cluster.controller.guard_reporter import GuardReporter
 from ingressctl.core.provider import Provider
 from ingressctl.core.source.interface import Reconcile
-from ingressctl.core.values import replace
 from ingressctl.extensions.serving.resources import ROUTE
 from ingressctl.reconcile import pipeline
 from ingressctl.reconcile.guard.approval import APPROVAL

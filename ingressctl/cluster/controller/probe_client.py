@@ -16,8 +16,8 @@ from http import HTTPStatus
 from urllib.parse import quote
 
 from ingressctl.api.knative.ingresses import HASH_HEADER, HASH_OVERRIDE
+from ingressctl.api.records import replace
 from ingressctl.core.results.probes import ProbeRequest, ProbeResult
-from ingressctl.core.values import replace
 
 TIMEOUT_SECONDS = 2.0
 

@@ -11,6 +11,7 @@ from typing import NamedTuple, TypeVar
 from ingressctl.api.formats import request_metrics
 from ingressctl.api.kserve.rollout_plans import Gate
 from ingressctl.api.kserve.rollouts import Comparison, ComparisonJob, RolloutState
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref
 from ingressctl.cluster.background_task import PerOwnerTask
 from ingressctl.cluster.client import prometheus
@@ -19,7 +20,6 @@ from ingressctl.cluster.fairness import NestedLimiter
 from ingressctl.cluster.telemetry.rollout_metrics import RolloutCollector
 from ingressctl.core import waits
 from ingressctl.core.control_annotations import is_paused
-from ingressctl.core.values import replace
 from ingressctl.reconcile.pipeline import ReconcileResult
 from ingressctl.reconcile.writes import rollout_steps, rollout_writes
 from ingressctl.reconcile.writes.planner import WritePlan

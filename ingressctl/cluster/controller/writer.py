@@ -16,6 +16,7 @@ from http import HTTPStatus
 from typing import Any
 
 from ingressctl.api.formats.merge_patch import build_merge_patch
+from ingressctl.api.records import replace
 from ingressctl.api.refs import (
     Kind,
     Owner,
@@ -43,7 +44,6 @@ from ingressctl.core.drift import leftovers, managed_fields
 from ingressctl.core.results.outcome import Patch
 from ingressctl.core.store import serialization
 from ingressctl.core.store.serialization import ObjectScanner, StoreItem
-from ingressctl.core.values import replace
 from ingressctl.reconcile.diff import sync_and_prune, workload_updates
 from ingressctl.reconcile.resources import kinds, rbac
 from ingressctl.reconcile.writes.safe_pruning import Delete

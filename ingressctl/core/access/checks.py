@@ -7,12 +7,12 @@ from collections.abc import Callable, Iterator
 from ingressctl.api.access import credentials, settings
 from ingressctl.api.formats import key_servers
 from ingressctl.api.kserve import configmaps
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw
 from ingressctl.core.access import policy
 from ingressctl.core.model import Access
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader
-from ingressctl.core.values import replace
 from ingressctl.extensions.kingress import lookups
 from ingressctl.finding_codes import codes
 

@@ -9,11 +9,11 @@ from ingressctl.api.admission import FieldError
 from ingressctl.api.annotations import mistakes
 from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.kserve import cors
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, format_annotation_path, ref_of
 from ingressctl.core.cors import build_policy
 from ingressctl.core.kinds import SECRET
 from ingressctl.core.model import Access, Cors, Jwt, RateLimit
-from ingressctl.core.values import replace
 
 CLIENT_HEADER = "x-ingressctl-client"
 """The request header in which the backend receives the authenticated client's name."""

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Owner, Ref, labels_of
 from ingressctl.api.switches import Switch
 from ingressctl.core.kinds import KNATIVE_INGRESS, KNATIVE_SERVICE
@@ -15,7 +16,6 @@ from ingressctl.core.model import Host, HostGroup, Route
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Claim, Reader
 from ingressctl.core.status import stored_routes
-from ingressctl.core.values import replace
 from ingressctl.finding_codes import codes
 
 CODE = codes.HOST_CONFLICT

@@ -9,11 +9,11 @@ from collections.abc import Mapping
 
 from ingressctl.api.kserve import configmaps
 from ingressctl.api.kserve.tenants import TenantPolicy
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Ref
 from ingressctl.core.model import Host, Route
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader
-from ingressctl.core.values import replace
 from ingressctl.finding_codes import codes
 
 CODE = codes.HOST_NOT_ALLOWED

@@ -8,10 +8,10 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from ingressctl.api.records import replace
 from ingressctl.core.model import HostGroup, Route
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader
-from ingressctl.core.values import replace
 from ingressctl.finding_codes import codes
 
 

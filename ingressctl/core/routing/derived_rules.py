@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 
+from ingressctl.api.records import replace
 from ingressctl.core.model import ACME_PATH, ANY, HeaderMatch, Match, PathMatch, Rule
-from ingressctl.core.values import replace
 
 _HAS_COOKIE = HeaderMatch("cookie", "present")
 _ACME = (Match(PathMatch("prefix", ACME_PATH)),)

@@ -24,10 +24,10 @@ import msgspec
 from ingressctl.api import backups
 from ingressctl.api.formats import compression
 from ingressctl.api.formats.mappings import get_mapping
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Owner, Raw, owner_of
 from ingressctl.core.control_annotations import PROVISIONAL_HOSTS
 from ingressctl.core.model import Route, Service
-from ingressctl.core.values import replace
 
 ANNOTATION = "ingressctl.dev/served-routes"
 

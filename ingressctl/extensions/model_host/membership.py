@@ -12,6 +12,7 @@ from collections.abc import Callable, Iterable, Iterator
 from ingressctl.api import model_host as api
 from ingressctl.api.kserve import configmaps
 from ingressctl.api.kserve.cors import CorsConfig
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, ref_of
 from ingressctl.core import cors
 from ingressctl.core.control_annotations import is_paused
@@ -31,7 +32,6 @@ from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.cluster_local import is_marked_private
 from ingressctl.core.source.model_host import Joined, Routes
 from ingressctl.core.status import route_record
-from ingressctl.core.values import replace
 from ingressctl.extensions.model_host import model_names
 from ingressctl.finding_codes import codes
 

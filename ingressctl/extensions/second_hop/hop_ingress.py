@@ -13,11 +13,12 @@ from datetime import datetime
 from ingressctl.api.knative import ingresses, keys
 from ingressctl.api.knative.ingresses import HASH_HEADER, HeaderMatch, KIngress, Path, Split
 from ingressctl.api.kserve import route_labels
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref
 from ingressctl.core import model
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.status import route_record
-from ingressctl.core.values import Value, replace
+from ingressctl.core.values import Value
 from ingressctl.extensions.kingress import adapter as adapters
 from ingressctl.extensions.kingress import adapter_registry
 from ingressctl.extensions.second_hop import envoy_hop, hop_routes, hop_usage

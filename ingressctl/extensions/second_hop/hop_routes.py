@@ -7,6 +7,7 @@ from typing import Literal
 
 from ingressctl.api.knative import ingresses
 from ingressctl.api.model_host import INNER_HOST_SUFFIX
+from ingressctl.api.records import replace
 from ingressctl.core.model import (
     ANY,
     NO_TIMEOUT,
@@ -23,7 +24,6 @@ from ingressctl.core.model import (
 )
 from ingressctl.core.provider import Traits
 from ingressctl.core.snapshot import Reader
-from ingressctl.core.values import replace
 from ingressctl.extensions.kingress import classes
 from ingressctl.extensions.second_hop import envoy_hop
 from ingressctl.extensions.second_hop.envoy_hop import EnvoyHop

@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Callable
 from http import HTTPStatus
 
+from ingressctl.api.records import replace
 from ingressctl.core.table import Hop, NoRoute, Request, Table, TableRule, normalize_path
-from ingressctl.core.values import replace
 
 Evaluate = Callable[[Table, Request], Hop | NoRoute]
 """`Table.match`, or an equivalent that does not explain the rules that lose."""

@@ -12,12 +12,11 @@ from collections.abc import Iterator
 
 from ingressctl.api.formats.mappings import get_list, get_mapping
 from ingressctl.api.kserve.llm_services import DEFAULT_MODEL_HEADER
-from ingressctl.api.records import Record
+from ingressctl.api.records import Record, replace
 from ingressctl.api.refs import Raw, ref_of
 from ingressctl.core.model import HeaderMatch, Match
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.table import MODEL_HEADER, Request, TableMatch, mismatch
-from ingressctl.core.values import replace
 from ingressctl.plan.explain.model import Explanation
 from ingressctl.plan.routing.host_tables import HostTables
 

@@ -11,10 +11,11 @@ from functools import cache
 from http import HTTPStatus
 from typing import NamedTuple
 
+from ingressctl.api.records import replace
 from ingressctl.core.access.policy import CLIENT_HEADER
 from ingressctl.core.model import Access, SetHeaders, WeightedBackend
 from ingressctl.core.table import Hop, InvalidBackend, NoRoute, Request, Table, set_headers
-from ingressctl.core.values import Value, replace
+from ingressctl.core.values import Value
 from ingressctl.plan.explain import listener_handling
 from ingressctl.plan.explain.authentication import Authentication
 from ingressctl.plan.explain.listener_handling import Evaluate

@@ -14,6 +14,7 @@ from functools import cache, partial
 from typing import Any, NamedTuple
 
 from ingressctl.api.knative import ingresses
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, controller_ref, kind_of, ref_of, uid_of
 from ingressctl.core.drift import leftovers
 from ingressctl.core.provider import Provider
@@ -23,7 +24,6 @@ from ingressctl.core.snapshot import Claim, Kind, Lookup, Reader, Snapshot
 from ingressctl.core.source.checks import get_age_key
 from ingressctl.core.source.interface import Reconcile
 from ingressctl.core.status import conditions, route_status
-from ingressctl.core.values import replace
 from ingressctl.plan.manifests import ownership
 from ingressctl.plan.simulate import (
     knative_webhook,

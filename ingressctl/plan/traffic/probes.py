@@ -11,6 +11,7 @@ from itertools import combinations, islice
 from typing import Literal, NamedTuple
 
 from ingressctl.api.formats import re2
+from ingressctl.api.records import replace
 from ingressctl.core.model import HeaderMatch, Match, PathMatch
 from ingressctl.core.table import (
     MODEL_HEADER,
@@ -20,7 +21,6 @@ from ingressctl.core.table import (
     host_matches,
     mismatch,
 )
-from ingressctl.core.values import replace
 from ingressctl.plan.describe.route_rows import HOST_HEADERS, MATCH_ALL_REGEXES, is_knative_probe
 from ingressctl.plan.traffic import regex_samples
 from ingressctl.plan.traffic.path_index import PathIndex

@@ -8,6 +8,7 @@ from typing import Any
 
 from ingressctl.api import dns
 from ingressctl.api.formats.mappings import omit_empty
+from ingressctl.api.records import replace
 from ingressctl.core import cors, emitting
 from ingressctl.core.model import (
     Cors,
@@ -23,7 +24,6 @@ from ingressctl.core.model import (
 )
 from ingressctl.core.routing import derived_rules, service_protocols
 from ingressctl.core.snapshot import Reader
-from ingressctl.core.values import replace
 from ingressctl.providers.contour import conditions, config, forwarding, http_proxy, lowering
 from ingressctl.providers.contour.http_proxy import NO_TIMEOUT, build_headers_policy
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from ingressctl.api.records import replace
 from ingressctl.core import emitting
 from ingressctl.core.model import (
     External,
@@ -14,7 +15,6 @@ from ingressctl.core.model import (
     WeightedBackend,
 )
 from ingressctl.core.results.outcome import Finding
-from ingressctl.core.values import replace
 
 PROVIDER = "contour"
 

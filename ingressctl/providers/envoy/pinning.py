@@ -8,8 +8,8 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
+from ingressctl.api.records import replace
 from ingressctl.core.model import HeaderMatch, HostGroup, Rule, ServeModels, Service
-from ingressctl.core.values import replace
 from ingressctl.extensions.serving.activator import affinity
 
 if TYPE_CHECKING:  # every command imports this module, and few need protobuf

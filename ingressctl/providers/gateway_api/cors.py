@@ -6,12 +6,12 @@ from typing import Any
 
 from ingressctl.api.formats.mappings import omit_empty
 from ingressctl.api.gateway_features import Feature
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw
 from ingressctl.core import cors, emitting
 from ingressctl.core.model import Cors, HeaderMatch, Route
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader
-from ingressctl.core.values import replace
 from ingressctl.providers.gateway_api import implementations
 
 DEFAULT_MAX_AGE = 5

@@ -10,6 +10,7 @@ from collections.abc import Iterable, Iterator
 from typing import NamedTuple
 
 from ingressctl.api.gateway_features import Feature, Implementation
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Ref
 from ingressctl.core.kinds import HTTP_ROUTE
 from ingressctl.core.model import ANY, GatewayRef, HostGroup, Match, Redirect, Route, Rule
@@ -17,7 +18,6 @@ from ingressctl.core.results.outcome import Finding
 from ingressctl.core.routing import derived_rules
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.table import host_matches
-from ingressctl.core.values import replace
 from ingressctl.finding_codes import codes
 from ingressctl.providers.gateway_api import implementations, route_attachment
 

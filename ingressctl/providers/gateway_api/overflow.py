@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from ingressctl.api.records import replace
 from ingressctl.core.model import HostGroup, Route
 from ingressctl.core.routing import derived_rules
-from ingressctl.core.values import replace
 
 MAX_RULES = 16
 

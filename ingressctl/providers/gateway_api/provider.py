@@ -6,6 +6,7 @@ from collections.abc import Iterable, Iterator
 from types import MappingProxyType
 
 from ingressctl.api.gateway_features import ENVOY_GATEWAY, GENERIC, Implementation
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.api.schemas import route_limits
 from ingressctl.api.switches import Switch
@@ -28,7 +29,6 @@ from ingressctl.core.provider import (
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Kind, Reader
 from ingressctl.core.table import Table
-from ingressctl.core.values import replace
 from ingressctl.providers.gateway_api import (
     backends,
     cors,

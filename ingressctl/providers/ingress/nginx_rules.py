@@ -13,6 +13,7 @@ import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 
 from ingressctl.api.formats import re2
+from ingressctl.api.records import replace
 from ingressctl.core.model import (
     ACME_PATH,
     Filter,
@@ -26,7 +27,6 @@ from ingressctl.core.model import (
 )
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.table import TableMatch, TableRule
-from ingressctl.core.values import replace
 from ingressctl.finding_codes import codes
 from ingressctl.providers.ingress import paths
 from ingressctl.providers.ingress.nginx_annotations import PREFIX, Annotations

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 from types import MappingProxyType
 
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, ref_of
 from ingressctl.core import lowering, remedies
 from ingressctl.core.extensions import Extensions
@@ -20,7 +21,6 @@ from ingressctl.core.provider import (
 )
 from ingressctl.core.snapshot import Kind, Reader
 from ingressctl.core.table import Table
-from ingressctl.core.values import replace
 from ingressctl.providers.ingress import emit, read
 from ingressctl.providers.ingress.route_format import IngressFormat
 

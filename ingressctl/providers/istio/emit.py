@@ -13,6 +13,7 @@ from typing import Any
 
 from ingressctl.api import dns
 from ingressctl.api.formats.mappings import omit_empty
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw
 from ingressctl.api.switches import Switch
 from ingressctl.core import cors, emitting
@@ -36,7 +37,6 @@ from ingressctl.core.model import (
 )
 from ingressctl.core.naming import internal_host
 from ingressctl.core.snapshot import Reader
-from ingressctl.core.values import replace
 
 API_VERSION = "networking.istio.io/v1beta1"
 

@@ -15,6 +15,7 @@ from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, field
 from typing import Literal, NamedTuple
 
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, kind_of, ref_of
 from ingressctl.core import naming
 from ingressctl.core.kinds import ISTIO_GATEWAY, VIRTUAL_SERVICE
@@ -22,7 +23,6 @@ from ingressctl.core.model import HeaderMatch, Match, Redirect
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.table import RejectedRoute, Table, TableMatch, TableRule, VirtualHost, patterns
-from ingressctl.core.values import replace
 from ingressctl.finding_codes import codes
 from ingressctl.providers.istio import gateways, routes, workloads
 from ingressctl.providers.istio.gateways import MESH, GatewayServer

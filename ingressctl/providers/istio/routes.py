@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import Any
 
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.core.model import (
     External,
@@ -24,7 +25,6 @@ from ingressctl.core.results.outcome import Finding
 from ingressctl.core.routing.service_protocols import list_ports
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.table import TableMatch, TableRule
-from ingressctl.core.values import replace
 from ingressctl.finding_codes import codes
 from ingressctl.providers.istio import delegates, gateways, subsets
 from ingressctl.providers.istio.workloads import Workload

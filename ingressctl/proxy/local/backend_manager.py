@@ -4,11 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Callable, Mapping
 
-from ingressctl.api.records import Record
+from ingressctl.api.records import Record, replace
 from ingressctl.core.model import Service
 from ingressctl.core.provider import Provider
 from ingressctl.core.settings import Settings
-from ingressctl.core.values import replace
 from ingressctl.plan.explain import graph_resolver
 from ingressctl.plan.explain.graph_resolver import ResolvedGraph
 from ingressctl.plan.manifests.overlay import Overlay

@@ -18,13 +18,12 @@ from dataclasses import dataclass, field
 
 import msgspec
 
-from ingressctl.api.records import Record
+from ingressctl.api.records import Record, replace
 from ingressctl.api.refs import Ref
 from ingressctl.core.model import Route, Service
 from ingressctl.core.results.outcome import PrunePolicy
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Snapshot
-from ingressctl.core.values import replace
 from ingressctl.providers.envoy import last_valid, names, snapshot
 from ingressctl.providers.envoy.gateway_config import GatewayConfig
 from ingressctl.providers.envoy.host_bindings import HostKey

@@ -6,6 +6,7 @@ from collections.abc import Iterable
 from datetime import datetime
 
 from ingressctl.api.formats.merge_patch import apply_merge_patch
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, owner_of, ref_of
 from ingressctl.core import waits
 from ingressctl.core.control_annotations import is_external, is_paused
@@ -14,7 +15,6 @@ from ingressctl.core.provider import ProviderOutput
 from ingressctl.core.results.outcome import Patch
 from ingressctl.core.routing.stages import Stage, Step
 from ingressctl.core.snapshot import Reader
-from ingressctl.core.values import replace
 
 
 def select_stages(

@@ -11,11 +11,12 @@ import msgspec
 
 from ingressctl import __version__
 from ingressctl.api.kserve import configmaps
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref
 from ingressctl.core.compat.differences import Compat, UnknownSwitchError
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Snapshot
-from ingressctl.core.values import Value, replace
+from ingressctl.core.values import Value
 from ingressctl.reconcile.resources import cache_filter
 
 _KNATIVE_CONFIG_MAPS = ("config-domain", "config-network")

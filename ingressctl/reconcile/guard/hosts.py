@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Container, Iterable, Mapping
 
 from ingressctl.api.knative import ingresses
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, annotations_of, is_alias, kind_of, owner_of, ref_of
 from ingressctl.core import naming
 from ingressctl.core.control_annotations import PROVISIONAL_HOSTS, is_paused
@@ -15,7 +16,7 @@ from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.core.status import route_record
 from ingressctl.core.status.route_status import URL_ANNOTATION
-from ingressctl.core.values import Value, replace
+from ingressctl.core.values import Value
 from ingressctl.reconcile import registry
 from ingressctl.reconcile.diff import sync_and_prune
 from ingressctl.reconcile.pipeline import ReconcileResult

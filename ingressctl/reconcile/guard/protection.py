@@ -11,6 +11,7 @@ from datetime import datetime
 
 from ingressctl.api.kserve import route_labels
 from ingressctl.api.kserve.inferenceservices import STOP_ANNOTATION
+from ingressctl.api.records import replace
 from ingressctl.api.refs import (
     Raw,
     annotations_of,
@@ -29,7 +30,7 @@ from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.core.source import cluster_local
 from ingressctl.core.source.interface import Reconcile
-from ingressctl.core.values import Value, replace
+from ingressctl.core.values import Value
 from ingressctl.extensions.second_hop import envoy_hop
 from ingressctl.extensions.serving.resources import ROUTE
 from ingressctl.reconcile import pipeline

@@ -10,13 +10,13 @@ from __future__ import annotations
 from collections.abc import Collection
 from datetime import datetime
 
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw
 from ingressctl.core.control_annotations import COMPONENT_HOSTS, PROVISIONAL_HOSTS
 from ingressctl.core.model import HostGroup, Pairs, Route
 from ingressctl.core.results.outcome import Outcome
 from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.core.source.interface import Reconcile
-from ingressctl.core.values import replace
 from ingressctl.reconcile import pipeline
 from ingressctl.reconcile.guard import recovery
 from ingressctl.reconcile.guard.replay import Replay

@@ -12,12 +12,12 @@ from itertools import pairwise
 
 from ingressctl.api.formats.mappings import list_items
 from ingressctl.api.knative import ingresses
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, ref_of
 from ingressctl.core.passes import tenancy
 from ingressctl.core.results.outcome import Child, Outcome
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.interface import Reconcile
-from ingressctl.core.values import replace
 from ingressctl.extensions.kingress import classes
 
 

@@ -10,12 +10,12 @@ from __future__ import annotations
 from collections.abc import Callable
 from datetime import datetime
 
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw
 from ingressctl.core.model import Route
 from ingressctl.core.results.outcome import Outcome, PrunePolicy
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.write_policy import ROUTED, WritePolicy
-from ingressctl.core.values import replace
 from ingressctl.reconcile.served import (
     access,
     domains,

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.api.switches import Switch
 from ingressctl.core import naming
@@ -16,7 +17,6 @@ from ingressctl.core.drift import managed_fields
 from ingressctl.core.extensions import get_format
 from ingressctl.core.model import Host
 from ingressctl.core.snapshot import Reader
-from ingressctl.core.values import replace
 from ingressctl.reconcile.served.state import Served
 
 

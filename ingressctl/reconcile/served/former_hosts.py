@@ -8,13 +8,13 @@ from __future__ import annotations
 
 from datetime import datetime
 
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw
 from ingressctl.core import waits
 from ingressctl.core.drift import managed_fields
 from ingressctl.core.model import Host, HostGroup
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.status import route_record
-from ingressctl.core.values import replace
 from ingressctl.reconcile.served.state import Routes
 
 

@@ -10,6 +10,7 @@ from collections.abc import Iterator
 
 from ingressctl.api.knative import ingresses
 from ingressctl.api.kserve.configmaps import ConfigError
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, labels_of, ref_of
 from ingressctl.core.extensions import get_format
 from ingressctl.core.model import Route
@@ -17,7 +18,6 @@ from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source import cluster_local
 from ingressctl.core.source.gateway_choice import GatewayChoice
-from ingressctl.core.values import replace
 from ingressctl.extensions.kingress import classes
 from ingressctl.finding_codes import codes
 from ingressctl.providers.gateway_api.knative import config as gateway_api_config

@@ -12,6 +12,7 @@ from contextlib import suppress
 from ingressctl.api.annotations import keys
 from ingressctl.api.annotations.registry import KSERVE
 from ingressctl.api.kserve import configmaps
+from ingressctl.api.records import replace
 from ingressctl.api.refs import (
     INGRESS_CLASS_ANNOTATION,
     Raw,
@@ -29,7 +30,6 @@ from ingressctl.core.passes import tenancy
 from ingressctl.core.results.outcome import Event, Finding
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.status import route_record, stored_routes
-from ingressctl.core.values import replace
 from ingressctl.finding_codes import codes
 from ingressctl.providers.ingress import controller_annotations, read
 from ingressctl.reconcile.served import access

@@ -11,6 +11,7 @@ from typing import Any
 
 from ingressctl.api import limits
 from ingressctl.api import model_host as api
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, ref_of
 from ingressctl.core import findings
 from ingressctl.core.provider import get_traits
@@ -18,7 +19,6 @@ from ingressctl.core.results.outcome import Event, Finding, Outcome
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.model_host import Joined
 from ingressctl.core.status import conditions
-from ingressctl.core.values import replace
 from ingressctl.extensions.model_host import membership, model_names
 from ingressctl.extensions.second_hop import envoy_hop
 from ingressctl.finding_codes import codes

@@ -9,6 +9,7 @@ from __future__ import annotations
 
 from datetime import datetime
 
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Kind, Raw
 from ingressctl.core.control_annotations import is_paused
 from ingressctl.core.results.outcome import Outcome
@@ -16,7 +17,6 @@ from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.interface import Source
 from ingressctl.core.source.write_policy import WritePolicy
 from ingressctl.core.status import route_record
-from ingressctl.core.values import replace
 from ingressctl.extensions.kingress import adapter_registry
 from ingressctl.extensions.second_hop import envoy_hop, hop_routes, hop_usage
 from ingressctl.reconcile import registry as provider_registry

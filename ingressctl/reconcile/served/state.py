@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Mapping
 from typing import Any
 
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Kind, Raw, Ref, owner_of, ref_of
 from ingressctl.core.model import Access, Route
 from ingressctl.core.results.outcome import Finding, Outcome, Patch
@@ -13,7 +14,7 @@ from ingressctl.core.source.gateway_choice import GatewayChoice
 from ingressctl.core.source.interface import Source
 from ingressctl.core.source.visibility import PUBLIC, Visibility
 from ingressctl.core.status import stored_routes
-from ingressctl.core.values import Value, replace
+from ingressctl.core.values import Value
 from ingressctl.extensions.second_hop.envoy_hop import EnvoyHop
 from ingressctl.reconcile.diff import sync_and_prune
 

@@ -7,10 +7,10 @@ from contextlib import suppress
 
 from ingressctl.api.knative.names import CONTOUR_PROBE_DOMAIN
 from ingressctl.api.kserve.configmaps import ConfigError
+from ingressctl.api.records import replace
 from ingressctl.api.refs import ref_of
 from ingressctl.core.passes import tenancy
 from ingressctl.core.snapshot import Reader
-from ingressctl.core.values import replace
 from ingressctl.reconcile.served.state import Served
 
 

@@ -10,6 +10,7 @@ from collections.abc import Iterable, Set
 
 from ingressctl.api.formats.merge_patch import apply_merge_patch
 from ingressctl.api.kserve.inferenceservices import CLUSTER_LOCAL, KNATIVE_VISIBILITY
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, owner_of, ref_of, version_of
 from ingressctl.core.control_annotations import is_paused
 from ingressctl.core.kinds import KNATIVE_SERVICE
@@ -19,7 +20,6 @@ from ingressctl.core.route_format import is_tag_match
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source import cluster_local
 from ingressctl.core.source.visibility import PUBLIC, Visibility
-from ingressctl.core.values import replace
 from ingressctl.reconcile.served.state import Served
 
 _PRIVATE = {"metadata": {"labels": {KNATIVE_VISIBILITY: CLUSTER_LOCAL}}}

@@ -10,9 +10,9 @@ from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 
 from ingressctl.api.observed_generation import is_observed
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, version_of
 from ingressctl.core.status import conditions
-from ingressctl.core.values import replace
 from ingressctl.reconcile.pipeline import ReconcileResult
 from ingressctl.reconcile.writes.write_plan import Apply
 

@@ -12,6 +12,7 @@ from datetime import datetime
 from functools import partial
 from typing import NamedTuple
 
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Kind, Raw, Ref, ref_of, uid_of, version_of
 from ingressctl.core import control_annotations, waits
 from ingressctl.core.control_annotations import is_paused
@@ -19,7 +20,6 @@ from ingressctl.core.results.outcome import Finding, Outcome, ReportRejection
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.core.status import conditions, route_record, route_status
-from ingressctl.core.values import replace
 from ingressctl.finding_codes import codes
 from ingressctl.reconcile.admission import annotation_checks, visibility
 from ingressctl.reconcile.diff import sync_and_prune

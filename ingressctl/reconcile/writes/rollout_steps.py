@@ -12,8 +12,8 @@ from ingressctl.api.formats.timestamps import format_timestamp
 from ingressctl.api.kserve import rollouts
 from ingressctl.api.kserve.rollout_plans import DEFAULT_PERCENTILE, DEFAULT_WINDOW, Gate, Plan
 from ingressctl.api.kserve.rollouts import Comparison, Progress, RolloutState
+from ingressctl.api.records import replace
 from ingressctl.api.traffic import FULL_PERCENT
-from ingressctl.core.values import replace
 
 SCRAPE_DELAY = timedelta(minutes=1)
 """The time until a counted request is in Prometheus, which is its default scrape interval."""

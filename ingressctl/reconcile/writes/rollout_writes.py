@@ -6,10 +6,10 @@ from collections.abc import Iterator
 
 from ingressctl.api.kserve import rollouts
 from ingressctl.api.kserve.rollouts import Progress, RolloutState
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, ref_of
 from ingressctl.core.results.outcome import Event
 from ingressctl.core.status import conditions, route_status
-from ingressctl.core.values import replace
 from ingressctl.reconcile.pipeline import ReconcileResult
 from ingressctl.reconcile.writes.planner import WritePlan
 

@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw
 from ingressctl.api.switches import Switch
 from ingressctl.core.drift import workloads
 from ingressctl.core.settings import Settings
 from ingressctl.core.source import scaling
-from ingressctl.core.values import replace
 from ingressctl.reconcile.writes.write_plan import Apply
 
 

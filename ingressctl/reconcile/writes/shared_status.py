@@ -8,12 +8,12 @@ from __future__ import annotations
 
 from datetime import datetime
 
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, ref_of
 from ingressctl.core import waits
 from ingressctl.core.drift import managed_fields
 from ingressctl.core.snapshot import Snapshot
 from ingressctl.core.status import route_status
-from ingressctl.core.values import replace
 from ingressctl.reconcile.pipeline import ReconcileResult
 from ingressctl.reconcile.writes.write_plan import WritePlan
 

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, ref_of, uid_of
 from ingressctl.core.control_annotations import is_paused
 from ingressctl.core.snapshot import Snapshot
-from ingressctl.core.values import replace
 from ingressctl.reconcile.pipeline import ReconcileResult
 from ingressctl.reconcile.writes import safe_pruning
 from ingressctl.reconcile.writes.propagation import ApplyContext

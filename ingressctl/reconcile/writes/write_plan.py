@@ -5,11 +5,12 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any, Literal
 
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Kind, Raw, Ref
 from ingressctl.core.kinds import CONFIG_MAP
 from ingressctl.core.results.outcome import Event, Finding, Patch, ReportRejection
 from ingressctl.core.results.shared_objects import Finalizers
-from ingressctl.core.values import Value, replace
+from ingressctl.core.values import Value
 from ingressctl.reconcile.diff import workload_updates
 from ingressctl.reconcile.writes.propagation import ApplyContext
 from ingressctl.reconcile.writes.safe_pruning import Delete

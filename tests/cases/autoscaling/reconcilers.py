@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 import asyncio
-from dataclasses import replace
 
 from ingressctl.api.knative.autoscaler_config import AutoscalerConfig
+from ingressctl.api.records import replace
 from ingressctl.cluster.autoscaler import scraper
 from ingressctl.cluster.controller import probe_client
 from ingressctl.core.compat.differences import Compat

@@ -9,11 +9,12 @@ from __future__ import annotations
 import functools
 import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 from datetime import datetime
 from typing import Any
 
 from ingressctl.api.knative import ingresses, keys
+from ingressctl.api.records import replace
 from ingressctl.api.refs import (
     Raw,
     Ref,
@@ -23,7 +24,6 @@ from ingressctl.api.refs import (
     owner_of,
     ref_of,
 )
-from ingressctl.core import values
 from ingressctl.core.results.outcome import Outcome
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Kind, Reader, Snapshot
@@ -83,7 +83,7 @@ class Excerpt:
             return reconcile(obj, reader=reader, now=now)
         if ref[:2] in (SERVICE, CONFIGURATION):
             return Outcome(objects=())  # new Revisions would contradict the given status
-        return values.replace(reconcile(obj, reader=reader, now=now), status=None)
+        return replace(reconcile(obj, reader=reader, now=now), status=None)
 
     def list_subjects(self, world: Snapshot) -> list[Raw]:
         """Return the objects that `status` and `error` describe, in the order of the input."""

@@ -6,12 +6,12 @@ from http import HTTPStatus
 from typing import NamedTuple
 from urllib.parse import urlsplit
 
+from ingressctl.api.records import replace
 from ingressctl.core import naming
 from ingressctl.core.kinds import KNATIVE_SERVICE
 from ingressctl.core.results.probes import Scheme
 from ingressctl.core.source.checks import CheckContext
 from ingressctl.core.table import Hop, NoRoute, Request
-from ingressctl.core.values import replace
 from ingressctl.plan.explain import dead_ends
 from ingressctl.plan.explain.model import Branch, Leaf
 from ingressctl.plan.explain.tracer import Tracer

@@ -9,7 +9,7 @@ from urllib.parse import urlsplit
 
 from ingressctl.api.formats import re2
 from ingressctl.api.formats.mappings import get_mapping
-from ingressctl.api.records import Record
+from ingressctl.api.records import Record, replace
 from ingressctl.api.refs import Raw, Ref, controller_of, kind_of, labels_of, ref_of
 from ingressctl.core.kinds import KNATIVE_SERVICE
 from ingressctl.core.provider import list_route_kinds
@@ -17,7 +17,6 @@ from ingressctl.core.source import route_tables
 from ingressctl.core.source.checks import CheckContext
 from ingressctl.core.status import route_status
 from ingressctl.core.table import Request, TableRule, VirtualHost, mismatch
-from ingressctl.core.values import replace
 from ingressctl.extensions.second_hop import envoy_hop
 from ingressctl.extensions.serving.resources import DOMAIN_MAPPING
 from ingressctl.plan.checks import rule_coverage

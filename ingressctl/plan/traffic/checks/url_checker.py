@@ -9,6 +9,7 @@ from collections.abc import Iterator, Sequence
 from functools import partial
 from itertools import chain, islice, product
 
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, kind_of, ref_of
 from ingressctl.core import findings
 from ingressctl.core.model import Service, Target
@@ -16,7 +17,6 @@ from ingressctl.core.results.outcome import Finding
 from ingressctl.core.results.probes import Scheme
 from ingressctl.core.source.checks import CheckContext
 from ingressctl.core.table import Hop, Request, VirtualHost
-from ingressctl.core.values import replace
 from ingressctl.finding_codes import codes
 from ingressctl.plan.checks import knative_services
 from ingressctl.plan.describe import owner_chain, ready_state

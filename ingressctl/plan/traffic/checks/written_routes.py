@@ -9,11 +9,11 @@ from typing import NamedTuple
 from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.kserve import inferenceservices
 from ingressctl.api.kserve.inferenceservices import format_inference_paths
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, kind_of, ref_of
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.source.checks import CheckContext
 from ingressctl.core.table import Hop, Request
-from ingressctl.core.values import replace
 from ingressctl.finding_codes import codes
 from ingressctl.plan.explain.hints import model_names, protocols
 from ingressctl.plan.explain.model import Leaf, iter_leaves

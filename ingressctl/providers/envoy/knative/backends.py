@@ -6,13 +6,13 @@ from collections.abc import Iterator, Sequence
 
 from ingressctl.api.knative import ingresses
 from ingressctl.api.knative.ingresses import KIngress
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, is_alias
 from ingressctl.api.switches import Switch
 from ingressctl.core.kinds import ENDPOINT_SLICE
 from ingressctl.core.model import External, WeightedBackend
 from ingressctl.core.routing import service_protocols
 from ingressctl.core.snapshot import Reader
-from ingressctl.core.values import replace
 from ingressctl.extensions.kingress import lookups, routes
 from ingressctl.extensions.kingress.adapter import TranslationError
 from ingressctl.providers.envoy.knative import gateways

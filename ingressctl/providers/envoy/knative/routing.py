@@ -10,10 +10,10 @@ from collections.abc import Iterator, Sequence
 
 from ingressctl.api.knative import ingresses
 from ingressctl.api.knative.ingresses import KIngress
+from ingressctl.api.records import replace
 from ingressctl.api.switches import Switch
 from ingressctl.core.model import GatewayRef, Host, HostGroup, Redirect, Route, Rule
 from ingressctl.core.snapshot import Reader
-from ingressctl.core.values import replace
 from ingressctl.extensions.kingress import routes
 from ingressctl.providers.envoy.knative import backends, gateways
 from ingressctl.providers.envoy.names import PLAIN_HTTP

@@ -6,8 +6,8 @@ address on in plain text. So it also chooses the pod, and Envoy cannot keep a cl
 
 from __future__ import annotations
 
+from ingressctl.api.records import replace
 from ingressctl.core.model import ROUTED, RewriteHost, Rule, Service, WeightedBackend
-from ingressctl.core.values import replace
 
 
 def address_backends(rule: Rule) -> Rule:

@@ -6,6 +6,7 @@ from collections.abc import Iterator, Sequence
 
 from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.gateway_features import ENVOY_GATEWAY
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.core.kinds import GATEWAY
 from ingressctl.core.model import HeaderMatch
@@ -13,7 +14,6 @@ from ingressctl.core.normalization import Normalization
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.checks import get_spec
 from ingressctl.core.table import TableRule
-from ingressctl.core.values import replace
 from ingressctl.providers.gateway_api import implementations
 from ingressctl.providers.gateway_api.envoy_gateway import policies
 from ingressctl.providers.gateway_api.envoy_gateway.policies import Target

@@ -8,10 +8,10 @@ responds with 500 until then. With one cluster per rule, a split changes only th
 from __future__ import annotations
 
 from ingressctl.api.gateway_features import ENVOY_GATEWAY
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Ref
 from ingressctl.core.model import VARIANT_HEADER, HostGroup, Rule
 from ingressctl.core.results.outcome import Finding
-from ingressctl.core.values import replace
 from ingressctl.finding_codes import codes
 
 

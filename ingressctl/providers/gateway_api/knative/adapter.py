@@ -6,13 +6,13 @@ from collections.abc import Iterator, Sequence
 
 from ingressctl.api.knative import ingresses
 from ingressctl.api.knative.ingresses import KIngress
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.api.switches import Switch
 from ingressctl.core.kinds import GATEWAY, HTTP_ROUTE, REFERENCE_GRANT
 from ingressctl.core.results.shared_objects import SharedChanges
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.status import conditions
-from ingressctl.core.values import replace
 from ingressctl.extensions.kingress import lookups, routes
 from ingressctl.extensions.kingress.adapter import (
     Access,

@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
+from ingressctl.api.records import replace
 from ingressctl.core import naming
 from ingressctl.core.results.probes import Scheme
 from ingressctl.core.routing import service_protocols
 from ingressctl.core.snapshot import Reader
-from ingressctl.core.values import replace
 from ingressctl.extensions.kingress.adapter import LoadBalancer, Probe
 from ingressctl.providers.gateway_api.https_redirect import HTTP_PORT, HTTPS_PORT
 from ingressctl.providers.gateway_api.knative.config import ConfiguredGateway

@@ -9,11 +9,12 @@ import msgspec
 from ingressctl.api import gateway_features
 from ingressctl.api.gateway_features import Feature, Implementation, ImplementationName
 from ingressctl.api.kserve.configmaps import ConfigError
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Ref
 from ingressctl.core.kinds import GATEWAY, SERVICE
 from ingressctl.core.model import GatewayRef
 from ingressctl.core.snapshot import Reader
-from ingressctl.core.values import Value, replace
+from ingressctl.core.values import Value
 from ingressctl.extensions.kingress.adapter import read_config
 from ingressctl.extensions.kingress.config_parsing import parse_reference, parse_yaml
 from ingressctl.providers.gateway_api import implementations

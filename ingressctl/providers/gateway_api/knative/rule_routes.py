@@ -8,7 +8,7 @@ from typing import NamedTuple
 
 from ingressctl.api.gateway_features import Feature
 from ingressctl.api.knative.ingresses import KIngress, Rule
-from ingressctl.api.records import Record
+from ingressctl.api.records import Record, replace
 from ingressctl.api.refs import Raw, Ref, labels_of
 from ingressctl.api.switches import Switch
 from ingressctl.core.kinds import HTTP_ROUTE
@@ -16,7 +16,6 @@ from ingressctl.core.model import GatewayRef
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.results.probes import Scheme
 from ingressctl.core.snapshot import Reader
-from ingressctl.core.values import replace
 from ingressctl.extensions.kingress.adapter import HasPassed, Probe, TranslationError
 from ingressctl.providers.gateway_api import downgrade, https_redirect
 from ingressctl.providers.gateway_api.envoy_gateway import rule_positions

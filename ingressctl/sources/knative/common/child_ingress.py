@@ -7,7 +7,7 @@ from urllib.parse import urlsplit
 
 from ingressctl.api.knative import ingresses, keys, names
 from ingressctl.api.observed_generation import is_observed
-from ingressctl.api.records import Record
+from ingressctl.api.records import Record, replace
 from ingressctl.api.refs import Raw, Ref, annotations_of, owner_of, ref_of
 from ingressctl.core import findings
 from ingressctl.core.access.checks import REASONS
@@ -15,7 +15,6 @@ from ingressctl.core.results.outcome import Finding
 from ingressctl.core.routing import knative_hosts
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.status import conditions
-from ingressctl.core.values import replace
 from ingressctl.extensions.kingress import classes
 from ingressctl.extensions.serving.resources import KINGRESS
 from ingressctl.sources.knative.common import access

@@ -15,13 +15,13 @@ from collections.abc import Iterator, Sequence, Set
 from ingressctl.api.knative import ingresses, keys
 from ingressctl.api.knative.ingresses import Path, Rule
 from ingressctl.api.kserve import route_labels
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, labels_of, ref_of
 from ingressctl.api.switches import Switch
 from ingressctl.core.control_annotations import is_paused
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source import cluster_local
 from ingressctl.core.status import private_tags
-from ingressctl.core.values import replace
 from ingressctl.extensions.serving.resources import KSERVICE, ROUTE, SERVICE
 
 TAG_HEADER = "Knative-Serving-Tag"

@@ -7,11 +7,11 @@ from datetime import datetime
 from functools import partial
 from typing import Any
 
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, controller_ref, is_terminating, kind_of, ref_of
 from ingressctl.core.results.outcome import Event, Outcome
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.status import conditions
-from ingressctl.core.values import replace
 from ingressctl.extensions.serving import generations
 from ingressctl.extensions.serving.resources import REVISION
 from ingressctl.sources.knative.common import labeler

@@ -7,6 +7,7 @@ from datetime import datetime
 from ingressctl.api.formats.timestamps import parse_timestamp
 from ingressctl.api.knative import ingresses
 from ingressctl.api.kserve import inferenceservices
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, controller_ref, owner_of, ref_of
 from ingressctl.core import waits
 from ingressctl.core.kinds import HTTP_ROUTE, VIRTUAL_SERVICE
@@ -14,7 +15,6 @@ from ingressctl.core.results.outcome import Outcome
 from ingressctl.core.route_format import parse_service
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.status import conditions, stored_routes
-from ingressctl.core.values import replace
 from ingressctl.extensions.kingress import adapter_registry
 
 

@@ -9,6 +9,7 @@ from ingressctl.api.knative import ingresses, names
 from ingressctl.api.knative.ingresses import CLUSTER_LOCAL, EXTERNAL, KIngress, Rule
 from ingressctl.api.kserve import configmaps
 from ingressctl.api.observed_generation import is_observed
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, owner_of
 from ingressctl.api.switches import Switch
 from ingressctl.core import kinds
@@ -17,7 +18,6 @@ from ingressctl.core.passes import ownership, tenancy
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Claim, Reader
 from ingressctl.core.status import conditions, stored_routes
-from ingressctl.core.values import replace
 from ingressctl.extensions.kingress import classes
 from ingressctl.extensions.second_hop import envoy_hop
 from ingressctl.finding_codes import codes

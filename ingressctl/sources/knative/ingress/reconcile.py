@@ -10,6 +10,7 @@ from ingressctl.api import limits
 from ingressctl.api.knative import ingress_validation, ingresses
 from ingressctl.api.knative.ingresses import FINALIZER, KIngress
 from ingressctl.api.kserve.configmaps import ConfigError
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, is_terminating, ref_of
 from ingressctl.api.switches import Switch
 from ingressctl.core import findings
@@ -18,7 +19,6 @@ from ingressctl.core.access.protection import Protection
 from ingressctl.core.results.outcome import FREEZE, Outcome, PrunePolicy, ReconcileFailure
 from ingressctl.core.results.shared_objects import Finalizers
 from ingressctl.core.snapshot import Reader
-from ingressctl.core.values import replace
 from ingressctl.extensions.kingress import adapter_registry
 from ingressctl.extensions.kingress.adapter import Translation, TranslationError
 from ingressctl.extensions.second_hop import hop_ingress

@@ -8,11 +8,11 @@ from collections.abc import Sequence
 from ingressctl.api import limits
 from ingressctl.api.knative import ingresses
 from ingressctl.api.knative.ingresses import KIngress, Rule
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw
 from ingressctl.core import naming
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.visibility import PUBLIC, Visibility
-from ingressctl.core.values import replace
 from ingressctl.extensions.kingress import adapter_registry
 from ingressctl.sources.knative.common import private_rules
 

@@ -10,13 +10,13 @@ from ingressctl.api.formats.mappings import omit_keys
 from ingressctl.api.knative import autoscaling
 from ingressctl.api.knative.autoscaler_config import AutoscalerConfig
 from ingressctl.api.observed_generation import is_observed
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, annotations_of, kind_of, labels_of
 from ingressctl.core.results.outcome import Outcome, Patch
 from ingressctl.core.results.probes import ProbeRequest
 from ingressctl.core.results.scaling import ScalingRequest
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.status import conditions
-from ingressctl.core.values import replace
 from ingressctl.extensions.autoscaling import spec
 from ingressctl.extensions.serving import resources
 from ingressctl.sources.knative.common.reconciliation import Reconciliation

@@ -5,12 +5,12 @@ from __future__ import annotations
 from datetime import datetime
 
 from ingressctl.api.kserve.configmaps import ConfigError
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, is_terminating
 from ingressctl.core.results.digests import DigestRequest
 from ingressctl.core.results.outcome import Outcome, ReconcileFailure
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.status import conditions
-from ingressctl.core.values import replace
 from ingressctl.extensions.serving import resources
 from ingressctl.sources.knative.common import labeler
 from ingressctl.sources.knative.common.reconciliation import NotOwnedError, Reconciliation

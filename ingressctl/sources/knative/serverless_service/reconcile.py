@@ -6,12 +6,12 @@ from collections.abc import Mapping, Sequence
 from datetime import datetime
 
 from ingressctl.api.formats.mappings import get_mapping
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, is_terminating, kind_of
 from ingressctl.api.switches import Switch
 from ingressctl.core import waits
 from ingressctl.core.results.outcome import Outcome, ReconcileFailure
 from ingressctl.core.snapshot import Reader
-from ingressctl.core.values import replace
 from ingressctl.extensions.serving import resources
 from ingressctl.sources.knative.common.reconciliation import NotOwnedError, Reconciliation
 from ingressctl.sources.knative.serverless_service import endpoints, pod_addressability, services

@@ -7,10 +7,10 @@ from datetime import datetime
 from functools import partial
 from typing import Any
 
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, is_terminating, owner_of
 from ingressctl.core.results.outcome import Outcome
 from ingressctl.core.snapshot import Reader
-from ingressctl.core.values import replace
 from ingressctl.extensions.serving.resources import CONFIGURATION, REVISION
 from ingressctl.sources.knative.common.reconciliation import NotOwnedError, Reconciliation
 from ingressctl.sources.knative.configuration import revisions, templates

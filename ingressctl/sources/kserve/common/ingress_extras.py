@@ -8,8 +8,8 @@ from __future__ import annotations
 
 from ingressctl.api.kserve.configmaps import IngressConfig
 from ingressctl.api.kserve.inferenceservices import TLS_ANNOTATION
+from ingressctl.api.records import replace
 from ingressctl.core.model import Route, Tls
-from ingressctl.core.values import replace
 from ingressctl.sources.kserve.common.routable import RoutableObject
 
 

@@ -11,6 +11,7 @@ from contextlib import suppress
 
 from ingressctl.api.kserve.configmaps import ConfigError
 from ingressctl.api.kserve.inferenceservices import CLUSTER_LOCAL, KNATIVE_VISIBILITY
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, kind_of, labels_of, owner_of, ref_of
 from ingressctl.core import enforceability
 from ingressctl.core.kinds import KNATIVE_SERVICE
@@ -19,7 +20,6 @@ from ingressctl.core.routing import knative_hosts
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source import cluster_local
 from ingressctl.core.status import conditions
-from ingressctl.core.values import replace
 
 REASON = "VisibilityNotEnforced"
 

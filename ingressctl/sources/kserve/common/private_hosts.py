@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Container, Iterator
 
 from ingressctl.api.formats.mappings import list_items
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, labels_of, owner_of, ref_of
 from ingressctl.api.switches import Switch
 from ingressctl.core import naming
@@ -16,7 +17,6 @@ from ingressctl.core.source import cluster_local
 from ingressctl.core.source.visibility import PUBLIC, Visibility
 from ingressctl.core.status import private_tags, route_status
 from ingressctl.core.status.stored_routes import OtherKinds
-from ingressctl.core.values import replace
 from ingressctl.sources.kserve.common import host_record
 from ingressctl.sources.kserve.common.host_record import Target
 

@@ -9,11 +9,11 @@ from ingressctl.api.kserve import configmaps, inferenceservices, releases
 from ingressctl.api.kserve.inferenceservices import MODE_ANNOTATION, STOP_ANNOTATION
 from ingressctl.api.kserve.known_settings import LATER_FIELDS
 from ingressctl.api.kserve.releases import Feature
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, annotations_of, format_annotation_path, kind_of, ref_of
 from ingressctl.core.results.outcome import Finding, Outcome
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.cluster_local import is_marked_private
-from ingressctl.core.values import replace
 from ingressctl.finding_codes import codes
 
 STOP_PATH = format_annotation_path(STOP_ANNOTATION)

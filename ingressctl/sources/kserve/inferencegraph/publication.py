@@ -18,6 +18,7 @@ from ingressctl.api.formats.merge_patch import apply_merge_patch
 from ingressctl.api.kserve import inferencegraphs
 from ingressctl.api.kserve.configmaps import ConfigError
 from ingressctl.api.kserve.inferenceservices import KSERVE_VISIBILITY
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, annotations_of, kind_of, labels_of, owner_of, ref_of
 from ingressctl.api.schemas import statuses
 from ingressctl.api.switches import Switch
@@ -27,7 +28,6 @@ from ingressctl.core.results.outcome import Child, Outcome
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source import cluster_local
 from ingressctl.core.status import conditions, route_record, route_status, stored_routes
-from ingressctl.core.values import replace
 from ingressctl.sources.kserve.common import configuration, deployment_modes
 from ingressctl.sources.kserve.inferencegraph import callees
 

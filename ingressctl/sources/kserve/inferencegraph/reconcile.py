@@ -9,6 +9,7 @@ from ingressctl.api import limits
 from ingressctl.api.admission import FieldError
 from ingressctl.api.kserve import configmaps
 from ingressctl.api.kserve.inferenceservices import FieldTypeError
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw
 from ingressctl.api.schemas import statuses
 from ingressctl.api.switches import Switch
@@ -29,7 +30,6 @@ from ingressctl.core.snapshot import Reader
 from ingressctl.core.source import cluster_local
 from ingressctl.core.status import route_status
 from ingressctl.core.status.conditions import Conditions, ConditionState
-from ingressctl.core.values import replace
 from ingressctl.finding_codes import codes
 from ingressctl.sources.kserve.common import (
     claim_priority,

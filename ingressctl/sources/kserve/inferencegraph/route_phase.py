@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from ingressctl.api.kserve.configmaps import ConfigError
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Ref
 from ingressctl.core import findings, naming, passes
 from ingressctl.core.model import Route
@@ -15,7 +16,7 @@ from ingressctl.core.results.outcome import (
     ReconcileFailure,
 )
 from ingressctl.core.status.conditions import ConditionState, Status
-from ingressctl.core.values import Value, replace
+from ingressctl.core.values import Value
 from ingressctl.extensions.second_hop import hop_usage
 from ingressctl.finding_codes import codes
 from ingressctl.sources.kserve.common import (

@@ -4,13 +4,13 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Ref, is_alias, ref_of
 from ingressctl.api.switches import Switch
 from ingressctl.core.kinds import CONFIG_MAP, DEPLOYMENT, KNATIVE_SERVICE, SERVICE
 from ingressctl.core.results.outcome import Child
 from ingressctl.core.snapshot import Kind
 from ingressctl.core.source import scaling
-from ingressctl.core.values import replace
 from ingressctl.sources.kserve.inferencegraph import (
     autoscalers,
     graph_checksum,

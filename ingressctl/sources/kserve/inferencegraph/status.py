@@ -8,10 +8,11 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from typing import Any
 
+from ingressctl.api.records import replace
 from ingressctl.api.switches import Switch
 from ingressctl.core.results.outcome import Event
 from ingressctl.core.status.conditions import Conditions, ConditionState, get_condition, get_reason
-from ingressctl.core.values import Value, replace
+from ingressctl.core.values import Value
 from ingressctl.sources.kserve.inferencegraph import graph_updates, route_builder, router_status
 from ingressctl.sources.kserve.inferencegraph.route_phase import GraphRoutingResult
 from ingressctl.sources.kserve.inferencegraph.router_status import STOPPED

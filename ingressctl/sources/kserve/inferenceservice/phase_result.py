@@ -6,11 +6,11 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from typing import Any
 
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.core.kinds import SERVICE
 from ingressctl.core.results.outcome import Child, Event, Finding, ReconcileFailure
 from ingressctl.core.snapshot import Reader
-from ingressctl.core.values import replace
 
 
 @dataclass(slots=True)

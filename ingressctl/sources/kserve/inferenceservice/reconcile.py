@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING
 from ingressctl.api.kserve import configmaps, kserve_controller, rollouts
 from ingressctl.api.kserve.inferenceservices import FieldTypeError, InferenceService
 from ingressctl.api.kserve.releases import Feature
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, is_terminating, uid_of
 from ingressctl.core.control_annotations import is_paused
 from ingressctl.core.deferred import DeferredModule
@@ -22,7 +23,6 @@ from ingressctl.core.results.shared_objects import Finalizers
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source import cluster_local
 from ingressctl.core.status import conditions
-from ingressctl.core.values import replace
 from ingressctl.sources.kserve.common import (
     claim_priority,
     configuration,

@@ -9,6 +9,7 @@ from urllib.parse import urlsplit, urlunsplit
 
 from ingressctl.api.kserve.configmaps import IngressConfig
 from ingressctl.api.kserve.inferenceservices import Canary, InferenceService
+from ingressctl.api.records import replace
 from ingressctl.api.switches import Switch
 from ingressctl.core import naming
 from ingressctl.core.installed import find_traits
@@ -18,7 +19,7 @@ from ingressctl.core.results.gateway_waits import GatewayWait
 from ingressctl.core.results.outcome import Finding, PrunePolicy, ReconcileFailure
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.status.conditions import Conditions, Status
-from ingressctl.core.values import Value, replace
+from ingressctl.core.values import Value
 from ingressctl.sources.kserve.common import gateway_choice, gateways
 from ingressctl.sources.kserve.common.configuration import KServeConfig
 from ingressctl.sources.kserve.inferenceservice import readiness

@@ -10,6 +10,7 @@ from ingressctl.api.kserve.inferenceservices import (
     InferenceService,
 )
 from ingressctl.api.kserve.releases import Feature
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw
 from ingressctl.core.results.outcome import (
     KEEP_ALL,
@@ -22,7 +23,6 @@ from ingressctl.core.results.outcome import (
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source import cluster_local
 from ingressctl.core.status import conditions
-from ingressctl.core.values import replace
 from ingressctl.finding_codes import codes
 from ingressctl.sources.kserve.common import claim_priority
 from ingressctl.sources.kserve.inferenceservice import readiness

@@ -6,6 +6,7 @@ from collections.abc import Iterable, Mapping
 
 from ingressctl.api import model_host
 from ingressctl.api.kserve.inferenceservices import InferenceService
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw
 from ingressctl.api.switches import Switch
 from ingressctl.core import passes
@@ -14,7 +15,6 @@ from ingressctl.core.results.outcome import (
     ReconcileFailure,
 )
 from ingressctl.core.snapshot import Reader
-from ingressctl.core.values import replace
 from ingressctl.extensions.second_hop import hop_usage
 from ingressctl.sources.kserve.common import (
     configuration,

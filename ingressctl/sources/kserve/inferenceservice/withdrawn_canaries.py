@@ -11,6 +11,7 @@ from ingressctl.api import limits
 from ingressctl.api.formats.mappings import get_mapping, list_items
 from ingressctl.api.kserve import rollouts
 from ingressctl.api.kserve.inferenceservices import Canary, Component, InferenceService
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, version_of
 from ingressctl.api.switches import Switch
 from ingressctl.api.traffic import FULL_PERCENT
@@ -19,7 +20,6 @@ from ingressctl.core.kinds import KNATIVE_REVISION, KNATIVE_SERVICE
 from ingressctl.core.results.outcome import KEEP_ALL, Outcome, Patch
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.status import workload_progress
-from ingressctl.core.values import replace
 from ingressctl.sources.kserve.common import configuration
 from ingressctl.sources.kserve.inferenceservice import last_applied
 from ingressctl.sources.kserve.inferenceservice.reconcile_state import StatusDraft

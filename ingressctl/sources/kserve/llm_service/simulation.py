@@ -12,13 +12,13 @@ from contextlib import suppress
 from datetime import datetime
 
 from ingressctl.api import model_host as api
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, format_annotation_path, owner_of, ref_of, uid_of
 from ingressctl.core import findings, presence
 from ingressctl.core.kinds import HTTP_ROUTE, POOLS, SERVICE
 from ingressctl.core.results.outcome import Finding, Outcome, ReconcileFailure
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.status import conditions
-from ingressctl.core.values import replace
 from ingressctl.finding_codes import codes
 from ingressctl.sources.kserve.llm_service import model_host, names, prediction
 from ingressctl.sources.kserve.llm_service.prediction import Prediction

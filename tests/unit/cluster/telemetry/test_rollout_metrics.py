@@ -4,10 +4,10 @@ import asyncio
 from datetime import timedelta
 
 from ingressctl.api.kserve import rollouts
+from ingressctl.api.records import replace
 from ingressctl.cluster.client import prometheus
 from ingressctl.cluster.controller.rollout_driver import RolloutDriver
 from ingressctl.cluster.telemetry.metrics import Metrics
-from ingressctl.core.values import replace
 from ingressctl.reconcile.writes import rollout_writes
 from ingressctl.reconcile.writes.write_plan import WritePlan
 from tests.unit.plan.simulate.gated_rollouts import BUILT_IN, reconcile, start

@@ -1,7 +1,7 @@
 """A rollout plan, and access to the stored progress of a simulated service."""
 
 from ingressctl.api.kserve import rollouts
-from ingressctl.core.values import replace
+from ingressctl.api.records import replace
 
 PLAN = "steps: [{weight: 10}, {weight: 50}, {weight: 100}]\n"
 NEW_MODEL = {"model": {"modelFormat": {"name": "sklearn"}, "storageUri": "gs://models/new"}}

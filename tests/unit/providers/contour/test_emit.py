@@ -2,11 +2,11 @@
 
 import pytest
 
+from ingressctl.api.records import replace
 from ingressctl.api.refs import ref_of
 from ingressctl.core.kinds import HTTP_PROXY
 from ingressctl.core.model import Cors, Tls
 from ingressctl.core.status import conditions
-from ingressctl.core.values import replace
 from ingressctl.providers.contour import provider
 from tests.unit.plan.simulate.simulation import Simulation, canaries, service
 from tests.unit.providers import routes

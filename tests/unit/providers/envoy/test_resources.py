@@ -10,12 +10,12 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from ingressctl.api.formats import durations
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref
 from ingressctl.core import findings
 from ingressctl.core.model import External, Host, Route, Service, Tls
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Reader, Snapshot
-from ingressctl.core.values import replace
 from ingressctl.providers import envoy
 from ingressctl.providers.envoy import host_bindings, names, snapshot
 from ingressctl.providers.envoy.routing import table_reader

@@ -2,8 +2,8 @@
 
 import pytest
 
+from ingressctl.api.records import replace
 from ingressctl.core.model import External, GatewayRef, Redirect, SetHeaders, WeightedBackend
-from ingressctl.core.values import replace
 from ingressctl.providers.gateway_api import emit
 from tests.unit.providers import routes
 from tests.unit.specification import PATH_TEMPLATE, Cluster, parse

@@ -2,8 +2,8 @@
 
 import pytest
 
+from ingressctl.api.records import replace
 from ingressctl.core.model import MESH, Cors, Host, HostGroup
-from ingressctl.core.values import replace
 from ingressctl.providers.gateway_api import provider
 from tests.unit.plan.simulate.simulation import Simulation, service
 from tests.unit.providers.gateway_api.public_gateway import ENTRY, HOST, gateway

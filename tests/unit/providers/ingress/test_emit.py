@@ -1,7 +1,7 @@
 """The Ingress of a manifest, and the finding for what an Ingress cannot express."""
 
+from ingressctl.api.records import replace
 from ingressctl.core import findings
-from ingressctl.core.values import replace
 from ingressctl.providers.ingress import emit
 from tests.unit.specification import PATH_TEMPLATE, Cluster, parse
 

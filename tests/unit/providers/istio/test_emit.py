@@ -1,7 +1,7 @@
 """The VirtualServices of a manifest. CORS and redirects are in test_emit_policies.py."""
 
+from ingressctl.api.records import replace
 from ingressctl.core.model import Match, PathMatch
-from ingressctl.core.values import replace
 from ingressctl.providers.istio import provider
 from tests.unit.providers import routes
 from tests.unit.specification import PATH_TEMPLATE, Cluster, parse

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import pytest
 
+from ingressctl.api.records import replace
 from ingressctl.core.model import MESH, Cors, GatewayRef, Host, HostGroup
-from ingressctl.core.values import replace
 from ingressctl.plan.describe import route_rows
 from ingressctl.providers.istio import provider
 from tests.unit.providers import routes

@@ -4,11 +4,11 @@ from __future__ import annotations
 
 import pytest
 
+from ingressctl.api.records import replace
 from ingressctl.cli import templates
 from ingressctl.core import findings
 from ingressctl.core.model import Host, HostGroup, Match, PathMatch, Route
 from ingressctl.core.table import Hop, NoRoute, Request
-from ingressctl.core.values import replace
 from ingressctl.providers.template import provider as template
 from ingressctl.providers.template.definition import ProviderDefinitionError, TemplateSet
 from ingressctl.providers.template.provider import TemplateProvider

@@ -7,6 +7,7 @@ from typing import Any
 
 import pytest
 
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, owner_of, ref_of
 from ingressctl.core.compat.differences import Compat
 from ingressctl.core.control_annotations import PAUSED
@@ -16,7 +17,6 @@ from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Lookup
 from ingressctl.core.source import write_policy
 from ingressctl.core.status import conditions, route_status
-from ingressctl.core.values import replace
 from ingressctl.reconcile.diff.sync_and_prune import SyncResult
 from ingressctl.reconcile.pipeline import ReconcileResult
 from ingressctl.reconcile.writes import planner

@@ -8,13 +8,13 @@ from typing import Any
 
 import pytest
 
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, owner_of
 from ingressctl.cli import plugins
 from ingressctl.core.results.gateway_waits import GatewayWait
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Snapshot
 from ingressctl.core.status import conditions
-from ingressctl.core.values import replace
 from ingressctl.plan.simulate import engine
 from ingressctl.reconcile.pipeline import ReconcileResult
 from ingressctl.reconcile.writes import gateway_probes, propagation

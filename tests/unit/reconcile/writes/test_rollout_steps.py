@@ -6,7 +6,7 @@ import pytest
 
 from ingressctl.api.formats import request_metrics
 from ingressctl.api.kserve import rollout_plans, rollouts
-from ingressctl.core.values import replace
+from ingressctl.api.records import replace
 from ingressctl.reconcile.writes.rollout_steps import GateCheck, GateResult, build_query, decide
 
 START = datetime(2030, 1, 1, tzinfo=UTC)

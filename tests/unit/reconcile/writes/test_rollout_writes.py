@@ -3,7 +3,7 @@
 import pytest
 
 from ingressctl.api.kserve import rollouts
-from ingressctl.core.values import replace
+from ingressctl.api.records import replace
 from ingressctl.reconcile.writes import rollout_writes
 from ingressctl.reconcile.writes.planner import WritePlan
 from tests.unit.reconcile.writes.plans import OWNER

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from typing import Any
 
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Ref, ref_of
 from ingressctl.core import findings
-from ingressctl.core.values import replace
 from ingressctl.reconcile.writes.planner import Apply
 from ingressctl.reconcile.writes.write_conflicts import (
     BACKOFF_SECONDS,

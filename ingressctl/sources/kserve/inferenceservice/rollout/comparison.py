@@ -16,13 +16,13 @@ from ingressctl.api.kserve.rollouts import (
     Progress,
     RolloutState,
 )
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, is_alias, labels_of
 from ingressctl.core import naming
 from ingressctl.core.kinds import SERVICE
 from ingressctl.core.model import ROUTED
 from ingressctl.core.routing import headless
 from ingressctl.core.status import workload_progress
-from ingressctl.core.values import replace
 from ingressctl.sources.kserve.inferenceservice import inference_paths, service_ports
 from ingressctl.sources.kserve.inferenceservice.errors import ComponentError
 from ingressctl.sources.kserve.inferenceservice.phase_result import ComponentsResult

@@ -8,10 +8,10 @@ from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.kserve import rollouts
 from ingressctl.api.kserve.rollout_plans import Plan, Step
 from ingressctl.api.kserve.rollouts import Progress
+from ingressctl.api.records import replace
 from ingressctl.api.traffic import FULL_PERCENT
 from ingressctl.core.kinds import KNATIVE_REVISION, KNATIVE_SERVICE
 from ingressctl.core.results.outcome import Child
-from ingressctl.core.values import replace
 from ingressctl.sources.kserve.inferenceservice.rollout import model_identity, observation, target
 from ingressctl.sources.kserve.inferenceservice.rollout.acceptance import History
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope

@@ -12,8 +12,8 @@ import msgspec
 
 from ingressctl.api.formats.mappings import get_mapping, list_items
 from ingressctl.api.kserve import inferenceservices
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, uid_of
-from ingressctl.core.values import replace
 from ingressctl.sources.kserve.inferenceservice.errors import ComponentError
 from ingressctl.sources.kserve.inferenceservice.podspec import predictor_pod
 from ingressctl.sources.kserve.inferenceservice.podspec.predictor_pod import ResolvedPredictor

@@ -10,10 +10,10 @@ from collections.abc import Callable
 from ingressctl.api.kserve import rollout_plans
 from ingressctl.api.kserve.rollout_plans import Duration, Plan
 from ingressctl.api.kserve.rollouts import PLAN_ANNOTATION, Progress, RolloutState
+from ingressctl.api.records import replace
 from ingressctl.api.traffic import FULL_PERCENT
 from ingressctl.core.kinds import DEPLOYMENT
 from ingressctl.core.results.outcome import Finding, Outcome
-from ingressctl.core.values import replace
 from ingressctl.finding_codes import codes
 from ingressctl.sources.kserve.inferenceservice.reconcile_state import StatusDraft
 from ingressctl.sources.kserve.inferenceservice.rollout import (

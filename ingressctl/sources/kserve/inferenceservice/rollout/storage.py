@@ -10,12 +10,12 @@ from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.kserve import model_records, rollouts
 from ingressctl.api.kserve.model_records import ModelRecord
 from ingressctl.api.kserve.rollouts import Comparison, Progress
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Kind, Raw, annotations_of, kind_of
 from ingressctl.api.switches import Switch
 from ingressctl.core.kinds import KNATIVE_SERVICE, SERVICE
 from ingressctl.core.results.outcome import Outcome
 from ingressctl.core.status import route_status
-from ingressctl.core.values import replace
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
 
 _Stored = tuple[Progress | None, ModelRecord | None]

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from ingressctl.api.kserve.inferenceservices import Canary
 from ingressctl.api.kserve.releases import Feature
+from ingressctl.api.records import replace
 from ingressctl.api.switches import Switch
 from ingressctl.core.model import Rule, Service, WeightedBackend
-from ingressctl.core.values import replace
 from ingressctl.sources.kserve.inferenceservice import service_ports
 from ingressctl.sources.kserve.inferenceservice.reconcile_state import RoutingContext
 from ingressctl.sources.kserve.inferenceservice.routes import variant_options, variant_rules

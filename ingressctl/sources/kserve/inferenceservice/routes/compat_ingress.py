@@ -6,8 +6,8 @@ host. This module is used only when the switch that fixes both is off.
 
 from __future__ import annotations
 
+from ingressctl.api.records import replace
 from ingressctl.core.model import Route
-from ingressctl.core.values import replace
 from ingressctl.sources.kserve.inferenceservice.reconcile_state import RoutingContext
 from ingressctl.sources.kserve.inferenceservice.routes import standard_routes
 

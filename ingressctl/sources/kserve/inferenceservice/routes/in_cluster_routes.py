@@ -5,10 +5,10 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ingressctl.api.kserve import rollouts
+from ingressctl.api.records import replace
 from ingressctl.core import naming
 from ingressctl.core.model import ANY, MESH, ROUTED, GatewayRef, Host, HostGroup, Match, Route, Rule
 from ingressctl.core.provider import InClusterSplit
-from ingressctl.core.values import replace
 from ingressctl.sources.kserve.common import domain_templates
 from ingressctl.sources.kserve.inferenceservice import in_cluster, readiness, service_ports
 from ingressctl.sources.kserve.inferenceservice.reconcile_state import RoutingContext, RoutingResult

@@ -10,7 +10,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 
 from ingressctl.api.kserve.releases import Feature
-from ingressctl.api.records import Record
+from ingressctl.api.records import Record, replace
 from ingressctl.api.refs import Ref
 from ingressctl.api.switches import Switch
 from ingressctl.core.kinds import SERVICE
@@ -32,7 +32,6 @@ from ingressctl.core.model import (
     WeightedBackend,
 )
 from ingressctl.core.routing import knative_hosts, service_protocols
-from ingressctl.core.values import replace
 from ingressctl.sources.kserve.common import (
     configuration,
     domain_templates,

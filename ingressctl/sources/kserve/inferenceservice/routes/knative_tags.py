@@ -12,6 +12,7 @@ from contextlib import suppress
 from ingressctl.api.formats.mappings import get_mapping, list_items
 from ingressctl.api.kserve.inferenceservices import PREVIOUS_TAG
 from ingressctl.api.observed_generation import is_outdated
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Ref
 from ingressctl.api.traffic import FULL_PERCENT
 from ingressctl.core import naming
@@ -19,7 +20,6 @@ from ingressctl.core.kinds import KNATIVE_SERVICE
 from ingressctl.core.model import RewriteHost, Rule
 from ingressctl.core.routing import knative_hosts
 from ingressctl.core.status import conditions, stored_routes
-from ingressctl.core.values import replace
 from ingressctl.sources.kserve.inferenceservice.reconcile_state import RoutingContext
 from ingressctl.sources.kserve.inferenceservice.routes import variant_options, variant_rules
 

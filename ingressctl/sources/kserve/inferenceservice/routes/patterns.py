@@ -7,10 +7,10 @@ from __future__ import annotations
 
 from ingressctl.api.kserve.inferenceservices import InferenceService
 from ingressctl.api.kserve.releases import Feature
+from ingressctl.api.records import replace
 from ingressctl.api.switches import Switch
 from ingressctl.core.model import HeaderMatch, Match, PathMatch, Rule, SetHeaders
 from ingressctl.core.snapshot import Reader
-from ingressctl.core.values import replace
 
 EXPLAIN = r"^/v1/models/[\w-]+:explain$"
 EXPLAIN_ANY_NAME = r"^/(v1/models/.+:|v2/models/.+/)explain$"

@@ -9,11 +9,11 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from ingressctl.api.formats.mappings import get_mapping
+from ingressctl.api.records import replace
 from ingressctl.api.refs import ref_of
 from ingressctl.core.kinds import HTTP_ROUTE
 from ingressctl.core.model import HostGroup
 from ingressctl.core.status.stored_routes import OtherKinds
-from ingressctl.core.values import replace
 from ingressctl.sources.kserve.inferenceservice.reconcile_state import RoutingContext
 
 

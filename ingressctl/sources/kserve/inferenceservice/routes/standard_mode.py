@@ -4,13 +4,13 @@ from __future__ import annotations
 
 from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.kserve.releases import Feature
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.api.switches import Switch
 from ingressctl.core import naming
 from ingressctl.core.model import HostGroup, Route
 from ingressctl.core.results.gateway_waits import GatewayWait
 from ingressctl.core.results.outcome import KEEP_ALL, Finding, PrunePolicy, ReconcileFailure
-from ingressctl.core.values import replace
 from ingressctl.finding_codes import codes
 from ingressctl.sources.kserve.common import domain_templates, ingress_extras, visibility
 from ingressctl.sources.kserve.inferenceservice import in_cluster, readiness, service_ports

@@ -10,6 +10,7 @@ from collections.abc import Iterator, Sequence
 
 from ingressctl.api.formats import durations
 from ingressctl.api.kserve.releases import Feature
+from ingressctl.api.records import replace
 from ingressctl.api.switches import Switch
 from ingressctl.core import naming
 from ingressctl.core.model import (
@@ -26,7 +27,6 @@ from ingressctl.core.model import (
     Service,
     WeightedBackend,
 )
-from ingressctl.core.values import replace
 from ingressctl.sources.kserve.common import domain_templates, gateways, metadata, public_access
 from ingressctl.sources.kserve.inferenceservice import service_ports
 from ingressctl.sources.kserve.inferenceservice.reconcile_state import RoutingContext

@@ -9,11 +9,11 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator, Mapping
 
+from ingressctl.api.records import replace
 from ingressctl.core import installed
 from ingressctl.core.model import VARIANT_HEADER, HeaderMatch, Rule, WeightedBackend
 from ingressctl.core.provider import Capability
 from ingressctl.core.results.outcome import Finding
-from ingressctl.core.values import replace
 from ingressctl.finding_codes import codes
 from ingressctl.sources.kserve.inferenceservice.reconcile_state import RoutingContext
 from ingressctl.sources.kserve.inferenceservice.routes.variant_options import VariantOptions

@@ -15,11 +15,12 @@ from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.knative import ingresses, keys
 from ingressctl.api.kserve import inferencegraphs, inferenceservices
 from ingressctl.api.kserve.inferenceservices import InferenceService
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, annotations_of, labels_of, ref_of
 from ingressctl.core import naming
 from ingressctl.core.kinds import SERVICE
 from ingressctl.core.snapshot import Reader
-from ingressctl.core.values import Value, replace
+from ingressctl.core.values import Value
 from ingressctl.extensions.serving.resources import DOMAIN_MAPPING
 
 INJECT = "sidecar.istio.io/inject"

@@ -10,13 +10,13 @@ from collections.abc import Iterable, Mapping
 from datetime import datetime
 
 from ingressctl.api.kserve.inferenceservices import Canary
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw
 from ingressctl.api.traffic import FULL_PERCENT
 from ingressctl.core import waits
 from ingressctl.core.drift import workloads
 from ingressctl.core.kinds import DEPLOYMENT
 from ingressctl.core.status import stored_routes, workload_progress
-from ingressctl.core.values import replace
 from ingressctl.sources.kserve.common import claim_priority
 from ingressctl.sources.kserve.inferenceservice.phase_result import ComponentsResult
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope

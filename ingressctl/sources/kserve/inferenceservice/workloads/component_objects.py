@@ -7,13 +7,13 @@ component with its own stop annotation has no objects.
 from __future__ import annotations
 
 from ingressctl.api.kserve.inferenceservices import STOP_ANNOTATION, Canary
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, ref_of
 from ingressctl.api.switches import Switch
 from ingressctl.api.traffic import FULL_PERCENT
 from ingressctl.core.kinds import COLLECTOR, DEPLOYMENT, KNATIVE_SERVICE, SERVICE
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.source import scaling
-from ingressctl.core.values import replace
 from ingressctl.finding_codes import codes
 from ingressctl.sources.kserve.common import configuration, template_metadata, visibility
 from ingressctl.sources.kserve.inferenceservice import workload as workloads

@@ -15,6 +15,7 @@ from collections.abc import Iterable, Iterator
 from datetime import datetime
 
 from ingressctl.api.kserve.inferenceservices import Canary, Component
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, kind_of, labels_of, owner_of, ref_of
 from ingressctl.api.switches import Switch
 from ingressctl.core.drift import workloads
@@ -22,7 +23,6 @@ from ingressctl.core.kinds import DEPLOYMENT, SERVICE
 from ingressctl.core.route_format import has_service_reference
 from ingressctl.core.source import scaling
 from ingressctl.core.status import stored_routes, workload_progress
-from ingressctl.core.values import replace
 from ingressctl.extensions.second_hop import hop_usage
 from ingressctl.sources.kserve.inferenceservice import readiness
 from ingressctl.sources.kserve.inferenceservice.phase_result import ComponentsResult

@@ -11,8 +11,8 @@ from collections.abc import Mapping
 from typing import NamedTuple
 
 from ingressctl.api.formats import quantities
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw
-from ingressctl.core.values import replace
 from ingressctl.sources.kserve.inferenceservice import workload as workloads
 from ingressctl.sources.kserve.inferenceservice.errors import (
     ComponentError,

@@ -9,11 +9,12 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ingressctl.api.kserve.inferenceservices import InferenceService
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Ref
 from ingressctl.core.model import MESH, Host, HostGroup, Route
 from ingressctl.core.provider import InClusterSplit, get_traits
 from ingressctl.core.snapshot import Reader
-from ingressctl.core.values import Value, replace
+from ingressctl.core.values import Value
 from ingressctl.sources.kserve.common import (
     configuration,
     domain_templates,

@@ -20,6 +20,7 @@ from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.formats.timestamps import parse_timestamp
 from ingressctl.api.knative import ingresses
 from ingressctl.api.observed_generation import get_generation, is_outdated
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, annotations_of, kind_of, labels_of, owner_of, ref_of
 from ingressctl.core import waits
 from ingressctl.core.drift import managed_fields
@@ -29,7 +30,6 @@ from ingressctl.core.route_format import parse_service
 from ingressctl.core.routing import removed_tags
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.status import conditions, stored_routes, workload_progress
-from ingressctl.core.values import replace
 from ingressctl.sources.kserve.inferenceservice import in_cluster
 from ingressctl.sources.kserve.inferenceservice.podspec import pods
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope

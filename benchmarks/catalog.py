@@ -137,11 +137,11 @@ BENCHMARKS = (
         "preview",
         ("-m", "benchmarks.preview", "1000"),
         (
-            ("readme_to_release", f"the README's preview / {LATEST_VERSION}", "", "<= 1.1"),
+            ("readme_to_release", f"the README's preview / {LATEST_VERSION}", "", "<= 1.05"),
             ("one", "preview of one new service: CPU", "s", ""),
-            ("one_ratio", "preview of one new service / 0.2.0", "", "<= 0.95"),
+            ("one_to_release", f"preview of one new service / {LATEST_VERSION}", "", "<= 1.1"),
             ("edit", "preview of one edit among 1,000 services: CPU", "s", ""),
-            ("edit_ratio", "preview of one edit / 0.2.0", "", "<= 0.6"),
+            ("edit_to_release", f"preview of one edit / {LATEST_VERSION}", "", "<= 1.1"),
             ("routes", "get routes -A on a cluster dump: CPU", "s", ""),
             ("preview_to_routes", "preview of one edit on that dump / get routes", "", "<= 2"),
             ("check_to_routes", "check of the same / get routes", "", "<= 2"),
@@ -408,7 +408,9 @@ BENCHMARKS = (
             ("ingressctl_serve_extra_hops", "Serve mode: extra hops per request", "", "0"),
         ),
         runs=1,
-        goals=("warm_cpu_ratio",),
+        # A warm request runs no Python, so both figures are Envoy's. They differ from Knative's by
+        # less than they vary between runs.
+        goals=("warm_cpu_ratio", "warm_rps_ratio"),
         seconds=7200,
     ),
     Benchmark(

@@ -1,8 +1,8 @@
 """``python -m benchmarks.preview [N]``: the CPU time of previewing a small change.
 
-One new service, and one edit among N services, are compared with release 0.2.0. One edit on a
-cluster dump is compared with listing that dump's routes. The README's example is compared with
-the latest release. Times include the program's startup.
+The README's example, one new service, and one edit among N services are compared with the latest
+release. One edit on a cluster dump is compared with listing that dump's routes. Times include the
+program's startup.
 """
 
 from __future__ import annotations
@@ -20,7 +20,6 @@ from benchmarks.output import print_figures
 from e2e.bed import releases
 from tests import builders
 
-RELEASE = "5f97fade"
 ROUNDS = 7
 
 README_PAIRS = 21
@@ -69,10 +68,8 @@ def write_inputs(folder: Path, count: int) -> dict[str, list[str]]:
     }
 
 
-def measure_readme_ratio() -> float:
+def measure_readme_ratio(released: Path) -> float:
     """Run the README's example here and in the release by turns, and compare the fastest runs."""
-    released = releases.ensure_checkout(releases.LATEST)
-    releases.compile_package(released)
     words = README_COMMAND.split()
     runs = {"current": (releases.ROOT, words), "released": (released, words)}
     cpu = commands.measure_fastest(runs, README_PAIRS)
@@ -81,7 +78,7 @@ def measure_readme_ratio() -> float:
 
 def run(count: int) -> dict[str, float]:
     """Take all measurements. Raises UnavailableError."""
-    released = releases.ensure_checkout(RELEASE)
+    released = releases.ensure_checkout(releases.LATEST)
     for checkout in (released, releases.ROOT):
         releases.compile_package(checkout)
     with tempfile.TemporaryDirectory() as name:
@@ -91,9 +88,9 @@ def run(count: int) -> dict[str, float]:
         cpu = commands.measure_fastest(runs, ROUNDS)
     return {
         **cpu,
-        "readme_to_release": measure_readme_ratio(),
+        "readme_to_release": measure_readme_ratio(released),
         "istio_to_routes": cpu["istio"] / cpu["istio_routes"],
-        **{f"{case}_ratio": cpu[case] / cpu[f"{case}_released"] for case in ("one", "edit")},
+        **{f"{case}_to_release": cpu[case] / cpu[f"{case}_released"] for case in ("one", "edit")},
         **{f"{case}_to_routes": cpu[case] / cpu["routes"] for case in ("preview", "check", "json")},
     }
 

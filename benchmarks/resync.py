@@ -21,10 +21,9 @@ _MEASURE = """
 import sys
 from benchmarks.first_pass import measure_first_pass
 
-arguments = [sys.argv[1:]] if sys.argv[1:] else []
-print(measure_first_pass(sys.stdin.buffer.read().splitlines(), *arguments)["pass_cpu"])
+print(measure_first_pass(sys.stdin.buffer.read().splitlines(), sys.argv[1:])["pass_cpu"])
 """
-"""Runs in either checkout. Before 0.7.0, the function took no additional providers."""
+"""Runs in either checkout."""
 
 
 class Cluster:

@@ -38,9 +38,9 @@ class Kubectl:
     kubeconfig: Path
     cache: Path
 
-    def __call__(self, *args: str, stdin: str = "", patience: float = RETRY_SECONDS) -> str:
+    def __call__(self, *args: str, stdin: str = "", retry_seconds: float = RETRY_SECONDS) -> str:
         """Return stdout, retrying transient errors for a while. Raises KubectlError."""
-        deadline = time.monotonic() + patience
+        deadline = time.monotonic() + retry_seconds
         while True:
             try:
                 return self._run(args, stdin)

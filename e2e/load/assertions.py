@@ -14,16 +14,16 @@ EVERY_WRITE = bool(os.environ.get("INGRESSCTL_EVERY_WRITE"))
 FIRST_WRITE = int(os.environ.get("INGRESSCTL_FIRST_WRITE") or 1)
 
 
-def assert_unnoticed(told: RolloutReport) -> None:
+def assert_unnoticed(report: RolloutReport) -> None:
     """Assert that every request got a complete response."""
-    assert told.failures == []
-    assert told.cut == []
-    assert told.sent == told.answered > 0
+    assert report.failures == []
+    assert report.cut == []
+    assert report.sent == report.answered > 0
 
 
-def assert_same(told: RolloutReport, undisturbed: RolloutReport) -> None:
+def assert_same(report: RolloutReport, undisturbed: RolloutReport) -> None:
     """Assert that a rollout left the same objects as one without crashes."""
-    found = snapshots.list_differences(undisturbed.objects, told.objects)
+    found = snapshots.list_differences(undisturbed.objects, report.objects)
     assert "\n".join(found) == ""
 
 
@@ -36,9 +36,9 @@ def run_single_crashes(
     """
     for place in itertools.count(FIRST_WRITE, step):
         for before in (True, False) if both_orders else (place % 2 == 0,):
-            told = runner.run(lambda write, place=place: write == place, before=before)
-            if len(told.writes) < place:
+            report = runner.run(lambda write, place=place: write == place, before=before)
+            if len(report.writes) < place:
                 assert place > FIRST_WRITE
                 return
-            assert told.kills == 1
-            yield told
+            assert report.kills == 1
+            yield report

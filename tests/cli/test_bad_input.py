@@ -22,11 +22,11 @@ ANIMALS = "http://animals-team-a.example.com/"
 GRAPHS = ("-f", INPUTS / "graph.yaml", "-f", INPUTS / "graph-services.yaml", "--against", "none")
 
 
-def refused(done: CommandResult, *says: str) -> None:
+def refused(done: CommandResult, *messages: str) -> None:
     """Require exit code 2, no output, each of the texts, and a help line for each error."""
     assert done.code == 2, done
     assert done.out == ""
-    for text in says:
+    for text in messages:
         assert text in done.err
     errors = sum(line.startswith("error:") for line in done.err.splitlines())
     assert errors == sum(line.startswith("  help: ") for line in done.err.splitlines())
@@ -39,7 +39,7 @@ def write(path: Path, text: str | bytes) -> Path:
 
 
 @pytest.mark.parametrize(
-    ("text", "says"),
+    ("text", "message"),
     [
         ("a: [\n", "m.yaml:2: is not valid YAML"),
         ("kind: Service\nmetadata: {name: a}\n", "m.yaml:1: has no apiVersion"),
@@ -55,10 +55,10 @@ def write(path: Path, text: str | bytes) -> Path:
 )
 @pytest.mark.parametrize("command", ["preview", "render", "check"])
 def test_invalid_file_is_reported_with_its_line(
-    tmp_path: Path, text: str | bytes, says: str, command: str
+    tmp_path: Path, text: str | bytes, message: str, command: str
 ) -> None:
     path = write(tmp_path / "m.yaml", text)
-    refused(run(command, "-f", path, "--against", "none"), says)
+    refused(run(command, "-f", path, "--against", "none"), message)
 
 
 def test_errors_of_all_files_are_reported_together(tmp_path: Path) -> None:
@@ -190,7 +190,7 @@ def test_a_kustomization_needs_a_program_that_is_named_when_missing(
 
 
 @pytest.mark.parametrize(
-    ("words", "says"),
+    ("words", "message"),
     [
         (["preview"], "no input specified"),
         (["preview", "-f", GOOD, "-k", "."], "cannot be used together"),
@@ -240,21 +240,21 @@ def test_a_kustomization_needs_a_program_that_is_named_when_missing(
         ),
     ],
 )
-def test_invalid_flags_are_rejected(words: list[str | Path], says: str) -> None:
-    refused(run(*words), says)
+def test_invalid_flags_are_rejected(words: list[str | Path], message: str) -> None:
+    refused(run(*words), message)
 
 
 @pytest.mark.parametrize(
-    ("header", "says"),
+    ("header", "message"),
     [
         ("Authorization Bearer hunter2", "a header name and a colon"),
         ("Bearer hunter2: x", "a header name and a colon"),
         ("X-Api-Key: hunter2\r", "header x-api-key contains the character '\\r'"),
     ],
 )
-def test_an_invalid_header_is_not_printed(header: str, says: str) -> None:
+def test_an_invalid_header_is_not_printed(header: str, message: str) -> None:
     done = run("explain", "http://a/", "-H", header)
-    refused(done, says)
+    refused(done, message)
     assert "hunter2" not in done.err
 
 
@@ -267,16 +267,16 @@ def test_usage_mistakes_end_with_two() -> None:
 
 
 @pytest.mark.parametrize(
-    ("words", "says"),
+    ("words", "message"),
     [
         (["describe", "isvc", "model", "more"], "Specify an object as KIND/NAME"),
         (["preview", "model.yaml"], "Pass files with -f"),
     ],
 )
-def test_extra_argument_gets_a_usage_hint(words: list[str], says: str) -> None:
+def test_extra_argument_gets_a_usage_hint(words: list[str], message: str) -> None:
     done = run(*words)
     assert done.code == 2
-    assert says in done.err
+    assert message in done.err
 
 
 def test_an_unquoted_header_is_not_echoed():
@@ -287,7 +287,7 @@ def test_an_unquoted_header_is_not_echoed():
 
 
 @pytest.mark.parametrize(
-    ("old", "new", "says"),
+    ("old", "new", "message"),
     [
         ("timeout: 30", "timeout: soon", "spec.predictor.timeout"),
         ("trafficPercent: 10", "trafficPercent: ten", "trafficPercent"),
@@ -295,7 +295,7 @@ def test_an_unquoted_header_is_not_echoed():
     ],
 )
 def test_invalid_field_is_reported_with_its_line(
-    tmp_path: Path, old: str, new: str, says: str
+    tmp_path: Path, old: str, new: str, message: str
 ) -> None:
     """`check` reports a finding and exits with 1. Other commands exit with 2."""
     text = GOOD.read_text().replace(old, new)
@@ -303,11 +303,11 @@ def test_invalid_field_is_reported_with_its_line(
     line = next(n for n, row in enumerate(text.splitlines(), 1) if new in row)
     done = run("preview", "-f", path, "--against", INPUTS / "base")
     assert done.code == 2
-    assert says in done.err
+    assert message in done.err
     assert f"m.yaml:{line})" in done.err
     checked = run("check", "-f", path, "--against", "none")
     assert checked.code == 1
-    assert says in checked.out
+    assert message in checked.out
 
 
 ODD = """\
@@ -322,7 +322,7 @@ spec:
 
 
 @pytest.mark.parametrize(
-    ("field", "says"),
+    ("field", "message"),
     [
         ('deploymentStrategy: {rollingUpdate: "25%"}', "deploymentStrategy.rollingUpdate"),
         ("autoScaling: {metrics: [null]}", "autoScaling.metrics"),
@@ -330,16 +330,16 @@ spec:
     ],
 )
 def test_invalid_schemaless_field_does_not_affect_other_objects(
-    tmp_path: Path, field: str, says: str
+    tmp_path: Path, field: str, message: str
 ) -> None:
     odd = write(tmp_path / "odd.yaml", ODD.replace("FIELD", field))
     done = run("preview", "-f", odd, "-f", GOOD, "--against", INPUTS / "base", "-o", "summary")
     assert done.code == 2
-    assert says in done.err
+    assert message in done.err
     assert "created InferenceService team-a/churn" in done.out
     done = run("preview", "-f", GOOD, "--against", odd.parent, "-o", "summary")
     assert done.code == 1
-    assert says in done.err
+    assert message in done.err
     assert "the object is ignored" in done.err
 
 
@@ -451,14 +451,14 @@ data:
 
 
 @pytest.mark.parametrize(
-    ("key", "value", "says"),
+    ("key", "value", "message"),
     [
         ("ingress", "{", "ingress"),
         ("ingress", '{"domainTemplate": "{{ .Name "}', "domainTemplate"),
         ("ingress", '{"ingressGateway": 3}', "ingress"),
     ],
 )
-def test_invalid_configuration_value_is_rejected(key: str, value: str, says: str) -> None:
+def test_invalid_configuration_value_is_rejected(key: str, value: str, message: str) -> None:
     done = run(
         "preview",
         "-f",
@@ -469,7 +469,7 @@ def test_invalid_configuration_value_is_rejected(key: str, value: str, says: str
         f"inferenceservice-config.data.{key}={value}",
     )
     assert done.code == 2
-    assert says in done.err
+    assert message in done.err
 
 
 def test_full_disk_is_reported_as_a_system_error(monkeypatch: pytest.MonkeyPatch) -> None:
@@ -526,8 +526,8 @@ def test_misspelled_kind_is_reported_even_with_quiet(tmp_path: Path) -> None:
 
 @pytest.mark.parametrize("command", ["preview", "render", "explain", "up --dump"])
 def test_missing_runtime_error_suggests_a_fix(tmp_path: Path, command: str) -> None:
-    told = "\nstatus: {conditions: [{type: Ready, status: 'False'}]}\n"
-    model = write(tmp_path / "m.yaml", GOOD.read_text() + told)
+    status = "\nstatus: {conditions: [{type: Ready, status: 'False'}]}\n"
+    model = write(tmp_path / "m.yaml", GOOD.read_text() + status)
     words = command.split()
     if command == "explain":
         words.append("http://churn-team-a.example.com/")

@@ -24,17 +24,17 @@ INFERENCE_KINDS = [
 
 
 @pytest.mark.parametrize(
-    ("shell", "says"),
+    ("shell", "message"),
     [
         ("bash", "complete -o default -F _ingressctl_completion ingressctl"),
         ("zsh", "#compdef ingressctl"),
         ("fish", "complete --command ingressctl"),
     ],
 )
-def test_a_script_for_each_shell(shell: str, says: str) -> None:
+def test_a_script_for_each_shell(shell: str, message: str) -> None:
     done = run("completion", shell)
     assert done.code == 0
-    assert says in done.out
+    assert message in done.out
     assert "_INGRESSCTL_COMPLETE" in done.out
 
 

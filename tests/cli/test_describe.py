@@ -95,7 +95,7 @@ def test_exit_code_follows_the_findings(tmp_path: Path) -> None:
 
 
 @pytest.mark.parametrize(
-    ("words", "says"),
+    ("words", "message"),
     [
         (("isvc",), "use KIND/NAME"),
         (("isvc/",), "use KIND/NAME"),
@@ -105,10 +105,10 @@ def test_exit_code_follows_the_findings(tmp_path: Path) -> None:
         (("svc/nothing", "-f", MODEL), "Service default/nothing not found"),
     ],
 )
-def test_mistakes_are_named(words: tuple[str, ...], says: str) -> None:
+def test_mistakes_are_named(words: tuple[str, ...], message: str) -> None:
     done = run("describe", *words)
     assert (done.code, done.out) == (2, "")
-    assert says in done.err
+    assert message in done.err
 
 
 def test_ambiguous_kind_must_be_qualified(tmp_path: Path) -> None:

@@ -67,14 +67,14 @@ def test_one_object_is_shown_by_its_name() -> None:
     for asked in ((f"httproute/{name}",), ("httproutes", name)):
         done = run("get", *asked, *words, "-o", "name")
         assert (done.code, done.out.split()) == (0, [first])
-    for asked, says in (
+    for asked, message in (
         (("isvc", "nobody"), "isvc nobody not found in namespace default"),
         (("routes", name), "routes cannot be selected by name"),
         ((f"httproute/{name}", name), "already includes a name"),
     ):
         done = run("get", *asked, *words)
         assert done.code == 2
-        assert says in done.err
+        assert message in done.err
 
 
 def test_objects_of_a_folder_without_a_namespace_are_in_the_chosen_one(tmp_path: Path) -> None:
@@ -92,8 +92,8 @@ def test_service_without_a_route_gets_a_notice() -> None:
     done = run("get", "routes", "-f", demo, "--against", "none")
     assert "iris-demo.example.com" in done.out
     assert "InferenceService demo/income has no route" in " ".join(done.err.split())
-    told = run("get", "routes", "-f", demo, "--against", "none", "--assume", "ready").err
-    assert "has no route" not in told
+    stderr = run("get", "routes", "-f", demo, "--against", "none", "--assume", "ready").err
+    assert "has no route" not in stderr
 
 
 def test_label_selector_filters_objects() -> None:
@@ -104,17 +104,17 @@ def test_label_selector_filters_objects() -> None:
 
 
 @pytest.mark.parametrize(
-    ("words", "says"),
+    ("words", "message"),
     [
         (("htproutes",), "did you mean httproutes"),
         (("routes", "-o", "xml"), "invalid -o value 'xml'"),
         (("routes", "-o", "jsonpath={.items"), "unclosed brace"),
     ],
 )
-def test_mistakes_are_named_before_anything_is_read(words: tuple[str, ...], says: str) -> None:
+def test_mistakes_are_named_before_anything_is_read(words: tuple[str, ...], message: str) -> None:
     done = run("get", *words)
     assert (done.code, done.out) == (2, "")
-    assert says in done.err
+    assert message in done.err
 
 
 def test_routes_of_a_provider_without_objects_are_listed() -> None:

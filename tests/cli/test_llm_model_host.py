@@ -303,7 +303,7 @@ FOREIGN = edit(
 
 
 @pytest.mark.parametrize(
-    ("fronts", "is_refused"),
+    ("upstream_routes", "is_refused"),
     tiers.sample(
         [
             ([m.route("front", TO_INNER)], True),
@@ -324,8 +324,8 @@ FOREIGN = edit(
         3,
     ),
 )
-def test_a_public_route_in_front_of_the_private_gateway_is_reported(fronts, is_refused):
-    objects = [*PROTECTED, m.gateway(), *fronts]
+def test_a_public_route_in_front_of_the_private_gateway_is_reported(upstream_routes, is_refused):
+    objects = [*PROTECTED, m.gateway(), *upstream_routes]
     [found] = [one for one in check(objects) if one.startswith("IC8221")]
     assert "/front leads to its pods" in found
     assert ("refuses to publish" in found) == is_refused

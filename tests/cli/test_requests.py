@@ -40,9 +40,9 @@ def stable(folder: Path, *changes: tuple[str, str]) -> Path:
 
 
 def test_a_plain_model_has_a_request_from_outside_and_one_inside() -> None:
-    said = listed("-f", MODEL)
-    assert f"POST http://{OUTSIDE}/v1/models/churn:predict\n" in said
-    assert f"POST http://{INSIDE}/v1/models/churn:predict (in the cluster)\n" in said
+    output = listed("-f", MODEL)
+    assert f"POST http://{OUTSIDE}/v1/models/churn:predict\n" in output
+    assert f"POST http://{INSIDE}/v1/models/churn:predict (in the cluster)\n" in output
 
 
 @pytest.mark.parametrize("provider", ["ingress", "traefik"])
@@ -67,13 +67,13 @@ def test_a_host_that_no_listener_admits_is_not_listed(
 ) -> None:
     gateway = tmp_path / "gateway.yaml"
     gateway.write_text(GATEWAY % hostname)
-    said = listed("-f", MODEL, "-f", gateway, "--provider", "gateway_api")
-    assert (OUTSIDE in said) is answered
-    assert INSIDE in said  # a Service needs no listener
+    output = listed("-f", MODEL, "-f", gateway, "--provider", "gateway_api")
+    assert (OUTSIDE in output) is answered
+    assert INSIDE in output  # a Service needs no listener
 
 
 def test_a_model_of_grpc_has_a_method_and_no_path(tmp_path: Path) -> None:
     model = stable(tmp_path, ("name: sklearn", "name: triton\n      protocolVersion: grpc-v2"))
-    said = listed("-f", model)
-    assert f"grpc {OUTSIDE} inference.GRPCInferenceService/ModelInfer\n" in said
-    assert "POST" not in said
+    output = listed("-f", model)
+    assert f"grpc {OUTSIDE} inference.GRPCInferenceService/ModelInfer\n" in output
+    assert "POST" not in output

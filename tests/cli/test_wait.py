@@ -249,17 +249,17 @@ def test_files_are_checked_once(tmp_path: Path) -> None:
 
 
 @pytest.mark.parametrize(
-    ("words", "says"),
+    ("words", "message"),
     [
         (("isvc/m", "--for", "delete"), "--for"),
         (("isvc/m", "--timeout", "soon"), "invalid --timeout value 'soon'"),
         (("isvc",), "use KIND/NAME"),
     ],
 )
-def test_mistakes_are_named(words: tuple[str, ...], says: str) -> None:
+def test_mistakes_are_named(words: tuple[str, ...], message: str) -> None:
     done = run("wait", *words)
     assert (done.code, done.out) == (2, "")
-    assert says in done.err
+    assert message in done.err
 
 
 def test_kind_missing_from_its_group_is_not_watched(api: ThreadedApiServer, tmp_path: Path) -> None:

@@ -99,10 +99,10 @@ async def test_odd_objects_of_others_are_left_out(
     server.put(route, builders.service("iris"))
     async with running_replica(kubeconfig):
         await eventually("deployment", lambda: server.get("Deployment", "iris-predictor"))
-    told = [
+    logged = [
         record for record in caplog.records if record.getMessage() == "ignoring unreadable object"
     ]
-    assert [record.keys["name"] for record in told] == ["odd"]
+    assert [record.keys["name"] for record in logged] == ["odd"]
 
 
 async def test_invalid_configuration_keeps_the_last_valid_one(
@@ -124,10 +124,10 @@ async def test_invalid_configuration_keeps_the_last_valid_one(
         assert hosts(server, "iris") == ["iris-team-a.example.com"]
         server.put(builders.config(ingressDomain="example.org"))
         await eventually("mended", lambda: hosts(server, "iris") == ["iris-team-a.example.org"])
-    told = messages(caplog)
-    assert told.count("configuration rejected; keeping the last valid configuration") == 1
-    assert told.count("configuration deleted; keeping the last valid one") == 1
-    assert told.count("configuration loaded") == 1
+    logged = messages(caplog)
+    assert logged.count("configuration rejected; keeping the last valid configuration") == 1
+    assert logged.count("configuration deleted; keeping the last valid one") == 1
+    assert logged.count("configuration loaded") == 1
 
 
 async def test_selecting_a_disabled_provider_is_reported_and_keeps_routes(
@@ -141,9 +141,9 @@ async def test_selecting_a_disabled_provider_is_reported_and_keeps_routes(
         assert hosts(server, "iris") == ["iris-team-a.example.com"]
         server.put(builders.config(ingressDomain="example.org"))
         await eventually("mended", lambda: hosts(server, "iris") == ["iris-team-a.example.org"])
-    told = [event["note"] for event in server.list_events()]
+    notes = [event["note"] for event in server.list_events()]
     assert any(
-        "ingress is configured but not enabled (enabled: gateway_api)" in note for note in told
+        "ingress is configured but not enabled (enabled: gateway_api)" in note for note in notes
     )
     assert not [record for record in caplog.records if "please report" in record.getMessage()]
 
@@ -202,7 +202,9 @@ async def test_missing_permission_is_logged_once_and_recovers_without_a_restart(
         await eventually("deployment", lambda: server.get("Deployment", "iris-predictor"))
         await wait_until_stable(lambda: len(server.written))
         assert server.counts["delete", "httproutes"] == 0
-        told = messages(caplog).count("access to resource is forbidden; grant get, list and watch")
+        logged = messages(caplog).count(
+            "access to resource is forbidden; grant get, list and watch"
+        )
         server.forbidden.clear()
         await eventually("route", lambda: hosts(server, "iris"))
-    assert told == 1
+    assert logged == 1

@@ -98,7 +98,7 @@ async def without_faults(seed: int, folder: Path) -> dict[str, Any]:
         builders.seed_cluster(server)
         async with running_replica(server.kubeconfig(folder / "calm"), GIVEN):
             await change(server, seed, pause=0.0)
-            await eventually("begun", lambda: server.written)
+            await eventually("the first write", lambda: server.written)
             await wait_until_stable(lambda: server.work, for_seconds=SETTLED)
             return state(server)
 
@@ -126,8 +126,8 @@ async def test_state_converges_despite_injected_faults(
                 assert state(server) == expected
                 # The simulated server logs an error if a client disconnects early.
                 records = (it for it in caplog.records if it.name != "aiohttp.server")
-                told = [it for it in records if "internal error" in it.msg or it.exc_info]
-                assert told == [], "a fault of the network is no defect"
+                errors = [it for it in records if "internal error" in it.msg or it.exc_info]
+                assert errors == [], "a fault of the network is no defect"
                 _check_bounds(server, proxy)
     assert sum(faults.met.values()) > STEPS / 2
     assert len(faults.met) >= 8, "of all sorts"

@@ -33,7 +33,7 @@ async def test_no_route_exposes_a_foreign_service(
     async with fake_controllers.run(server), running_replica(kubeconfig):
         server.put(owner)
         stored = await eventually(
-            "told", lambda: denied(server.get(owner["kind"], "billing") or {})
+            "reported", lambda: denied(server.get(owner["kind"], "billing") or {})
         )
         await wait_until_stable(lambda: server.work)
         assert server.objects.select(("gateway.networking.k8s.io", "httproutes"), "") == []

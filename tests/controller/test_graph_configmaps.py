@@ -58,7 +58,7 @@ async def test_foreign_configmap_is_not_overwritten(server: ApiServer, kubeconfi
     server.put({"apiVersion": "v1", "kind": "ConfigMap", "metadata": meta, "data": {"own": "x"}})
     async with fake_controllers.run(server), running_replica(kubeconfig):
         await eventually(
-            "told", lambda: "ObjectNotOwned" in get_failure_reasons(server, "pipe", GRAPH)
+            "reported", lambda: "ObjectNotOwned" in get_failure_reasons(server, "pipe", GRAPH)
         )
         await wait_until_stable(lambda: len(server.written))
         assert server.counts["patch", "configmaps"] == 0

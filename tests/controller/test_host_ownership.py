@@ -37,7 +37,7 @@ def rival(**more: Any) -> dict[str, Any]:
 
 async def refused(server: ApiServer) -> None:
     await eventually(
-        "told", lambda: "HostInUse" in get_failure_reasons(server, "x-team", namespace="a")
+        "reported", lambda: "HostInUse" in get_failure_reasons(server, "x-team", namespace="a")
     )
     await wait_until_stable(lambda: server.work)
     assert server.get("HTTPRoute", "x")
@@ -104,7 +104,7 @@ async def test_one_that_is_refused_another_host_keeps_this_one(
         await wait_until_ready(server, "x")
         await wait_until_ready(server, "x-explainer-team", namespace="a")
         server.patch(SERVICE, "x", {"spec": {"explainer": PART}})
-        await eventually("told", lambda: "HostInUse" in get_failure_reasons(server, "x"))
+        await eventually("reported", lambda: "HostInUse" in get_failure_reasons(server, "x"))
         server.patch(SERVICE, "x-team", {"metadata": {"labels": None}}, namespace="a")
         await refused(server)
 

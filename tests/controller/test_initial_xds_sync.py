@@ -69,7 +69,7 @@ async def test_owner_that_fails_at_startup_reports_its_hosts_to_xds(
     async with fake_controllers.run(server):
         async with running_replica(kubeconfig):
             server.put(builders.service("iris"))
-            url = await eventually("told", lambda: _url(server))
+            url = await eventually("reported", lambda: _url(server))
         if is_defect:
             monkeypatch.setitem(pipeline.SOURCES, kinds.INFERENCE_SERVICE, _defect)
         else:

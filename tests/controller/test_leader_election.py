@@ -213,7 +213,7 @@ async def test_a_kind_that_was_never_readable_does_not_block_a_new_leader(
 async def test_new_leader_emits_events_missed_without_a_leader(
     server: ApiServer, kubeconfig: Path
 ) -> None:
-    def told(words: str) -> bool:
+    def is_logged(words: str) -> bool:
         return any(words in event["note"] for event in list_kind(server, "Event"))
 
     broken = builders.config()
@@ -225,5 +225,5 @@ async def test_new_leader_emits_events_missed_without_a_leader(
         server.put(broken)
         await wait_until_stable(lambda: server.work)
         server.forbidden.clear()
-        await eventually("the configuration", lambda: told("keeping the last valid"))
-        await eventually("the finding", lambda: told("the route is not created"))
+        await eventually("the configuration", lambda: is_logged("keeping the last valid"))
+        await eventually("the finding", lambda: is_logged("the route is not created"))

@@ -206,10 +206,10 @@ async def test_a_switch_of_providers_comes_to_its_end_in_both_directions(
             await eventually("both", lambda: routes() == {"HTTPRoute", "Ingress"})
             await eventually("the new one alone", lambda new=new: routes() == new)
         await wait_until_stable(lambda: len(server.written), for_seconds=1.5)
-        told = builders.get_condition_status(
+        status = builders.get_condition_status(
             server.get("InferenceService", "iris"), "TrafficSettled"
         )
-        assert told == "True"
+        assert status == "True"
 
 
 @pytest.mark.slow
@@ -221,12 +221,12 @@ async def test_knative_mode_without_knative_is_rejected_once(
         async with running_replica(kubeconfig):
             server.put(builders.service("iris", annotations=mode))
             await eventually(
-                "told", lambda: (server.get("InferenceService", "iris") or {}).get("status")
+                "reported", lambda: (server.get("InferenceService", "iris") or {}).get("status")
             )
             await wait_until_stable(lambda: len(server.written))
         assert {asked.plural for asked in server.written} == {"inferenceservices"}
-        told = [event["reason"] for event in server.list_events()]
-        assert told == ["ServerlessModeRejected", "ReconcileFailed"]
+        reasons = [event["reason"] for event in server.list_events()]
+        assert reasons == ["ServerlessModeRejected", "ReconcileFailed"]
         before = len(server.written)
         async with running_replica(kubeconfig):
             await eventually("lists", lambda: server.counts["list", "httproutes"] > 1)
@@ -246,7 +246,7 @@ async def test_bulk_status_writes_wait_for_the_gateway_until_a_timeout(
             server.delete("HTTPRoute", f"{name}-predictor")
         return len(server.written)
 
-    def told() -> list[str]:
+    def list_reported() -> list[str]:
         return [asked.plural for asked in server.written[before:] if asked.plural != "httproutes"]
 
     async with fake_controllers.run(server), running_replica(kubeconfig):
@@ -262,21 +262,21 @@ async def test_bulk_status_writes_wait_for_the_gateway_until_a_timeout(
         await wait_until_stable(lambda: len(server.written), for_seconds=0.5)
         async with fake_controllers.run(server):
             await wait_until_stable(lambda: server.work, for_seconds=2.5)
-        assert told() == []
+        assert list_reported() == []
     monkeypatch.undo()
     before = routes_again()
     async with running_replica(kubeconfig):
-        await eventually("told", lambda: len(told()) >= 40)
+        await eventually("reported", lambda: len(list_reported()) >= 40)
         assert not any(ready(server, name) for name in names)
 
 
 @pytest.mark.slow
 async def test_bulk_route_status_updates_are_coalesced(server: ApiServer, kubeconfig: Path) -> None:
     names = [f"model-{number}" for number in range(3)]
-    looks: Counter[str] = Counter()
+    reconciles: Counter[str] = Counter()
 
     def counted(obj: Raw, *, reader: Reader, now: datetime) -> Outcome:
-        looks[obj["metadata"]["name"]] += 1
+        reconciles[obj["metadata"]["name"]] += 1
         return pipeline.SOURCES[KIND](obj, reader=reader, now=now)
 
     async with fake_controllers.run(server), running_replica(kubeconfig):
@@ -292,8 +292,8 @@ async def test_bulk_route_status_updates_are_coalesced(server: ApiServer, kubeco
             obj = await eventually("made", lambda route=route: server.get("HTTPRoute", route))
             fake_controllers.accept(server, obj)
             await asyncio.sleep(0.06)
-        await wait_until_stable(looks.total, for_seconds=1.0)
-    assert looks == dict.fromkeys(names, 2)
+        await wait_until_stable(reconciles.total, for_seconds=1.0)
+    assert reconciles == dict.fromkeys(names, 2)
     assert all(ready(server, name) for name in names)
 
 
@@ -371,7 +371,7 @@ async def test_each_reconcile_has_an_id_of_its_own_in_the_log(
 
 
 async def test_ready_again_is_an_event_again(server: ApiServer, kubeconfig: Path) -> None:
-    def told(reason: str) -> int:
+    def count_events(reason: str) -> int:
         return sum(event["reason"] == reason for event in steps.list_kind(server, "Event"))
 
     server.put(builders.service("iris"))
@@ -380,6 +380,6 @@ async def test_ready_again_is_an_event_again(server: ApiServer, kubeconfig: Path
             await steps.wait_until_ready(server)
         down = {"availableReplicas": 0, "conditions": [{"type": "Available", "status": "False"}]}
         server.patch("Deployment", "iris-predictor", {"status": down}, subresource="status")
-        await eventually("not ready", lambda: told("InferenceServiceNotReady"))
+        await eventually("not ready", lambda: count_events("InferenceServiceNotReady"))
         builders.mark_available(server, "iris-predictor")
-        await eventually("ready again", lambda: told("InferenceServiceReady") == 2)
+        await eventually("ready again", lambda: count_events("InferenceServiceReady") == 2)

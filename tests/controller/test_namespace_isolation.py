@@ -125,7 +125,7 @@ async def test_teams_come_and_go_without_a_restart(server, kubeconfig, monkeypat
 
     async with fake_controllers.run(server), running_replica(kubeconfig, given, replica.fleet):
         await eventually("team-a has its key", lambda: has_key(replica, "team-a"))
-        await eventually("team-b is told", lambda: get_reason() == "AccessSecretInvalid")
+        await eventually("team-b has the reason", lambda: get_reason() == "AccessSecretInvalid")
         server.put(list_secret_namespaces(*TEAMS))
         await eventually("team-b has its key", lambda: has_key(replica, "team-b"))
 

@@ -77,6 +77,6 @@ async def test_while_the_one_ingress_waits_for_a_part(server: ApiServer, kubecon
     server.patch("Deployment", "iris-explainer", {"status": down}, subresource="status")
     async with running_replica(kubeconfig, by("ingress", "gateway_api")):
         await eventually(
-            "told", lambda: "Explainer ingress not created" in get_failure_reasons(server)
+            "reported", lambda: "Explainer ingress not created" in get_failure_reasons(server)
         )
         await nothing_goes(server)

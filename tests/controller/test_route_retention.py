@@ -61,7 +61,7 @@ async def test_private_service_loses_its_route_despite_an_internal_error(
         await wait_until_ready(server)
     broken = build_config(sources=dict.fromkeys(build_config().sources, lambda *_, **__: 1 / 0))
     async with running_replica(kubeconfig, broken):
-        await eventually("told", lambda: "please report this bug" in caplog.text)
+        await eventually("reported", lambda: "please report this bug" in caplog.text)
         assert list_kind(server, "HTTPRoute")
         server.patch(SERVICE, "iris", {"metadata": {"labels": PRIVATE}})
         await eventually("hidden", lambda: not list_kind(server, "HTTPRoute"))
@@ -75,7 +75,7 @@ async def test_a_template_that_fails_takes_no_route_away(
         await wait_until_ready(server)
     before = list_kind(server, "IngressRoute")
     async with running_replica(kubeconfig, traefik("{{ no.such.value }}")):
-        await eventually("told", lambda: "ProviderFailed" in get_failure_reasons(server))
+        await eventually("reported", lambda: "ProviderFailed" in get_failure_reasons(server))
         await wait_until_stable(lambda: server.work)
     assert before
     assert list_kind(server, "IngressRoute") == before

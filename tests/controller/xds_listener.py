@@ -34,7 +34,7 @@ class Listener:
         await asyncio.Event().wait()
 
     async def stop(self) -> None:
-        """Nothing was begun."""
+        """Nothing was started."""
 
     def handle_change(self, ref: Ref) -> None:
         """Nothing has endpoints."""

@@ -6,7 +6,7 @@ import os
 import subprocess
 import sys
 
-from tests.envoy.local_proxy import PATIENCE
+from tests.envoy.local_proxy import TIMEOUT_SECONDS
 
 PROGRAM = [sys.executable, "-m", "ingressctl", "up"]
 ENVIRONMENT = {**os.environ, "NO_COLOR": "1", "COLUMNS": "80"}
@@ -17,7 +17,7 @@ def call(*words: str) -> subprocess.CompletedProcess[str]:
         [*PROGRAM, *words],
         capture_output=True,
         text=True,
-        timeout=PATIENCE,
+        timeout=TIMEOUT_SECONDS,
         check=False,
         env=ENVIRONMENT,
     )

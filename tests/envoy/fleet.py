@@ -39,11 +39,11 @@ class Replica:
     """The xDS server and object store of one controller replica."""
 
     def __init__(self, port: int, gateway_port: int, **more: Any) -> None:
-        self.picture = ObjectStore(Settings())
+        self.store = ObjectStore(Settings())
         self.woken: list[Ref] = []
         more = {"settle": 0.0, "reconnect_grace": 0.0, **more}
         self.proxies = EnvoyFleet(FleetOptions(f"[::]:{port}", gateway_port, "::", **more))
-        self.proxies.start(self.picture, self.woken.append)
+        self.proxies.start(self.store, self.woken.append)
         self._task: asyncio.Task[None] | None = None
         self.data: dict[str, bytes] = {}
 
@@ -53,7 +53,7 @@ class Replica:
 
     def put(self, *objects: Raw) -> None:
         for obj in objects:
-            self.picture.apply_changes([(ref_of(obj), obj)])
+            self.store.apply_changes([(ref_of(obj), obj)])
             self.proxies.handle_change(ref_of(obj))
 
     def set_routes(self, *routes: Route) -> None:

@@ -97,7 +97,7 @@ class Gateway:
         await self.replica.serve()
 
     def delete(self, obj):
-        self.replica.picture.apply_changes([(ref_of(obj), None)])
+        self.replica.store.apply_changes([(ref_of(obj), None)])
         self.replica.proxies.handle_change(ref_of(obj))
 
     async def wait_for_acks(self):

@@ -19,7 +19,7 @@ from ingressctl.proxy.local.up import InputProblem, InvalidInputError, UpOptions
 from ingressctl.reconcile import registry
 from tests.ports import allocate_port
 
-PATIENCE = 90
+TIMEOUT_SECONDS = 90
 
 
 def manifest(**changes: str) -> str:
@@ -88,15 +88,15 @@ class Running:
             return response.status, await response.json() if response.status == 200 else {}
 
     async def until(self, condition: Callable[[], bool]) -> None:
-        async with asyncio.timeout(PATIENCE):
+        async with asyncio.timeout(TIMEOUT_SECONDS):
             while not condition():
                 await asyncio.sleep(0.01)
 
-    async def says(self, text: str) -> None:
+    async def wait_for_log(self, text: str) -> None:
         await self.until(lambda: any(line.startswith(text) for line in self.lines))
 
     async def status_becomes(self, host: str, status: int) -> None:
-        async with asyncio.timeout(PATIENCE):
+        async with asyncio.timeout(TIMEOUT_SECONDS):
             while (await self.get(host))[0] != status:
                 await asyncio.sleep(0.01)
 

@@ -284,7 +284,7 @@ async def test_up_follows_the_secret_in_its_files(tmp_path):
 
     async def wait_for_status(run, key, status):
         url, headers = f"http://127.0.0.1:{run.port}/", {"Host": host, "x-api-key": key}
-        async with asyncio.timeout(local_proxy.PATIENCE):
+        async with asyncio.timeout(local_proxy.TIMEOUT_SECONDS):
             while True:
                 async with aiohttp.request("GET", url, headers=headers) as response:
                     if response.status == status:

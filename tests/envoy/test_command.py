@@ -13,7 +13,7 @@ import pytest
 
 from tests import tiers
 from tests.envoy.command import ENVIRONMENT, PROGRAM, call
-from tests.envoy.local_proxy import PATIENCE, manifest
+from tests.envoy.local_proxy import TIMEOUT_SECONDS, manifest
 
 
 @pytest.fixture
@@ -39,7 +39,7 @@ def test_the_dump_is_json_on_stdout(file: str) -> None:
 
 @pytest.mark.slow
 @pytest.mark.parametrize(
-    ("words", "said"),
+    ("words", "message"),
     tiers.sample(
         [
             (["--backend", "m"], r"--backend 'm' is not SERVICE\[.NAMESPACE\]=HOST:PORT"),
@@ -48,10 +48,12 @@ def test_the_dump_is_json_on_stdout(file: str) -> None:
         ]
     ),
 )
-def test_invalid_flags_are_rejected_with_a_remedy(file: str, words: list[str], said: str) -> None:
+def test_invalid_flags_are_rejected_with_a_remedy(
+    file: str, words: list[str], message: str
+) -> None:
     ended = call("-f", file, *words)
     assert ended.returncode == 2
-    assert re.search(f"error: .*{said}.*\n  help: ", ended.stderr), ended.stderr
+    assert re.search(f"error: .*{message}.*\n  help: ", ended.stderr), ended.stderr
     assert "Traceback" not in ended.stderr
 
 
@@ -94,7 +96,7 @@ def test_a_signal_ends_everything(file: str, number: signal.Signals) -> None:
                 break
         with socket.create_connection(("127.0.0.1", port)):
             process.send_signal(number)
-            assert process.wait(timeout=PATIENCE) == 0
+            assert process.wait(timeout=TIMEOUT_SECONDS) == 0
         process.stderr.read()
     with socket.create_server(("127.0.0.1", port)):
         pass

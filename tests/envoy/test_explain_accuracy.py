@@ -50,7 +50,7 @@ def requests_of(
         yield Request(one.method, host, one.path, one.headers)
 
 
-def said(
+def predict(
     request: Request, table: Table, served: proxy_routes.ServedRoutes
 ) -> list[tuple[Branch, str] | None]:
     settings, providers = Settings(provider="envoy"), registry.load_providers()
@@ -96,7 +96,7 @@ async def test_envoy_routes_requests_as_explain_predicts(
         table = await rig.serve(*(route for owned in served.routes.values() for route in owned))
         assert not rig.refusals, rig.refusals
         asked_now = list(requests_of(made, table, served))
-        wanted = [said(one, table, served) for one in asked_now]
+        wanted = [predict(one, table, served) for one in asked_now]
         checks = (check(rig, one, end) for one, end in zip(asked_now, wanted, strict=True))
         results = await asyncio.gather(*checks)
         asked += len(results)

@@ -45,7 +45,7 @@ class Knative:
         replica = self.gateway.replica
         replica.put(*objects)
         for obj in (obj for obj in objects if obj["kind"] == "Ingress"):
-            replica.set_routes(*build.translate(obj, replica.picture).routes)
+            replica.set_routes(*build.translate(obj, replica.store).routes)
         await self.gateway.wait_for_acks()
 
     async def get(self, host=HOST, url="/", headers=None, *, port=0, status=200):

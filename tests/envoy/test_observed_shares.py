@@ -15,7 +15,7 @@ from ingressctl.proxy.local import backends, bootstrap
 from tests.cli.canary_manifests import STANDARD, annotate
 from tests.cli.cli_runner import run
 from tests.cli.compare_servers import serve
-from tests.envoy.local_proxy import PATIENCE, running
+from tests.envoy.local_proxy import TIMEOUT_SECONDS, running
 from tests.prometheus import running_prometheus
 
 
@@ -57,7 +57,7 @@ async def test_shares_are_observed_in_envoy_and_in_prometheus(tmp_path):
 
     async with contextlib.AsyncExitStack() as stack:
         session = await stack.enter_async_context(running(path))
-        await session.says("tag stable")
+        await session.wait_for_log("tag stable")
         commands = {}
         for line in (line for line in session.lines if line.startswith("tag ")):
             tag, _, command = line.removeprefix("tag ").partition(" of iris: ")
@@ -69,7 +69,7 @@ async def test_shares_are_observed_in_envoy_and_in_prometheus(tmp_path):
         assert await observe("--envoy-url", f"http://{address}", "--window", "1ms") == [75, 25, 0]
         assert await observe("--envoy-url", f"http://{address}/other", code=2) == [None] * 3
         url = stack.enter_context(running_prometheus(tmp_path, address))
-        async with asyncio.timeout(PATIENCE):
+        async with asyncio.timeout(TIMEOUT_SECONDS):
             while None in (shares := await observe("--prometheus-url", url)):
                 await asyncio.sleep(0.5)
         assert shares[0] > shares[1] > shares[2] == 0
@@ -101,7 +101,7 @@ async def test_rejected_and_hanging_shadow_requests_are_measured(tmp_path):
         metrics = await stack.enter_async_context(serve_metrics(session.up, [command]))
         url = stack.enter_context(running_prometheus(tmp_path, f"127.0.0.1:{metrics.port}"))
         words = ("canary", "iris", "-f", path, "-o", "json", "--prometheus-url", url)
-        async with asyncio.timeout(PATIENCE):
+        async with asyncio.timeout(TIMEOUT_SECONDS):
             while True:
                 done = await asyncio.to_thread(run, *words)
                 stable, blue, green = json.loads(done.out)["variants"]

@@ -54,8 +54,8 @@ async def test_envoy_matches_requests_like_the_route_table(rig: Rig) -> None:
             small = {name.lower(): value for name, value in headers.items()}
             request = Request(method, host, path, small, route_builders.PUBLIC.name)
             wanted = 200 if isinstance(table.match(request), Hop) else 404
-            said = f"{match} asked with {method} {path} {headers}"
-            assert (await rig.ask(method, path, host, headers))[0] == wanted, said
+            description = f"{match} asked with {method} {path} {headers}"
+            assert (await rig.ask(method, path, host, headers))[0] == wanted, description
 
 
 REWRITES = [

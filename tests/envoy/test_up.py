@@ -24,7 +24,7 @@ from ingressctl.proxy.local.envoy import EnvoyError
 from ingressctl.proxy.local.up import UpOptions, UpRunner
 from ingressctl.reconcile import registry
 from tests import tiers, worlds
-from tests.envoy.local_proxy import PATIENCE, Running, manifest, running
+from tests.envoy.local_proxy import TIMEOUT_SECONDS, Running, manifest, running
 
 SEED = 3
 """Seconds until a test gives up: the machine may be busy, and nothing is measured here."""
@@ -46,7 +46,7 @@ async def test_routes_of_a_file_are_served_by_stubs(file: Path) -> None:
 async def test_an_edit_that_changes_no_route_is_acknowledged(file: Path) -> None:
     async with running(file) as run:
         file.write_text(manifest() + "# a comment\n")
-        await run.says("read the files again; the routes are unchanged")
+        await run.wait_for_log("read the files again; the routes are unchanged")
 
 
 async def test_a_changed_file_is_served(file: Path) -> None:
@@ -54,12 +54,14 @@ async def test_a_changed_file_is_served(file: Path) -> None:
         file.write_text(manifest(domain="example.org"))
         await run.status_becomes("m-ns.example.org", 200)
         await run.status_becomes("m-ns.example.com", 404)
-        await run.says("serving 2 hosts; added: m-ns.example.org, m-predictor-ns.example.org; ")
+        await run.wait_for_log(
+            "serving 2 hosts; added: m-ns.example.org, m-predictor-ns.example.org; "
+        )
         assert "removed: m-ns.example.com, m-predictor-ns.example.com" in run.lines[-1]
 
 
 @pytest.mark.parametrize(
-    ("text", "said"),
+    ("text", "message"),
     tiers.sample(
         [
             ("a: [", "world.yaml"),
@@ -71,13 +73,13 @@ async def test_a_changed_file_is_served(file: Path) -> None:
     ),
 )
 async def test_a_broken_file_is_refused_while_the_last_good_one_is_served(
-    file: Path, text: str, said: str
+    file: Path, text: str, message: str
 ) -> None:
     async with running(file) as run:
         file.write_text(text)
         await run.until(lambda: any(line.startswith("rejected") for line in run.lines))
         refusal = next(line for line in run.lines if line.startswith("rejected"))
-        assert said in refusal
+        assert message in refusal
         assert (await run.get("m-ns.example.com"))[0] == 200
         file.write_text(manifest(domain="example.org"))
         await run.status_becomes("m-ns.example.org", 200)
@@ -90,9 +92,9 @@ async def test_recovery_from_invalid_files_is_reported(file: Path) -> None:
     """Recovery is reported even if the fixed files yield the routes that are already served."""
     async with running(file) as run:
         file.write_text("a: [")
-        await run.says("rejected: ")
+        await run.wait_for_log("rejected: ")
         file.write_text(manifest())
-        await run.says("the files are valid again")
+        await run.wait_for_log("the files are valid again")
 
 
 WAITING = """
@@ -104,7 +106,7 @@ spec: {nodes: {root: {routerType: Sequence, steps: [{serviceName: absent}]}}}
 
 
 @pytest.mark.parametrize(
-    ("old", "new", "said"),
+    ("old", "new", "message"),
     tiers.sample(
         [
             (
@@ -128,20 +130,20 @@ spec: {nodes: {root: {routerType: Sequence, steps: [{serviceName: absent}]}}}
     ),
 )
 async def test_warning_explains_why_no_host_is_served(
-    file: Path, old: str, new: str, said: str
+    file: Path, old: str, new: str, message: str
 ) -> None:
     assert old in manifest()
     file.write_text(manifest().replace(old, new))
     async with running(file) as run:
-        await run.says("serving 0 hosts")
+        await run.wait_for_log("serving 0 hosts")
         (start,) = [line for line in run.lines if line.startswith("warning: no host is served")]
         after = run.lines[run.lines.index(start) :]
-        assert any(said in line for line in after)
+        assert any(message in line for line in after)
 
 
 async def test_unused_backend_flag_is_reported(file: Path) -> None:
-    told = tuple(map(backends.parse, ("nope=127.0.0.1:9", "m-predictor=127.0.0.1:9")))
-    async with running(file, stub=False, backends=told) as run:
+    overrides = tuple(map(backends.parse, ("nope=127.0.0.1:9", "m-predictor=127.0.0.1:9")))
+    async with running(file, stub=False, backends=overrides) as run:
         assert [line for line in run.lines if "no route targets" in line] == [
             "warning: --backend nope: no route targets this Service"
         ]
@@ -196,8 +198,8 @@ async def test_backend_flag_routes_to_a_local_server(file: Path) -> None:
 
     server = await asyncio.start_server(answer, "127.0.0.1", 0)
     port = server.sockets[0].getsockname()[1]
-    told = backends.parse(f"m-predictor.ns=localhost:{port}")
-    async with server, running(file, stub=False, backends=(told,)) as run:
+    overrides = backends.parse(f"m-predictor.ns=localhost:{port}")
+    async with server, running(file, stub=False, backends=(overrides,)) as run:
         assert await run.get("m-ns.example.com") == (200, {"mine": True})
 
 
@@ -292,7 +294,7 @@ async def test_a_killed_parent_leaves_no_envoy(file: Path) -> None:
     os.kill(pid, 0)
     process.kill()
     await process.wait()
-    async with asyncio.timeout(PATIENCE):
+    async with asyncio.timeout(TIMEOUT_SECONDS):
         while _lives(pid):
             await asyncio.sleep(0.02)
     for left in directory.iterdir():

@@ -43,11 +43,11 @@ async def test_the_guide_reaches_a_standard_mode_canary(tmp_path):
         )
         await up.until(lambda: any(map(logged.fullmatch, up.lines)))
         await call(up, "stable-iris-predictor-demo.example.com")
-        await up.says("200 GET /v1: iris, tag stable, rule ")
+        await up.wait_for_log("200 GET /v1: iris, tag stable, rule ")
         await call(up, "iris-demo.example.com", "green")
-        await up.says("200 GET /v1: iris, ignored tag green, rule ")
+        await up.wait_for_log("200 GET /v1: iris, ignored tag green, rule ")
         file.write_text(FIRST + BLUE.replace("trafficPercent: 0", "trafficPercent: 30"))
-        await up.says("weights of iris: iris-predictor 70%, iris-blue-predictor 30%")
+        await up.wait_for_log("weights of iris: iris-predictor 70%, iris-blue-predictor 30%")
 
 
 @pytest.mark.parametrize(
@@ -62,14 +62,14 @@ async def test_each_edit_of_a_model_creates_a_revision(tmp_path, settings):
             await wait_for_backend(up, host, "latest", f"iris-predictor-0000{version}")
             assert f"created revision iris-predictor-0000{version}" in up.lines
             assert await call(up, host) == await call(up, host, "prev") == "iris-predictor-00001"
-        await up.says(
+        await up.wait_for_log(
             "200 GET /v1: iris, tag latest, rule tag-latest-predict -> iris-predictor-00003"
         )
         await call(up, "prev-iris-predictor.demo.example.com")
-        await up.says("200 GET /v1: iris-predictor, tag prev, rule ")
+        await up.wait_for_log("200 GET /v1: iris-predictor, tag prev, rule ")
         file.write_text(KNATIVE.replace("iris/1", "iris/3"))
         await wait_for_backend(up, host, "", "iris-predictor-00003")
-        await up.says("weights of iris-predictor: iris-predictor-00003 100%")
+        await up.wait_for_log("weights of iris-predictor: iris-predictor-00003 100%")
         file.write_text(FIRST)
         await wait_for_backend(up, "iris-demo.example.com", "", "iris-predictor")
         await up.status_becomes("iris-predictor.demo.example.com", 404)
@@ -82,11 +82,11 @@ async def test_each_edit_of_a_model_creates_a_revision(tmp_path, settings):
 async def test_a_canary_without_an_earlier_revision_is_reported(tmp_path, settings):
     (file := tmp_path / "iris.yaml").write_text(CANARY)
     async with running(file, settings=settings, logs_requests=True) as up:
-        await up.says("tag latest of iris:")
+        await up.wait_for_log("tag latest of iris:")
         await call(up, "iris.demo.example.com", "prev")
         # The simulation of Serving goes on until `prev` is a second name of the only revision.
         result = "tag prev, rule tag-prev-" if settings is SERVING else "ignored tag prev, rule "
-        await up.says(f"200 GET /v1: iris, {result}predict ")
+        await up.wait_for_log(f"200 GET /v1: iris, {result}predict ")
     assert any("canaryTrafficPercent has no effect" in line for line in up.lines)
     assert {line.split(":")[0] for line in up.lines if line[:4] == "tag "} == {"tag latest of iris"}
 
@@ -123,7 +123,7 @@ async def test_an_unknown_host_gets_the_known_ones(tmp_path, wildcard):
     (file := tmp_path / "iris.yaml").write_text(FIRST + f"---\n{yaml.dump(ingress)}" * wildcard)
     async with running(file, logs_requests=True) as up:
         assert "\n  iris-demo.example.com\n" in await call(up, "iris.example.com")
-        await up.says("404 GET /v1: unknown host iris.example.com")
+        await up.wait_for_log("404 GET /v1: unknown host iris.example.com")
         assert (await call(up, "a.example.org") == "any") == wildcard
         file.write_text(FIRST.replace("name: iris", "name: rose"))
         await up.status_becomes("rose-demo.example.com", 200)
@@ -139,4 +139,6 @@ def test_output_that_is_no_log_entry_is_skipped():
 
 async def test_up_warns_that_it_runs_no_plan():
     async with running(GUIDE.parents[2] / "examples/rollout.yaml") as up:
-        await up.says("warning: InferenceService demo/churn: up does not run its rollout plan")
+        await up.wait_for_log(
+            "warning: InferenceService demo/churn: up does not run its rollout plan"
+        )

@@ -53,7 +53,7 @@ async def test_knative_mode_names_the_revisions_of_up(tmp_path, versions, settin
     async with running(file, settings=settings, backends=assigned) as up:
         for version in (2, 3):
             file.write_text(CANARY.replace("iris/2", f"iris/{version}"))
-            await up.says(f"created revision iris-predictor-0000{version}")
+            await up.wait_for_log(f"created revision iris-predictor-0000{version}")
         await up.up._gateway.server.wait_for_acks()
         results = [await compare(up), await compare(up, "--against", tmp_path / "old")]
     for done, model in zip(results, (None, "gs://models/iris/1"), strict=True):

@@ -17,7 +17,7 @@ import yaml
 from ingressctl.core.model import Service
 from ingressctl.core.settings import Settings
 from ingressctl.proxy.local import backends
-from tests.envoy.local_proxy import PATIENCE, Running, manifest, running
+from tests.envoy.local_proxy import TIMEOUT_SECONDS, Running, manifest, running
 
 READY = Settings(provider="envoy", assume="ready")
 ROUTER = {
@@ -88,8 +88,8 @@ async def test_nested_graph_passes_through_both_routers(file: Path) -> None:
 @pytest.mark.slow
 async def test_a_backend_of_the_command_line_is_called(file: Path) -> None:
     async with running(file, settings=READY) as stubs:
-        told = backends.parse(f"m-predictor.ns=127.0.0.1:{stubs.port}")
-        async with running(file, settings=READY, backends=(told,), stub=False) as run:
+        override = backends.parse(f"m-predictor.ns=127.0.0.1:{stubs.port}")
+        async with running(file, settings=READY, backends=(override,), stub=False) as run:
             status, _ = await post(run)
     assert status == 404, "the other Envoy, for which 127.0.0.1 is no host of any route"
 
@@ -114,7 +114,7 @@ async def test_a_step_at_a_service_in_knative_mode_comes_to_its_revision(file: P
     asked = graph({"name": "one", "serviceName": "m"})
     file.write_text("---\n".join((yaml.safe_dump(config), yaml.safe_dump(knative), asked)))
     async with running(file, settings=READY) as run:
-        async with asyncio.timeout(PATIENCE):
+        async with asyncio.timeout(TIMEOUT_SECONDS):
             while (found := await post(run))[0] == 404:
                 await asyncio.sleep(0.05)
     assert (found[0], found[1]["service"]) == (200, "m-predictor-00001")
@@ -127,7 +127,7 @@ async def test_deleted_graph_returns_200_until_it_returns_404(file: Path) -> Non
         assert (await post(run))[0] == 200
         file.write_text(world())
         seen = set()
-        async with asyncio.timeout(PATIENCE):
+        async with asyncio.timeout(TIMEOUT_SECONDS):
             while 404 not in seen:
                 seen.add((await post(run))[0])
         assert seen <= {200, 404}
@@ -137,7 +137,7 @@ async def test_a_change_of_the_graph_is_live_without_a_new_process(file: Path) -
     async with running(file, settings=READY) as run:
         before = _router_of(run).pid
         file.write_text(world(graph({"name": "two", "serviceName": "k"})))
-        async with asyncio.timeout(PATIENCE):
+        async with asyncio.timeout(TIMEOUT_SECONDS):
             while (await post(run))[1].get("service") != "k-predictor":
                 await asyncio.sleep(0.02)
         assert _router_of(run).pid == before
@@ -147,7 +147,7 @@ async def test_a_change_of_the_graph_is_live_without_a_new_process(file: Path) -
 async def test_cyclic_graph_is_rejected_and_the_previous_one_keeps_serving(file: Path) -> None:
     async with running(file, settings=READY) as run:
         file.write_text(world(graph({"nodeName": "root"})))
-        await run.says("rejected: ")
+        await run.wait_for_log("rejected: ")
         assert (await post(run))[0] == 200
 
 
@@ -167,8 +167,8 @@ async def test_a_router_that_dies_is_started_again(file: Path) -> None:
     async with running(file, settings=READY) as run:
         mine = _router_of(run)
         mine.send_signal()
-        await run.says("router g exited with code")
-        async with asyncio.timeout(PATIENCE):
+        await run.wait_for_log("router g exited with code")
+        async with asyncio.timeout(TIMEOUT_SECONDS):
             while (await post(run))[0] != 200:
                 await asyncio.sleep(0.05)
 
@@ -218,11 +218,11 @@ async def test_a_graph_that_comes_back_while_its_router_leaves_is_served(file: P
     text = file.read_text()
     async with running(file, settings=READY) as run:
         file.write_text(world())
-        async with asyncio.timeout(PATIENCE):
+        async with asyncio.timeout(TIMEOUT_SECONDS):
             while (await post(run))[0] != 404:
                 await asyncio.sleep(0.02)
         file.write_text(text)
-        async with asyncio.timeout(PATIENCE):
+        async with asyncio.timeout(TIMEOUT_SECONDS):
             while (await post(run))[0] != 200:
                 await asyncio.sleep(0.02)
 
@@ -233,7 +233,7 @@ async def test_other_headers_of_the_configuration_reach_the_steps(file: Path) ->
     async with running(file, settings=READY) as run:
         assert "x-tenant" not in (await tenant(run))
         file.write_text(world(graph({"name": "one", "serviceName": "m"}), router=asked))
-        async with asyncio.timeout(PATIENCE):
+        async with asyncio.timeout(TIMEOUT_SECONDS):
             while (await tenant(run)).get("x-tenant") != "acme":
                 await asyncio.sleep(0.05)
 

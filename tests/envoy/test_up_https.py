@@ -26,7 +26,7 @@ def write(path, *secrets):
 async def test_https_follows_the_files(tmp_path):
     path, port = write(tmp_path / "model.yaml", SECRET), allocate_port()
     async with local_proxy.running(path, https_port=port) as run:
-        await run.says(f"serving HTTPS at https://127.0.0.1:{port}")
+        await run.wait_for_log(f"serving HTTPS at https://127.0.0.1:{port}")
         await wait_for_certificate(port, HOST, SECRET)
         url, headers = f"http://127.0.0.1:{run.port}/v1", {"Host": f"{HOST}:{run.port}"}
         async with aiohttp.request("GET", url, headers=headers, allow_redirects=False) as response:
@@ -36,7 +36,7 @@ async def test_https_follows_the_files(tmp_path):
         write(path, rotated)
         await wait_for_certificate(port, HOST, rotated)
         write(path, tls.corrupt(rotated, "tls.key"))
-        await run.says("warning: Secret gw/cert cannot be used: tls.key is not a valid PEM")
+        await run.wait_for_log("warning: Secret gw/cert cannot be used: tls.key is not a valid PEM")
         await wait_for_certificate(port, HOST, rotated)
 
 
@@ -51,13 +51,17 @@ def test_the_dump_has_no_private_key(tmp_path):
 
 async def test_a_redirect_without_a_certificate_is_reported(tmp_path):
     async with local_proxy.running(write(tmp_path / "model.yaml")) as run:
-        await run.says("warning: requests are redirected to HTTPS, but there is no certificate")
+        await run.wait_for_log(
+            "warning: requests are redirected to HTTPS, but there is no certificate"
+        )
 
 
 async def test_https_is_announced_only_once_there_is_a_certificate(tmp_path):
     path = write(tmp_path / "model.yaml")
     async with local_proxy.running(path, https_port=allocate_port()) as run:
-        await run.says("warning: requests are redirected to HTTPS, but there is no certificate")
+        await run.wait_for_log(
+            "warning: requests are redirected to HTTPS, but there is no certificate"
+        )
         assert not any("serving HTTPS" in line for line in run.lines)
         write(path, SECRET)
-        await run.says("serving HTTPS at")
+        await run.wait_for_log("serving HTTPS at")

@@ -25,7 +25,7 @@ from ingressctl.proxy.local.command_backends import Command, CommandBackends
 from ingressctl.proxy.local.replica_set import Reporter
 from ingressctl.proxy.local.up import InvalidInputError
 from tests.envoy import backends
-from tests.envoy.local_proxy import PATIENCE, manifest, running
+from tests.envoy.local_proxy import TIMEOUT_SECONDS, manifest, running
 from tests.ports import allocate_port
 
 HOST = "m-ns.example.com"
@@ -82,7 +82,7 @@ def is_running(pid):
 
 
 async def wait_until_gone(*pids):
-    async with asyncio.timeout(PATIENCE):
+    async with asyncio.timeout(TIMEOUT_SECONDS):
         while any(map(is_running, pids)):
             await asyncio.sleep(0.2)
 
@@ -92,7 +92,7 @@ async def test_a_command_starts_on_demand_scales_with_load_and_stops_when_idle(t
     async with serving(tmp_path, containerConcurrency=2, maxReplicas=2) as client:
         assert not any("scaling" in line for line in client.log)
         pids = set()
-        async with asyncio.timeout(PATIENCE):
+        async with asyncio.timeout(TIMEOUT_SECONDS):
             while len(pids) < 2:
                 results = await asyncio.gather(*(client.get("/?sleep=0.05") for _ in range(40)))
                 assert {status for status, _ in results} == {200}
@@ -115,7 +115,7 @@ async def test_an_affinity_key_keeps_its_replica(tmp_path):
             headers = {"X-Ingressctl-Affinity": key}
             return {(await client.get(headers=headers))[1]["pid"] for _ in range(4)}
 
-        async with asyncio.timeout(PATIENCE):
+        async with asyncio.timeout(TIMEOUT_SECONDS):
             while len(await list_pids("")) < 2:
                 await asyncio.sleep(0.1)
         pids = [await list_pids(f"key-{number}") for number in range(24)]
@@ -195,9 +195,9 @@ async def test_changed_settings_apply_to_the_running_replica(tmp_path):
     async with serving(tmp_path, window="60s") as client:
         _, before = await client.get()
         write(tmp_path / "m.yaml", window="1s")
-        await client.run.says("rejected: m-predictor.ns: expected 6s <= 1s <= 1h0m0s")
+        await client.run.wait_for_log("rejected: m-predictor.ns: expected 6s <= 1s <= 1h0m0s")
         write(tmp_path / "m.yaml", window="60s", timeout=2)
-        await client.run.says("the files are valid again")
+        await client.run.wait_for_log("the files are valid again")
         assert (await client.get())[1]["pid"] == before["pid"]
         url = f"http://127.0.0.1:{client.activator_port}"
         async with aiohttp.request("GET", f"{url}/?sleep=60") as response:
@@ -224,7 +224,7 @@ async def test_no_process_survives_when_up_is_killed(tmp_path):
         stderr=subprocess.PIPE,
     )
     try:
-        async with asyncio.timeout(PATIENCE):
+        async with asyncio.timeout(TIMEOUT_SECONDS):
             await up.stderr.readuntil(b"try: curl")
         headers = {"Host": "sleepy.demo.example.com"}
         async with aiohttp.request("GET", f"http://127.0.0.1:{port}/", headers=headers) as response:

@@ -6,7 +6,7 @@ import re
 import sys
 from asyncio.subprocess import PIPE, STDOUT
 
-from tests.envoy.local_proxy import PATIENCE
+from tests.envoy.local_proxy import TIMEOUT_SECONDS
 
 
 @contextlib.asynccontextmanager
@@ -15,7 +15,7 @@ async def run_up(folder, words):
     command = (sys.executable, "-m", "ingressctl", "up", *words, "--port=0")
     process = await asyncio.create_subprocess_exec(*command, cwd=folder, stdout=PIPE, stderr=STDOUT)
     try:
-        async with asyncio.timeout(PATIENCE):
+        async with asyncio.timeout(TIMEOUT_SECONDS):
             await process.stdout.readuntil(b" at http://")
             address = re.match(r"[\d.:]+", (await process.stdout.readline()).decode())[0]
         yield address

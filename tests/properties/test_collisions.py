@@ -102,7 +102,7 @@ def holders(cluster: Cluster) -> Mapping[str, set[Place]]:
     return found
 
 
-def told(cluster: Cluster, place: Place) -> str:
+def describe_status(cluster: Cluster, place: Place) -> str:
     status = (cluster.api.objects.get(ref(place)) or {}).get("status") or {}
     items = {item["type"]: item for item in status.get("conditions") or ()}
     return str(items.get("IngressReady"))
@@ -120,10 +120,10 @@ def check(cluster: Cluster, wanted: Iterable[Place]) -> None:
     for place in wanted:
         host = f"{place[1]}.example.com"
         holder = next(iter(hosts.get(host, ())), None)
-        assert holder is not None, (host, {each: told(cluster, each) for each in wanted})
+        assert holder is not None, (host, {each: describe_status(cluster, each) for each in wanted})
         if holder != place:
             assert not is_ready(cluster, place), place
-            text = told(cluster, place)
+            text = describe_status(cluster, place)
             assert "HostInUse" in text or "ObjectNotOwned" in text, text
 
 

@@ -35,64 +35,64 @@ CHANGES = 12
 def test_incremental_reconcile_equals_full_reconcile(seed: int) -> None:
     """Reconciling only the objects that read a change gives the same result as reconciling all."""
     settings = _settings(seed)
-    picture = ObjectStore(settings, pipeline.CLAIMANTS)
-    follower = _Follower(picture, settings)
+    store = ObjectStore(settings, pipeline.CLAIMANTS)
+    follower = _Follower(store, settings)
     follower.change([(ref_of(obj), obj) for obj in worlds.generate(seed, graphs=True).objects])
     for number, change in enumerate(_changes(seed, follower)):
         follower.change(change)
-        assert follower.steps == _brute_force(picture, settings), (seed, number, change)
+        assert follower.steps == _brute_force(store, settings), (seed, number, change)
 
 
 @pytest.mark.parametrize("seed", tiers.sample(range(1, WORLDS, 2), 2))
 def test_runtime_edit_requeues_its_services(seed: int) -> None:
     """Values that are cached per runtime are recomputed."""
     settings = _settings(seed)
-    picture = ObjectStore(settings, pipeline.CLAIMANTS)
-    follower = _Follower(picture, settings)
+    store = ObjectStore(settings, pipeline.CLAIMANTS)
+    follower = _Follower(store, settings)
     follower.change([(ref_of(obj), obj) for obj in worlds.generate(seed).objects])
-    runtime = picture.list(("serving.kserve.io", "ClusterServingRuntime"))[0]
+    runtime = store.list(("serving.kserve.io", "ClusterServingRuntime"))[0]
     upgrade = {"containers": [{"name": "kserve-container", "image": "server:next"}]}
     for edit in (upgrade, {"disabled": True}, {}):
         follower.change([(ref_of(runtime), {**runtime, "spec": {**runtime["spec"], **edit}})])
-        assert follower.steps == _brute_force(picture, settings), edit
+        assert follower.steps == _brute_force(store, settings), edit
 
 
 def test_one_edit_wakes_one_service() -> None:
     settings = _settings(0)
-    picture = ObjectStore(settings, pipeline.CLAIMANTS)
-    follower = _Follower(picture, settings)
+    store = ObjectStore(settings, pipeline.CLAIMANTS)
+    follower = _Follower(store, settings)
     follower.change([(ref_of(obj), obj) for obj in worlds.generate(3, graphs=True).objects])
-    service = _services(picture)[0]
+    service = _services(store)[0]
     copies = [_named(service, f"copy-{number}") for number in range(20)]
     follower.change([(ref_of(obj), obj) for obj in copies])
     edited = _edited(copies[7], random.Random(1), "annotation")
-    assert picture.apply_changes([(ref_of(edited), edited)]) == {ref_of(edited)}
+    assert store.apply_changes([(ref_of(edited), edited)]) == {ref_of(edited)}
 
 
 def test_unread_configmap_key_requeues_nothing() -> None:
     """Dependencies on a ConfigMap are tracked per key."""
     settings = _settings(0)
-    picture = ObjectStore(settings, pipeline.CLAIMANTS)
-    follower = _Follower(picture, settings)
+    store = ObjectStore(settings, pipeline.CLAIMANTS)
+    follower = _Follower(store, settings)
     follower.change([(ref_of(obj), obj) for obj in worlds.generate(3, modes=("Standard",)).objects])
     ref = Ref("", "ConfigMap", "kserve", "inferenceservice-config")
-    stored: Any = copy.deepcopy(picture.get(ref))
+    stored: Any = copy.deepcopy(store.get(ref))
     stored["data"]["unread"] = "1"
-    assert picture.apply_changes([(ref, stored)]) == set()
+    assert store.apply_changes([(ref, stored)]) == set()
 
 
 def test_existence_lookup_requeues_only_when_its_result_changes() -> None:
     """A reader that asks whether any object exists is not requeued by a second object."""
-    picture = ObjectStore(Settings())
+    store = ObjectStore(Settings())
     one, two = (
         Ref("", "Service", "a", "one"),
         Ref("", "Service", "a", "two"),
     )
-    picture.record_lookups("asker", [Lookup("holds", ("", "Service", "a"), False)])
-    assert picture.apply_changes([(one, _bare(one))]) == {"asker"}
-    assert picture.apply_changes([(two, _bare(two))]) == set()
-    assert picture.apply_changes([(one, None)]) == set()
-    assert picture.apply_changes([(two, None)]) == {"asker"}
+    store.record_lookups("asker", [Lookup("holds", ("", "Service", "a"), False)])
+    assert store.apply_changes([(one, _bare(one))]) == {"asker"}
+    assert store.apply_changes([(two, _bare(two))]) == set()
+    assert store.apply_changes([(one, None)]) == set()
+    assert store.apply_changes([(two, None)]) == {"asker"}
 
 
 def test_manifest_lookup_requeues_for_everything_but_the_status() -> None:
@@ -125,30 +125,28 @@ def test_stale_dependencies_are_dropped() -> None:
 class _Follower:
     """Reconciles the objects that the store requeues, and keeps each one's last result."""
 
-    def __init__(self, picture: ObjectStore, settings: Settings) -> None:
-        self.picture = picture
+    def __init__(self, store: ObjectStore, settings: Settings) -> None:
+        self.store = store
         self.settings = settings
         self.steps: dict[Ref, pipeline.ReconcileResult] = {}
 
     def change(self, changes: list[tuple[Ref, Raw | None]]) -> None:
-        touched = self.picture.apply_changes(changes)
+        touched = self.store.apply_changes(changes)
         touched |= {ref for ref, _ in changes if ref[:2] in pipeline.SOURCES}
         for ref in touched:
             assert isinstance(ref, Ref)
-            obj = self.picture.get(ref)
+            obj = self.store.get(ref)
             if obj is None:
                 self.steps.pop(ref, None)
-                self.picture.forget(ref)
+                self.store.forget(ref)
                 continue
-            step = _step(obj, self.picture, self.settings)
-            self.picture.record_lookups(ref, (*step.lookups, Lookup("get", ref, True)))
+            step = _step(obj, self.store, self.settings)
+            self.store.record_lookups(ref, (*step.lookups, Lookup("get", ref, True)))
             self.steps[ref] = step
 
 
-def _brute_force(
-    picture: ObjectStore, settings: Settings
-) -> Mapping[Ref, pipeline.ReconcileResult]:
-    world = Snapshot.of(list(picture))
+def _brute_force(store: ObjectStore, settings: Settings) -> Mapping[Ref, pipeline.ReconcileResult]:
+    world = Snapshot.of(list(store))
     return {
         ref_of(obj): _step(obj, world, settings)
         for kind in pipeline.SOURCES
@@ -178,7 +176,7 @@ KINDS = tuple("edit edit config status take add back twin written stray".split()
 
 
 def _changes(seed: int, follower: _Follower) -> Iterator[list[tuple[Ref, Raw | None]]]:
-    choose, picture = random.Random(f"changes {seed}"), follower.picture
+    choose, store = random.Random(f"changes {seed}"), follower.store
     spare = [
         obj
         for other in (seed + 1000, seed + 2000)
@@ -186,8 +184,8 @@ def _changes(seed: int, follower: _Follower) -> Iterator[list[tuple[Ref, Raw | N
     ]
     removed: list[Raw] = []
     for _ in range(CHANGES):
-        there = sorted(picture, key=ref_of)
-        services = _services(picture)
+        there = sorted(store, key=ref_of)
+        services = _services(store)
         kind = choose.choice(KINDS) if services else "add"
         if kind == "twin":
             yield _twin(choose.choice(services), choose)
@@ -211,8 +209,8 @@ def _changes(seed: int, follower: _Follower) -> Iterator[list[tuple[Ref, Raw | N
             yield [(ref_of(obj), new)]
 
 
-def _services(picture: ObjectStore) -> list[Raw]:
-    return list(picture.list(("serving.kserve.io", "InferenceService")))
+def _services(store: ObjectStore) -> list[Raw]:
+    return list(store.list(("serving.kserve.io", "InferenceService")))
 
 
 def _reconfigured(there: list[Raw], choose: random.Random) -> list[tuple[Ref, Raw | None]]:

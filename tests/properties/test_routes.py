@@ -193,10 +193,10 @@ def test_visibility_pass_removes_local_hosts_from_public_gateways(seed: int) -> 
         wrong = route.with_groups(
             tuple(replace(group, entries=tuple(public)) for group in route.groups)
         )
-        (mended,), found = visibility.apply((wrong,), reads)
+        (fixed,), found = visibility.apply((wrong,), reads)
         exposed = [
             host
-            for group in mended.groups
+            for group in fixed.groups
             for host in group.hosts
             if host.reach == "local" and any(entry.reach == "public" for entry in group.entries)
         ]

@@ -102,9 +102,9 @@ async def test_nothing_is_lost_and_nothing_is_left() -> None:
             assert grown < GROWTH, f"{grown:.1f} MiB over {load.seen.total()} requests"
             await left(router, served, before)
             router.signal()
-            code, _, talk = await router.end()
+            code, _, stderr = await router.end()
     assert code == 0
-    assert b"defect" not in talk
+    assert b"defect" not in stderr
 
 
 async def left(router: RouterProcess, served: Steps, before: int) -> None:

@@ -247,7 +247,7 @@ def build_template_values(definition: str) -> dict[str, Any]:
 
 
 @pytest.mark.parametrize(
-    ("values", "said"),
+    ("values", "message"),
     [
         ({"provider": "envoy"}, "not among providers"),
         ({"gateway": {"enabled": True}}, "needs envoy among providers"),
@@ -277,8 +277,8 @@ def build_template_values(definition: str) -> dict[str, Any]:
     ],
     ids=lambda item: item if isinstance(item, str) else "",
 )
-def test_contradictory_values_are_rejected(values: Mapping[str, Any], said: str) -> None:
-    with pytest.raises(helm.HelmError, match=said):
+def test_contradictory_values_are_rejected(values: Mapping[str, Any], message: str) -> None:
+    with pytest.raises(helm.HelmError, match=message):
         charts.render(values)
 
 

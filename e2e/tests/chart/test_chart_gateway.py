@@ -276,7 +276,7 @@ async def test_a_first_pod_waits_for_the_controller_and_then_for_its_files(place
 
 
 def test_chart_bootstrap_matches_that_of_up() -> None:
-    """What the one Envoy needs to be told beside its sockets, the other needs as well."""
+    """Apart from their sockets, both Envoys need the same bootstrap settings."""
     objects = charts.render(charts.SETS["knative"])
     config = charts.find_object(objects, "ConfigMap", "ingressctl-gateway")
     given = yaml.safe_load(config["data"]["envoy.yaml"])

@@ -117,12 +117,12 @@ def ask(*words: str, config: Path) -> subprocess.CompletedProcess[str]:
 
 
 def begin(*words: str, config: Path, log: Path) -> subprocess.Popen[str]:
-    with log.open("w") as told:
+    with log.open("w") as output:
         running = subprocess.Popen(
             command(*words, config=config),
             env=environment(),
             stdout=subprocess.PIPE,
-            stderr=told,
+            stderr=output,
             text=True,
         )
     end = time.monotonic() + SECONDS

@@ -25,7 +25,7 @@ from tests.apiserver.builders import config, gateway, get_condition_status, serv
 pytestmark = pytest.mark.full
 
 PARTS = (beds.CRDS,)
-"""No controllers beside: Deployments are said to be available, and owned objects removed, here."""
+"""No other controller runs, so the tests mark Deployments available and delete owned objects."""
 
 A, B = "team-a", "team-b"
 ORDERS = (
@@ -77,21 +77,21 @@ def holders(bed: Bed) -> dict[str, set[Place]]:
     return found
 
 
-def says(bed: Bed, place: Place) -> str:
+def reports(bed: Bed, place: Place) -> str:
     """Return the reason why a service's routes are not ready, or "" if they are."""
     obj: dict[str, Any] = get(bed, "inferenceservice", place[1], place[0]) or {}
     if get_condition_status(obj, "IngressReady") == "True":
         return ""
-    told = (obj.get("status") or {}).get("conditions") or ()
-    return next((str(item) for item in told if item["type"] == "IngressReady"), "nothing yet")
+    conditions = (obj.get("status") or {}).get("conditions") or ()
+    return next((str(item) for item in conditions if item["type"] == "IngressReady"), "nothing yet")
 
 
 def settled(bed: Bed, there: list[Place]) -> bool:
     hosts = holders(bed)
-    texts = {place: says(bed, place) for place in there}
+    texts = {place: reports(bed, place) for place in there}
     return all(
         len(hosts.get(f"{name}.example.com", ())) == 1
-        and (not texts[space, name] or any(word in texts[space, name] for word in TOLD))
+        and (not texts[space, name] or any(word in texts[space, name] for word in REASONS))
         and ((space, name) in hosts[f"{name}.example.com"] or bool(texts[space, name]))
         for space, name in there
     )
@@ -108,7 +108,7 @@ def remove(bed: Bed, place: Place) -> None:
             bed.kubectl("delete", obj["kind"], meta["name"], "-n", namespace, "--ignore-not-found")
 
 
-TOLD = ("HostInUse", "ObjectNotOwned")
+REASONS = ("HostInUse", "ObjectNotOwned")
 
 
 @pytest.mark.parametrize("order", ORDERS, ids=lambda order: "-".join("/".join(p) for p in order))

@@ -75,7 +75,7 @@ def test_a_foreign_object_is_left_alone(bed: Bed, controller: Controller) -> Non
     }
     apply(bed, foreign)
     apply(bed, service("taken"))
-    told = eventually(
+    condition = eventually(
         "condition",
         lambda: (
             (obj := get(bed, "inferenceservice", "taken"))
@@ -83,7 +83,7 @@ def test_a_foreign_object_is_left_alone(bed: Bed, controller: Controller) -> Non
             and obj
         ),
     )
-    texts = [item.get("message", "") for item in told["status"]["conditions"]]
+    texts = [item.get("message", "") for item in condition["status"]["conditions"]]
     assert any("taken-predictor" in text and "not owned" in text for text in texts)
     kept = get(bed, "service", "taken-predictor")
     assert kept["spec"]["selector"] == {"app": "mine"}

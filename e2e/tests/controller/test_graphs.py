@@ -17,7 +17,7 @@ from tests.apiserver.builders import config, gateway, get_condition_status
 from tests.unit.sources.kserve.inferencegraph import builders
 
 PARTS = (beds.CRDS,)
-"""Without controllers of Kubernetes: a Deployment says what the tests let it say."""
+"""No Kubernetes controller runs, so the tests write the status of each Deployment."""
 
 
 @pytest.fixture(scope="module")
@@ -44,7 +44,7 @@ def graph(*steps: dict[str, Any], name: str = "pipe", **more: Any) -> dict[str, 
 def accepted(bed: Bed, name: str) -> None:
     route = get(bed, "httproute", name)
     assert route is not None
-    told = [
+    reported = [
         {
             "type": kind,
             "status": "True",
@@ -58,7 +58,7 @@ def accepted(bed: Bed, name: str) -> None:
     parent = {
         "parentRef": route["spec"]["parentRefs"][0],
         "controllerName": "gateway.example/controller",
-        "conditions": told,
+        "conditions": reported,
     }
     patch = json.dumps({"status": {"parents": [parent]}})
     bed.kubectl(
@@ -139,7 +139,7 @@ def test_a_graph_at_rest_is_not_written_again(bed: Bed, controller: Controller) 
 def test_a_graph_waits_for_another_one(bed: Bed, controller: Controller) -> None:
     apply(bed, graph({"graphName": "late"}, name="over"))
     eventually(
-        "told",
+        "reported",
         lambda: (
             get_condition_status(get(bed, "inferencegraph", "over") or {}, "ServicesResolved")
             == "False"

@@ -153,9 +153,9 @@ def test_after_a_clean_end_the_other_one_writes_at_once(
     took = takes_over(bed, leader, signal.SIGTERM, "three")
     assert took < CLEAN
     assert holder(bed) == "replica-2"
-    told = leader.log.read_text()
-    assert '"msg":"stopped"' in told
-    assert "Traceback" not in told
+    log = leader.log.read_text()
+    assert '"msg":"stopped"' in log
+    assert "Traceback" not in log
 
 
 def test_writes_of_replicas_never_mix(bed: Bed, replicas: list[Controller], audit: Path) -> None:

@@ -178,13 +178,13 @@ def test_the_rule_that_wins_is_the_one_that_explain_names(
     at = f"{bed.gateway.reached}:{bed.gateway.ports[listener]}"
     world = Snapshot.of(asyncio.run(_stored(bed)))
     questions = [(host, path, headers) for host in hosts for path in PATHS for headers in HEADERS]
-    said = {
-        (host, path, len(headers)): _said(
+    predicted = {
+        (host, path, len(headers)): _predict(
             world, entry, listener, Request("GET", host, path, headers)
         )
         for host, path, headers in questions
     }
-    assert len(set(said.values())) >= len(STUBS), "every backend wins somewhere"
+    assert len(set(predicted.values())) >= len(STUBS), "every backend wins somewhere"
 
     def wrong() -> dict[Any, tuple[str, str]]:
         found = {
@@ -193,7 +193,9 @@ def test_the_rule_that_wins_is_the_one_that_explain_names(
             )
             for host, path, headers in questions
         }
-        return {key: (said[key], name) for key, name in found.items() if said[key] != name}
+        return {
+            key: (predicted[key], name) for key, name in found.items() if predicted[key] != name
+        }
 
     try:
         poll.until("answers", lambda: not wrong(), seconds=SECONDS)
@@ -201,7 +203,7 @@ def test_the_rule_that_wins_is_the_one_that_explain_names(
         assert wrong() == {}
 
 
-def _said(world: Snapshot, entry: str, listener: int, request: Request) -> str:
+def _predict(world: Snapshot, entry: str, listener: int, request: Request) -> str:
     """Return the backend that `explain` predicts, or "" for none."""
     asked = Request(request.method, request.host, request.path, request.headers, port=listener)
     explained = tracer.explain(

@@ -44,7 +44,7 @@ REQUESTS = 12
 SECONDS = 60
 """Until istiod and Envoy have all worlds; then every answer has to be right, in each round."""
 ROUNDS = 3
-"""Shares of a rule are drawn anew for each request."""
+"""The gateway chooses a weighted backend at random for each request."""
 PAUSE = 0.2
 CONNECTIONS = 64
 PORTS = (80, 9000, *REVISION_PORTS)
@@ -185,8 +185,8 @@ async def test_requests_are_routed_as_explain_predicts(
     with timing.measure(f"{len(questions)} requests, {ROUNDS} times"):
         rounds = [await _once(bed, client, cluster, questions) for _ in range(ROUNDS)]
     wrong = {str(question): came for found, _ in rounds for question, came in found}
-    told = "\n".join(f"{question}\n  got: {came}" for question, came in list(wrong.items())[:30])
-    assert not wrong, f"{len(wrong)} of {len(questions)}:\n{told}"
+    summary = "\n".join(f"{question}\n  got: {came}" for question, came in list(wrong.items())[:30])
+    assert not wrong, f"{len(wrong)} of {len(questions)}:\n{summary}"
     for way in (VIRTUAL_SERVICES, HTTP_ROUTES, INSIDE):
         count = sum(question.way is way for question in questions)
         reached = min(found[way] for _, found in rounds)

@@ -152,9 +152,9 @@ def test_two_hops_with_a_split_on_the_second(bed: Bed) -> None:
     bed.apply(TWO_HOPS.format(port=bed.gateway.ports[gateways.LOCAL]))
     ask = functools.partial(stub.fetch, bed.gateway.address, "/v1", host="outer.istio.test")
     poll.until("an answer", ask, seconds=30)
-    told = [ask() for _ in range(REQUESTS)]
-    assert {one["host"] for one in told} == {"inner.default.svc.cluster.local"}
-    seconds = sum(one["name"] == "second" for one in told)
+    responses = [ask() for _ in range(REQUESTS)]
+    assert {one["host"] for one in responses} == {"inner.default.svc.cluster.local"}
+    seconds = sum(one["name"] == "second" for one in responses)
     assert abs(seconds - REQUESTS * 0.2) < 5 * (REQUESTS * 0.2 * 0.8) ** 0.5
 
 
@@ -168,5 +168,5 @@ def test_an_http_route_is_accepted_and_routes(bed: Bed) -> None:
     assert poll.until("an answer", lambda: ask("/v1"), seconds=30)["name"] == "third"
     route = json.loads(bed.kubectl("get", "httproute", "model", "-o", "json"))
     (parent,) = route["status"]["parents"]
-    told = {condition["type"]: condition["status"] for condition in parent["conditions"]}
-    assert (told["Accepted"], told["ResolvedRefs"]) == ("True", "True")
+    conditions = {condition["type"]: condition["status"] for condition in parent["conditions"]}
+    assert (conditions["Accepted"], conditions["ResolvedRefs"]) == ("True", "True")

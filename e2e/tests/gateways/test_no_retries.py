@@ -37,7 +37,7 @@ pytestmark = pytest.mark.full
 NAME = "a prediction is sent to the model once"
 SECONDS = 30
 UNAVAILABLE = {"grpcStatus": 14}
-"""What Istio tries again by default, told in a header also over HTTP/1.1."""
+"""Istio retries this gRPC status by default, even in an HTTP/1.1 header."""
 
 
 @dataclass
@@ -70,7 +70,7 @@ class Model:
 
     def _answer(self) -> bytes:
         status = self.behaviour.get("status", 200)
-        lines = [f"HTTP/1.1 {status} told", "content-length: 0"]
+        lines = [f"HTTP/1.1 {status} Test", "content-length: 0"]
         if "grpcStatus" in self.behaviour:
             lines.append(f"grpc-status: {self.behaviour['grpcStatus']}")
         return "\r\n".join([*lines, "", ""]).encode()

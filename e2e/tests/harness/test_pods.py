@@ -97,11 +97,11 @@ def test_crash_is_counted_and_reported_in_the_status(
     crashing = {"image": "shell", "args": ["-c", "echo no more; sleep 1; exit 7"]}
     bed.apply(objects.dump_yaml(objects.build_pod("crashing", crashing)))
 
-    def told() -> dict[str, Any]:
+    def read_status() -> dict[str, Any]:
         statuses = _get(bed, "pod/crashing")["status"].get("containerStatuses", [{}])
         return statuses[0] if statuses[0].get("restartCount", 0) >= 2 else {}
 
-    status = poll.until("two restarts", told, seconds=SECONDS)
+    status = poll.until("two restarts", read_status, seconds=SECONDS)
     last = status["lastState"]["terminated"]
     assert (last["exitCode"], last["message"]) == (7, "no more\n")
 

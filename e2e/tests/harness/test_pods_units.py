@@ -143,10 +143,10 @@ def _backends(*slices: dict[str, Any]) -> tuple[tuple[str, int], ...]:
 
 def _asked(name: str, kind: str = "A") -> dnslib.DNSRecord:
     query = dnslib.DNSRecord(q=dnslib.DNSQuestion(name, getattr(dnslib.QTYPE, kind))).pack()
-    told = cluster_dns.build_reply(
+    reply = cluster_dns.build_reply(
         query, lambda text: cluster_dns.lookup(text, known=[SERVICE], slices=[])
     )
-    return dnslib.DNSRecord.parse(told)
+    return dnslib.DNSRecord.parse(reply)
 
 
 def _here() -> probes.Target:

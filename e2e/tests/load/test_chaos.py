@@ -193,10 +193,10 @@ def test_state_converges_despite_injected_faults(
     chaotic = proxy.requests - began
     faults.on = False
     wanted(bed)
-    made_of = {f"Deployment s-{number}-predictor" for number in range(SERVICES)}
+    children = {f"Deployment s-{number}-predictor" for number in range(SERVICES)}
     poll.until(
         "all is made",
-        lambda: made_of <= state(bed, "team-b").keys(),
+        lambda: children <= state(bed, "team-b").keys(),
         seconds=CALM_SECONDS,
         watch=controller.check,
     )

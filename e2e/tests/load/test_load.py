@@ -78,16 +78,16 @@ def test_controller_crash_at_every_write_drops_no_requests(
     gateway_api: RolloutRunner, undisturbed: RolloutReport, *, before: bool
 ) -> None:
     """Each process survives one write, and is killed alternately before and after the response."""
-    told = gateway_api.run(lambda _: True, before=before)
-    assert_unnoticed(told)
-    assert_same(told, undisturbed)
-    assert told.kills >= len(undisturbed.writes) // 2
+    report = gateway_api.run(lambda _: True, before=before)
+    assert_unnoticed(report)
+    assert_same(report, undisturbed)
+    assert report.kills >= len(undisturbed.writes) // 2
 
 
 @pytest.mark.soak
 def test_single_controller_crash_drops_no_requests(
     gateway_api: RolloutRunner, undisturbed: RolloutReport
 ) -> None:
-    for told in run_single_crashes(gateway_api, STEP, both_orders=EVERY_WRITE):
-        assert_unnoticed(told)
-        assert_same(told, undisturbed)
+    for report in run_single_crashes(gateway_api, STEP, both_orders=EVERY_WRITE):
+        assert_unnoticed(report)
+        assert_same(report, undisturbed)

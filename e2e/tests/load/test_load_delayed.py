@@ -35,9 +35,9 @@ def bed(make_bed: Callable[..., Bed]) -> Bed:
 def test_rollout_with_a_slow_gateway_drops_no_requests(bed: Bed, pods: PodRuntime) -> None:
     """Envoy lags behind the route objects, so its old backends must not be deleted yet."""
     with BackgroundLoop() as loop:
-        told = RolloutRunner(
+        report = RolloutRunner(
             bed, loop, traffic_paths.create_istio_path(bed, "gateway_api"), PACE
         ).run()
-    assert told.failures == []
-    assert told.cut == []
-    assert told.sent == told.answered > 0
+    assert report.failures == []
+    assert report.cut == []
+    assert report.sent == report.answered > 0

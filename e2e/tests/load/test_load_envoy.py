@@ -25,14 +25,14 @@ pytestmark = pytest.mark.full
 STEP = 1 if EVERY_WRITE else 17
 
 
-def lasting(told: RolloutReport) -> RolloutReport:
+def lasting(report: RolloutReport) -> RolloutReport:
     """Omit objects that are kept only for open streams, which a new controller cannot know of."""
-    stays = told.objects["drained"].keys()
+    stays = report.objects["drained"].keys()
     left = {
         step: {key: _settled(obj) for key, obj in objects.items() if key in stays}
-        for step, objects in told.objects.items()
+        for step, objects in report.objects.items()
     }
-    return replace(told, objects=left)
+    return replace(report, objects=left)
 
 
 def _settled(obj: dict[str, Any]) -> dict[str, Any]:
@@ -68,16 +68,16 @@ def test_rollout_drops_no_requests(undisturbed: RolloutReport) -> None:
 def test_controller_crash_at_every_write_drops_no_requests(
     envoy: RolloutRunner, undisturbed: RolloutReport
 ) -> None:
-    told = envoy.run(lambda _: True)
-    assert_unnoticed(told)
-    assert_same(lasting(told), lasting(undisturbed))
-    assert told.kills >= len(undisturbed.writes) // 2
+    report = envoy.run(lambda _: True)
+    assert_unnoticed(report)
+    assert_same(lasting(report), lasting(undisturbed))
+    assert report.kills >= len(undisturbed.writes) // 2
 
 
 @pytest.mark.soak
 def test_single_controller_crash_drops_no_requests(
     envoy: RolloutRunner, undisturbed: RolloutReport
 ) -> None:
-    for told in run_single_crashes(envoy, STEP):
-        assert_unnoticed(told)
-        assert_same(lasting(told), lasting(undisturbed))
+    for report in run_single_crashes(envoy, STEP):
+        assert_unnoticed(report)
+        assert_same(lasting(report), lasting(undisturbed))

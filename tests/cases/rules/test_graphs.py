@@ -37,16 +37,16 @@ def test_step_path_comes_from_the_receiving_container(component, containers, pat
     target = service()
     target["spec"][component] = {"containers": containers}
     cluster = Cluster.of(config(), target, graph({"serviceName": "iris"}), compat="kserve")
-    cluster.look()
+    cluster.reconcile()
     (step,) = parse_graph_argument(cluster.get(DEPLOYMENT))["nodes"]["root"]["steps"]
     assert step["serviceUrl"] == f"http://iris.team-a.svc{path}"
 
 
 def test_graph_is_ready_when_its_router_is_available():
     cluster = Cluster.of(config(), graph(), compat="kserve")
-    cluster.look()
+    cluster.reconcile()
     cluster.available()
-    cluster.look()
+    cluster.reconcile()
     assert cluster.condition("Ready")[0] == "True"
     assert cluster.url() == "http://pipe-team-a.example.com"
 
@@ -60,7 +60,7 @@ def test_scheduling_and_resources_reach_the_router_pod():
     }
     resources = {"requests": {"cpu": "350m"}, "limits": {"cpu": "3"}}
     cluster = Cluster.of(config(), graph(resources=resources, **scheduling), compat="kserve")
-    cluster.look()
+    cluster.reconcile()
     pod = cluster.get(DEPLOYMENT)["spec"]["template"]["spec"]
     assert {key: pod[key] for key in scheduling} == scheduling
     assert pod["containers"][0]["resources"] == resources

@@ -16,7 +16,7 @@ from aiohttp import web
 from e2e.bed import build_cache
 from tests.chromium import FLAGS
 from tests.envoy import backends
-from tests.envoy.local_proxy import PATIENCE
+from tests.envoy.local_proxy import TIMEOUT_SECONDS
 from tests.envoy.models.api_server import ApiServer
 from tests.envoy.models.host import serve
 from tests.model_manifests import service
@@ -136,7 +136,7 @@ async def test_a_page_of_an_allowed_origin_reads_replies_and_errors(tmp_path, pa
         async with serve(tmp_path, [service("a", "llm")], {"a-predictor": 1}, **options) as host:
             url = f"{origin}/#http://127.0.0.1:{host.run.port}/v1"
             with open_in_chromium(url, tmp_path / "profile"):
-                assert await asyncio.wait_for(results, 2 * PATIENCE) == {
+                assert await asyncio.wait_for(results, 2 * TIMEOUT_SECONDS) == {
                     "list": "llm",
                     "chat": "a-predictor/0",
                     "stream": 2,

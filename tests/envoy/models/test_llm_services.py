@@ -46,11 +46,11 @@ async def test_up_hides_internal_hosts_and_logs_what_the_model_host_answered(tmp
     )
     settings, host = Settings(provider="envoy", assume="ready"), model_manifests.HOST
     async with running(path, settings=settings, logs_requests=True) as up:
-        await up.says("serving 1 host at")
+        await up.wait_for_log("serving 1 host at")
         async with aiohttp.ClientSession(f"http://127.0.0.1:{up.port}") as session:
             page = await (await session.get("/", headers={"Host": "other.test"})).text()
             assert page.splitlines()[1:] == [f"  {host}"]
             await session.post("/v1/completions", json={"model": "none"}, headers={"Host": host})
             await session.get("/v1/models", headers={"Host": host})
-        await up.says(f"404 POST /v1/completions: unknown model on host {host}")
-        await up.says(f"200 GET /v1/models: rule model-list on host {host}")
+        await up.wait_for_log(f"404 POST /v1/completions: unknown model on host {host}")
+        await up.wait_for_log(f"200 GET /v1/models: rule model-list on host {host}")

@@ -240,7 +240,7 @@ async def test_up_serves_the_model_host_at_its_own_address(tmp_path):
             host.run.lines.clear()
             objects = [config(modelHost="new.example.com"), service("a", models)]
             host.run.path.write_text(yaml.safe_dump_all(objects))
-            await host.run.says("serving")
+            await host.run.wait_for_log("serving")
             await host.run.up._gateway.server.wait_for_acks()
             async with host.session.get("/v1/models", headers={"Host": address}) as response:
                 assert response.status == status

@@ -15,7 +15,7 @@ from ingressctl.dataplane.activator.server import ActivatorServer
 from ingressctl.providers.envoy.upstream import backpressure
 from ingressctl.proxy.local.command_backends import Command, CommandBackends
 from ingressctl.proxy.local.replica_set import Reporter
-from tests.envoy.local_proxy import PATIENCE
+from tests.envoy.local_proxy import TIMEOUT_SECONDS
 from tests.envoy.models.host import CHAT, serve
 from tests.model_manifests import domain, service
 
@@ -45,7 +45,7 @@ async def stream(host, **behavior):
 @pytest.mark.slow
 @each_mode
 async def test_a_timeout_limits_only_the_start_of_a_response(tmp_path, mode):
-    async with run_model(tmp_path, mode, timeout=2) as host, asyncio.timeout(PATIENCE):
+    async with run_model(tmp_path, mode, timeout=2) as host, asyncio.timeout(TIMEOUT_SECONDS):
         while await stream(host) != (200, True):  # the server may take longer to start
             pass
         results = await asyncio.gather(stream(host, pause=3.5), stream(host, start=30))
@@ -62,8 +62,10 @@ async def test_slow_answers_and_long_streams_succeed_by_default(tmp_path, mode):
 
 @each_mode
 async def test_a_crash_closes_the_stream_and_counts_as_a_failure(tmp_path, monkeypatch, mode):
-    monkeypatch.setattr(backpressure, "CLOSE_DELAY_SECONDS", 10 * PATIENCE)  # no hop may wait
-    async with run_model(tmp_path, mode) as host, asyncio.timeout(PATIENCE):
+    monkeypatch.setattr(
+        backpressure, "CLOSE_DELAY_SECONDS", 10 * TIMEOUT_SECONDS
+    )  # no hop may wait
+    async with run_model(tmp_path, mode) as host, asyncio.timeout(TIMEOUT_SECONDS):
         assert await stream(host) == (200, True)
         with pytest.raises(aiohttp.ClientPayloadError):
             await stream(host, pause=0.5, crash=True)

@@ -18,7 +18,7 @@ from ingressctl.cluster.client import prometheus
 from ingressctl.proxy.local import https
 from ingressctl.reconcile.writes.rollout_steps import evaluate_gate
 from tests.envoy import backends
-from tests.envoy.local_proxy import PATIENCE
+from tests.envoy.local_proxy import TIMEOUT_SECONDS
 from tests.envoy.models.host import CHAT, serve
 from tests.model_manifests import service
 from tests.prometheus import running_prometheus
@@ -95,7 +95,7 @@ async def test_the_gate_of_the_example_tells_a_slow_canary_from_the_stable_pods(
     async with (
         serve(tmp_path, [service("a", "llm", canary=50)], pods) as host,
         backends.serve(scrape) as metrics,
-        asyncio.timeout(PATIENCE),
+        asyncio.timeout(TIMEOUT_SECONDS),
     ):
         host.pods["a-next-predictor/0"].delay = 2.6
         with running_prometheus(tmp_path, f"{metrics.host}:{metrics.port}") as url:

@@ -504,9 +504,9 @@ def _walk(nodes: dict[str, Any], name: str, way: tuple[str, ...]) -> None:
 def test_integer_overflow_is_rejected(field: str, most: int, kind: str, compat: Compat) -> None:
     """Go controllers cannot decode such an object, even though the minimal CRD accepts it."""
     path = f"spec.{field}"
-    told = collect_errors(graph(**{field: most + 1}), compat=compat)
-    assert told.keys() == {path}
-    assert f"cannot unmarshal number {most + 1} into Go value of type {kind}" in told[path]
+    errors = collect_errors(graph(**{field: most + 1}), compat=compat)
+    assert errors.keys() == {path}
+    assert f"cannot unmarshal number {most + 1} into Go value of type {kind}" in errors[path]
     assert path not in collect_errors(graph(**{field: most}), compat=compat)
     assert collect_errors(graph(**{field: -most - 2}), compat=compat).keys() == {path}
 

@@ -68,8 +68,8 @@ def test_every_admission_error_has_a_path_and_a_remedy(obj: dict[str, Any], comp
 def test_integer_overflow_is_rejected(field: str, bits: int) -> None:
     """The reconciler rejects it too, in case the object was stored without the webhook."""
     path, most = f"spec.predictor.{field}", 2 ** (bits - 1) - 1
-    told = collect_errors(canary_service(**{field: most + 1}))
-    assert f"{most + 1} into Go value of type int{bits}" in told[path]
+    errors = collect_errors(canary_service(**{field: most + 1}))
+    assert f"{most + 1} into Go value of type int{bits}" in errors[path]
     with pytest.raises(FieldTypeError) as caught:
         InferenceService(service({"predictor": {field: most + 1}}))
     assert caught.value.path == path
@@ -119,17 +119,17 @@ def test_all_schema_errors_are_reported_together() -> None:
 def test_type_errors_match_the_api_server_messages(
     fields: dict[str, Any], path: str, wanted: str, found: str
 ) -> None:
-    told = collect_errors(service({"predictor": {"model": MODEL, **fields}}))
+    errors = collect_errors(service({"predictor": {"model": MODEL, **fields}}))
     path = f"spec.predictor.{path}"
-    assert told == {
+    assert errors == {
         path: f'InferenceService.serving.kserve.io "iris" is invalid: {path}: Invalid value: '
         f'"{found}": {path} in body must be of type {wanted}: "{found}"'
     }
 
 
 def test_unsupported_value_error_lists_the_supported_values() -> None:
-    told = collect_errors(service({"predictor": {"model": MODEL, "scaleMetric": "gpu"}}))
-    assert told["spec.predictor.scaleMetric"].endswith(
+    errors = collect_errors(service({"predictor": {"model": MODEL, "scaleMetric": "gpu"}}))
+    assert errors["spec.predictor.scaleMetric"].endswith(
         'Unsupported value: "gpu": supported values: "cpu", "memory", "concurrency", "rps"'
     )
 
@@ -261,8 +261,8 @@ class TestCanaries:
         assert collect_errors(canary_service(canary(50), canary(50, "v3"))) == {}
 
     def test_a_sum_over_a_hundred_is_refused(self) -> None:
-        told = collect_errors(canary_service(canary(60), canary(50, "v3")))
-        assert told == {"spec.canary": "sum of canary trafficPercent values (110) must be <= 100"}
+        errors = collect_errors(canary_service(canary(60), canary(50, "v3")))
+        assert errors == {"spec.canary": "sum of canary trafficPercent values (110) must be <= 100"}
 
     @pytest.mark.parametrize("percent", [-1, 101])
     def test_a_percentage_has_its_own_path(self, percent: int) -> None:
@@ -271,12 +271,12 @@ class TestCanaries:
 
     @pytest.mark.parametrize("name", [None, ""])
     def test_a_name_is_required(self, name: str | None) -> None:
-        told = collect_errors(canary_service(canary(10, name)))
-        assert "predictor.name is required" in told["spec.canary[0].predictor.name"]
+        errors = collect_errors(canary_service(canary(10, name)))
+        assert "predictor.name is required" in errors["spec.canary[0].predictor.name"]
 
     def test_duplicate_name_is_reported_on_the_second_entry(self) -> None:
-        told = collect_errors(canary_service(canary(1), canary(2)))
-        assert "is duplicated" in told["spec.canary[1].predictor.name"]
+        errors = collect_errors(canary_service(canary(1), canary(2)))
+        assert "is duplicated" in errors["spec.canary[1].predictor.name"]
 
     def test_each_autoscaling_field_of_a_canary_is_rejected(self) -> None:
         scaled = canary(
@@ -288,8 +288,8 @@ class TestCanaries:
         }
 
     def test_a_stopped_stable_allows_no_replicas(self) -> None:
-        told = collect_errors(canary_service(canary(1, minReplicas=1), minReplicas=0))
-        assert list(told) == ["spec.canary[0].predictor.minReplicas"]
+        errors = collect_errors(canary_service(canary(1, minReplicas=1), minReplicas=0))
+        assert list(errors) == ["spec.canary[0].predictor.minReplicas"]
 
 
 @pytest.mark.parametrize("name", ["V2", "v_2", "-v2", "V-", "v.2", "v" * 64])
@@ -312,8 +312,8 @@ class TestTrafficPercent:
         assert collect_errors(self.percent(value), compat=KSERVE) == {}
 
     def test_it_has_no_effect_in_standard_mode(self) -> None:
-        told = collect_errors(self.percent(20, annotations=STANDARD))
-        assert "spec.canary" in told["spec.predictor.canaryTrafficPercent"]
+        errors = collect_errors(self.percent(20, annotations=STANDARD))
+        assert "spec.canary" in errors["spec.predictor.canaryTrafficPercent"]
         by_default = {"deploy": '{"defaultDeploymentMode": "RawDeployment"}'}
         assert collect_errors(self.percent(20), config=by_default)
         assert (
@@ -340,16 +340,16 @@ class TestTrafficPercent:
 class TestUpdates:
     def test_the_mode_sticks(self) -> None:
         old = service(status={"deploymentMode": "Serverless"})
-        told = collect_errors(service(annotations=STANDARD), old=old)
+        errors = collect_errors(service(annotations=STANDARD), old=old)
         path = f"metadata.annotations[{MODE_ANNOTATION}]"
-        assert told == {
+        assert errors == {
             path: "update rejected: deploymentMode cannot be changed from 'Knative' to 'Standard'"
         }
 
     def test_a_promotion_brings_the_model(self) -> None:
         renamed = service({"predictor": {"model": MODEL, "name": "v2"}})
-        told = collect_errors(renamed, old=service())
-        assert told == {"spec.predictor.name": "predictor.name change requires a model change"}
+        errors = collect_errors(renamed, old=service())
+        assert errors == {"spec.predictor.name": "predictor.name change requires a model change"}
         moved = {**MODEL, "storageUri": "gs://models/v2"}
         promoted = service({"predictor": {"model": moved, "name": "v2"}})
         assert collect_errors(promoted, old=service()) == {}
@@ -394,14 +394,14 @@ class TestMultiNode:
         assert found == ()
 
     def test_sizes_and_containers(self) -> None:
-        told = collect_errors(
+        errors = collect_errors(
             self.worker(
                 pipelineParallelSize=0,
                 tensorParallelSize=0,
                 containers=[{"resources": {"limits": {"acme.io/gpu": 1}}}, {}],
             )
         )
-        assert set(told) == {
+        assert set(errors) == {
             "spec.predictor.workerSpec.pipelineParallelSize",
             "spec.predictor.workerSpec.tensorParallelSize",
             "spec.predictor.workerSpec.containers",
@@ -431,8 +431,8 @@ class TestMultiNode:
     def test_multi_node_model_cannot_use_s3_storage(self) -> None:
         obj = self.worker()
         obj["spec"]["predictor"]["model"]["storageUri"] = "s3://bucket"
-        told = collect_errors(obj)
-        assert "Storage Protocol(s3)" in told["spec.predictor.model.storageUri"]
+        errors = collect_errors(obj)
+        assert "Storage Protocol(s3)" in errors["spec.predictor.model.storageUri"]
 
 
 def test_several_containers_need_a_serving_one() -> None:
@@ -443,7 +443,7 @@ def test_several_containers_need_a_serving_one() -> None:
 
 
 class TestStorageUris:
-    def told(self, *uris: dict[str, Any], **fields: Any) -> dict[str, str]:
+    def validate(self, *uris: dict[str, Any], **fields: Any) -> dict[str, str]:
         model = {"modelFormat": {"name": "sklearn"}, **fields}
         return collect_errors(service({"predictor": {"model": model, "storageUris": list(uris)}}))
 
@@ -451,20 +451,20 @@ class TestStorageUris:
         one = {"uri": "s3://b/one", "mountPath": "/mnt/models/one"}
         two = {"uri": "s3://b/two", "mountPath": "/mnt/models/two"}
         claim = {"uri": "pvc://c/m", "mountPath": "/data"}
-        assert self.told(one, two, claim) == {}
-        apart = self.told(one, {**two, "mountPath": "/srv/two"})
+        assert self.validate(one, two, claim) == {}
+        apart = self.validate(one, {**two, "mountPath": "/srv/two"})
         assert (
             "[/mnt/models/one /srv/two] have no common parent"
             in apart["spec.predictor.storageUris"]
         )
-        assert self.told(one, two, claim, claim) == {
+        assert self.validate(one, two, claim, claim) == {
             "spec.predictor.storageUris": "PVC storage paths must be unique"
         }
 
     def test_storage_uri_and_storage_uris_are_mutually_exclusive(self) -> None:
-        told = self.told({"uri": "s3://b/one"}, storageUri="s3://b/two")
+        errors = self.validate({"uri": "s3://b/one"}, storageUri="s3://b/two")
         text = "Setting both StorageURI and StorageURIs is not supported."
-        assert told == {"spec.predictor.storageUris": text}
+        assert errors == {"spec.predictor.storageUris": text}
         serving = {
             "name": "kserve-container",
             "env": [{"name": "STORAGE_URI", "value": "s3://b/m"}],
@@ -484,7 +484,7 @@ class TestStorageUris:
         ],
     )
     def test_paths_are_absolute(self, uri: dict[str, Any], path: str) -> None:
-        assert list(self.told(uri)) == [f"spec.predictor.storageUris[0].{path}"]
+        assert list(self.validate(uri)) == [f"spec.predictor.storageUris[0].{path}"]
 
     def test_the_path_has_a_default(self) -> None:
         spec = {"predictor": {"model": MODEL, "storageUris": [{"uri": "s3://b/one"}]}}
@@ -506,8 +506,10 @@ def test_no_container_sets_the_path_of_python() -> None:
         "spec.explainer.art.env",
     }
     serving = {"name": "kserve-container", "env": env}
-    told = collect_errors(runtime("a", containers=[serving], workerSpec={"containers": [serving]}))
-    assert set(told) == {"spec.containers[0].env", "spec.workerSpec.containers[0].env"}
+    errors = collect_errors(
+        runtime("a", containers=[serving], workerSpec={"containers": [serving]})
+    )
+    assert set(errors) == {"spec.containers[0].env", "spec.workerSpec.containers[0].env"}
 
 
 def test_missing_implementation_reproduces_the_kserve_panic() -> None:
@@ -530,8 +532,10 @@ ONE = {"name": "sklearn", "version": "1", "autoSelect": True, "priority": 1}
 
 class TestRuntimes:
     def test_runtimes_cannot_share_a_priority_for_a_format(self) -> None:
-        told = collect_errors(runtime("b", ONE), peers=(runtime("a", {**ONE, "name": "SKLearn"}),))
-        assert told == {
+        errors = collect_errors(
+            runtime("b", ONE), peers=(runtime("a", {**ONE, "name": "SKLearn"}),)
+        )
+        assert errors == {
             "spec.supportedModelFormats[0].priority": "same priority assigned for the model "
             "format sklearn in the clusterservingruntimes a and b"
         }
@@ -571,8 +575,8 @@ class TestRuntimes:
         assert collect_errors(twice) == {}
 
     def test_workers_cannot_be_removed(self) -> None:
-        told = collect_errors(runtime("a"), old=runtime("a", workerSpec={}))
-        assert told == {
+        errors = collect_errors(runtime("a"), old=runtime("a", workerSpec={}))
+        assert errors == {
             "spec.workerSpec": "the ClusterServingRuntime a is invalid: removing workerSpec "
             "where it already exists is not allowed"
         }
@@ -581,21 +585,21 @@ class TestRuntimes:
         resources = {"limits": {"acme.io/gpu": 1}}
         serving = {"name": "kserve-container", "resources": resources}
         worker = {"containers": [{"name": "worker-container", "resources": resources}]}
-        told = collect_errors(runtime("a", containers=[serving], workerSpec=worker))
-        assert set(told) == {
+        errors = collect_errors(runtime("a", containers=[serving], workerSpec=worker))
+        assert set(errors) == {
             "spec.containers[0].resources",
             "spec.workerSpec.containers[0].resources",
         }
 
     def test_a_priority_is_positive(self) -> None:
         path = "spec.supportedModelFormats[0].priority"
-        told = collect_errors(runtime("a", {**ONE, "priority": 0}))
-        assert told[path].endswith(f"{path} in body should be greater than or equal to 1")
+        errors = collect_errors(runtime("a", {**ONE, "priority": 0}))
+        assert errors[path].endswith(f"{path} in body should be greater than or equal to 1")
 
     def test_parallel_size_env_var_is_rejected(self) -> None:
         serving = {"name": "kserve-container", "env": [{"name": "TENSOR_PARALLEL_SIZE"}]}
-        told = collect_errors(runtime("a", containers=[serving], workerSpec={}))
-        assert list(told) == ["spec.containers[0].env"]
+        errors = collect_errors(runtime("a", containers=[serving], workerSpec={}))
+        assert list(errors) == ["spec.containers[0].env"]
 
 
 def test_other_kinds_are_not_judged() -> None:

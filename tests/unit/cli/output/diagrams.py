@@ -9,7 +9,7 @@ from ingressctl.cli.output.diagrams import graphs
 from ingressctl.cli.output.diagrams.model import Diagram
 
 
-def picture(**nodes: Any) -> Diagram:
+def build_diagram(**nodes: Any) -> Diagram:
     return drawn(g=nodes)
 
 

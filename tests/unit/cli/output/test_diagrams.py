@@ -12,7 +12,7 @@ from hypothesis import strategies as st
 
 from ingressctl.cli.output.diagrams import dot, mermaid, svg, tree
 from ingressctl.cli.output.diagrams.model import Box, Diagram, Edge
-from tests.unit.cli.output.diagrams import drawn, node, picture
+from tests.unit.cli.output.diagrams import build_diagram, drawn, node
 
 SVG = "{http://www.w3.org/2000/svg}"
 TEXTS = st.text(st.characters(codec="utf-8", exclude_categories=("Cc", "Cs")), max_size=12)
@@ -20,7 +20,7 @@ ROUTERS = st.sampled_from(["Sequence", "Splitter", "Ensemble", "Switch"])
 
 
 @st.composite
-def pictures(draw: st.DrawFn) -> Diagram:
+def diagrams(draw: st.DrawFn) -> Diagram:
     """Arbitrary graphs, with cycles, missing nodes and names that need escaping."""
     names = ["root", *draw(st.lists(TEXTS, max_size=4, unique=True))]
     target = st.one_of(
@@ -33,18 +33,18 @@ def pictures(draw: st.DrawFn) -> Diagram:
     )
     step = st.tuples(target, more).map(lambda pair: pair[0] | pair[1])
     found = {name: node(draw(ROUTERS), *draw(st.lists(step, max_size=4))) for name in names}
-    return picture(**found)
+    return build_diagram(**found)
 
 
 def test_a_splitter_shows_shares_by_the_sum_of_its_weights() -> None:
-    shown = picture(
+    shown = build_diagram(
         root=node("Splitter", {"serviceName": "a", "weight": 1}, {"serviceName": "b", "weight": 3})
     )
     assert [line.text for line in shown.edges] == ["1\n25 %", "2\n75 %"]
 
 
 def test_a_switch_shows_conditions_and_the_default() -> None:
-    shown = picture(
+    shown = build_diagram(
         root=node("Switch", {"condition": "a.b", "serviceName": "x"}, {"serviceName": "y"})
     )
     assert [line.text for line in shown.edges] == ["1\nif a.b", "2\notherwise"]
@@ -52,13 +52,15 @@ def test_a_switch_shows_conditions_and_the_default() -> None:
 
 def test_a_fallback_is_a_line_of_its_own() -> None:
     steps = {"serviceName": "a", "fallback": {"nodeName": "spare"}}
-    shown = picture(root=node("Sequence", steps), spare=node("Sequence", {"serviceName": "b"}))
+    shown = build_diagram(
+        root=node("Sequence", steps), spare=node("Sequence", {"serviceName": "b"})
+    )
     (fallback,) = (line for line in shown.edges if line.dashed)
     assert fallback.end == "g/spare"
 
 
 def test_a_loop_is_drawn_once() -> None:
-    shown = picture(
+    shown = build_diagram(
         root=node("Sequence", {"nodeName": "next"}), next=node("Sequence", {"nodeName": "root"})
     )
     assert [box.text for box in shown.boxes] == ["root\nSequence", "next\nSequence"]
@@ -82,29 +84,29 @@ def test_a_graph_that_is_a_step_is_drawn_within() -> None:
 
 
 def test_missing_node_is_shown_as_not_found() -> None:
-    shown = picture(root=node("Sequence", {"nodeName": "nobody"}))
+    shown = build_diagram(root=node("Sequence", {"nodeName": "nobody"}))
     assert [box.text for box in shown.boxes if box.shape == "missing"] == ["nobody\nnot found"]
 
 
 def test_a_node_that_nothing_leads_to_stands_for_itself() -> None:
-    shown = picture(root=node("Sequence", {"serviceName": "a"}), lost=node("Switch"))
+    shown = build_diagram(root=node("Sequence", {"serviceName": "a"}), lost=node("Switch"))
     assert [box.key for box in shown.find_roots()] == ["g/root", "g/lost"]
 
 
 def test_a_terminal_without_utf8_gets_ascii() -> None:
-    shown = picture(root=node("Sequence", {"serviceName": "a"}, {"serviceName": "b"}))
+    shown = build_diagram(root=node("Sequence", {"serviceName": "a"}, {"serviceName": "b"}))
     assert "\n".join(tree.render(shown, tree.ASCII)).isascii()
 
 
 @pytest.mark.slow
-@given(pictures())
+@given(diagrams())
 def test_tree_shows_every_box(shown: Diagram) -> None:
     lines = list(tree.render(shown))
     for box in shown.boxes:
         assert any(box.text.replace("\n", " · ") in line for line in lines)
 
 
-@given(pictures())
+@given(diagrams())
 def test_svg_is_xml_with_every_box_and_none_over_another(shown: Diagram) -> None:
     root = ElementTree.fromstring("\n".join(svg.render(shown)))
     boxes = [
@@ -122,17 +124,20 @@ def test_svg_is_xml_with_every_box_and_none_over_another(shown: Diagram) -> None
 
 def test_lines_between_the_same_boxes_do_not_hide_one_another() -> None:
     steps = ({"condition": name, "nodeName": "next"} for name in ("a", "b"))
-    shown = picture(root=node("Switch", *steps), next=node("Sequence", {"serviceName": "x"}))
+    shown = build_diagram(root=node("Switch", *steps), next=node("Sequence", {"serviceName": "x"}))
     root = ElementTree.fromstring("\n".join(svg.render(shown)))
     places = [(text.attrib["x"], text.attrib["y"]) for text in root.iter(f"{SVG}text")]
     assert len(places) == len(set(places))
-    said = [text.text for text in root.iter(f"{SVG}text")]
-    assert {"if a", "if b"} <= set(said)
+    labels = [text.text for text in root.iter(f"{SVG}text")]
+    assert {"if a", "if b"} <= set(labels)
 
 
 def test_limits_of_a_step_are_shown() -> None:
     step = {"serviceName": "a", "timeout": "2s", "retries": {"attempts": 2}}
-    assert picture(root=node("Sequence", step)).edges[0].text == "1\ntimeout 2s\nup to 3 attempts"
+    assert (
+        build_diagram(root=node("Sequence", step)).edges[0].text
+        == "1\ntimeout 2s\nup to 3 attempts"
+    )
 
 
 def test_an_object_is_the_root_of_its_own_tree() -> None:
@@ -145,7 +150,7 @@ def test_an_object_is_the_root_of_its_own_tree() -> None:
     assert list(tree.render(shown)) == ["InferenceGraph a/g · ready", "└─ Service a/g"]
 
 
-@given(pictures())
+@given(diagrams())
 def test_dot_quotes_every_name(shown: Diagram) -> None:
     text = "\n".join(dot.render(shown))
     bare = re.sub(r'"(?:[^"\\]|\\.)*"', "Q", text, flags=re.DOTALL)
@@ -154,7 +159,7 @@ def test_dot_quotes_every_name(shown: Diagram) -> None:
     assert len(statements) == len(shown.boxes) + len(shown.edges)
 
 
-@given(pictures())
+@given(diagrams())
 def test_mermaid_quotes_every_name(shown: Diagram) -> None:
     lines = list(mermaid.render(shown))
     assert len(lines) == 1 + len(shown.boxes) + len(shown.edges)
@@ -167,4 +172,4 @@ def test_mermaid_quotes_every_name(shown: Diagram) -> None:
 
 @pytest.mark.parametrize("form", [tree, dot, mermaid, svg])
 def test_graph_without_nodes_renders(form: Any) -> None:
-    assert list(form.render(picture()))
+    assert list(form.render(build_diagram()))

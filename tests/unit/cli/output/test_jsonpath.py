@@ -52,7 +52,7 @@ def test_a_path_picks(template: str, text: str) -> None:
 
 
 @pytest.mark.parametrize(
-    ("template", "says"),
+    ("template", "message"),
     [
         ("{.items[*}", "unclosed bracket"),
         ("{.items", "unclosed brace"),
@@ -65,6 +65,6 @@ def test_a_path_picks(template: str, text: str) -> None:
         ("{'open}", "unclosed"),
     ],
 )
-def test_invalid_template_is_rejected(template: str, says: str) -> None:
-    with pytest.raises(jsonpath.JsonPathError, match=says.replace("{", r"\{")):
+def test_invalid_template_is_rejected(template: str, message: str) -> None:
+    with pytest.raises(jsonpath.JsonPathError, match=message.replace("{", r"\{")):
         jsonpath.render(template, LIST)

@@ -25,7 +25,7 @@ ROUTE = kinds.BY_IDENTITY["gateway.networking.k8s.io", "HTTPRoute"]
 CONFIG = Ref("", "ConfigMap", "kserve", "inferenceservice-config")
 
 
-class Seen:
+class Observer:
     """Records everything that the cache reports."""
 
     def __init__(self) -> None:
@@ -49,7 +49,7 @@ class Seen:
         self.kept.append(kept)
 
     def handle_change(self, ref: Ref) -> None:
-        """Not looked at here."""
+        """These tests ignore changes."""
 
 
 class FakeInformer:
@@ -61,23 +61,23 @@ class FakeInformer:
         self.synced_version = 0
 
 
-def mirror(seen: Seen) -> ClusterCache:
+def build_cache(observer: Observer) -> ClusterCache:
     return ClusterCache(
         Settings(),
         claimants=pipeline.CLAIMANTS,
         sources=pipeline.SOURCES,
-        enqueue=seen.wake,
-        observer=seen,
+        enqueue=observer.wake,
+        observer=observer,
     )
 
 
-async def begun(seen: Seen, *objects: Raw) -> ClusterCache:
-    made_of = mirror(seen)
+async def start_cache(observer: Observer, *objects: Raw) -> ClusterCache:
+    cache = build_cache(observer)
     for obj in objects:
-        made_of.put(obj)
-    await made_of.start()
-    seen.woken.clear()
-    return made_of
+        cache.put(obj)
+    await cache.start()
+    observer.woken.clear()
+    return cache
 
 
 def versioned(obj: dict[str, Any], version: int, uid: str = "u") -> dict[str, Any]:
@@ -95,167 +95,167 @@ def deployment(name: str) -> dict[str, Any]:
 
 
 async def test_nothing_is_queued_before_the_initial_sync() -> None:
-    seen = Seen()
-    made_of = mirror(seen)
-    made_of.put(versioned(builders.service("iris"), 1))
-    assert seen.woken == []
-    await made_of.start()
-    assert seen.woken == [("iris", Priority.BULK)]
+    observer = Observer()
+    cache = build_cache(observer)
+    cache.put(versioned(builders.service("iris"), 1))
+    assert observer.woken == []
+    await cache.start()
+    assert observer.woken == [("iris", Priority.BULK)]
 
 
 async def test_change_queues_only_its_dependents() -> None:
-    seen = Seen()
-    made_of = await begun(seen)
+    observer = Observer()
+    cache = await start_cache(observer)
     for number in range(3):
         owner, child = ref_of(builders.service(f"s-{number}")), ref_of(deployment(f"d-{number}"))
-        made_of.store.record_lookups(owner, [Lookup("get", child, False)])
-    made_of.put(versioned(deployment("d-1"), 5))
-    assert seen.woken == [("s-1", Priority.CHANGE)]
-    made_of.remove(ref_of(deployment("d-1")), "6")
-    assert seen.woken == [("s-1", Priority.CHANGE)] * 2
-    made_of.put(versioned(deployment("unknown"), 7))
-    assert len(seen.woken) == 2
+        cache.store.record_lookups(owner, [Lookup("get", child, False)])
+    cache.put(versioned(deployment("d-1"), 5))
+    assert observer.woken == [("s-1", Priority.CHANGE)]
+    cache.remove(ref_of(deployment("d-1")), "6")
+    assert observer.woken == [("s-1", Priority.CHANGE)] * 2
+    cache.put(versioned(deployment("unknown"), 7))
+    assert len(observer.woken) == 2
 
 
 async def test_spec_edits_outrank_status_changes_and_bulk_work() -> None:
-    seen = Seen()
+    observer = Observer()
     iris = versioned(builders.service("iris"), 1)
-    made_of = await begun(seen, iris)
-    made_of.put(versioned({**iris, "status": {"x": 1}}, 2))
-    made_of.put(versioned(builders.service("iris", image="other"), 3))
-    assert seen.woken == [("iris", Priority.CHANGE), ("iris", Priority.EDIT)]
-    seen.woken.clear()
+    cache = await start_cache(observer, iris)
+    cache.put(versioned({**iris, "status": {"x": 1}}, 2))
+    cache.put(versioned(builders.service("iris", image="other"), 3))
+    assert observer.woken == [("iris", Priority.CHANGE), ("iris", Priority.EDIT)]
+    observer.woken.clear()
     for number in range(BULK_THRESHOLD + 1):
         owner = ref_of(builders.service(f"s-{number}"))
-        made_of.store.record_lookups(owner, [Lookup("get", ref_of(deployment("all")), False)])
-    made_of.put(versioned(deployment("all"), 4))
-    assert {urgency for _, urgency in seen.woken} == {Priority.BULK}
-    assert len(seen.woken) == BULK_THRESHOLD + 1
+        cache.store.record_lookups(owner, [Lookup("get", ref_of(deployment("all")), False)])
+    cache.put(versioned(deployment("all"), 4))
+    assert {urgency for _, urgency in observer.woken} == {Priority.BULK}
+    assert len(observer.woken) == BULK_THRESHOLD + 1
 
 
 async def test_stale_versions_change_nothing() -> None:
     """A watch can repeat a version that a write's response has already delivered."""
-    seen = Seen()
+    observer = Observer()
     new = versioned(builders.service("iris", image="new"), 10)
-    made_of = await begun(seen, new)
+    cache = await start_cache(observer, new)
     for version in (9, 10):
-        made_of.put(versioned(builders.service("iris", image="old"), version))
-    assert made_of.store.get(ref_of(new)) == new
-    assert seen.woken == []
+        cache.put(versioned(builders.service("iris", image="old"), version))
+    assert cache.store.get(ref_of(new)) == new
+    assert observer.woken == []
 
 
 async def test_stale_events_of_a_recreated_object_are_ignored() -> None:
     """The controller deleted and recreated the object before the watch caught up."""
-    seen = Seen()
+    observer = Observer()
     again = versioned(deployment("d"), 12, uid="second")
-    made_of = await begun(seen, again)
-    made_of.put(versioned(deployment("d"), 10, uid="first"))
-    made_of.remove(ref_of(again), "11")
-    assert made_of.store.get(ref_of(again)) == again
-    made_of.remove(ref_of(again), "13")
-    assert made_of.store.get(ref_of(again)) is None
+    cache = await start_cache(observer, again)
+    cache.put(versioned(deployment("d"), 10, uid="first"))
+    cache.remove(ref_of(again), "11")
+    assert cache.store.get(ref_of(again)) == again
+    cache.remove(ref_of(again), "13")
+    assert cache.store.get(ref_of(again)) is None
 
 
 async def test_object_written_during_a_list_is_kept() -> None:
     """The list is at version 20, so it lacks the object that was written at version 25."""
-    made_of = await begun(
-        Seen(), versioned(deployment("written"), 25), versioned(deployment("old"), 5)
+    cache = await start_cache(
+        Observer(), versioned(deployment("written"), 25), versioned(deployment("old"), 5)
     )
-    for ref in made_of.known(kinds.BY_IDENTITY["apps", "Deployment"], ""):
-        made_of.remove(ref, "20")
-    assert made_of.store.get(ref_of(deployment("old"))) is None
-    assert made_of.store.get(ref_of(deployment("written"))) is not None
+    for ref in cache.known(kinds.BY_IDENTITY["apps", "Deployment"], ""):
+        cache.remove(ref, "20")
+    assert cache.store.get(ref_of(deployment("old"))) is None
+    assert cache.store.get(ref_of(deployment("written"))) is not None
 
 
 async def test_late_write_response_does_not_resurrect_a_deleted_object() -> None:
     """The deletion at version 12 arrives before the response to the write at version 10."""
-    made_of = await begun(Seen())
+    cache = await start_cache(Observer())
     informer = FakeInformer(kinds.BY_IDENTITY["apps", "Deployment"])
-    made_of.register(informer)
+    cache.register(informer)
     late, new = versioned(deployment("d"), 10), versioned(deployment("d"), 13, uid="second")
-    made_of.record_response(ref_of(late), late)
-    assert made_of.store.get(ref_of(late)) == late, "the watch has not come so far"
-    made_of.remove(ref_of(late), "12")
+    cache.record_response(ref_of(late), late)
+    assert cache.store.get(ref_of(late)) == late, "the watch has not come so far"
+    cache.remove(ref_of(late), "12")
     informer.synced_version = 12
-    made_of.record_response(ref_of(late), late)
-    assert made_of.store.get(ref_of(late)) is None
-    made_of.record_response(ref_of(new), new)
-    assert made_of.store.get(ref_of(new)) == new
+    cache.record_response(ref_of(late), late)
+    assert cache.store.get(ref_of(late)) is None
+    cache.record_response(ref_of(new), new)
+    assert cache.store.get(ref_of(new)) == new
 
 
 async def test_a_broken_configuration_keeps_the_last_good_one() -> None:
-    seen = Seen()
+    observer = Observer()
     good = versioned(builders.config(), 1)
-    made_of = await begun(seen, good)
+    cache = await start_cache(observer, good)
     broken = versioned({**builders.config(), "data": {"ingress": "{"}}, 2)
-    made_of.put(broken)
-    assert made_of.store.get(CONFIG) == good
-    assert seen.configurations == [(True, 1)]
+    cache.put(broken)
+    assert cache.store.get(CONFIG) == good
+    assert observer.configurations == [(True, 1)]
     better = versioned(builders.config(ingressDomain="example.org"), 3)
-    made_of.put(better)
-    assert made_of.store.get(CONFIG) == better
-    assert seen.configurations == [(True, 1), (True, 0)]
+    cache.put(better)
+    assert cache.store.get(CONFIG) == better
+    assert observer.configurations == [(True, 1), (True, 0)]
 
 
 async def test_invalid_configuration_is_used_until_a_valid_one_exists() -> None:
     """Each invalid version is used, so that services report the current error."""
-    seen = Seen()
+    observer = Observer()
     broken = versioned({**builders.config(), "data": {"ingress": "{"}}, 1)
-    made_of = await begun(seen, broken)
+    cache = await start_cache(observer, broken)
     worse = versioned({**builders.config(), "data": {"ingress": "["}}, 2)
-    made_of.put(worse)
-    assert made_of.store.get(CONFIG) == worse
-    assert made_of.misconfigured
+    cache.put(worse)
+    assert cache.store.get(CONFIG) == worse
+    assert cache.misconfigured
     good = versioned(builders.config(), 3)
-    made_of.put(good)
-    assert not made_of.misconfigured
-    made_of.put(versioned(worse, 4))
-    assert made_of.store.get(CONFIG) == good
-    assert not made_of.misconfigured
-    assert seen.kept == [False, False, True, True]
+    cache.put(good)
+    assert not cache.misconfigured
+    cache.put(versioned(worse, 4))
+    assert cache.store.get(CONFIG) == good
+    assert not cache.misconfigured
+    assert observer.kept == [False, False, True, True]
 
 
 async def test_deleted_configuration_is_kept_and_reported_once() -> None:
-    seen = Seen()
+    observer = Observer()
     good = versioned(builders.config(), 1)
-    made_of = await begun(seen, good)
-    made_of.remove(CONFIG, "2")
-    made_of.remove(CONFIG, "9")  # the next list lacks it too
-    assert made_of.store.get(CONFIG) == good
-    assert seen.configurations == [(False, 0)]
-    made_of.put(versioned(builders.config(ingressDomain="example.org"), 10, uid="second"))
-    assert seen.configurations == [(False, 0), (True, 0)]
-    made_of.remove(CONFIG, "11")
-    assert seen.configurations[2:] == [(False, 0)]
+    cache = await start_cache(observer, good)
+    cache.remove(CONFIG, "2")
+    cache.remove(CONFIG, "9")  # the next list lacks it too
+    assert cache.store.get(CONFIG) == good
+    assert observer.configurations == [(False, 0)]
+    cache.put(versioned(builders.config(ingressDomain="example.org"), 10, uid="second"))
+    assert observer.configurations == [(False, 0), (True, 0)]
+    cache.remove(CONFIG, "11")
+    assert observer.configurations[2:] == [(False, 0)]
 
 
 async def test_an_object_that_rules_cannot_read_is_left_out_until_it_can_be() -> None:
-    seen = Seen()
-    made_of = await begun(seen)
+    observer = Observer()
+    cache = await start_cache(observer)
     route = {
         "apiVersion": "gateway.networking.k8s.io/v1",
         "kind": "HTTPRoute",
         "metadata": {"name": "odd", "namespace": "team-a"},
         "spec": {"rules": "none"},
     }
-    made_of.put(versioned(route, 1))
-    assert made_of.store.get(ref_of(route)) is None
+    cache.put(versioned(route, 1))
+    assert cache.store.get(ref_of(route)) is None
     fine = versioned({**route, "spec": {"rules": []}}, 2)
-    made_of.put(fine)
-    assert made_of.store.get(ref_of(route)) == fine
-    made_of.put(versioned(route, 3))
-    assert made_of.store.get(ref_of(route)) is None
-    made_of.remove(ref_of(route), "4")
-    assert seen.left_out == [("odd", True), ("odd", False), ("odd", True), ("odd", False)]
+    cache.put(fine)
+    assert cache.store.get(ref_of(route)) == fine
+    cache.put(versioned(route, 3))
+    assert cache.store.get(ref_of(route)) is None
+    cache.remove(ref_of(route), "4")
+    assert observer.left_out == [("odd", True), ("odd", False), ("odd", True), ("odd", False)]
 
 
 async def test_incomplete_kinds_follow_the_informer_state() -> None:
     """A kind that was never served is complete. One that disappears is incomplete."""
-    made_of = mirror(Seen())
+    cache = build_cache(Observer())
     route = FakeInformer(ROUTE, "v1")
-    made_of.register(route)
-    assert made_of.incomplete == {(*ROUTE.identity, None)}
-    assert not made_of.has_synced
+    cache.register(route)
+    assert cache.incomplete == {(*ROUTE.identity, None)}
+    assert not cache.has_synced
     expected: list[tuple[InformerState, bool]] = [
         ("absent", False),
         ("live", False),
@@ -265,35 +265,35 @@ async def test_incomplete_kinds_follow_the_informer_state() -> None:
         ("failing", True),
     ]
     for state, gap in expected:
-        made_of.state(route, state, "")
-        assert bool(made_of.incomplete) is gap, state
+        cache.state(route, state, "")
+        assert bool(cache.incomplete) is gap, state
 
 
 async def test_crd_installation_or_removal_queues_every_owner() -> None:
-    seen = Seen()
-    made_of = mirror(seen)
-    made_of.put(versioned(builders.service("iris"), 1))
+    observer = Observer()
+    cache = build_cache(observer)
+    cache.put(versioned(builders.service("iris"), 1))
     route = FakeInformer(ROUTE, "v1")
-    made_of.register(route)
-    made_of.state(route, "absent", "")
-    await made_of.start()
-    assert ROUTE.identity in made_of.settings.absent
-    seen.woken.clear()
-    made_of.state(route, "live", "")
-    assert seen.woken == [("iris", Priority.BULK)]
-    assert ROUTE.identity not in made_of.settings.absent
-    made_of.state(route, "absent", "")
-    assert ROUTE.identity not in made_of.settings.absent, "it was there: its objects are unknown"
-    assert len(seen.woken) == 2
+    cache.register(route)
+    cache.state(route, "absent", "")
+    await cache.start()
+    assert ROUTE.identity in cache.settings.absent
+    observer.woken.clear()
+    cache.state(route, "live", "")
+    assert observer.woken == [("iris", Priority.BULK)]
+    assert ROUTE.identity not in cache.settings.absent
+    cache.state(route, "absent", "")
+    assert ROUTE.identity not in cache.settings.absent, "it was there: its objects are unknown"
+    assert len(observer.woken) == 2
 
 
 async def test_objects_are_written_in_a_version_that_is_served() -> None:
-    made_of = mirror(Seen())
-    assert made_of.select_version(ROUTE.identity, "v1") == "v1"
-    made_of.state(FakeInformer(ROUTE, "v1beta1"), "live", "")
-    assert made_of.select_version(ROUTE.identity, "v1") == "v1beta1"
-    made_of.state(FakeInformer(ROUTE, "v1", "v1beta1"), "live", "")
-    assert made_of.select_version(ROUTE.identity, "v1") == "v1"
+    cache = build_cache(Observer())
+    assert cache.select_version(ROUTE.identity, "v1") == "v1"
+    cache.state(FakeInformer(ROUTE, "v1beta1"), "live", "")
+    assert cache.select_version(ROUTE.identity, "v1") == "v1beta1"
+    cache.state(FakeInformer(ROUTE, "v1", "v1beta1"), "live", "")
+    assert cache.select_version(ROUTE.identity, "v1") == "v1"
 
 
 def nested(levels: int) -> Any:
@@ -305,63 +305,63 @@ def nested(levels: int) -> Any:
 
 async def test_unstorable_object_does_not_affect_others() -> None:
     """An API server accepts 300 levels of nesting, which the cache cannot store."""
-    seen = Seen()
-    made_of = await begun(seen, versioned(builders.service("iris"), 1))
+    observer = Observer()
+    cache = await start_cache(observer, versioned(builders.service("iris"), 1))
     odd = versioned(builders.service("odd"), 2)
     odd["spec"] = {"predictor": {"logger": nested(300)}}
-    made_of.put(odd)
-    made_of.put(versioned(builders.service("rose"), 3))
-    assert seen.left_out == [("odd", True)]
-    assert [ref.name for ref in made_of.store.index.list_refs(ref_of(odd)[:2], None)] == [
+    cache.put(odd)
+    cache.put(versioned(builders.service("rose"), 3))
+    assert observer.left_out == [("odd", True)]
+    assert [ref.name for ref in cache.store.index.list_refs(ref_of(odd)[:2], None)] == [
         "iris",
         "rose",
     ]
-    made_of.put(versioned(builders.service("odd"), 4))
-    assert seen.left_out == [("odd", True), ("odd", False)]
+    cache.put(versioned(builders.service("odd"), 4))
+    assert observer.left_out == [("odd", True), ("odd", False)]
 
 
 async def test_failing_claimant_does_not_block_startup() -> None:
-    seen = Seen()
+    observer = Observer()
 
     def fail(obj: Raw, reads: Any) -> tuple[Claim, ...]:
         raise TypeError("odd")
 
     claimant = Claimant(("serving.kserve.io", "InferenceService"), fail)
-    made_of = ClusterCache(
+    cache = ClusterCache(
         Settings(),
         claimants=(claimant,),
         sources=pipeline.SOURCES,
-        enqueue=seen.wake,
-        observer=seen,
+        enqueue=observer.wake,
+        observer=observer,
     )
-    made_of.put(versioned(builders.service("iris"), 1))
-    await made_of.start()
-    assert [name for name, _ in seen.woken] == ["iris"]
+    cache.put(versioned(builders.service("iris"), 1))
+    await cache.start()
+    assert [name for name, _ in observer.woken] == ["iris"]
 
 
 async def test_lower_resource_versions_are_accepted_after_a_restore() -> None:
-    seen = Seen()
-    made_of = await begun(seen, versioned(deployment("d"), 100))
+    observer = Observer()
+    cache = await start_cache(observer, versioned(deployment("d"), 100))
     earlier = versioned(deployment("d"), 50)
-    made_of.put(earlier)
-    assert made_of.store.get(ref_of(earlier)) != earlier
-    made_of.put(earlier, allow_older=True)
-    assert made_of.store.get(ref_of(earlier)) == earlier
+    cache.put(earlier)
+    assert cache.store.get(ref_of(earlier)) != earlier
+    cache.put(earlier, allow_older=True)
+    assert cache.store.get(ref_of(earlier)) == earlier
 
 
 async def test_a_kind_stays_absent_through_an_outage() -> None:
-    made_of, route, service = mirror(Seen()), FakeInformer(ROUTE), FakeInformer(ISVC)
-    made_of.state(route, "absent", "")
-    made_of.state(service, "live", "")
-    await made_of.start()
+    cache, route, service = build_cache(Observer()), FakeInformer(ROUTE), FakeInformer(ISVC)
+    cache.state(route, "absent", "")
+    cache.state(service, "live", "")
+    await cache.start()
     for informer, state in (
         (route, "failing"),
         (service, "failing"),
         (service, "live"),
         (route, "absent"),
     ):
-        made_of.state(informer, state, "")
-        assert made_of.settings.absent == {ROUTE.identity}
+        cache.state(informer, state, "")
+        assert cache.settings.absent == {ROUTE.identity}
 
 
 @pytest.mark.parametrize(
@@ -377,10 +377,10 @@ async def test_a_kind_stays_absent_through_an_outage() -> None:
 def test_all_is_known_only_when_every_namespace_is_listed(
     here: str, there: str, *, known: bool
 ) -> None:
-    made_of = mirror(Seen())
+    cache = build_cache(Observer())
     for namespace, states in (("team-a", here), ("team-b", there)):
         for resource, state in zip((ISVC, ROUTE), states.split(), strict=True):
             follower = FakeInformer(resource)
             follower.namespace = namespace
-            made_of.state(follower, state, "")
-    assert made_of.has_complete_lists((ISVC.identity, ROUTE.identity)) is known
+            cache.state(follower, state, "")
+    assert cache.has_complete_lists((ISVC.identity, ROUTE.identity)) is known

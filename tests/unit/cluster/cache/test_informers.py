@@ -38,18 +38,18 @@ ROUTE_OBJECT = {
 TIMING = InformerTiming(idle_timeout=1.0, discovery_retry=0.05, first_retry=0.02, max_retry=0.2)
 
 
-class Heard:
+class Recorder:
     """Records the informer's callbacks."""
 
     def __init__(self) -> None:
         self.objects: dict[Ref, Raw] = {}
         self.states: list[InformerState] = []
-        self.told: Counter[Ref] = Counter()
+        self.updates: Counter[Ref] = Counter()
 
     def put(self, item: serialization.StoreItem, *, allow_older: bool = False) -> None:
         obj = serialization.deserialize(item)
         self.objects[ref_of(obj)] = obj
-        self.told[ref_of(obj)] += 1
+        self.updates[ref_of(obj)] += 1
 
     def remove(self, ref: Ref, version: str) -> None:
         assert int(version)
@@ -67,14 +67,14 @@ class Heard:
 
 
 @contextlib.asynccontextmanager
-async def following(
+async def watching(
     client: RestClient, resource: Resource = SERVICE, namespace: str = ""
-) -> AsyncIterator[Heard]:
-    heard, ended = Heard(), asyncio.Event()
-    informer = Informer(client, resource, namespace, heard, TIMING)
+) -> AsyncIterator[Recorder]:
+    recorder, ended = Recorder(), asyncio.Event()
+    informer = Informer(client, resource, namespace, recorder, TIMING)
     task = asyncio.ensure_future(informer.run(ended))
     try:
-        yield heard
+        yield recorder
         assert not task.done(), "an informer never ends by itself"
     finally:
         ended.set()
@@ -104,64 +104,64 @@ async def watched(server: ApiServer) -> None:
 async def test_pages_are_put_together(server: ApiServer, client: RestClient) -> None:
     server.page = 3
     server.put(*(builders.service(f"s-{number}") for number in range(10)))
-    async with following(client) as heard:
-        await eventually("live", lambda: heard.states == ["live"])
-        assert heard.names == {f"s-{number}" for number in range(10)}
+    async with watching(client) as recorder:
+        await eventually("live", lambda: recorder.states == ["live"])
+        assert recorder.names == {f"s-{number}" for number in range(10)}
         assert server.counts["list", SERVICE.plural] == 4
-        assert all(obj["kind"] == "InferenceService" for obj in heard.objects.values())
+        assert all(obj["kind"] == "InferenceService" for obj in recorder.objects.values())
 
 
 async def test_changes_come_by_the_watch_and_not_by_lists(
     server: ApiServer, client: RestClient
 ) -> None:
-    async with following(client) as heard:
+    async with watching(client) as recorder:
         await watched(server)
         server.put(builders.service("iris"))
-        await eventually("added", lambda: heard.names == {"iris"})
+        await eventually("added", lambda: recorder.names == {"iris"})
         server.patch("InferenceService", "iris", {"spec": {"x": 1}})
-        await eventually("changed", lambda: heard.told[next(iter(heard.objects))] == 2)
+        await eventually("changed", lambda: recorder.updates[next(iter(recorder.objects))] == 2)
         server.delete("InferenceService", "iris")
-        await eventually("gone", lambda: not heard.names)
+        await eventually("gone", lambda: not recorder.names)
         assert server.counts["list", SERVICE.plural] == 1
 
 
 async def test_a_namespace_alone(server: ApiServer, client: RestClient) -> None:
     server.only_in = "team-a"
     server.put(builders.service("iris"), builders.service("rose", "team-b"))
-    async with following(client, namespace="team-a") as heard:
-        await eventually("live", lambda: heard.states == ["live"])
+    async with watching(client, namespace="team-a") as recorder:
+        await eventually("live", lambda: recorder.states == ["live"])
         server.put(builders.service("late", "team-b"), builders.service("lily"))
-        await eventually("another", lambda: heard.names == {"iris", "lily"})
+        await eventually("another", lambda: recorder.names == {"iris", "lily"})
 
 
 async def test_a_cut_stream_is_taken_up_where_it_was(server: ApiServer, client: RestClient) -> None:
     """The watch resumes without a list, and no event is lost or repeated."""
-    async with following(client) as heard:
+    async with watching(client) as recorder:
         for number in range(5):
             await watched(server)
             server.watches.cut()
             server.put(builders.service(f"s-{number}"))
-            await eventually("told", lambda number=number: f"s-{number}" in heard.names)
-        assert set(heard.told.values()) == {1}
+            await eventually("reported", lambda number=number: f"s-{number}" in recorder.names)
+        assert set(recorder.updates.values()) == {1}
         assert server.counts["list", SERVICE.plural] == 1
 
 
 async def test_idle_watch_is_restarted(server: ApiServer, client: RestClient) -> None:
-    async with following(client) as heard:
+    async with watching(client) as recorder:
         await watched(server)
         server.watches.stalled = True
         server.put(builders.service("iris"))
         watches = server.counts["watch", SERVICE.plural]
-        await eventually("anew", lambda: server.counts["watch", SERVICE.plural] > watches)
-        assert heard.names == set()
+        await eventually("a new request", lambda: server.counts["watch", SERVICE.plural] > watches)
+        assert recorder.names == set()
         server.watches.stalled = False
-        await eventually("told", lambda: heard.names == {"iris"})
+        await eventually("reported", lambda: recorder.names == {"iris"})
 
 
 async def test_an_expired_watch_leads_to_a_list(server: ApiServer, client: RestClient) -> None:
     """The list removes the objects that were deleted in the meantime."""
     server.put(builders.service("iris"), builders.service("rose"))
-    async with following(client) as heard:
+    async with watching(client) as recorder:
         await watched(server)
         server.watches.stalled = True
         server.delete("InferenceService", "iris")
@@ -169,7 +169,7 @@ async def test_an_expired_watch_leads_to_a_list(server: ApiServer, client: RestC
         server.objects.expire()
         server.watches.cut()
         server.watches.stalled = False
-        await eventually("listed", lambda: heard.names == {"rose", "lily"})
+        await eventually("listed", lambda: recorder.names == {"rose", "lily"})
 
 
 async def test_expired_continue_token_restarts_the_list(
@@ -178,28 +178,30 @@ async def test_expired_continue_token_restarts_the_list(
     """A partial list must not remove objects."""
     server.page = 2
     server.put(*(builders.service(f"s-{number}") for number in range(5)))
-    async with following(client) as heard:
+    async with watching(client) as recorder:
         await watched(server)
         lists = server.counts["list", SERVICE.plural]
         server.faults.append(refusing("watch", 410, 1))
         seen: list[set[str]] = []
 
         def expire(verb: str, plural: str) -> web.StreamResponse | None:
-            seen.append(heard.names)
+            seen.append(recorder.names)
             if verb == "list" and server.counts["list", plural] == lists + 1:
                 server.objects.expire()
             return None
 
         server.faults.append(expire)
         server.watches.cut()
-        await eventually("anew", lambda: server.counts["list", SERVICE.plural] >= lists + 5)
+        await eventually(
+            "a new request", lambda: server.counts["list", SERVICE.plural] >= lists + 5
+        )
         assert all(len(names) == 5 for names in seen)
 
 
 @pytest.mark.parametrize("verb", ["list", "watch"])
 async def test_repeated_410_backs_off(server: ApiServer, client: RestClient, verb: str) -> None:
     server.faults.append(refusing(verb, 410, 10**6))
-    async with following(client):
+    async with watching(client):
         await asyncio.sleep(1.5)
     assert 3 <= server.counts[verb, SERVICE.plural] <= 20
 
@@ -209,7 +211,7 @@ async def test_repeated_watch_errors_back_off(
     server: ApiServer, client: RestClient, code: int
 ) -> None:
     server.faults.append(refusing("watch", code, 10**6))
-    async with following(client):
+    async with watching(client):
         await asyncio.sleep(1.5)
     assert 3 <= server.counts["watch", SERVICE.plural] <= 35
 
@@ -217,9 +219,9 @@ async def test_repeated_watch_errors_back_off(
 async def test_retry_after_is_honored(server: ApiServer, client: RestClient) -> None:
     server.faults.append(refusing("list", 429, 1, retry_after="1"))
     server.faults.append(refusing("watch", 429, 1, retry_after="1"))
-    async with following(client) as heard:
+    async with watching(client) as recorder:
         await watched(server)
-        assert heard.states == ["failing", "live"]
+        assert recorder.states == ["failing", "live"]
     for verb in ("list", "watch"):
         times = [it.at for it in server.log if it.verb == verb and it.plural == SERVICE.plural]
         assert times[1] - times[0] >= 1.0, verb
@@ -229,12 +231,12 @@ async def test_a_crd_that_comes_later(client: RestClient, server: ApiServer) -> 
     server.absent = {
         kind.place for kind in servers.api_resources.ALL_KINDS if kind.group == SERVICE.group
     }
-    async with following(client) as heard:
-        await eventually("absent", lambda: heard.states == ["absent"])
+    async with watching(client) as recorder:
+        await eventually("absent", lambda: recorder.states == ["absent"])
         server.bring(PLACE)
         server.put(builders.service("iris"))
-        await eventually("live", lambda: heard.states == ["absent", "live"])
-        assert heard.names == {"iris"}
+        await eventually("live", lambda: recorder.states == ["absent", "live"])
+        assert recorder.names == {"iris"}
 
 
 async def test_informer_recovers_when_its_crd_is_reinstalled(
@@ -242,17 +244,17 @@ async def test_informer_recovers_when_its_crd_is_reinstalled(
 ) -> None:
     """Cached objects are kept while the kind is not served."""
     server.put(builders.service("iris"))
-    async with following(client) as heard:
+    async with watching(client) as recorder:
         await watched(server)
         server.watches.stalled = True
         server.take(PLACE)
-        await eventually("absent", lambda: heard.states == ["live", "absent"])
-        assert heard.names == {"iris"}
+        await eventually("absent", lambda: recorder.states == ["live", "absent"])
+        assert recorder.names == {"iris"}
         server.watches.stalled = False
         server.bring(PLACE)
         server.objects.expire()
-        await eventually("live", lambda: heard.states == ["live", "absent", "live"])
-        assert heard.names == set()
+        await eventually("live", lambda: recorder.states == ["live", "absent", "live"])
+        assert recorder.names == set()
 
 
 async def test_informer_recovers_when_permission_is_granted(
@@ -260,21 +262,21 @@ async def test_informer_recovers_when_permission_is_granted(
 ) -> None:
     server.put(builders.service("iris"))
     server.forbidden.add(("list", SERVICE.plural))
-    async with following(client) as heard:
-        await eventually("forbidden", lambda: heard.states == ["forbidden"])
+    async with watching(client) as recorder:
+        await eventually("forbidden", lambda: recorder.states == ["forbidden"])
         server.forbidden.clear()
-        await eventually("live", lambda: heard.states == ["forbidden", "live"])
-        assert heard.names == {"iris"}
+        await eventually("live", lambda: recorder.states == ["forbidden", "live"])
+        assert recorder.names == {"iris"}
 
 
 async def test_an_older_server_is_asked_for_its_own_version(
     server: ApiServer, client: RestClient
 ) -> None:
     server.versions[ROUTE.group] = ("v1beta1",)
-    async with following(client, ROUTE) as heard:
-        await eventually("live", lambda: heard.states == ["live"])
+    async with watching(client, ROUTE) as recorder:
+        await eventually("live", lambda: recorder.states == ["live"])
         server.put(ROUTE_OBJECT)
-        found = await eventually("told", lambda: list(heard.objects.values()))
+        found = await eventually("reported", lambda: list(recorder.objects.values()))
         assert found[0]["apiVersion"].endswith("/v1beta1")
 
 
@@ -282,8 +284,8 @@ async def test_kind_with_only_unknown_versions_is_absent(
     server: ApiServer, client: RestClient
 ) -> None:
     server.versions[ROUTE.group] = ("v7",)
-    async with following(client, ROUTE) as heard:
-        await eventually("absent", lambda: heard.states == ["absent"])
+    async with watching(client, ROUTE) as recorder:
+        await eventually("absent", lambda: recorder.states == ["absent"])
 
 
 class Restored:
@@ -311,28 +313,28 @@ class Restored:
 
 async def test_list_after_a_restore_replaces_all_objects() -> None:
     """After an etcd restore, resource versions can be lower than the cached ones."""
-    told: list[bool] = []
+    reported: list[bool] = []
     removed: list[tuple[str, int]] = []
 
-    class Kept(Heard):
+    class Kept(Recorder):
         def put(self, obj: Raw, *, allow_older: bool = False) -> None:
             super().put(obj)
-            told.append(allow_older)
+            reported.append(allow_older)
 
         def remove(self, ref: Ref, version: str) -> None:
             super().remove(ref, version)
             removed.append((ref.name, int(version)))
 
-    heard, ended = Kept(), asyncio.Event()
+    recorder, ended = Kept(), asyncio.Event()
     client: Any = Restored()
-    task = asyncio.ensure_future(Informer(client, SERVICE, "", heard, TIMING).run(ended))
+    task = asyncio.ensure_future(Informer(client, SERVICE, "", recorder, TIMING).run(ended))
     try:
         await eventually("the second list", lambda: removed)
     finally:
         ended.set()
         task.cancel()
         await asyncio.gather(task, return_exceptions=True)
-    assert told == [False, False, True]
+    assert reported == [False, False, True]
     assert removed == [("later", 100)], "as of what was known, for the object is of version 99"
 
 
@@ -340,8 +342,8 @@ async def test_failing_watch_is_reported_and_falls_back_to_lists(
     server: ApiServer, client: RestClient
 ) -> None:
     server.faults.append(lambda verb, _: web.Response(status=500) if verb == "watch" else None)
-    async with following(client) as heard:
-        await eventually("listed", lambda: heard.states)
+    async with watching(client) as recorder:
+        await eventually("listed", lambda: recorder.states)
         server.put(builders.service("iris"))
-        await eventually("seen", lambda: heard.names == {"iris"})
-    assert "failing" in heard.states
+        await eventually("seen", lambda: recorder.names == {"iris"})
+    assert "failing" in recorder.states

@@ -28,14 +28,14 @@ class Candidate:
     """One replica's leader election, and the callbacks that it received."""
 
     def __init__(self, client: RestClient, identity: str, terms: LeaseTiming = TERMS) -> None:
-        self.told: list[bool] = []
+        self.transitions: list[bool] = []
         self.ended = asyncio.Event()
         self.election = LeaderElector(
             client,
             namespace="kserve",
             name="lock",
             identity=identity,
-            on_change=self.told.append,
+            on_change=self.transitions.append,
             timing=terms,
         )
         self.task = asyncio.ensure_future(self.election.run(self.ended))
@@ -77,7 +77,7 @@ async def test_one_leads_and_the_other_waits(server: ApiServer, client: RestClie
         await one.leads()
         async with candidate(client, "b") as other:
             await asyncio.sleep(TERMS.duration * 2)
-            assert (one.told, other.told) == ([True], [])
+            assert (one.transitions, other.transitions) == ([True], [])
             assert holder(server)["leaseTransitions"] == 1
 
 
@@ -105,7 +105,7 @@ async def test_at_a_clean_end_the_other_one_leads_at_once(
             assert holder(server)["holderIdentity"] in ("", "b")
             async with asyncio.timeout(terms.deadline):
                 await other.leads()
-    assert one.told == [True, False]
+    assert one.transitions == [True, False]
 
 
 async def test_a_server_that_is_silent_does_not_end_the_election(
@@ -116,10 +116,10 @@ async def test_a_server_that_is_silent_does_not_end_the_election(
         await one.leads()
         began = time.monotonic()
         server.pause()
-        await eventually("told", lambda: one.told == [True, False])
+        await eventually("reported", lambda: one.transitions == [True, False])
         assert time.monotonic() - began < TERMS.duration  # nobody else can lead yet
         server.resume()
-        await eventually("told again", lambda: one.told == [True, False, True])
+        await eventually("reported again", lambda: one.transitions == [True, False, True])
         assert not one.task.done()
 
 
@@ -142,7 +142,7 @@ def test_two_silent_connections_do_not_cost_the_leadership(silent_method: str) -
             await leader.leads()
             silent.extend([silent_method] * 2)
             await asyncio.sleep(30)
-            return leader.told
+            return leader.transitions
 
     with contextlib.closing(VirtualLoop()) as loop, loop.replace_clocks():
         assert loop.run_until_complete(lead()) == [True]
@@ -158,7 +158,7 @@ async def test_late_renewal_reports_lost_and_regained_leadership(
         server.pause()
         await asyncio.sleep(0.45)
         server.resume()
-        await eventually("told", lambda: one.told == [True, False, True])
+        await eventually("reported", lambda: one.transitions == [True, False, True])
 
 
 async def test_a_clean_end_is_not_held_up_by_a_slow_server(

@@ -24,30 +24,30 @@ class Clock:
 
 def test_single_object_is_deferred_for_the_minimum_delay() -> None:
     clock = Clock()
-    patience, (ref,) = StatusDelay(clock), refs(1)
-    assert patience.defer(ref)
-    assert patience.get_remaining(ref) == MIN_SECONDS
+    delay, (ref,) = StatusDelay(clock), refs(1)
+    assert delay.defer(ref)
+    assert delay.get_remaining(ref) == MIN_SECONDS
     clock.now += MIN_SECONDS
-    assert not patience.defer(ref)
-    assert ref not in patience
+    assert not delay.defer(ref)
+    assert ref not in delay
 
 
 def test_delay_grows_with_the_batch_and_resets_afterwards() -> None:
     clock = Clock()
-    patience, many = StatusDelay(clock), refs(200)
-    assert all(patience.defer(ref) for ref in many)
+    delay, many = StatusDelay(clock), refs(200)
+    assert all(delay.defer(ref) for ref in many)
     for ref in many[1:]:
-        patience.forget(ref)
+        delay.forget(ref)
     clock.now += 199 * SECONDS_PER_OBJECT
-    assert patience.defer(many[0])
-    patience.forget(many[0])
-    assert patience.defer(many[1])
-    assert patience.get_remaining(many[1]) == MIN_SECONDS
+    assert delay.defer(many[0])
+    delay.forget(many[0])
+    assert delay.defer(many[1])
+    assert delay.get_remaining(many[1]) == MIN_SECONDS
 
 
 def test_delay_is_capped() -> None:
     clock = Clock()
-    patience, many = StatusDelay(clock), refs(int(2 * MAX_SECONDS / SECONDS_PER_OBJECT))
-    assert all(patience.defer(ref) for ref in many)
+    delay, many = StatusDelay(clock), refs(int(2 * MAX_SECONDS / SECONDS_PER_OBJECT))
+    assert all(delay.defer(ref) for ref in many)
     clock.now += MAX_SECONDS
-    assert not patience.defer(many[0])
+    assert not delay.defer(many[0])

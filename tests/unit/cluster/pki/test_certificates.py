@@ -115,16 +115,16 @@ class Secrets:
 
 
 class Replica:
-    """A keeper, and what it told its server."""
+    """A keeper, and the certificates that it published."""
 
     def __init__(self, secrets: Secrets) -> None:
-        self.now, self.told = START, []
+        self.now, self.published = START, []
         self.keeper = CertificateRotator(
             secrets,  # type: ignore[arg-type]
             namespace="ns",
             name="certificates",
             hosts=(HOST,),
-            on_change=lambda *texts: self.told.append(texts),
+            on_change=lambda *texts: self.published.append(texts),
             clock=lambda: self.now,
         )
 
@@ -135,13 +135,13 @@ async def test_one_replica_writes_and_all_read() -> None:
     for replica in (leader, other, leader, other):
         await replica.keeper.sync()
     assert secrets.writes == 1
-    assert leader.told == other.told
-    assert len(leader.told) == 1
+    assert leader.published == other.published
+    assert len(leader.published) == 1
     leader.now = other.now = START + 7 * DAY
     for replica in (leader, other):
         await replica.keeper.sync()
-    assert [len(leader.told), len(other.told)] == [2, 2]
-    assert leader.told == other.told
+    assert [len(leader.published), len(other.published)] == [2, 2]
+    assert leader.published == other.published
 
 
 async def test_of_two_simultaneous_writers_one_wins() -> None:
@@ -158,9 +158,9 @@ async def test_of_two_simultaneous_writers_one_wins() -> None:
     secrets.get = late  # type: ignore[method-assign]
     await other.keeper.sync()
     assert secrets.writes == 1
-    assert not other.told
+    assert not other.published
     await other.keeper.sync()
-    assert other.told == one.told
+    assert other.published == one.published
 
 
 async def test_a_secret_that_cannot_be_decoded_is_replaced() -> None:
@@ -170,4 +170,4 @@ async def test_a_secret_that_cannot_be_decoded_is_replaced() -> None:
     await leader.keeper.sync()
     assert secrets.writes == 1
     assert secrets.stored is not None
-    assert base64.b64decode(secrets.stored["data"]["ca.crt"]) == leader.told[0][0]["ca.crt"]
+    assert base64.b64decode(secrets.stored["data"]["ca.crt"]) == leader.published[0][0]["ca.crt"]

@@ -20,13 +20,13 @@ IRIS = builders.service("iris", uid="1")
 FAILED = Event("Warning", "Failed", "failed")
 
 
-async def notes(server: ApiServer, client: RestClient, *told: tuple[Raw, Event]) -> list[str]:
+async def notes(server: ApiServer, client: RestClient, *emitted: tuple[Raw, Event]) -> list[str]:
 
     def stored() -> list[str]:
         return [event["note"] for event in server.list_events()]
 
     recorder = EventRecorder(client, controller="c", instance="i", may_write=lambda: True)
-    for obj, event in (*told, (IRIS, Event("Normal", "End", "end"))):
+    for obj, event in (*emitted, (IRIS, Event("Normal", "End", "end"))):
         recorder.record(obj, event)
     writing = asyncio.create_task(recorder.run())
     await eventually("the last one", lambda: "end" in stored())
@@ -38,13 +38,13 @@ async def test_event_repeats_only_after_another_event_of_its_topic(
     server: ApiServer, client: RestClient
 ) -> None:
     up, down = (Event("Normal", "Turned", text, topic="Ready") for text in ("up", "down"))
-    told = ((IRIS, event) for event in (up, FAILED, up, down, FAILED, up))
-    assert await notes(server, client, *told) == ["up", "failed", "down", "up"]
+    emitted = ((IRIS, event) for event in (up, FAILED, up, down, FAILED, up))
+    assert await notes(server, client, *emitted) == ["up", "failed", "down", "up"]
 
 
 async def test_recreated_object_gets_its_own_events(server: ApiServer, client: RestClient) -> None:
-    told = ((obj, FAILED) for obj in (IRIS, IRIS, builders.service("iris", uid="2")))
-    assert await notes(server, client, *told) == ["failed", "failed"]
+    emitted = ((obj, FAILED) for obj in (IRIS, IRIS, builders.service("iris", uid="2")))
+    assert await notes(server, client, *emitted) == ["failed", "failed"]
 
 
 async def test_a_note_is_cut_by_bytes_and_between_letters(

@@ -149,22 +149,22 @@ def test_a_line_for_a_terminal_is_one_line(
 ) -> None:
     logs.configure("text", "debug")
     keys = {"name": "x", "text": "two words", "apply": ["a"], "none": ""}
-    logging.getLogger("ingressctl.test").debug("told", extra={"keys": keys})
+    logging.getLogger("ingressctl.test").debug("reported", extra={"keys": keys})
     line = capsys.readouterr().err.strip()
-    assert line.endswith('told name=x text="two words" apply="[\\"a\\"]" none=""')
+    assert line.endswith('reported name=x text="two words" apply="[\\"a\\"]" none=""')
     assert "DEBUG" in line
 
 
 def test_a_list_is_complete_when_it_is_so_in_every_namespace() -> None:
     metrics, resource = Metrics(), kinds.BY_IDENTITY["apps", "Deployment"]
     hearing = CacheReporter(Settings(), metrics, Mock(), None)
-    told = []
+    samples = []
     for namespace, state in (("a", "forbidden"), ("b", "live"), ("a", "live")):
         hearing.kind(resource, namespace, state, "")
-        told += [
+        samples += [
             sample.value for family in metrics.list_complete.collect() for sample in family.samples
         ]
-    assert told == [0, 0, 1]
+    assert samples == [0, 0, 1]
 
 
 def test_a_missing_crd_is_not_a_failing_list() -> None:

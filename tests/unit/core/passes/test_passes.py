@@ -101,8 +101,8 @@ def test_a_transition_keeps_its_time_when_nothing_changes() -> None:
     assert service(again.snapshot, "b-c", "a")["status"]["conditions"] == stamped
 
 
-@pytest.mark.parametrize(("compat", "told"), [("better", True), ("better,-F119", False)])
-def test_a_model_learns_its_public_host(compat: str, told: bool) -> None:
+@pytest.mark.parametrize(("compat", "is_forwarded"), [("better", True), ("better,-F119", False)])
+def test_a_model_learns_its_public_host(compat: str, is_forwarded: bool) -> None:
     """Only public requests get the header, and each additional host sends its own name."""
     extra = config(additionalIngressDomains=["models.example.org"])
     maps = {"apiVersion": "v1", "kind": "ConfigMap", "data": {"example.com": ""}}
@@ -114,4 +114,4 @@ def test_a_model_learns_its_public_host(compat: str, told: bool) -> None:
         http["headers"]["request"]["set"].get("X-Forwarded-Host") for http in obj["spec"]["http"]
     }
     public = {"iris.team-a.example.com", "iris.team-a.models.example.org"}
-    assert seen == ({None} | public if told else {None})
+    assert seen == ({None} | public if is_forwarded else {None})

@@ -34,18 +34,18 @@ class RouterProcess:
         assert self.process.stdout is not None
         assert self.process.stderr is not None
         self.out = asyncio.create_task(self.process.stdout.read())
-        self.said = bytearray()
+        self.stderr = bytearray()
         self._stderr_reader = asyncio.create_task(self._capture_stderr(self.process.stderr))
 
     async def _capture_stderr(self, stream: asyncio.StreamReader) -> bytes:
         while chunk := await stream.read(65536):
-            self.said += chunk
-        return bytes(self.said)
+            self.stderr += chunk
+        return bytes(self.stderr)
 
-    async def says(self, *words: bytes) -> None:
+    async def wait_for_log(self, *words: bytes) -> None:
         """Wait until stderr contains all of `words`."""
         async with asyncio.timeout(30):
-            while not all(word in self.said for word in words):
+            while not all(word in self.stderr for word in words):
                 await asyncio.sleep(0.02)
 
     def signal(self, number: int = signal.SIGTERM) -> None:

@@ -112,7 +112,7 @@ async def test_clients_with_large_bodies_are_all_served_and_few_bodies_held() ->
             answers = await asyncio.gather(*(client.answer() for client in clients))
             assert answers == [(200, b"x")] * CLIENTS
     assert MAX_QUEUED_BYTES / 2 < most < 2 * MAX_QUEUED_BYTES, (
-        "who has begun to send is read to the end"
+        "a request that has started is read to the end"
     )
 
 

@@ -18,7 +18,7 @@ from tests.unit.dataplane.http.sockets import encode_response, read_request, ser
 Reader, Writer = asyncio.StreamReader, asyncio.StreamWriter
 
 
-def says(data: bytes) -> object:
+def respond_with(data: bytes) -> object:
     """A script that answers each request with these bytes, and then closes."""
 
     async def script(reader: Reader, writer: Writer) -> None:
@@ -56,7 +56,7 @@ CHUNKED = OK + b"Transfer-Encoding: chunked\r\n\r\n"
 
 
 @pytest.mark.parametrize(
-    ("said", "status", "body"),
+    ("raw_response", "status", "body"),
     [
         (encode_response(b"ab"), 200, b"ab"),
         (CHUNKED + b"1\r\na\r\n1\r\nb\r\n0\r\n\r\n", 200, b"ab"),
@@ -73,8 +73,10 @@ CHUNKED = OK + b"Transfer-Encoding: chunked\r\n\r\n"
     ],
 )
 @pytest.mark.parametrize("stream", [False, True])
-async def test_every_kind_of_body(said: bytes, status: int, body: bytes, stream: bool) -> None:
-    async with serve_script(says(said)) as to, client() as caller:  # type: ignore[arg-type]
+async def test_every_kind_of_body(
+    raw_response: bytes, status: int, body: bytes, stream: bool
+) -> None:
+    async with serve_script(respond_with(raw_response)) as to, client() as caller:  # type: ignore[arg-type]
         answer = await call(caller, to, stream=stream)
         got = answer.body
         if answer.stream is not None:
@@ -85,7 +87,7 @@ async def test_every_kind_of_body(said: bytes, status: int, body: bytes, stream:
 
 
 @pytest.mark.parametrize(
-    "said",
+    "raw_response",
     [
         b"SSH-2.0-OpenSSH\r\n",
         b"HTTP/1.1 200 OK\r\nContent-Length: 1\r\nTransfer-Encoding: chunked\r\n\r\n0\r\n\r\n",
@@ -99,14 +101,14 @@ async def test_every_kind_of_body(said: bytes, status: int, body: bytes, stream:
         b"HTTP/1.1 200 OK\r\nContent-Length: 2000\r\n\r\n" + b"x" * 2000,
     ],
 )
-async def test_malformed_response_is_unusable(said: bytes) -> None:
-    async with serve_script(says(said)) as to, client(answer_bytes=1000) as caller:  # type: ignore[arg-type]
+async def test_malformed_response_is_unusable(raw_response: bytes) -> None:
+    async with serve_script(respond_with(raw_response)) as to, client(answer_bytes=1000) as caller:  # type: ignore[arg-type]
         assert (await failure(caller, to))[:2] == ("unusable", True)
         await none_open(caller)
 
 
 @pytest.mark.parametrize(
-    "said",
+    "raw_response",
     [
         b"",
         b"HTTP/1.1 200 OK\r\n",
@@ -115,14 +117,14 @@ async def test_malformed_response_is_unusable(said: bytes) -> None:
         b"HTTP/1.1 100 Continue\r\n\r\n",
     ],
 )
-async def test_truncated_response_is_not_retried(said: bytes) -> None:
+async def test_truncated_response_is_not_retried(raw_response: bytes) -> None:
     calls = 0
 
     async def script(reader: Reader, writer: Writer) -> None:
         nonlocal calls
         await read_request(reader)
         calls += 1
-        writer.write(said)
+        writer.write(raw_response)
 
     async with serve_script(script) as to, client() as caller:
         assert (await failure(caller, to))[:2] == ("lost", True)
@@ -130,8 +132,8 @@ async def test_truncated_response_is_not_retried(said: bytes) -> None:
 
 
 async def test_a_stream_that_ends_early_raises() -> None:
-    said = b"HTTP/1.1 200 OK\r\nContent-Length: 5\r\n\r\nab"
-    async with serve_script(says(said)) as to, client() as caller:  # type: ignore[arg-type]
+    raw_response = b"HTTP/1.1 200 OK\r\nContent-Length: 5\r\n\r\nab"
+    async with serve_script(respond_with(raw_response)) as to, client() as caller:  # type: ignore[arg-type]
         answer = await call(caller, to, stream=True)
         assert answer.stream is not None
         assert await anext(answer.stream) == b"ab"
@@ -182,8 +184,8 @@ async def test_connections_are_used_again_the_last_one_first() -> None:
 
 
 async def test_a_connection_that_is_to_be_closed_is_not_used_again() -> None:
-    said = encode_response(b"x", b"Connection: close")
-    async with serve_script(says(said)) as to, client() as caller:  # type: ignore[arg-type]
+    raw_response = encode_response(b"x", b"Connection: close")
+    async with serve_script(respond_with(raw_response)) as to, client() as caller:  # type: ignore[arg-type]
         for _ in range(3):
             assert (await call(caller, to)).body == b"x"
 

@@ -209,7 +209,7 @@ async def test_dns_results_are_cached_and_outlive_lookup_errors(
     assert asked == ["a"]
     failing = True
     resolver._cache["a"] = resolver._cache["a"]._replace(expires_at=loop.time() - 1)
-    assert await resolver.resolve("a") == ["10.0.0.1"], "what it said last is still good"
+    assert await resolver.resolve("a") == ["10.0.0.1"], "the last result is still valid"
     with pytest.raises(OSError, match="try again"):
         await resolver.resolve("b")
     resolver.close()

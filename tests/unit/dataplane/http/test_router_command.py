@@ -31,10 +31,10 @@ REFUSED = 'ingressctl_router_reloads_total{result="refused"}'
 async def refused(*flags: str, env: dict[str, str] | None = None) -> str:
     """Return the error of a router that fails to start with exit code 2."""
     process = await programs.run(*flags, env=env)
-    out, talk = await asyncio.wait_for(process.communicate(), 60)
+    out, stderr = await asyncio.wait_for(process.communicate(), 60)
     assert (process.returncode, out) == (2, b"")
-    assert b"Traceback" not in talk
-    return talk.decode()
+    assert b"Traceback" not in stderr
+    return stderr.decode()
 
 
 async def test_invalid_graph_is_rejected_with_one_line_per_error() -> None:
@@ -46,9 +46,9 @@ async def test_invalid_graph_is_rejected_with_one_line_per_error() -> None:
             }
         }
     }
-    said = await refused("--graph-json", json.dumps(broken))
-    assert said.count("error: ") == said.count("help: ") == 2
-    assert "spec.nodes" in said
+    message = await refused("--graph-json", json.dumps(broken))
+    assert message.count("error: ") == message.count("help: ") == 2
+    assert "spec.nodes" in message
 
 
 @pytest.mark.parametrize(
@@ -70,8 +70,8 @@ async def test_invalid_flags_are_rejected(flags: tuple[str, ...], words: str) ->
 async def test_a_port_that_is_taken() -> None:
     with socket.create_server(("0.0.0.0", 0)) as taken:
         port = str(taken.getsockname()[1])
-        said = await refused("--port", port, "--metrics-port", "0", *graph_json(1))
-    assert f"port {port}" in said
+        message = await refused("--port", port, "--metrics-port", "0", *graph_json(1))
+    assert f"port {port}" in message
 
 
 async def test_serves_counts_and_logs() -> None:
@@ -85,7 +85,7 @@ async def test_serves_counts_and_logs() -> None:
         assert await router.number(f"ingressctl_router_step_seconds_count{{{labels}}}") == 1
         assert await router.number(f"ingressctl_router_step_in_flight{{{labels}}}") == 0
         router.signal(signal.SIGINT)
-        code, out, talk = await router.end()
+        code, out, stderr = await router.end()
     assert code == 0
     entry, other, broken, twice = map(json.loads, out.splitlines())
     assert (entry["method"], entry["path"], entry["status"]) == ("POST", "/", 200)
@@ -98,7 +98,7 @@ async def test_serves_counts_and_logs() -> None:
         "exactly one Host header is required",
     )
     assert twice["request_id"] == "r1"
-    assert all(json.loads(line)["level"] == "info" for line in talk.splitlines())
+    assert all(json.loads(line)["level"] == "info" for line in stderr.splitlines())
 
 
 async def test_the_log_has_the_cause_where_no_step_has_answered() -> None:
@@ -137,11 +137,11 @@ async def test_unknown_fields_are_logged_and_ignored(tmp_path: Path) -> None:
         spec["nodes"]["root"]["steps"][0]["sevriceUrl"] = "http://a/"
         (tmp_path / "new").write_text(json.dumps(spec))
         os.replace(tmp_path / "new", file)
-        await router.says(b"steps[0]", b"sevriceUrl")
+        await router.wait_for_log(b"steps[0]", b"sevriceUrl")
         router.signal(signal.SIGINT)
-        _, _, talk = await router.end()
-    told = [line for line in map(json.loads, talk.splitlines()) if line["level"] == "warning"]
-    assert [line["field"] for line in told] == [
+        _, _, stderr = await router.end()
+    warnings = [line for line in map(json.loads, stderr.splitlines()) if line["level"] == "warning"]
+    assert [line["field"] for line in warnings] == [
         "spec.timeuot: did you mean timeout?",
         "spec.nodes.root.steps[0].sevriceUrl: did you mean serviceUrl?",
         "spec.timeuot: did you mean timeout?",
@@ -150,12 +150,14 @@ async def test_unknown_fields_are_logged_and_ignored(tmp_path: Path) -> None:
 
 @pytest.mark.slow
 async def test_invalid_propagate_headers_is_reported() -> None:
-    said = await refused(*graph_json(1), env={"PROPAGATE_HEADERS": '["x-a"'})
-    assert said.count("error: PROPAGATE_HEADERS is not a JSON list") == said.count("help: ") == 1
+    message = await refused(*graph_json(1), env={"PROPAGATE_HEADERS": '["x-a"'})
+    assert (
+        message.count("error: PROPAGATE_HEADERS is not a JSON list") == message.count("help: ") == 1
+    )
     async with start_router(*graph_json(1), env={"PROPAGATE_HEADERS": '["(", "x-a"]'}) as router:
         router.signal(signal.SIGINT)
-        _, _, talk = await router.end()
-    (line,) = [line for line in map(json.loads, talk.splitlines()) if line["level"] == "warning"]
+        _, _, stderr = await router.end()
+    (line,) = [line for line in map(json.loads, stderr.splitlines()) if line["level"] == "warning"]
     assert line["pattern"] == "("
     assert line["msg"] == "ignoring invalid pattern in PROPAGATE_HEADERS"
 
@@ -205,8 +207,8 @@ async def test_a_new_graph_is_live_without_a_lost_request(tmp_path: Path) -> Non
                     assert await path() == "/two"
             assert await path() == "/two", "the old graph stays"
             router.signal(signal.SIGINT)
-            _, _, talk = await router.end()
-            assert b"new graph is invalid; keeping the current graph" in talk
+            _, _, stderr = await router.end()
+            assert b"new graph is invalid; keeping the current graph" in stderr
 
 
 @pytest.mark.slow
@@ -215,13 +217,13 @@ async def test_missing_graph_file_is_logged_once(tmp_path: Path) -> None:
     file.write_text(json.dumps(graph(1)))
     async with start_router("--graph-file", str(file)) as router:
         file.rename(tmp_path / "away")
-        await router.says(b"graph file is missing; keeping the current graph")
+        await router.wait_for_log(b"graph file is missing; keeping the current graph")
         await asyncio.sleep(2.5)  # it is looked for again meanwhile
         (tmp_path / "away").rename(file)
-        await router.says(b"graph file is available again")
+        await router.wait_for_log(b"graph file is available again")
         router.signal(signal.SIGINT)
-        _, _, talk = await router.end()
-    levels = [json.loads(line)["level"] for line in talk.splitlines()]
+        _, _, stderr = await router.end()
+    levels = [json.loads(line)["level"] for line in stderr.splitlines()]
     assert levels.count("warning") == 1
     assert "error" not in levels
 
@@ -232,7 +234,7 @@ async def test_yaml_error_is_logged_on_reload(tmp_path: Path) -> None:
     file.write_text(json.dumps(graph(1)))
     async with start_router("--graph-file", str(file)) as router:
         file.write_text("nodes:\n  root:\n   - a\n  - b\n")
-        await router.says(f"{file}, line 4: the graph is not YAML".encode())
+        await router.wait_for_log(f"{file}, line 4: the graph is not YAML".encode())
 
 
 @pytest.mark.slow
@@ -249,13 +251,13 @@ async def test_reload_survives_any_invalid_file(tmp_path: Path) -> None:
                     await asyncio.sleep(0.05)
         file.unlink()
         os.mkfifo(file)
-        await router.says(b"is not a regular file")
+        await router.wait_for_log(b"is not a regular file")
         async with serve_model() as port:
             (tmp_path / "new").write_text(json.dumps(graph(port)))
             os.replace(tmp_path / "new", file)
-            await router.says(b"graph reloaded")
+            await router.wait_for_log(b"graph reloaded")
             assert (await router.ask())[0] == 200
-        assert router.said.count(b"new graph is invalid") == len(bad) + 1
+        assert router.stderr.count(b"new graph is invalid") == len(bad) + 1
 
 
 def drain(seconds: float) -> tuple[str, str]:
@@ -304,7 +306,7 @@ async def test_in_flight_request_finishes_after_the_listener_closes() -> None:
 async def test_a_second_signal_ends_the_drain_at_once() -> None:
     async with serve_model() as port, start_router(*graph_json(port), *drain(3600)) as router:
         router.signal()
-        await router.says(b'"another_signal":"ends the drain at once"')
+        await router.wait_for_log(b'"another_signal":"ends the drain at once"')
         router.signal()
         assert (await router.end())[0] == 0
 
@@ -327,9 +329,9 @@ async def test_several_processes_share_a_port_and_their_numbers() -> None:
                 while await router.number(name) != 80:  # what the dead one had counted is there
                     await asyncio.sleep(0.1)
             router.signal()
-            code, _, talk = await router.end()
+            code, _, stderr = await router.end()
     assert code == 0
-    assert talk.count(b"restarting it") == 1
+    assert stderr.count(b"restarting it") == 1
 
 
 @pytest.mark.slow
@@ -341,13 +343,13 @@ async def test_replacement_worker_serves_the_last_valid_graph(tmp_path: Path, th
         file.write_text(json.dumps(graph(port, "/one")))
         async with start_router("--graph-file", str(file), "--workers", "2") as router:
             put(file, json.dumps(graph(port, "/two")))
-            await router.says(b"graph reloaded")
+            await router.wait_for_log(b"graph reloaded")
             await until_all(router, b"/two")
             if then == "is missing":
                 file.unlink()
             else:
                 put(file, '{"nodes": {}}')
-            await router.says(b"keeping the current graph")
+            await router.wait_for_log(b"keeping the current graph")
             await one_dies(router)
             await until_ready(router, 3)
             assert await paths(router) == {b"/two"}
@@ -377,7 +379,7 @@ async def until_all(router: RouterProcess, path: bytes) -> None:
 async def until_ready(router: RouterProcess, starts: int) -> None:
     """Wait until this many workers have started serving, including those that have since died."""
     async with asyncio.timeout(30):
-        while router.said.count(b"router started") < starts:
+        while router.stderr.count(b"router started") < starts:
             await asyncio.sleep(0.02)
 
 

@@ -73,12 +73,12 @@ async def test_many_pipelined_probes_do_not_pile_up() -> None:
 async def test_a_refused_request_ends_the_connection_after_the_answers_before_it() -> None:
     engine = EchoEngine()
     async with run_server(engine) as (_, port):
-        said = await send_and_read(
+        received = await send_and_read(
             port, post(b"one") + b"GET / HTTP/1.1\r\nX : y\r\n\r\n" + post(b"two")
         )
-    assert said.count(b"HTTP/1.1 200 OK") == 1
-    assert said.count(b"HTTP/1.1 400 Bad Request") == 1
-    assert b"Connection: close" in said
+    assert received.count(b"HTTP/1.1 200 OK") == 1
+    assert received.count(b"HTTP/1.1 400 Bad Request") == 1
+    assert b"Connection: close" in received
     assert [request.body for request in engine.seen] == [b"one"]
 
 
@@ -159,9 +159,9 @@ async def test_under_kserve_a_cut_body_is_run() -> None:
     )
     async with run_server(engine, settings) as (_, port):
         cut = b"POST / HTTP/1.1\r\nHost: a\r\nContent-Length: 10\r\n\r\nabc"
-        said = await send_and_read(port, cut)
-    assert said.startswith(b"HTTP/1.1 200 ")
-    assert said.endswith(b"abc")
+        received = await send_and_read(port, cut)
+    assert received.startswith(b"HTTP/1.1 200 ")
+    assert received.endswith(b"abc")
 
 
 async def test_an_idle_connection_is_closed() -> None:
@@ -272,16 +272,16 @@ async def test_a_client_that_leaves_cancels_its_run() -> None:
 
 
 async def test_a_client_that_leaves_before_its_run_has_begun_leaves_nothing() -> None:
-    told = []
+    reported = []
 
     class Watcher:
         def record_start(self) -> None:
-            told.append("begun")
+            reported.append("started")
 
         def record_end(
             self, request: Request, status: int, size: int, seconds: float, cause: str = ""
         ) -> None:
-            told.append(str(status))
+            reported.append(str(status))
 
     engine = EchoEngine()
     async with run_server(engine, observer=Watcher()) as (server, _):
@@ -294,7 +294,7 @@ async def test_a_client_that_leaves_before_its_run_has_begun_leaves_nothing() ->
         await asyncio.sleep(0.01)
         assert server.admission.running == 0
     assert engine.seen == []
-    assert told == ["begun", "0"]
+    assert reported == ["started", "0"]
 
 
 async def test_client_disconnect_does_not_cancel_the_run_under_kserve() -> None:
@@ -432,9 +432,9 @@ async def test_a_stream_for_an_old_client_ends_with_the_connection() -> None:
         return Response(200, (), b"", stream())
 
     async with run_server(FunctionEngine(run)) as (_, port):
-        said = await send_and_read(port, b"POST / HTTP/1.0\r\nContent-Length: 0\r\n\r\n")
-    assert said.endswith(b"\r\n\r\nab")
-    assert b"chunked" not in said
+        received = await send_and_read(port, b"POST / HTTP/1.0\r\nContent-Length: 0\r\n\r\n")
+    assert received.endswith(b"\r\n\r\nab")
+    assert b"chunked" not in received
 
 
 async def test_a_stream_that_breaks_off_is_not_ended_properly() -> None:
@@ -538,9 +538,9 @@ async def test_drain_finishes_active_requests_and_closes_idle_connections() -> N
         half.send(b"lf")
         go.set()
         for client, body in ((busy, b"runs"), (half, b"half"), (late, b"late")):
-            said = await client.rest()
-            assert said.endswith(b"\r\n\r\n" + body)
-            assert b"Connection: close" in said
+            received = await client.rest()
+            assert received.endswith(b"\r\n\r\n" + body)
+            assert b"Connection: close" in received
         assert await draining == 0
         with pytest.raises(ConnectionError):
             await RawClient.to(port)

@@ -161,8 +161,8 @@ def test_a_step_that_is_a_graph_is_walked_through() -> None:
     assert two.response_body == two.nested[2].response_body == walk.body == b'{"service":"dog"}'
     failed = walked(nodes, {"dogs": 1}, inner=inner, dog=Stub(0))
     assert (failed.status, calls(failed)[1].status) == (502, 502)
-    told = walked(nodes, {"dogs": 1}, inner=inner, **{"inner/root__dog": Stub(418, b"{}")})
-    assert (told.status, told.body) == (418, b"{}")
+    result = walked(nodes, {"dogs": 1}, inner=inner, **{"inner/root__dog": Stub(418, b"{}")})
+    assert (result.status, result.body) == (418, b"{}")
     assert calls(walked(nodes, {"dogs": 1}, inner=inner, two=Stub(201)))[1].nested == ()
     made = graph("outer", nodes)
     assert "inner/root.dog" in simulator.iter_all_aliases(

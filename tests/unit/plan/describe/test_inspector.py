@@ -30,16 +30,16 @@ def describe(obj: dict[str, Any], *others: dict[str, Any]) -> inspector.Descript
     )
 
 
-def text(told: inspector.Description) -> list[str]:
-    return list(describe_format.format_lines(told, now=NOW))
+def text(description: inspector.Description) -> list[str]:
+    return list(describe_format.format_lines(description, now=NOW))
 
 
 def test_the_deepest_object_that_is_not_ready_is_the_first_cause() -> None:
     objects = owner_chains.build_stuck_canary()
-    told = describe(objects[0], *objects[1:])
-    assert told.cause is not None
-    assert str(told.cause.ref) == "Pod a/m-two-predictor-1-x"
-    first, remedy = text(told)[:2]
+    description = describe(objects[0], *objects[1:])
+    assert description.cause is not None
+    assert str(description.cause.ref) == "Pod a/m-two-predictor-1-x"
+    first, remedy = text(description)[:2]
     assert first == (
         "InferenceService a/m is not ready: Pod a/m-two-predictor-1-x: ImagePullBackOff: "
         "container storage-initializer: no such image"
@@ -55,17 +55,17 @@ def test_an_error_of_the_service_precedes_a_failed_canary() -> None:
         "metadata": {"name": "inferenceservice-config", "namespace": "kserve"},
         "data": {"ingress": ingress},
     }
-    told = describe(*owner_chains.build_stuck_canary(), config)
-    assert told.cause is not None
-    assert "domainTemplate" in told.cause.message
+    description = describe(*owner_chains.build_stuck_canary(), config)
+    assert description.cause is not None
+    assert "domainTemplate" in description.cause.message
 
 
 def test_ready_object_has_no_cause_despite_failing_children() -> None:
     objects = owner_chains.build_stuck_canary()
     objects[0]["status"] = ready("True")
-    told = describe(objects[0], *objects[1:])
-    assert told.cause is None
-    assert text(told)[0] == "InferenceService a/m is ready"
+    description = describe(objects[0], *objects[1:])
+    assert description.cause is None
+    assert text(description)[0] == "InferenceService a/m is ready"
 
 
 def test_ingress_not_configured_leads_down_to_the_ingress() -> None:
@@ -97,8 +97,8 @@ def test_owner_chain_leads_to_the_root_object() -> None:
     gate = {"apiVersion": "networking.istio.io/v1", "kind": "Gateway",
             "metadata": {"name": "gate", "namespace": "b", "uid": "g"},
             "spec": {"selector": {}, "servers": []}}  # fmt: skip
-    told = describe(vs, isvc, gate)
-    shown = text(told)
+    description = describe(vs, isvc, gate)
+    shown = text(description)
     assert shown[0].startswith("VirtualService a/m does not report readiness")
     assert "Managed by:  manager, istiod (status)" in shown
     assert "Owned by:    InferenceService a/m" in shown
@@ -114,9 +114,9 @@ def test_an_owner_that_cannot_be_read_is_named() -> None:
     deployment = build_object(
         "apps/v1", "Deployment", "d", owner=isvc, status=ready("True", kind="x")
     )
-    told = describe(deployment)
-    assert [str(node.ref) for node in told.owners] == ["InferenceService a/m"]
-    assert told.owners[0].obj is None
+    description = describe(deployment)
+    assert [str(node.ref) for node in description.owners] == ["InferenceService a/m"]
+    assert description.owners[0].obj is None
 
 
 def test_a_virtual_service_of_another_namespace_is_found_by_label() -> None:
@@ -159,8 +159,8 @@ def test_split_shows_desired_and_served_shares() -> None:
                  spec={"hostnames": ["m.x.org"], "parentRefs": [{"name": "g"}],
                        "rules": [{"backendRefs": refs}]},
                  status={"parents": [ready("True", kind="Accepted")]})  # fmt: skip
-    told = describe(objects[0], *objects[1:], route, gateway)
-    shown = text(told)
+    description = describe(objects[0], *objects[1:], route, gateway)
+    shown = text(description)
     place = shown.index("Split:")
     assert [" ".join(line.split()) for line in shown[place + 2 : place + 5]] == [
         "stable m-predictor 90% 100% Ready",
@@ -220,19 +220,19 @@ def test_a_foreign_object_in_the_way_is_the_cause() -> None:
         )
         for name in ("m-predictor", "m-two-predictor")
     ]
-    told = describe(isvc, foreign, *deployments, owner_chains.RUNTIME)
-    assert told.cause is not None
-    assert (told.cause.reason, told.cause.ref) == (
+    description = describe(isvc, foreign, *deployments, owner_chains.RUNTIME)
+    assert description.cause is not None
+    assert (description.cause.reason, description.cause.ref) == (
         "IC5101",
         Ref("networking.k8s.io", "Ingress", "a", "m"),
     )
-    assert "delete the existing object" in told.cause.help
+    assert "delete the existing object" in description.cause.help
 
 
 def test_missing_children_appear_in_the_tree() -> None:
     isvc = owner_chains.service(**ready("Unknown"))
-    told = describe(isvc, owner_chains.RUNTIME)
-    lacking = {node.ref.name for node in told.node.walk() if node.obj is None}
+    description = describe(isvc, owner_chains.RUNTIME)
+    lacking = {node.ref.name for node in description.node.walk() if node.obj is None}
     assert "m-predictor" in lacking
 
 

@@ -20,15 +20,15 @@ CONFIG = {"apiVersion": "v1", "kind": "ConfigMap",
           "metadata": {"name": "inferenceservice-config", "namespace": "kserve"}}  # fmt: skip
 
 
-def look(*objects: dict[str, Any], settings: Settings = Settings()) -> WaitStatus:  # noqa: B008
-    told = inspector.describe(
+def evaluate(*objects: dict[str, Any], settings: Settings = Settings()) -> WaitStatus:  # noqa: B008
+    description = inspector.describe(
         objects[0],
         Snapshot.of([*objects, owner_chains.RUNTIME]),
         settings,
         now=NOW,
         providers=registry.load_providers(),
     )
-    return wait_conditions.evaluate(told, WaitCondition(), settings)
+    return wait_conditions.evaluate(description, WaitCondition(), settings)
 
 
 def deployment(name: str, reason: str, owner: dict[str, Any]) -> dict[str, Any]:
@@ -36,39 +36,39 @@ def deployment(name: str, reason: str, owner: dict[str, Any]) -> dict[str, Any]:
     return build_object("apps/v1", "Deployment", name, owner=owner, status=status)
 
 
-def says(outlook: WaitStatus) -> str:
+def format_status(outlook: WaitStatus) -> str:
     assert outlook.cause is not None
     return outlook.cause.text
 
 
 def test_ready_is_met() -> None:
-    assert look(owner_chains.service(**ready("True"))) == WaitStatus(True)
+    assert evaluate(owner_chains.service(**ready("True"))) == WaitStatus(True)
 
 
 def test_the_generation_of_the_deployment_does_not_hold_up_a_ready_service() -> None:
     """KServe copies it to `observedGeneration`, which lags forever after a routing edit."""
     obj = owner_chains.service(**ready("True"), observedGeneration=1)
     obj["metadata"]["generation"] = 2
-    assert look(obj).met
+    assert evaluate(obj).met
 
 
 def test_an_image_that_may_still_come_is_waited_for() -> None:
-    outlook = look(*owner_chains.build_stuck_canary())
+    outlook = evaluate(*owner_chains.build_stuck_canary())
     assert (outlook.met, outlook.is_terminal) == (False, False)
-    assert "ImagePullBackOff" in says(outlook)
+    assert "ImagePullBackOff" in format_status(outlook)
 
 
 def test_a_deployment_that_gave_up_is_over() -> None:
     isvc = owner_chains.service(**ready("False", "x"))
-    outlook = look(isvc, deployment("m-predictor", "ProgressDeadlineExceeded", isvc))
+    outlook = evaluate(isvc, deployment("m-predictor", "ProgressDeadlineExceeded", isvc))
     assert outlook.is_terminal
-    assert "Deployment a/m-predictor: ProgressDeadlineExceeded" in says(outlook)
+    assert "Deployment a/m-predictor: ProgressDeadlineExceeded" in format_status(outlook)
 
 
 def test_a_canary_that_gave_up_is_not() -> None:
     """The service becomes ready without the failed canary."""
     isvc = owner_chains.service(**ready("False", "x"))
-    assert not look(
+    assert not evaluate(
         isvc, deployment("m-two-predictor", "ProgressDeadlineExceeded", isvc)
     ).is_terminal
 
@@ -77,11 +77,11 @@ def test_an_image_name_that_is_none_is_over() -> None:
     isvc = owner_chains.service(**ready("False", "x"))
     predictor = deployment("m-predictor", "Slow", isvc)
     replicas = build_object("apps/v1", "ReplicaSet", "r", owner=predictor, spec={"replicas": 1})
-    outlook = look(
+    outlook = evaluate(
         isvc, predictor, replicas, owner_chains.waiting_pod(replicas, "InvalidImageName")
     )
     assert outlook.is_terminal
-    assert "InvalidImageName" in says(outlook)
+    assert "InvalidImageName" in format_status(outlook)
 
 
 def test_a_foreign_object_is_over() -> None:
@@ -92,13 +92,15 @@ def test_a_foreign_object_is_over() -> None:
         )
         for name in ("m-predictor", "m-two-predictor")
     ]
-    outlook = look(isvc, build_object("networking.k8s.io/v1", "Ingress", "m", spec={}), *fine)
+    outlook = evaluate(isvc, build_object("networking.k8s.io/v1", "Ingress", "m", spec={}), *fine)
     assert outlook.is_terminal
-    assert "IC5101" in says(outlook)
+    assert "IC5101" in format_status(outlook)
 
 
 def test_a_configuration_that_cannot_be_read_is_over() -> None:
-    outlook = look(owner_chains.service(**ready("Unknown")), {**CONFIG, "data": {"ingress": "{"}})
+    outlook = evaluate(
+        owner_chains.service(**ready("Unknown")), {**CONFIG, "data": {"ingress": "{"}}
+    )
     assert outlook.is_terminal
 
 
@@ -106,9 +108,9 @@ def test_an_object_that_admission_refuses_is_over() -> None:
     isvc = owner_chains.service(**ready("Unknown"))
     isvc["spec"]["canary"][0]["trafficPercent"] = 200
     del isvc["metadata"]["uid"]
-    outlook = look(isvc)
+    outlook = evaluate(isvc)
     assert outlook.is_terminal
-    assert "IC1302" in says(outlook)
+    assert "IC1302" in format_status(outlook)
 
 
 def test_routes_of_a_kind_that_is_not_served_are_over() -> None:
@@ -121,9 +123,9 @@ def test_routes_of_a_kind_that_is_not_served_are_over() -> None:
     ]
     kind = ("gateway.networking.k8s.io", "HTTPRoute")
     settings = Settings(provider="gateway_api", absent=frozenset((kind,)))
-    outlook = look(isvc, *fine, settings=settings)
+    outlook = evaluate(isvc, *fine, settings=settings)
     assert outlook.is_terminal
-    assert "httproutes.gateway.networking.k8s.io" in says(outlook)
+    assert "httproutes.gateway.networking.k8s.io" in format_status(outlook)
 
 
 def test_host_in_use_is_terminal() -> None:
@@ -132,7 +134,7 @@ def test_host_in_use_is_terminal() -> None:
             {"type": "Ready", "status": "False", "reason": "HostInUse", "message": "of x"},
         ]
     )
-    assert look(isvc).is_terminal
+    assert evaluate(isvc).is_terminal
 
 
 def test_a_model_that_will_not_load_is_over() -> None:
@@ -143,28 +145,30 @@ def test_a_model_that_will_not_load_is_over() -> None:
             "lastFailureInfo": {"reason": "ModelLoadFailed", "message": "no such file"},
         },
     )
-    outlook = look(isvc)
+    outlook = evaluate(isvc)
     assert outlook.is_terminal
-    assert "ModelLoadFailed: no such file" in says(outlook)
+    assert "ModelLoadFailed: no such file" in format_status(outlook)
 
 
 def test_a_runtime_may_still_come() -> None:
     """The status can still report a missing runtime after it has been created."""
     info = {"reason": "NoSupportingRuntime", "message": "none fits"}
-    told = {"transitionStatus": "InvalidSpec", "lastFailureInfo": info}
-    assert not look(owner_chains.service(**ready("False", "x"), modelStatus=told)).is_terminal
+    model_status = {"transitionStatus": "InvalidSpec", "lastFailureInfo": info}
+    assert not evaluate(
+        owner_chains.service(**ready("False", "x"), modelStatus=model_status)
+    ).is_terminal
 
 
 @pytest.mark.parametrize(
-    ("text", "wish"),
+    ("text", "expected"),
     [
         ("condition=Ready", WaitCondition("Ready", "True")),
         ("condition=Available=False", WaitCondition("Available", "False")),
         ("condition=x.io/Done=Unknown", WaitCondition("x.io/Done", "Unknown")),
     ],
 )
-def test_wait_condition_is_parsed(text: str, wish: WaitCondition) -> None:
-    assert wait_conditions.parse(text) == wish
+def test_wait_condition_is_parsed(text: str, expected: WaitCondition) -> None:
+    assert wait_conditions.parse(text) == expected
 
 
 @pytest.mark.parametrize("text", ["", "Ready", "delete", "condition=", "condition=A=Maybe"])
@@ -201,5 +205,5 @@ def test_an_object_in_the_way_ends_the_wait_only_if_it_stays(
         )
         for name in ("m-predictor", "m-two-predictor")
     ]
-    assert look(isvc, build_object(*place, spec={}, **more), *fine).is_terminal is over
-    assert not look(isvc, *fine).is_terminal, "it has gone, and the status does not say so yet"
+    assert evaluate(isvc, build_object(*place, spec={}, **more), *fine).is_terminal is over
+    assert not evaluate(isvc, *fine).is_terminal, "it has gone, and the status does not say so yet"

@@ -96,8 +96,8 @@ def test_propagated_headers_match_the_router_deployment(
     cluster = builders.Cluster.of(
         builders.config({"headers": {"propagate": names}}), builders.graph(), compat=compat
     )
-    cluster.look()
+    cluster.reconcile()
     template = cluster.get(builders.DEPLOYMENT)["spec"]["template"]
     (container,) = template["spec"]["containers"]
-    told = {item["name"]: item.get("value", "") for item in container.get("env") or ()}
-    assert told.get("PROPAGATE_HEADERS") == text
+    environment = {item["name"]: item.get("value", "") for item in container.get("env") or ()}
+    assert environment.get("PROPAGATE_HEADERS") == text

@@ -284,14 +284,14 @@ spec:
     service = "{apiVersion: v1, kind: Service, metadata: {name: %s, namespace: shop}, spec: %s}"
     right, wrong = "{ports: [{port: 80}]}", "{ports: [{port: 81}]}"
 
-    def told(*services: str) -> list[str]:
+    def trace_with(*services: str) -> list[str]:
         found = ask(settled(CONFIG, GATEWAYS, route, *services), "shop.example.com")
         return [table.format_message(finding) for finding in found.findings]
 
-    assert told() == []
-    assert told(service % ("m", right)) == []
-    assert "port 80 of Service shop/m is not in the input" in told(service % ("m", wrong))[0]
-    assert "Service shop/m is not in the input" in told(service % ("other", right))[0]
+    assert trace_with() == []
+    assert trace_with(service % ("m", right)) == []
+    assert "port 80 of Service shop/m is not in the input" in trace_with(service % ("m", wrong))[0]
+    assert "Service shop/m is not in the input" in trace_with(service % ("other", right))[0]
 
 
 @pytest.mark.parametrize(

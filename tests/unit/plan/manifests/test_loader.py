@@ -84,7 +84,7 @@ def test_a_key_that_stands_twice_is_a_notice_and_the_last_one_holds() -> None:
 
 
 @pytest.mark.parametrize(
-    ("text", "line", "path", "says"),
+    ("text", "line", "path", "message"),
     [
         ("a: [\n", 2, "", "not valid YAML"),
         ("a:\n\t- b\n", 2, "", "not valid YAML"),
@@ -115,10 +115,12 @@ def test_a_key_that_stands_twice_is_a_notice_and_the_last_one_holds() -> None:
         ("# only a comment\n---\n", 0, "", "contains no objects"),
     ],
 )
-def test_each_error_has_a_line_path_and_remedy(text: str, line: int, path: str, says: str) -> None:
+def test_each_error_has_a_line_path_and_remedy(
+    text: str, line: int, path: str, message: str
+) -> None:
     (fault,) = loader.parse(text.encode(), "f.yaml").errors
     assert (fault.origin.line, fault.path) == (line, path)
-    assert says in fault.text
+    assert message in fault.text
     assert fault.remedy
 
 

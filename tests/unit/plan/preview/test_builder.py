@@ -227,7 +227,7 @@ def _bare(obj: Raw) -> Raw:
 
 
 @pytest.mark.parametrize(
-    ("text", "says"),
+    ("text", "message"),
     [
         ("nonsense", "is not CONFIGMAP"),
         ("other.data.x=1", "does not affect routing"),
@@ -236,14 +236,14 @@ def _bare(obj: Raw) -> Raw:
         ("config-domain.x.y=1", "does not contain a JSON object"),
     ],
 )
-def test_invalid_set_override_is_rejected(text: str, says: str) -> None:
+def test_invalid_set_override_is_rejected(text: str, message: str) -> None:
     held = {
         "apiVersion": "v1",
         "kind": "ConfigMap",
         "metadata": {"name": "config-domain", "namespace": "knative-serving"},
         "data": {"x": "not json"},
     }
-    with pytest.raises(config_overrides.OverrideError, match=says):
+    with pytest.raises(config_overrides.OverrideError, match=message):
         config_overrides.build_documents([text], Snapshot.of([held]), Settings())
 
 

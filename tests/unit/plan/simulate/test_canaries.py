@@ -347,12 +347,12 @@ def test_a_service_that_is_left_alone_keeps_its_leaving_canary_over_a_restart() 
 def test_describe_shows_the_share_of_a_leaving_canary() -> None:
     cluster = promoting()
     world = Snapshot.of(cluster.objects.values())
-    told = inspector.describe(
+    description = inspector.describe(
         cluster.objects[IRIS],
         world,
         cluster.settings,
         now=cluster.now,
         providers=registry.load_providers(),
     )
-    shares = [(one.role, one.desired, one.served) for one in told.splits[0].shares]
+    shares = [(one.role, one.desired, one.served) for one in description.splits[0].shares]
     assert shares == [("stable", 80, 30), ("canary", 20, 20), ("leaving", 0, 50)]

@@ -51,7 +51,7 @@ def run(*objects: Raw, compat: str = "better") -> tuple[engine.Simulation, tuple
     return done, runner.collect_findings(done, base=world, settings=settings)
 
 
-def told(found: tuple[Finding, ...]) -> list[tuple[Ref, Ref]]:
+def list_collisions(found: tuple[Finding, ...]) -> list[tuple[Ref, Ref]]:
     return [(item.refs[0], item.refs[1]) for item in found if item.code == "IC2101"]
 
 
@@ -62,7 +62,7 @@ def conditions(done: engine.Simulation, ref: Ref) -> dict[str, tuple[str, str]]:
 
 def test_older_service_keeps_the_host_and_no_router_is_created() -> None:
     done, found = run(model(created=OLD), pipe(created=NEW))
-    assert told(found) == [(GRAPH, SERVICE)]
+    assert list_collisions(found) == [(GRAPH, SERVICE)]
     assert conditions(done, GRAPH)["RouteReady"] == ("False", "HostInUse")
     assert conditions(done, GRAPH)["Ready"][0] == "False"
     assert "url" not in done.snapshot.get(GRAPH)["status"]  # type: ignore[index]
@@ -71,7 +71,7 @@ def test_older_service_keeps_the_host_and_no_router_is_created() -> None:
 
 def test_older_graph_keeps_the_host_and_the_service_reports_the_conflict() -> None:
     done, found = run(model(created=NEW), pipe(created=OLD))
-    assert told(found) == [(SERVICE, GRAPH)]
+    assert list_collisions(found) == [(SERVICE, GRAPH)]
     assert conditions(done, SERVICE)["IngressReady"] == ("False", "HostInUse")
     assert conditions(done, GRAPH)["Ready"][0] == "True"
     assert done.snapshot.get(GRAPH)["status"]["url"] == f"http://{HOST}"  # type: ignore[index]
@@ -80,7 +80,7 @@ def test_older_graph_keeps_the_host_and_the_service_reports_the_conflict() -> No
 
 def test_conflict_between_two_new_objects_converges() -> None:
     done, found = run(model(), pipe(created=""))
-    assert told(found) == [(GRAPH, SERVICE)]
+    assert list_collisions(found) == [(GRAPH, SERVICE)]
     assert done.passes < engine.MAX_PASSES
 
 
@@ -89,13 +89,13 @@ def test_a_router_that_is_there_stays_while_its_graph_has_lost_the_host() -> Non
     router = before.snapshot.get(ROUTER)
     assert router is not None
     after, found = run(model(created=OLD), pipe(created=NEW), router)
-    assert told(found) == [(GRAPH, SERVICE)]
+    assert list_collisions(found) == [(GRAPH, SERVICE)]
     assert after.snapshot.get(ROUTER) is not None
 
 
 def test_private_graph_conflicts_on_the_service_but_not_the_host() -> None:
     done, found = run(model(created=OLD), pipe(created=NEW, labels=PRIVATE))
-    assert told(found) == []
+    assert list_collisions(found) == []
     assert conditions(done, GRAPH)["Ready"][0] == "True"
     clashes = [item for item in found if item.code == "IC2004"]
     assert {(item.refs, dict(item.args)["kind"]) for item in clashes} == {
@@ -114,4 +114,4 @@ def test_no_conflict_for_distinct_hosts_or_without_host_ownership(
     objects: tuple[Raw, ...], compat: str
 ) -> None:
     _, found = run(*objects, compat=compat)
-    assert told(found) == []
+    assert list_collisions(found) == []

@@ -108,14 +108,14 @@ def test_foreign_knative_service_is_not_changed() -> None:
     assert shares(after(service("gs://m/2", 10, **FIRST), theirs)) == {revision(1): 1.0}
 
 
-def told(done: engine.Simulation, settings: Settings) -> Mapping[str, Finding]:
+def collect_findings(done: engine.Simulation, settings: Settings) -> Mapping[str, Finding]:
     found = runner.collect_findings(done, base=done.start, settings=settings)
     return {item.code: item for item in found}
 
 
 def test_split_change_finding_shows_old_and_new_shares() -> None:
     done = after(service("gs://m/2", 10, **FIRST), running(), settings=Settings())
-    message = table.format_message(told(done, Settings())["IC3220"])
+    message = table.format_message(collect_findings(done, Settings())["IC3220"])
     assert f"from 100 % latest ({revision(1)}) to 10 % latest, 90 % {revision(1)}" in message
 
 
@@ -131,11 +131,13 @@ def test_split_finding_is_omitted_if_unchanged_or_redundant(
     written: Raw, settings: Settings
 ) -> None:
     done = after(written, running(), settings=settings)
-    assert "IC3220" not in told(done, settings)
+    assert "IC3220" not in collect_findings(done, settings)
 
 
 def test_canary_percent_before_the_first_rollout_is_reported() -> None:
     fresh = service(percent=10)
     settings = Settings(fresh=frozenset({ref_of(fresh)}))
-    assert "IC3221" in told(after(fresh, settings=settings), settings)
-    assert "IC3221" not in told(after(service("gs://m/2", 10, **FIRST), running()), READY)
+    assert "IC3221" in collect_findings(after(fresh, settings=settings), settings)
+    assert "IC3221" not in collect_findings(
+        after(service("gs://m/2", 10, **FIRST), running()), READY
+    )

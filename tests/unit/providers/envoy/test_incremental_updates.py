@@ -29,7 +29,9 @@ def slice_of(name: str, *addresses: tuple[str, dict[str, bool]], service: str = 
             "labels": {"kubernetes.io/service-name": service},
         },
         "ports": [{"name": "", "port": 8080}],
-        "endpoints": [{"addresses": [host], "conditions": told} for host, told in addresses],
+        "endpoints": [
+            {"addresses": [host], "conditions": conditions} for host, conditions in addresses
+        ],
     }
 
 
@@ -46,8 +48,8 @@ class Scene:
     """A snapshot with one route to `m` and one to `other`."""
 
     def __init__(self, *objects: Raw) -> None:
-        self.picture = ObjectStore(Settings())
-        self.facts = EndpointSliceResolver.of(self.picture)
+        self.store = ObjectStore(Settings())
+        self.facts = EndpointSliceResolver.of(self.store)
         self.put(*objects)
         self.book = snapshot.SnapshotBuilder(self.facts, port=1)
         routes = (
@@ -59,12 +61,12 @@ class Scene:
     def put(self, *objects: Raw) -> tuple[Service, ...]:
         touched: tuple[Service, ...] = ()
         for obj in objects:
-            self.picture.apply_changes([(ref_of(obj), obj)])
+            self.store.apply_changes([(ref_of(obj), obj)])
             touched += self.facts.handle_change(ref_of(obj))
         return touched
 
     def remove(self, ref: Ref) -> tuple[Service, ...]:
-        self.picture.apply_changes([(ref, None)])
+        self.store.apply_changes([(ref, None)])
         return self.facts.handle_change(ref)
 
     def hosts(self) -> list[str]:

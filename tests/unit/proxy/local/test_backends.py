@@ -12,17 +12,17 @@ from ingressctl.proxy.local.backends import InvalidBackendError, LocalFacts
 
 
 def test_a_backend_names_service_namespace_and_address() -> None:
-    told = backends.parse("m-predictor.team-a=127.0.0.1:9000")
-    assert (told.name, told.namespace) == ("m-predictor", "team-a")
-    assert told.addresses == (Address("127.0.0.1", 9000),)
+    override = backends.parse("m-predictor.team-a=127.0.0.1:9000")
+    assert (override.name, override.namespace) == ("m-predictor", "team-a")
+    assert override.addresses == (Address("127.0.0.1", 9000),)
 
 
 def test_without_a_namespace_it_is_for_any() -> None:
-    told = backends.parse("m=[::1]:9000")
-    assert told.addresses == (Address("::1", 9000),)
-    assert told.matches(Service("a", "m"))
-    assert told.matches(Service("b", "m"))
-    assert not told.matches(Service("a", "n"))
+    override = backends.parse("m=[::1]:9000")
+    assert override.addresses == (Address("::1", 9000),)
+    assert override.matches(Service("a", "m"))
+    assert override.matches(Service("b", "m"))
+    assert not override.matches(Service("a", "n"))
 
 
 @pytest.mark.parametrize(
@@ -42,8 +42,8 @@ def test_a_host_without_address_is_refused() -> None:
 
 
 def test_backend_flag_overrides_endpoints_in_files() -> None:
-    told = backends.parse("m.ns=127.0.0.1:9000")
-    facts = LocalFacts(EndpointSliceResolver.of(Snapshot.of(())), (told,))
+    override = backends.parse("m.ns=127.0.0.1:9000")
+    facts = LocalFacts(EndpointSliceResolver.of(Snapshot.of(())), (override,))
     assert facts.addresses(Service("ns", "m"), 80) == (Address("127.0.0.1", 9000),)
     assert facts.addresses(Service("other", "m"), 80) == ()
     assert facts.addresses(External("m.ns"), 80) == ()

@@ -45,21 +45,21 @@ class Dialogue:
         self.session.handle_request(request)
 
     def sent(self) -> list[tuple[str, list[str], list[str]]]:
-        told = []
+        responses = []
         for response in self.answers():
             present = [item.name for item in response.resources]
-            told.append((response.type_url, present, list(response.removed_resources)))
+            responses.append((response.type_url, present, list(response.removed_resources)))
             self.accept(response)
-        return told
+        return responses
 
     def lacks(self, state: VersionedResource) -> bool:
         return state in self.session.filter_unacked([state])
 
     def settle(self) -> list[tuple[str, list[str], list[str]]]:
-        told: list[tuple[str, list[str], list[str]]] = []
+        responses: list[tuple[str, list[str], list[str]]] = []
         while now := self.sent():
-            told += now
-        return told
+            responses += now
+        return responses
 
 
 def started() -> Dialogue:

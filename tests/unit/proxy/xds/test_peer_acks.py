@@ -19,9 +19,9 @@ NOTHING: frozenset[VersionedResource] = frozenset()
 class Watched:
     """The changes of one process, with a clock that the test advances."""
 
-    def __init__(self, patience: float = 5.0, away: float = 15.0) -> None:
+    def __init__(self, ack_timeout: float = 5.0, away: float = 15.0) -> None:
         self.now = 1000.0
-        self.elsewhere = PeerAckTracker(patience, away, lambda: self.now)
+        self.elsewhere = PeerAckTracker(ack_timeout, away, lambda: self.now)
 
     def ask(self, later: float = 0.0, **answers: frozenset[VersionedResource] | None) -> bool:
         self.now += later

@@ -86,16 +86,16 @@ def test_after_a_reconnect_only_news_are_sent() -> None:
 
 
 def test_inherited_resources_are_not_removed_from_a_reconnecting_envoy() -> None:
-    told: list[tuple[str, ...]] = []
+    reported: list[tuple[str, ...]] = []
     dialogue = Dialogue(here=names.SCOPE)
     dialogue.store.inherited = {(kind, name) for kind in TABLES for name in ("left", "here")}
     dialogue.session = DeltaSession(
-        dialogue.store, dialogue.refused.append, on_reconnect=told.append
+        dialogue.store, dialogue.refused.append, on_reconnect=reported.append
     )
     dialogue.ask(names.CLUSTER, have={"c": "1"})
     dialogue.ask(names.SCOPE, have={"left": "1", "here": "1", "gone": "1"})
     dialogue.ask(names.ROUTES, "left", have={"left": "1"})
-    assert told == [("c",)]
+    assert reported == [("c",)]
     assert dialogue.settle() == [
         (names.CLUSTER, [], []),
         (names.SCOPE, ["here"], []),

@@ -29,9 +29,9 @@ def status(host: str, component: str = "") -> dict[str, Any]:
     }
 
 
-def served(**told: Any) -> Raw:
+def served(**fields: Any) -> Raw:
     """A service whose only Deployment is available."""
-    return {**builders.service(SPEC), "status": told or status(OLD)}
+    return {**builders.service(SPEC), "status": fields or status(OLD)}
 
 
 def route(name: str, backend: str, *hosts: str) -> Raw:
@@ -86,10 +86,10 @@ def test_a_component_has_its_own_old_host() -> None:
 
 
 @pytest.mark.parametrize(
-    "told", ["http://example.org/serving/team-a/iris", "http://iris.team-a.svc.cluster.local", ""]
+    "url", ["http://example.org/serving/team-a/iris", "http://iris.team-a.svc.cluster.local", ""]
 )
-def test_a_shared_or_private_host_is_never_added(told: str) -> None:
-    assert hostnames(served(**{**status(OLD), "url": told})) == [NEW]
+def test_a_shared_or_private_host_is_never_added(url: str) -> None:
+    assert hostnames(served(**{**status(OLD), "url": url})) == [NEW]
 
 
 def test_old_host_is_dropped_immediately_under_kserve() -> None:
@@ -116,11 +116,11 @@ def urls(plan: WritePlan) -> set[str]:
 
 
 def test_status_url_changes_after_the_settle_delay() -> None:
-    told = {"http://iris-team-a.old.test"}
+    old_urls = {"http://iris-team-a.old.test"}
     plan = planned(served(), FORMER)
-    assert urls(plan) == told
+    assert urls(plan) == old_urls
     assert plan.requeue_after == SETTLE
-    assert told.isdisjoint(urls(planned(served(), FORMER, settle=0.0)))
+    assert old_urls.isdisjoint(urls(planned(served(), FORMER, settle=0.0)))
 
 
 ROLLED = {
@@ -132,10 +132,10 @@ ROLLED = {
 }
 
 
-def deployment(name: str, obj: Raw, **told: Any) -> Raw:
+def deployment(name: str, obj: Raw, **fields: Any) -> Raw:
     """The desired Deployment of a service, with this rollout status."""
     wanted = builders.child(builders.reconcile(obj, RUNTIME), "apps/Deployment", name)
-    stored = builders.owned("Deployment", name, {**ROLLED, **told}, spec=wanted["spec"])
+    stored = builders.owned("Deployment", name, {**ROLLED, **fields}, spec=wanted["spec"])
     return {**stored, "metadata": {**stored["metadata"], "generation": 2}}
 
 
@@ -173,10 +173,10 @@ def test_backend_is_deleted_once_no_route_targets_it() -> None:
     }
 
 
-def in_place(**told: Any) -> WritePlan:
+def in_place(**fields: Any) -> WritePlan:
     """Promote a canary while the predictor's Deployment has this status."""
     canary = {"name": "next", "ready": True, "trafficPercent": 100}
-    predictor = deployment("iris-predictor", builders.service(SPEC), **told)
+    predictor = deployment("iris-predictor", builders.service(SPEC), **fields)
     return planned(
         served(**status(NEW), canaryStatuses=[canary]),
         predictor,
@@ -202,12 +202,12 @@ def written(plan: WritePlan) -> set[str]:
 
 
 @pytest.mark.parametrize(
-    "told",
+    "fields",
     [{"observedGeneration": 1}, {"updatedReplicas": 0}, {"replicas": 2}, {"availableReplicas": 0}],
 )
-def test_a_canary_serves_until_the_predictor_has_rolled(told: dict[str, int]) -> None:
+def test_a_canary_serves_until_the_predictor_has_rolled(fields: dict[str, int]) -> None:
     """It does so with a settle time of zero too. The status records when the wait began."""
-    plan = in_place(**told)
+    plan = in_place(**fields)
     assert not plan.deletes
     assert led_to(plan) == {"iris-next-predictor"}
     assert plan.waiting

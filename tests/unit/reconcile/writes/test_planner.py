@@ -138,10 +138,10 @@ def test_backend_delay_starts_when_its_route_is_deleted() -> None:
     plan = planned(given, new, old, target, owner=owner)
     assert deleted(plan) == ["r"]
     assert plan.status is not None
-    told = {**OWNER, "status": plan.status}
+    updated = {**OWNER, "status": plan.status}
     rest = step(routes=[new], deleted=[target], status=plan.status)
-    assert deleted(planned(rest, new, target, owner=told)) == []
-    late = planned(rest, new, target, owner=told, now=NOW + timedelta(seconds=7))
+    assert deleted(planned(rest, new, target, owner=updated)) == []
+    late = planned(rest, new, target, owner=updated, now=NOW + timedelta(seconds=7))
     assert deleted(late) == ["target"]
 
 
@@ -327,9 +327,9 @@ def test_public_route_of_a_private_service_is_deleted_despite_incomplete_lists()
     """Even an incomplete list shows that this route must not exist."""
     public = {**obj("HTTPRoute", "r"), "spec": {"hostnames": ["r.example.com"]}}
     local = {**obj("HTTPRoute", "l"), "spec": {"hostnames": ["r.a.svc.cluster.local"]}}
-    looked = (Lookup("list", ("", "Service", "team-a", ()), True),)
+    lookups = (Lookup("list", ("", "Service", "team-a", ()), True),)
     blind = ApplyContext(settle=5.0, incomplete=frozenset({("", "Service", None)}))
-    plan = planned(hiding(public, local, lookups=looked), public, local, context=blind)
+    plan = planned(hiding(public, local, lookups=lookups), public, local, context=blind)
     assert deleted(plan) == ["r"]
 
 
@@ -353,8 +353,8 @@ def test_incomplete_list_blocks_only_readers_of_its_namespace(
     gap: str, asked: str | None, *, makes: bool, deletes: bool
 ) -> None:
     new, old = obj("Service", "new"), obj("Service", "old")
-    looked = (Lookup("list", ("", "Service", asked, ()), True),)
-    given = step(children=[child(new)], created=[new], deleted=[old], lookups=looked)
+    lookups = (Lookup("list", ("", "Service", asked, ()), True),)
+    given = step(children=[child(new)], created=[new], deleted=[old], lookups=lookups)
     plan = planned(given, old, context=ApplyContext(incomplete=frozenset({("", "Service", gap)})))
     assert (bool(plan.stages), bool(plan.deletes)) == (makes, deletes)
 

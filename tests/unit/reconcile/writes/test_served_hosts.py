@@ -35,12 +35,12 @@ def claimed(obj: Raw, _: Reader) -> tuple[Claim, ...]:
 
 
 def hosts(obj: Raw, *others: Raw) -> set[str]:
-    picture = ObjectStore(Settings(), (Claimant(KIND, claimed),))
-    picture.apply_changes([(ref_of(one), one) for one in (obj, *others)])
-    picture.schedule_claims()
-    while picture.pending_claims:
-        picture.refresh_claims()
-    return set(served_hosts.list_hosts(obj, picture, "cluster.local"))
+    store = ObjectStore(Settings(), (Claimant(KIND, claimed),))
+    store.apply_changes([(ref_of(one), one) for one in (obj, *others)])
+    store.schedule_claims()
+    while store.pending_claims:
+        store.refresh_claims()
+    return set(served_hosts.list_hosts(obj, store, "cluster.local"))
 
 
 def test_all_urls_of_a_status_count_at_any_depth() -> None:

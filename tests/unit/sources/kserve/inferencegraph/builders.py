@@ -115,7 +115,7 @@ class Cluster:
     def get(self, ref: Ref) -> Any:
         return self.snapshot.get(ref)
 
-    def look(self, ref: Ref = GRAPH) -> pipeline.ReconcileResult:
+    def reconcile(self, ref: Ref = GRAPH) -> pipeline.ReconcileResult:
         """Reconcile a graph once and apply the result."""
         obj = self.snapshot.get(ref)
         assert obj is not None
@@ -163,11 +163,11 @@ class Cluster:
 def build_ready_cluster(*objects: Raw, **settings: Any) -> Cluster:
     """Build a cluster whose graph has an available router and an accepted route."""
     cluster = Cluster.of(*(objects or (config(), graph())), **settings)
-    cluster.look()
+    cluster.reconcile()
     cluster.available()
-    cluster.look()
+    cluster.reconcile()
     cluster.accepted()
-    cluster.look()
+    cluster.reconcile()
     return cluster
 
 

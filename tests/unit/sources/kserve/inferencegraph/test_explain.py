@@ -46,7 +46,7 @@ def test_a_loop_of_graphs_ends_the_search() -> None:
 def test_a_configuration_that_graphs_cannot_use_is_found_where_it_stands() -> None:
     cluster = build_ready_cluster()
     cluster.put(config({"cpuLimit": "lots"}))
-    (finding,) = cluster.look().findings
+    (finding,) = cluster.reconcile().findings
     assert (finding.code, finding.path) == ("IC1102", "data.router")
     assert finding.refs[0] == Ref("", "ConfigMap", "kserve", "inferenceservice-config")
 
@@ -55,7 +55,7 @@ def test_a_configuration_without_the_key_router_is_found_where_a_graph_needs_it(
     """Services do not need the key, so the ConfigMap is invalid only for graphs."""
     without = config()
     without = {**without, "data": {k: v for k, v in without["data"].items() if k != "router"}}
-    step = Cluster.of(without, graph()).look(GRAPH)
+    step = Cluster.of(without, graph()).reconcile(GRAPH)
     assert [fault.where for fault in step.errors] == ["config"]
     (finding,) = step.findings
     assert (finding.code, finding.path) == ("IC1102", "data.router")

@@ -30,25 +30,25 @@ from tests.unit.sources.kserve.inferencegraph.builders import (
 
 def test_it_becomes_ready_step_by_step() -> None:
     cluster = Cluster.of(config(), graph())
-    cluster.look()
+    cluster.reconcile()
     assert cluster.condition("RouterReady")[:2] == ("Unknown", "RouterStarting")
     assert cluster.condition("RouteReady")[:2] == ("Unknown", "RouterNotReady")
     assert cluster.get(ROUTE) is None, "nobody is sent to a router that does not serve"
     assert not cluster.url()
     cluster.available()
-    cluster.look()
+    cluster.reconcile()
     assert cluster.get(ROUTE) is not None
-    assert cluster.condition("Ready")[0] != "True", "the gateway has said nothing yet"
+    assert cluster.condition("Ready")[0] != "True", "the gateway has not reported yet"
     assert not cluster.url()
     cluster.accepted()
-    step = cluster.look()
+    step = cluster.reconcile()
     assert cluster.condition("Ready")[0] == "True"
     assert cluster.url() == "https://pipe-team-a.example.com"
     status = cluster.get(GRAPH)["status"]
     assert status["address"] == {"url": "http://pipe.team-a.svc.cluster.local"}
     assert (status["observedGeneration"], status["deploymentMode"]) == (3, "Standard")
     assert [event.reason for event in step.outcome.events] == ["InferenceGraphReady"]
-    again = cluster.look()
+    again = cluster.reconcile()
     assert again.changes.is_empty
     assert again.outcome.events == ()
 
@@ -56,7 +56,7 @@ def test_it_becomes_ready_step_by_step() -> None:
 def test_unavailable_router_is_not_ready_but_keeps_its_url() -> None:
     cluster = build_ready_cluster()
     cluster.available("False", "MinimumReplicasUnavailable")
-    step = cluster.look()
+    step = cluster.reconcile()
     assert cluster.condition("Ready")[:2] == ("False", "MinimumReplicasUnavailable")
     assert cluster.get(ROUTE) is not None, "the route stays while the router is away"
     assert cluster.url()
@@ -67,7 +67,7 @@ def test_a_stopped_graph_leaves_nothing() -> None:
     cluster = build_ready_cluster()
     stopped = graph(annotations=STANDARD | {"serving.kserve.io/stop": "True"})
     cluster.put(stopped | {"status": cluster.get(GRAPH)["status"]})
-    cluster.look()
+    cluster.reconcile()
     assert [ref_of(obj) for obj in cluster.snapshot if obj["kind"] not in ("ConfigMap",)] == [GRAPH]
     assert cluster.condition("Ready")[:2] == ("False", "Stopped")
     assert cluster.condition("Stopped")[0] == "True"
@@ -85,9 +85,9 @@ def test_a_stopped_graph_leaves_nothing() -> None:
 )
 def test_a_private_graph_has_no_route(labels: dict[str, str], ingress: dict[str, Any]) -> None:
     cluster = Cluster.of(config(**ingress), graph(labels=labels))
-    cluster.look()
+    cluster.reconcile()
     cluster.available()
-    cluster.look()
+    cluster.reconcile()
     assert cluster.get(ROUTE) is None
     assert cluster.condition("RouteReady")[:2] == ("True", "ClusterLocal")
     assert cluster.condition("Ready")[0] == "True"
@@ -98,7 +98,7 @@ def test_a_graph_that_becomes_private_loses_its_route() -> None:
     cluster = build_ready_cluster()
     private = {"networking.kserve.io/visibility": "cluster-local"}
     cluster.put(graph(labels=private, status=cluster.get(GRAPH)["status"]))
-    step = cluster.look()
+    step = cluster.reconcile()
     assert cluster.get(ROUTE) is None
     assert step.outcome.keep.remove_public, "it goes even while lists are not whole"
     assert cluster.url() == "http://pipe.team-a.svc.cluster.local"
@@ -140,34 +140,34 @@ def test_a_graph_is_mounted_from_a_config_map() -> None:
 def test_a_graph_that_is_mounted_no_more_leaves_no_map_behind() -> None:
     cluster = build_ready_cluster(config({"graphSource": "ConfigMap"}), graph())
     cluster.put(config())
-    cluster.look()
+    cluster.reconcile()
     assert cluster.get(MOUNTED) is None
 
 
 def test_the_router_gets_the_compat_of_a_mounted_graph() -> None:
     mounted = config({"graphSource": "ConfigMap"})
     cluster = Cluster.of(mounted, graph(), compat="better,-IG-D9")
-    cluster.look()
+    cluster.reconcile()
     (router,) = cluster.get(DEPLOYMENT)["spec"]["template"]["spec"]["containers"]
     assert router["args"][2:] == ["--compat", "better,-IG-D9"]
 
 
 def test_objects_of_the_previous_mode_are_deleted() -> None:
     knative = Cluster.of(config(), graph(annotations=builders.KNATIVE))
-    knative.look()
+    knative.reconcile()
     orphan = knative.get(KSERVICE)
     cluster = Cluster.of(config(), graph(), orphan)
-    cluster.look()
+    cluster.reconcile()
     assert cluster.get(KSERVICE) is None
     kept = Cluster.of(config(), graph(), orphan, compat="kserve")
-    kept.look()
+    kept.reconcile()
     assert kept.get(KSERVICE) == orphan
 
 
 def test_the_mode_stays() -> None:
     cluster = build_ready_cluster()
     cluster.put(graph(annotations=builders.KNATIVE, status=cluster.get(GRAPH)["status"]))
-    step = cluster.look()
+    step = cluster.reconcile()
     assert cluster.get(KSERVICE) is None
     assert cluster.get(DEPLOYMENT) is not None
     assert "IC1601" in [finding.code for finding in step.findings]
@@ -184,16 +184,16 @@ def test_autoscalers_follow_their_class() -> None:
         )
 
     cluster = Cluster.of(config(), of_class("hpa"))
-    cluster.look()
+    cluster.reconcile()
     assert cluster.get(HPA)["spec"]["maxReplicas"] == 5
     cluster.put(of_class("keda"))
-    cluster.look()
+    cluster.reconcile()
     assert cluster.get(HPA) is None
     scaled = cluster.get(SCALED)["spec"]
     assert (scaled["minReplicaCount"], scaled["maxReplicaCount"]) == (2, 5)
     assert [trigger["type"] for trigger in scaled["triggers"]] == ["memory"]
     cluster.put(of_class("none"))
-    cluster.look()
+    cluster.reconcile()
     assert cluster.get(SCALED) is None
     assert cluster.get(DEPLOYMENT)["spec"]["replicas"] == 2
 
@@ -202,14 +202,14 @@ def test_keda_without_triggers_fails_under_kserve() -> None:
     """KServe writes a ScaledObject without triggers, which the API server rejects."""
     scaled = STANDARD | {"serving.kserve.io/autoscalerClass": "keda"}
     cluster = Cluster.of(config(), graph(annotations=scaled), compat="kserve")
-    step = cluster.look()
+    step = cluster.reconcile()
     assert {ref_of(obj) for obj in step.changes.created} == {SERVICE, DEPLOYMENT}
     (fault,) = step.errors
     assert fault.message == (
         'ScaledObject.keda.sh "pipe" is invalid: spec.triggers: Required value'
     )
     cluster.available()
-    assert cluster.look().status is None
+    assert cluster.reconcile().status is None
 
 
 def test_an_autoscaler_that_was_filled_in_is_left_alone() -> None:
@@ -218,10 +218,10 @@ def test_an_autoscaler_that_was_filled_in_is_left_alone() -> None:
     stored = copy.deepcopy(dict(cluster.get(HPA)))
     stored["spec"]["behavior"] = {"scaleUp": {"stabilizationWindowSeconds": 0}}
     cluster.put(stored)
-    assert cluster.look().changes.is_empty
+    assert cluster.reconcile().changes.is_empty
     stored["spec"]["maxReplicas"] = 9
     cluster.put(stored)
-    cluster.look()
+    cluster.reconcile()
     assert cluster.get(HPA)["spec"]["maxReplicas"] == 1
 
 
@@ -233,7 +233,7 @@ def test_foreign_objects_are_kept_and_reported() -> None:
         "spec": {"ports": [{"port": 80}]},
     }
     cluster = Cluster.of(config(), graph(), foreign)
-    cluster.look()
+    cluster.reconcile()
     assert cluster.get(SERVICE) == foreign
     assert cluster.condition("Ready")[:2] == ("False", "ObjectNotOwned")
 
@@ -241,10 +241,10 @@ def test_foreign_objects_are_kept_and_reported() -> None:
 def test_only_the_route_is_written_beside_kserve() -> None:
     """KServe owns the status, and would revert every write."""
     there = build_ready_cluster()
-    told = {"conditions": [{"type": "Ready", "status": "True"}], "url": "http://x"}
-    objects = (there.get(SERVICE), there.get(DEPLOYMENT), graph(status=told))
+    status = {"conditions": [{"type": "Ready", "status": "True"}], "url": "http://x"}
+    objects = (there.get(SERVICE), there.get(DEPLOYMENT), graph(status=status))
     cluster = Cluster.of(config(), *objects, write=ROUTES)
-    step = cluster.look()
+    step = cluster.reconcile()
     assert [ref_of(obj) for obj in step.changes.created] == [ROUTE]
     assert step.changes.changed == ()
     assert step.status is None
@@ -260,7 +260,7 @@ def test_equivalent_graph_argument_is_not_rewritten() -> None:
     assert there in router["args"][1]
     router["args"][1] = router["args"][1].replace(there, '"podAffinity":{},"nodeAffinity":{}')
     cluster.put(stored)
-    assert cluster.look().changes.is_empty
+    assert cluster.reconcile().changes.is_empty
 
 
 RESOURCES = {
@@ -272,7 +272,7 @@ SHORTEST = '{"limits":{"cpu":"1","memory":"2Gi"},"requests":{"cpu":"500m","memor
 
 def test_quantities_are_written_as_kserve_writes_them() -> None:
     cluster = Cluster.of(config(), graph(resources=RESOURCES), compat="kserve")
-    cluster.look()
+    cluster.reconcile()
     (router,) = cluster.get(DEPLOYMENT)["spec"]["template"]["spec"]["containers"]
     assert f'"resources":{SHORTEST}' in router["args"][1]
     assert router["resources"] == json.loads(SHORTEST)
@@ -285,10 +285,10 @@ def test_a_stored_router_with_quantities_in_another_form_does_not_roll() -> None
     router["args"][1] = router["args"][1].replace('"500m"', '"0.500"')
     router["resources"] = RESOURCES
     cluster.put(stored)
-    assert cluster.look().changes.is_empty
+    assert cluster.reconcile().changes.is_empty
     router["resources"] = {**RESOURCES, "limits": {"cpu": "1001m", "memory": "2Gi"}}
     cluster.put(copy.deepcopy(stored))
-    assert not cluster.look().changes.is_empty
+    assert not cluster.reconcile().changes.is_empty
 
 
 @pytest.mark.parametrize(
@@ -304,7 +304,7 @@ def test_a_stored_router_with_quantities_in_another_form_does_not_roll() -> None
 def test_headers_that_every_step_gets(propagate: list[str] | None, variable: str | None) -> None:
     router = {} if propagate is None else {"headers": {"propagate": propagate}}
     cluster = Cluster.of(config(router), graph())
-    cluster.look()
+    cluster.reconcile()
     (made,) = cluster.get(DEPLOYMENT)["spec"]["template"]["spec"]["containers"]
     found = {entry["name"]: entry["value"] for entry in made.get("env", ())}
     assert found.get("PROPAGATE_HEADERS") == variable
@@ -317,6 +317,6 @@ def test_a_list_of_headers_that_is_null_is_an_empty_one(
 ) -> None:
     """KServe sets the variable whenever the key exists."""
     cluster = Cluster.of(config({"headers": headers}), graph(), compat=compat)
-    cluster.look()
+    cluster.reconcile()
     (made,) = cluster.get(DEPLOYMENT)["spec"]["template"]["spec"]["containers"]
     assert [entry["name"] for entry in made.get("env", ())] == names

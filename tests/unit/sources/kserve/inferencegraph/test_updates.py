@@ -26,7 +26,7 @@ def edit(cluster, *steps, **fields):
     edited = graph(*steps, status=stored["status"], **fields)
     edited["metadata"]["generation"] = stored["metadata"]["generation"] + 1
     cluster.put(edited)
-    return cluster.look()
+    return cluster.reconcile()
 
 
 def report(cluster, ref=DEPLOYMENT, conditions=(AVAILABLE,), **status):
@@ -34,7 +34,7 @@ def report(cluster, ref=DEPLOYMENT, conditions=(AVAILABLE,), **status):
     stored = cluster.get(ref)
     status = {"observedGeneration": 2, "conditions": list(conditions), **status}
     cluster.put({**stored, "metadata": {**stored["metadata"], "generation": 2}, "status": status})
-    return cluster.look()
+    return cluster.reconcile()
 
 
 def list_changed(step):
@@ -84,12 +84,12 @@ def test_a_restart_of_the_routers_leaves_the_graph_ready():
 @pytest.mark.parametrize("compat", ["better", "kserve"])
 def test_an_edit_is_not_lost_if_only_the_config_map_was_written(compat):
     cluster = Cluster.of(MOUNTS, graph(OLD, status={}), compat=compat)
-    cluster.look()
+    cluster.reconcile()
     before = cluster.get(DEPLOYMENT)
     assert set(list_changed(edit(cluster, NEW))) == {MOUNTED, DEPLOYMENT}
     cluster.put(before)
-    assert list_changed(cluster.look()) == [DEPLOYMENT]
-    assert not list_changed(cluster.look())
+    assert list_changed(cluster.reconcile()) == [DEPLOYMENT]
+    assert not list_changed(cluster.reconcile())
 
 
 def test_in_knative_mode_an_edit_creates_a_revision_and_keeps_the_url():
@@ -99,7 +99,7 @@ def test_in_knative_mode_an_edit_creates_a_revision_and_keeps_the_url():
         report(cluster, KSERVICE, [{"type": "Ready", "status": status}], url=url, **fields)
 
     cluster = Cluster.of(MOUNTS, graph(OLD, annotations=KNATIVE))
-    cluster.look()
+    cluster.reconcile()
     report_service("True")
     assert KSERVICE in list_changed(edit(cluster, NEW, annotations=KNATIVE))
     for status, observed in (("True", 1), ("Unknown", 2)):

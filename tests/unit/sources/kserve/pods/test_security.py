@@ -58,7 +58,7 @@ def test_a_pod_without_a_model_container_is_not_refused():
 
 def test_an_existing_router_gets_its_seccomp_profile_with_its_next_image():
     def has_profile(cluster):
-        cluster.look()
+        cluster.reconcile()
         (router,) = cluster.get(graphs.DEPLOYMENT)["spec"]["template"]["spec"]["containers"]
         return "seccompProfile" in router["securityContext"]
 

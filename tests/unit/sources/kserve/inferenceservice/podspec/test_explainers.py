@@ -51,8 +51,8 @@ def test_own_arguments_come_last_and_once() -> None:
 )
 def test_the_configuration_names_the_image(art: dict[str, Any], image: str) -> None:
     config = builders.config("Standard")
-    told = json.dumps({"art": {"image": "registry/art", "defaultImageVersion": "7"}})
-    config = {**config, "data": {**config["data"], "explainers": told}}
+    explainers = json.dumps({"art": {"image": "registry/art", "defaultImageVersion": "7"}})
+    config = {**config, "data": {**config["data"], "explainers": explainers}}
     assert explainer("better", config, **art)["image"] == image
 
 

@@ -183,18 +183,18 @@ def test_cached_selection_records_lookups_for_every_reader() -> None:
 
 
 def test_cluster_runtimes_are_parsed_once_and_edits_requeue_all_namespaces() -> None:
-    picture, settings = ObjectStore(builders.settings()), builders.settings()
+    store, settings = ObjectStore(builders.settings()), builders.settings()
     services = (SERVICE, SERVICE._replace(namespace="team-b"))
 
     def candidates(service: Ref) -> tuple[runtime_selection.ServingRuntime, ...]:
-        reads = Reader(picture, settings, providers={})
+        reads = Reader(store, settings, providers={})
         found = runtime_selection.list_candidates(PLAIN, service, reads)
-        picture.record_lookups(service, reads.lookups)
+        store.record_lookups(service, reads.lookups)
         return found
 
     runtime = builders.runtime("one", {"name": "sklearn", "autoSelect": True})
-    picture.apply_changes([(ref_of(runtime), runtime)])
+    store.apply_changes([(ref_of(runtime), runtime)])
     (first,), (second,) = map(candidates, services)
     assert first is second
-    assert picture.apply_changes([(ref_of(runtime), builders.runtime("one"))]) == set(services)
+    assert store.apply_changes([(ref_of(runtime), builders.runtime("one"))]) == set(services)
     assert not any(map(candidates, services))

@@ -26,9 +26,9 @@ def route(name: str, status: dict[str, Any]) -> Raw:
 
 
 def parents(status: str, reason: str) -> dict[str, Any]:
-    told = {"type": "Accepted", "status": status, "reason": reason, "message": "so it is"}
+    condition = {"type": "Accepted", "status": status, "reason": reason, "message": "so it is"}
     gateway = {"namespace": "kserve", "name": "kserve-gateway"}
-    return {"parents": [{"parentRef": gateway, "conditions": [told]}]}
+    return {"parents": [{"parentRef": gateway, "conditions": [condition]}]}
 
 
 @pytest.mark.parametrize(

@@ -12,8 +12,8 @@ READY = builders.settings(assume="ready", write=frozenset({"routes"}))
 
 
 def with_condition(status: str, **fields: Any) -> Raw:
-    told = [{"type": "PredictorReady", "status": status}]
-    return {**builders.service(PREDICTOR), "status": {"conditions": told, **fields}}
+    conditions = [{"type": "PredictorReady", "status": status}]
+    return {**builders.service(PREDICTOR), "status": {"conditions": conditions, **fields}}
 
 
 def test_one_file_alone_is_rendered_with_the_runtimes_that_kserve_installs() -> None:
@@ -61,9 +61,9 @@ def test_the_url_follows_knatives_own_names() -> None:
 
 
 def test_observed_status_overrides_assumed_readiness() -> None:
-    told = builders.reconcile(with_condition("False"), chosen=READY)
-    assert builders.condition(told, "PredictorReady")["status"] == "False"
-    assert told.routes == ()
+    outcome = builders.reconcile(with_condition("False"), chosen=READY)
+    assert builders.condition(outcome, "PredictorReady")["status"] == "False"
+    assert outcome.routes == ()
     fresh = builders.settings(fresh=frozenset({ref_of(builders.service(PREDICTOR))}))
     again = builders.reconcile(with_condition("False"), chosen=fresh)
     assert builders.condition(again, "PredictorReady")["status"] == "True"

@@ -194,8 +194,10 @@ def test_switches_cost_simulations_only_when_they_are_shown(
 ) -> None:
     (model,) = read("model.yaml")
     scaled = edited(model, predictor={**model.obj["spec"]["predictor"], "maxReplicas": 7})
-    world, runs, run = with_retired_host(manager), [], builder.rollout.run
-    monkeypatch.setattr(builder.rollout, "run", lambda *a, **k: runs.append(1) or run(*a, **k))
+    world, runs, run = with_retired_host(manager), [], builder.workload_completion.run
+    monkeypatch.setattr(
+        builder.workload_completion, "run", lambda *a, **k: runs.append(1) or run(*a, **k)
+    )
     seen = show(world, [scaled if is_edited else model], switches=switches)
     assert seen.count_by_switch() == expected
     assert len(runs) <= (16 if expected else 1)

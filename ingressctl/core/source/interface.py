@@ -87,6 +87,9 @@ class Hosts(Record, kw_only=True):
 
     list_claims: Callable[[Raw, Reader], tuple[Claim, ...]] | None = None
     """Returns the host claims, which ensure that each host has one owner. It must not raise."""
+    list_unclaimed: Callable[[Raw, Reader], Iterable[str]] | None = None
+    """Returns the public hosts that lead to the object without a claim, because they are shared or
+    belong to its children. Like the claims, they do not depend on readiness."""
     find_current: Callable[[Raw, Reader], tuple[str, frozenset[str]]] | None = None
     """Returns the host prefix for additional domains, and the hosts that must not be pruned."""
     list_served: Callable[[Raw], frozenset[str]] | None = None

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from datetime import datetime
+from functools import cache, partial
 
 from ingressctl.api.kserve import route_labels
 from ingressctl.api.kserve.inferenceservices import STOP_ANNOTATION
@@ -93,17 +94,20 @@ class Protector:
             return self._protect_knative_route(obj, step, reconcile, now)
         if not self._may_remove_hosts(step) or _is_shutting_down(obj):
             return None
-        reconcile = provisional.keep_hosts(reconcile, self._current)
+        list_upcoming = cache(partial(recovery.list_upcoming_hosts, obj, self._current))
+        reconcile = provisional.keep_hosts(reconcile, list_upcoming)
         old = self._replay(obj, reconcile, now)
         if step.is_withdrawn and (old is None or old.is_withdrawn):
             return None  # the hosts would be unprotected, and not because of the held change
         evidence = _drop_unprotected(self._gather_evidence(obj, step, old), step)
-        final = self._predict(obj, reconcile, now) or step
+        upcoming, final = self._predict(obj, step, reconcile, now)
         removed = self._reader.find_removed(evidence, final)
         if cluster_local.is_marked_private(obj) and self._has_public_hosts(step, evidence, old):
             return self._protect_private(step, old, evidence, removed)
         if self._before is not None and recovery.is_pending(obj, final.outcome):
-            removed |= recovery.find_removed_hosts(obj, evidence, self._before, self._current)
+            removed |= recovery.find_removed_hosts(
+                obj, evidence, self._before, self._current, list_upcoming()
+            )
         removed -= self._find_edited_hosts(obj, step, old, evidence, removed)
         moved: set[str] = set()
         if self._loses_local_gateway(obj):
@@ -113,7 +117,7 @@ class Protector:
         unexplained = removed & self._reader.find_removed(evidence, old) if old else removed
         held = step
         if old and (moved or unexplained != removed or self._keeps_unknown_routes(old)):
-            held = self._add_new_hosts(obj, old, final, reconcile, now)
+            held = self._add_new_hosts(obj, upcoming, old, final, reconcile, now)
         if unexplained:
             held = self._restrict(obj, _freeze(obj, held, evidence, unexplained))
         return None if held is step else Protection(held, frozenset(removed | moved))
@@ -206,7 +210,10 @@ class Protector:
         evidence = HostEvidence(
             self._reader.read_stored(service), hosts.read_recorded(service) or ()
         )
-        return bool(recovery.find_removed_hosts(service, evidence, self._before, self._current))
+        new = recovery.list_upcoming_hosts(service, self._current)
+        return bool(
+            recovery.find_removed_hosts(service, evidence, self._before, self._current, new)
+        )
 
     def _may_remove_hosts(self, step: ReconcileResult) -> bool:
         """Return whether a host may be lost. On an ordinary start, most services need no replay."""
@@ -225,12 +232,14 @@ class Protector:
         # No object shows that these xDS routes were served, and a guess must not publish them.
         return None if old.output.routes and not self._has_baseline else old
 
-    def _predict(self, obj: Raw, reconcile: Reconcile, now: datetime) -> ReconcileResult | None:
-        """Return the result once Knative has applied the change, if its settings are part of it."""
+    def _predict(
+        self, obj: Raw, step: ReconcileResult, reconcile: Reconcile, now: datetime
+    ) -> tuple[Raw, ReconcileResult]:
+        """Return the object and its result once Knative has applied its part of the change."""
         if self._after is None:
-            return None
+            return obj, step
         upcoming = self._after.predict_component_urls(obj)
-        return self._after.reconcile(upcoming, reconcile, self._providers, now)
+        return upcoming, self._after.reconcile(upcoming, reconcile, self._providers, now)
 
     def _gather_evidence(
         self, obj: Raw, step: ReconcileResult, old: ReconcileResult | None
@@ -282,7 +291,13 @@ class Protector:
         return None
 
     def _add_new_hosts(
-        self, obj: Raw, old: ReconcileResult, new: ReconcileResult, source: Reconcile, now: datetime
+        self,
+        obj: Raw,
+        upcoming: Raw,
+        old: ReconcileResult,
+        new: ReconcileResult,
+        source: Reconcile,
+        now: datetime,
     ) -> ReconcileResult:
         """Serve the new hosts too, provided that a revert can remove them again."""
         before = self._before
@@ -298,7 +313,6 @@ class Protector:
         if not names or old.outcome.provider != new.outcome.provider:
             return old
         changed = self._cache if self._after is None else self._after
-        upcoming = obj if self._after is None else self._after.predict_component_urls(obj)
         extended = provisional.extend_source(source, upcoming, changed, names, self._known_domains)
         both = before.reconcile(obj, extended, self._providers, now)
         self._current.forget_derived_values()

@@ -7,25 +7,24 @@ would then get a route to itself.
 
 from __future__ import annotations
 
-from collections.abc import Collection
+from collections.abc import Callable, Collection
 from datetime import datetime
 
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw
-from ingressctl.core.control_annotations import COMPONENT_HOSTS, PROVISIONAL_HOSTS
+from ingressctl.core.control_annotations import PROVISIONAL_HOSTS
 from ingressctl.core.model import HostGroup, Pairs, Route
 from ingressctl.core.results.outcome import Outcome
 from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.core.source.interface import Reconcile
+from ingressctl.core.status import host_record
 from ingressctl.reconcile import pipeline
-from ingressctl.reconcile.guard import recovery
-from ingressctl.reconcile.guard.replay import Replay
 
 MAX_HOSTNAMES = 16
 """The limit of one HTTPRoute."""
 
 
-def keep_hosts(source: Reconcile, changed: Replay) -> Reconcile:
+def keep_hosts(source: Reconcile, list_upcoming: Callable[[], list[str]]) -> Reconcile:
     """Return a reconciler whose retained routes keep the new hosts that they already have.
 
     Under the accepted settings, those would count as hosts of a deleted additional domain.
@@ -35,7 +34,7 @@ def keep_hosts(source: Reconcile, changed: Replay) -> Reconcile:
         outcome = source(obj, reader=reader, now=now)
         if not outcome.keep.retains_any:
             return outcome
-        hosts = frozenset(recovery.list_upcoming_hosts(obj, changed))
+        hosts = frozenset(list_upcoming())
         return replace(outcome, keep=replace(outcome.keep, hosts=hosts))
 
     return reconcile
@@ -87,12 +86,12 @@ def add_hosts(
 
 def _merge_component_hosts(route: Route, desired: tuple[Route, ...]) -> Pairs:
     """Record the component of each new host, which must close if that becomes private."""
-    versions = (route, *(other for other in desired if other.ref == route.ref))
-    values = (dict(version.annotations).get(COMPONENT_HOSTS, "") for version in versions)
-    merged = ",".join(sorted({entry for value in values for entry in value.split(",") if entry}))
-    return tuple(
-        (key, merged if key == COMPONENT_HOSTS else value) for key, value in route.annotations
-    )
+    targets = host_record.parse(dict(route.annotations))
+    for other in desired:
+        if other.ref == route.ref:
+            targets |= host_record.parse(dict(other.annotations))
+    merged = dict(host_record.build_annotations(targets))
+    return tuple((key, merged.get(key, value)) for key, value in route.annotations)
 
 
 def _add_tls(route: Route, desired: tuple[Route, ...], names: Collection[str]) -> Route:

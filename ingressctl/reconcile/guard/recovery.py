@@ -6,10 +6,10 @@ depend on readiness, so they are compared instead.
 
 from __future__ import annotations
 
-from ingressctl.api.refs import Raw, ref_of
+from ingressctl.api.refs import Raw
 from ingressctl.core.control_annotations import is_paused
 from ingressctl.core.results.outcome import Outcome
-from ingressctl.reconcile.guard.hosts import HostEvidence, list_hosts, select_public
+from ingressctl.reconcile.guard.hosts import HostEvidence, list_hosts
 from ingressctl.reconcile.guard.replay import Replay
 
 
@@ -25,22 +25,21 @@ def list_upcoming_hosts(obj: Raw, after: Replay) -> list[str]:
     return after.list_claimed_hosts(_omit_status(obj, "components", "url", "annotations"))
 
 
-def find_removed_hosts(obj: Raw, evidence: HostEvidence, before: Replay, after: Replay) -> set[str]:
-    """Return the served hosts that the service has before the change but not after it."""
+def find_removed_hosts(
+    obj: Raw, evidence: HostEvidence, before: Replay, after: Replay, upcoming: list[str]
+) -> set[str]:
+    """Return the served hosts that the service has before the change but not after it.
+
+    `upcoming` is the result of `list_upcoming_hosts`.
+    """
     with_url = _omit_status(obj, "components")
-    new = list_upcoming_hosts(obj, after)
-    if not new and after.list_claimed_hosts(with_url):
+    if not upcoming and after.list_claimed_hosts(with_url):
         return set()  # the new hosts cannot be rendered, so the routes stay even after recovery
-    old = before.list_claimed_hosts(with_url)
-    lost = set(old).difference(new)
-    if evidence.reported.intersection(old):  # the URL is the only evidence of kept xDS routes
+    old = {*before.list_claimed_hosts(with_url), *before.list_unclaimed_hosts(obj)}
+    lost = old.difference(upcoming, after.list_unclaimed_hosts(obj))
+    if evidence.reported & old:  # the URL is the only evidence of kept xDS routes
         return lost
-    served = list_hosts(evidence.xds).union(*evidence.objects.values())
-    if lost or old[:1] == new[:1]:
-        return lost & served
-    # The main host has become an additional one. The host of the service's path, and those of its
-    # Knative components, have no claim and no additional domains, so they are still lost.
-    return select_public(served, ref_of(obj), before.settings.cluster_domain).difference(new)
+    return lost & list_hosts(evidence.xds).union(*evidence.objects.values())
 
 
 def _omit_status(obj: Raw, *fields: str) -> Raw:

@@ -97,6 +97,16 @@ class Replay(Snapshot):
         self.forget_derived_values()
         return names
 
+    def list_unclaimed_hosts(self, obj: Raw) -> list[str]:
+        """Return the other public hosts that may lead to an object, such as that of its path."""
+        source, names = registry.find_source(obj), list[str]()
+        if source and source.hosts.list_unclaimed:
+            reader = Reader(self, self.settings, providers={})
+            with contextlib.suppress(Exception):  # the object's own reconcile reports it
+                names.extend(source.hosts.list_unclaimed(obj, reader))
+        self.forget_derived_values()
+        return names
+
     def list_gateways(self, obj: Raw, providers: Mapping[str, Provider]) -> set[tuple[str, str]]:
         """Return the providers and gateways of one object, whether or not it is ready."""
         source, found = registry.find_source(obj), set[tuple[str, str]]()

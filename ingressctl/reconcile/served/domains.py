@@ -82,9 +82,13 @@ def _find_primary_host(served: list[list[str]], current: frozenset[str]) -> set[
     It comes first in a route with several hosts. With one route per host, the first one is assumed
     to be primary only if no current host is served.
     """
-    every = [name for names in served for name in names]
-    primary = {names[0] for names in served if len(names) > 1}
-    return primary or set(every[:1] if current.isdisjoint(every) else ())
+    leading_hosts = {names[0] for names in served if len(names) > 1}
+    if leading_hosts:
+        return leading_hosts
+    all_hosts = [name for names in served for name in names]
+    if current.intersection(all_hosts):
+        return set()
+    return set(all_hosts[:1])
 
 
 def build_apply_body(route: Raw, spec: Raw) -> Raw:

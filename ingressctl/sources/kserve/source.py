@@ -218,6 +218,7 @@ INFERENCE_SERVICE = Source(
     ),
     hosts=Hosts(
         list_claims=claims.list_claims,
+        list_unclaimed=claims.iter_unclaimed_hosts,
         recover_routes=last_applied.recover_routes,
         join_model_host=model_host.join,
         list_canary_services=_list_canary_services,

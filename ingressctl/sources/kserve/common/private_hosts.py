@@ -15,10 +15,9 @@ from ingressctl.core.routing import knative_hosts
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source import cluster_local
 from ingressctl.core.source.visibility import PUBLIC, Visibility
-from ingressctl.core.status import private_tags, route_status
+from ingressctl.core.status import host_record, private_tags, route_status
+from ingressctl.core.status.host_record import Target
 from ingressctl.core.status.stored_routes import OtherKinds
-from ingressctl.sources.kserve.common import host_record
-from ingressctl.sources.kserve.common.host_record import Target
 
 
 def find_visibility(obj: Raw, reader: Reader) -> Visibility:

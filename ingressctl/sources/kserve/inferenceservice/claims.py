@@ -74,6 +74,18 @@ def list_hosts(obj: Raw, reader: Reader) -> Iterable[str]:
     return _list_public_hosts(service, mode, configuration.load_ingress(reader), reader)
 
 
+def iter_unclaimed_hosts(obj: Raw, reader: Reader) -> Iterator[str]:
+    """Yield the hosts of the service's path and of its Knative components."""
+    if not any(list_hosts(obj, reader)):  # it is private or stopped
+        return
+    service, ingress = InferenceService(obj), configuration.load_ingress(reader)
+    if ingress.pathTemplate:
+        yield from ingress.pathTemplateHosts or (ingress.ingressDomain,)
+    if deployment_modes.resolve(service, configuration.load(reader), reader) == "Knative":
+        for component, _ in service.components:
+            yield component_hosts.render_knative_host(service, component, reader)
+
+
 def _list_public_hosts(
     service: InferenceService, resolved: str, ingress: IngressConfig, reader: Reader
 ) -> Iterable[str]:

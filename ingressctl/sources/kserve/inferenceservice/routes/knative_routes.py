@@ -32,18 +32,18 @@ from ingressctl.core.model import (
     WeightedBackend,
 )
 from ingressctl.core.routing import knative_hosts, service_protocols
+from ingressctl.core.status import host_record
+from ingressctl.core.status.host_record import Target
 from ingressctl.sources.kserve.common import (
     configuration,
     domain_templates,
     gateway_choice,
     gateways,
-    host_record,
     metadata,
     private_hosts,
     provider_moves,
     public_access,
 )
-from ingressctl.sources.kserve.common.host_record import Target
 from ingressctl.sources.kserve.inferenceservice.reconcile_state import RoutingContext
 from ingressctl.sources.kserve.inferenceservice.routes import (
     component_hosts,

@@ -32,16 +32,20 @@ def build_annotations(targets: Mapping[str, Target]) -> Pairs:
     return ((COMPONENT_HOSTS, ",".join(sorted(entries))),) if targets else ()
 
 
+def parse(annotations: Mapping[str, str]) -> dict[str, Target]:
+    """Return the hosts that a route's annotations record."""
+    entries = filter(None, annotations.get(COMPONENT_HOSTS, "").split(","))
+    pairs = (entry.partition("=") for entry in entries)
+    return {host: Target(*target.split("/", 1)) for host, _, target in pairs}
+
+
 def read(obj: Raw, reader: Reader) -> Iterator[tuple[str, Target]]:
     """Yield the recorded hosts of a service, each with what it serves.
 
     The status has the same facts for xDS routes, and for route objects from before the annotation.
     """
     for route in stored_routes.list_objects(owner_of(obj), reader):
-        for entry in filter(None, annotations_of(route).get(COMPONENT_HOSTS, "").split(",")):
-            host, _, target = entry.partition("=")
-            component, _, tag = target.partition("/")
-            yield host, Target(component, tag)
+        yield from parse(annotations_of(route)).items()
     own_host = urls.get_host(get_text(obj, "status", "url"))
     for component in get_mapping(obj, "status", "components"):
         status = get_mapping(obj, "status", "components", component)

@@ -10,7 +10,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from ingressctl.api.records import replace
-from ingressctl.api.refs import Raw, owner_of, ref_of
+from ingressctl.api.refs import Raw, kind_of, owner_of, ref_of
 from ingressctl.core.installed import find_traits
 from ingressctl.core.provider import ProviderOutput
 from ingressctl.core.results.gateway_waits import GatewayWait
@@ -58,19 +58,20 @@ def merge(primary: ProviderPass, others: Sequence[ProviderPass], reader: Reader)
 def _add_routes(base: ProviderPass, other: ProviderPass, reader: Reader) -> ProviderPass:
     known = {*base.served.outcome.findings, *base.output.findings}
     found = (*other.served.outcome.findings, *other.output.findings)
-    blocked = _list_blocked(other, reader)
+    # Two providers may both desire the ExternalName Service.
+    skipped = set(map(ref_of, (*_list_blocked(other, reader), *base.output.objects)))
     output = replace(
         base.output,
         objects=(
             *base.output.objects,
-            *(obj for obj in other.output.objects if obj not in blocked),
+            *(obj for obj in other.output.objects if ref_of(obj) not in skipped),
         ),
         findings=(*base.output.findings, *(finding for finding in found if finding not in known)),
     )
     served = replace(
         base.served,
-        outcome=_merge_outcome(base.served.outcome, other.served, reader),
-        kinds=(*base.served.kinds, *other.served.kinds),
+        outcome=_merge_outcome(base.served, other.served, reader),
+        kinds=tuple(dict.fromkeys((*base.served.kinds, *other.served.kinds))),
         exposing={**base.served.exposing, **other.served.exposing},
         misplaced=base.served.misplaced | other.served.misplaced,
     )
@@ -78,14 +79,14 @@ def _add_routes(base: ProviderPass, other: ProviderPass, reader: Reader) -> Prov
     return replace(base, served=served, output=output, has_more_stages=has_more_stages)
 
 
-def _merge_outcome(outcome: Outcome, other: Served, reader: Reader) -> Outcome:
+def _merge_outcome(base: Served, other: Served, reader: Reader) -> Outcome:
     """Take from another pass only what concerns its own route objects."""
-    stored = other.list_objects(reader)
+    stored = [obj for obj in other.list_objects(reader) if kind_of(obj) not in base.kinds]
     stale = {
         ref_of(obj) for obj in stored if sync_and_prune.is_prunable(obj, other.outcome.keep, reader)
     }
     kept = set(map(ref_of, stored)) - stale
-    keep = outcome.keep
+    outcome, keep = base.outcome, base.outcome.keep
     closing = (patch for patch in other.outcome.withdrawals if patch.ref in other.exposing)
     return replace(
         outcome,

@@ -37,6 +37,9 @@
 - settings: "ingress:knativeLocalGatewayService"
   cells: Knative/contour
   inert: The service's route is dropped on Contour, which is reported.
+- settings: "ingress:httpProxyClassName"
+  cells: ingress istio gateway_api envoy Knative/contour
+  inert: No HTTPProxy takes its class from this ConfigMap.
 - settings: "ingress:ingressClassName"
   cells: istio gateway_api envoy Knative/contour
   inert: Neither an Ingress nor an HTTPProxy is generated.

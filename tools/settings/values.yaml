@@ -8,6 +8,7 @@
 "ingress:ingressDomain": {value: example.org}
 "ingress:additionalIngressDomains": {value: [example.org]}
 "ingress:ingressClassName": {value: other}
+"ingress:httpProxyClassName": {value: other}
 "ingress:domainTemplate": {value: "{{ .Name }}.{{ .Namespace }}.{{ .IngressDomain }}"}
 "ingress:urlScheme": {value: https}
 "ingress:pathTemplate": {value: &path "/serving/{{ .Namespace }}/{{ .Name }}"}

@@ -118,6 +118,7 @@ class IngressConfig(ConfigModel):
     `pathTemplateHosts`: hosts for path-based routes; replaces `ingressDomain`.
     `httpRoutePathMatchType`: set to PathPrefix to avoid regular expressions.
     `gatewayImplementation`: the Gateway API implementation behind `kserveIngressGateway`.
+    `httpProxyClassName`: the class of HTTPProxies, if it differs from `ingressClassName`.
     `ingressTLSSecretName`: the TLS Secret in each service's namespace.
     `ingressAnnotations`: applied to generated Ingresses.
     `provider`: the provider for each deployment mode, such as {"Standard": "envoy"}.
@@ -157,6 +158,7 @@ class IngressConfig(ConfigModel):
     pathTemplateHosts: Strings = ()
     httpRoutePathMatchType: Literal["RegularExpression", "PathPrefix"] = "RegularExpression"
     gatewayImplementation: gateway_features.ImplementationName = ""
+    httpProxyClassName: StrictStr = ""
     ingressTLSSecretName: StrictStr = ""
     ingressAnnotations: dict[StrictStr, StrictStr] = Field(default_factory=dict)
     provider: dict[StrictStr, StrictStr] = Field(default_factory=dict)

@@ -34,7 +34,7 @@ def merge(
     source, keep = registry.find_source(obj), outcome.keep
     kinds = outcome.route_kinds
     if not policy.translates_routes:
-        kinds += _list_provider_kinds(obj, reader)
+        kinds += _list_provider_kinds(obj, outcome.provider, reader)
     provider = reader.providers.get(outcome.provider)
     is_proxied = policy.translates_routes or (provider is not None and not provider.kinds)
     served = Served(obj, source, outcome, kinds)
@@ -50,7 +50,7 @@ def merge(
     return replace(served, proxied=(*new, *kept), retained=frozenset(route.ref for route in kept))
 
 
-def _list_provider_kinds(obj: Raw, reader: Reader) -> tuple[Kind, ...]:
+def _list_provider_kinds(obj: Raw, primary: str, reader: Reader) -> tuple[Kind, ...]:
     """Return the route kinds of this pass. The primary one also has those of unused providers."""
     additional = registry.list_additional_providers(obj, reader)
     if not additional:
@@ -63,6 +63,8 @@ def _list_provider_kinds(obj: Raw, reader: Reader) -> tuple[Kind, ...]:
         if name in reader.providers
         for kind in reader.providers[name].kinds
     }
+    if primary in reader.providers:
+        taken.difference_update(reader.providers[primary].kinds)
     return tuple(
         kind for kind in provider_registry.list_routing_kinds(reader.providers) if kind not in taken
     )

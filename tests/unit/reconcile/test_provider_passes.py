@@ -4,7 +4,9 @@ from datetime import UTC, datetime
 
 import pytest
 
-from ingressctl.api.refs import ref_of
+from ingressctl.api.records import replace
+from ingressctl.api.refs import Ref, ref_of
+from ingressctl.core.installed import load_providers
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Snapshot
 from ingressctl.core.status import conditions, route_status
@@ -13,7 +15,12 @@ from tests import builders
 from tests.kingress.builders import build
 
 ALONE = Settings(assume="ready", write=frozenset({"routes", "workloads"}))
-KINDS = {"ingress": "Ingress", "istio": "VirtualService", "gateway_api": "HTTPRoute"}
+KINDS = {
+    "ingress": "Ingress",
+    "istio": "VirtualService",
+    "gateway_api": "HTTPRoute",
+    "contour": "HTTPProxy",
+}
 PAIRS = [(first, second) for first in KINDS for second in KINDS if first != second]
 
 
@@ -25,14 +32,18 @@ def build_service(annotations=None, labels=None):
     )
 
 
-def reconcile(primary, additional, *objects, mode="Standard", settings=ALONE, **ingress):
+def reconcile(
+    primary, additional, *objects, mode="Standard", settings=ALONE, providers=None, **ingress
+):
     config = builders.config(
         mode, provider={mode: primary}, additionalProviders=additional, **ingress
     )
     snapshot = (
         Snapshot.of((builders.autoscaler(), build_service())).overlay(objects).overlay([config])
     )
-    return engine.run(snapshot, settings, now=datetime(2030, 1, 1, tzinfo=UTC)).snapshot
+    return engine.run(
+        snapshot, settings, now=datetime(2030, 1, 1, tzinfo=UTC), providers=providers
+    ).snapshot
 
 
 def list_routes(snapshot):
@@ -93,8 +104,8 @@ def test_keys_withdraw_only_the_ingress(old, new):
 @pytest.mark.parametrize(
     ("mode", "additional", "cause"),
     [
-        ("Standard", "envoy", "only ingress, istio and gateway_api"),
-        ("Standard", "gateway-api", "only ingress, istio and gateway_api"),
+        ("Standard", "envoy", "envoy writes no route objects"),
+        ("Standard", "gateway-api", "correct its name"),
         ("Knative", "ingress", "cannot rewrite the Host"),
     ],
 )
@@ -104,6 +115,37 @@ def test_a_refused_provider_leaves_the_service_ready(mode, additional, cause):
     assert get_condition(after, "Ready")["status"] == "True"
     assert get_condition(after)["status"] == "False"
     assert cause in get_condition(after)["message"]
+
+
+def test_contour_beside_an_ingress_needs_a_class_of_its_own():
+    refused = reconcile("ingress", ["contour"], ingressClassName="nginx")
+    assert "set ingress.httpProxyClassName" in get_condition(refused)["message"]
+    both = reconcile("ingress", ["contour"], ingressClassName="nginx", httpProxyClassName="edge")
+    classes = {kind: spec["ingressClassName"] for (kind, _), spec in list_routes(both).items()}
+    assert classes == {"Ingress": "nginx", "HTTPProxy": "edge"}
+
+
+@pytest.mark.parametrize(("old", "new"), [("istio", "contour"), ("contour", "istio")])
+def test_two_providers_share_the_in_cluster_name(old, new):
+    alone, both = (reconcile(old, added, mode="Knative") for added in ([], [new]))
+    alias = Ref("", "Service", "ml", "iris")
+    assert both.get(alias)["spec"] == alone.get(alias)["spec"]
+    assert list_kinds(both) == {"VirtualService", "HTTPProxy"}
+
+
+@pytest.mark.parametrize(("kind", "status"), [("Mapping", "True"), ("Ingress", "False")])
+def test_a_plugin_takes_part_if_its_kind_is_its_own(kind, status):
+    class Plugin(type(load_providers()["ingress"])):
+        name, kinds = "plugin", (("networking.k8s.io", kind),)
+
+        def emit(self, routes, *, reads):
+            output = super().emit(routes, reads=reads)
+            return replace(output, objects=tuple({**obj, "kind": kind} for obj in output.objects))
+
+    after = reconcile("ingress", ["plugin"], providers={**load_providers(), "plugin": Plugin()})
+    assert get_condition(after)["status"] == status
+    assert after.get(Ref("networking.k8s.io", kind, "ml", "iris"))
+    assert list_kinds(after) == {"Ingress"}
 
 
 def test_a_provider_that_fails_keeps_its_routes_while_the_other_changes():

@@ -12,14 +12,13 @@ from ingressctl.core.kinds import DOMAIN_MAPPING, KNATIVE_INGRESS, KNATIVE_ROUTE
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source import cluster_local
-from ingressctl.extensions.kingress import classes
+from ingressctl.extensions.kingress import adapter_registry, classes
 from ingressctl.finding_codes import codes
 from ingressctl.sources.kserve.checks.context import KServeContext
 from ingressctl.sources.kserve.common import (
     configuration,
     deployment_modes,
     gateway_choice,
-    knative_moves,
     provider_moves,
 )
 
@@ -67,7 +66,7 @@ def _check_end_of_move(context: KServeContext, before: Reader) -> Iterator[Findi
         ):
             continue
         ingress_class = classes.resolve(obj, None, reader)
-        if knative_moves.PROVIDER_BY_CLASS.get(ingress_class) in dropped:
+        if adapter_registry.find_class_translator(ingress_class, reader) in dropped:
             yield Finding.of(
                 codes.MOVE_ENDS_BEFORE_CLASS_CHANGE,
                 ref,
@@ -87,7 +86,7 @@ def _check_unowned_objects(context: KServeContext) -> Iterator[Finding]:
         kingress = reader.get(Ref(*KNATIVE_INGRESS, ref.namespace, ref.name))
         ingress_class = classes.resolve(obj, kingress, reader)
         for provider in providers:
-            if provider != knative_moves.PROVIDER_BY_CLASS.get(ingress_class):
+            if provider != adapter_registry.find_class_translator(ingress_class, reader):
                 yield Finding.of(
                     codes.HOST_STAYS_WITH_CLASS,
                     ref,

@@ -10,6 +10,8 @@ from ingressctl.core.provider import Traits
 
 def select_gateways(ingress: IngressConfig, traits: Traits) -> tuple[GatewayRef, ...]:
     """Return a provider's configured Gateway, ingress class or Istio gateways."""
+    if traits.route_api == "HTTPProxy" and ingress.httpProxyClassName:
+        return (GatewayRef("class", ingress.httpProxyClassName),)
     if traits.has_ingress_classes:
         name = ingress.ingressClassName or ""
         # KServe's default class is Istio's, which no Contour serves.

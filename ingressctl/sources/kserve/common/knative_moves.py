@@ -6,18 +6,12 @@ other gateway gets routes of the Service's owner, which forward to that local ga
 
 from __future__ import annotations
 
-from ingressctl.api.knative import ingresses
 from ingressctl.api.refs import Raw, Ref, kind_of, owner_of, ref_of
 from ingressctl.core.kinds import KNATIVE_INGRESS
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.status import stored_routes
-from ingressctl.extensions.kingress import classes
+from ingressctl.extensions.kingress import adapter_registry, classes
 from ingressctl.sources.kserve.common import configuration, gateway_choice, provider_moves
-
-PROVIDER_BY_CLASS = {
-    ingresses.expand_class("istio"): "istio",
-    ingresses.expand_class("gateway-api"): "gateway_api",
-}
 
 
 def needs_own_route(owner: Raw, name: str, reader: Reader) -> bool:
@@ -32,7 +26,8 @@ def needs_own_route(owner: Raw, name: str, reader: Reader) -> bool:
         return False
     provider = provider_moves.select_routed("Knative", ingress, reader)
     stored = reader.get_manifest(Ref(*KNATIVE_INGRESS, ref_of(owner).namespace, name))
-    if PROVIDER_BY_CLASS.get(classes.resolve(owner, stored, reader)) != provider:
+    ingress_class = classes.resolve(owner, stored, reader)
+    if adapter_registry.find_class_translator(ingress_class, reader) != provider:
         return True
     if stored is None or provider not in reader.providers:
         return False

@@ -10,13 +10,11 @@ from ingressctl.api.knative import ingresses
 from ingressctl.api.kserve.configmaps import IngressConfig
 from ingressctl.api.refs import Ref
 from ingressctl.core.installed import find_traits
-from ingressctl.core.kinds import KNATIVE_INGRESS
+from ingressctl.core.kinds import KNATIVE_INGRESS, SERVICE
 from ingressctl.core.model import External
+from ingressctl.core.provider import Provider
 from ingressctl.core.snapshot import Reader
-from ingressctl.sources.kserve.common import deployment_modes
-
-_PAIRABLE = ("ingress", "istio", "gateway_api")
-"""Each writes objects of its own kind, so that none can overwrite or prune another's routes."""
+from ingressctl.sources.kserve.common import deployment_modes, gateways
 
 
 def list_additional(mode: str, ingress: IngressConfig, reader: Reader) -> tuple[str, ...]:
@@ -48,19 +46,53 @@ def check_routed(mode: str, ingress: IngressConfig, reader: Reader) -> str:
     additional = reader.additional_provider
     if not additional:
         return deployment_modes.check_provider_enabled(primary, reader)
-    if primary not in _PAIRABLE or additional not in _PAIRABLE:
-        return (
-            f"it cannot run beside provider {primary}; only ingress, istio and gateway_api keep "
-            "their routes apart from each other's"
-        )
     if additional not in reader.providers:
-        return "it is not enabled; add it to --providers, or to the chart value providers"
-    if mode == "Knative" and find_traits(additional, reader).route_api == "Ingress":
         return (
-            "an Ingress cannot rewrite the Host, as Knative mode requires; list it for one mode, "
-            'as in {"Standard": ["ingress"]}'
+            f"it is not among the enabled providers, {', '.join(reader.providers)}; correct its "
+            "name, or add it to --providers or to the chart value providers"
+        )
+    provider = reader.providers[additional]
+    if primary in reader.providers and (
+        problem := _check_kinds(provider, reader.providers[primary])
+    ):
+        return f"it cannot run beside provider {primary}, because {problem}"
+    if mode == "Knative" and "host-rewrite" not in provider.capabilities:
+        return (
+            "it cannot rewrite the Host, as Knative mode requires; list it for one mode, "
+            f'as in {{"Standard": ["{additional}"]}}'
+        )
+    others = (name for name in list_in_use(mode, ingress, reader) if name != additional)
+    if mode == "Standard" and any(
+        _has_same_class(additional, name, ingress, reader) for name in others
+    ):
+        return (
+            f"Ingresses and HTTPProxies would both get the class {ingress.ingressClassName}; "
+            "set ingress.httpProxyClassName to Contour's class"
         )
     return ""
+
+
+def _check_kinds(additional: Provider, primary: Provider) -> str:
+    """Return why two providers would overwrite or prune each other's routes, or "".
+
+    They may share the ExternalName Service of a Knative-mode service, which is no route.
+    """
+    for provider in (additional, primary):
+        if not provider.kinds:
+            return f"{provider.name} writes no route objects"
+    shared = set(additional.kinds).intersection(primary.kinds) - {SERVICE}
+    return f"both write the kind {min(shared)[1]}" if shared else ""
+
+
+def _has_same_class(first: str, second: str, ingress: IngressConfig, reader: Reader) -> bool:
+    """Return whether two providers take their class from the one setting, and so one gateway."""
+    traits = [find_traits(name, reader) for name in (first, second)]
+    if ingress.httpProxyClassName or {item.route_api for item in traits} != {
+        "Ingress",
+        "HTTPProxy",
+    }:
+        return False
+    return all(gateways.select_gateways(ingress, item)[0].name for item in traits)
 
 
 def select_local_gateway(

@@ -4,9 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterator
 
+from ingressctl.api.formats import urls
 from ingressctl.api.formats.mappings import get_text
 from ingressctl.api.kserve import inferencegraphs, inferenceservices
-from ingressctl.api.refs import Ref, labels_of, owner_of, ref_of
+from ingressctl.api.refs import Raw, Ref, labels_of, owner_of, ref_of
 from ingressctl.core import remedies
 from ingressctl.core.access import policy
 from ingressctl.core.kinds import HTTP_ROUTE, INGRESS, KNATIVE_SERVICE, SERVICE
@@ -22,7 +23,7 @@ from ingressctl.core.status import private_tags
 from ingressctl.core.table import Table
 from ingressctl.finding_codes import codes
 from ingressctl.plan.explain.tracer import Tracer
-from ingressctl.plan.traffic import backend_owners, entry_points
+from ingressctl.plan.traffic import backend_owners, entry_points, main_url
 from ingressctl.plan.traffic.entry_points import EntryPoint
 
 _GUARD_CODES = (codes.GATEWAY_REQUIRES_LOGIN, codes.POLICY_DENIES_REQUEST)
@@ -91,9 +92,16 @@ def check(
         yield Finding.of(
             codes.PRIVATE_SERVICE_STAYS_PUBLIC,
             service,
-            urls=", ".join(sorted(own_urls[service])),
+            urls=_list_urls(own_urls[service], reader.get(service)),
             remedy=_suggest_closing(service, reader),
         )
+
+
+def _list_urls(addresses: set[str], owner: Raw | None) -> str:
+    def rank(address: str) -> tuple[object, ...]:
+        return (*main_url.rank(urls.get_host(address), owner), address)
+
+    return ", ".join(sorted(addresses, key=rank))
 
 
 def _suggest_closing(service: Ref, reader: Reader) -> str:

@@ -15,7 +15,7 @@ from ingressctl.core import naming, presence
 from ingressctl.core.kinds import GATEWAY, HTTP_ROUTE, ISTIO_GATEWAY, VIRTUAL_SERVICE
 from ingressctl.core.results.outcome import Finding
 from ingressctl.finding_codes import codes
-from ingressctl.plan.traffic import affected_requests, llm_selectors
+from ingressctl.plan.traffic import affected_requests, llm_selectors, main_url
 from ingressctl.plan.traffic.model import ChangeKind, TrafficChange
 from ingressctl.plan.traffic.routing_state import RoutingState
 
@@ -40,7 +40,8 @@ def iter_findings(
                 by_owner.setdefault(change.owner, []).append(change)
         is_summarized = len(by_owner) > MAX_SEPARATE_FINDINGS
         for owner, own in by_owner.items():
-            urls = f"URLs of {len(by_owner)} objects" if is_summarized else _summarize(own)
+            state = before if kind == "lost" else after
+            urls = f"URLs of {len(by_owner)} objects" if is_summarized else _summarize(own, state)
             is_routine = all(_ends_canary(change, before, after) for change in own)
             yield Finding.of(code, owner, urls=urls).lower_if(is_routine)
     yield from _iter_left_gateways(changes, before)
@@ -60,7 +61,7 @@ def _iter_left_gateways(
     counts = Counter(gateways for _, gateways in groups)
     for (owner, gateways), own in groups.items():
         is_summarized = counts[gateways] > MAX_SEPARATE_FINDINGS
-        urls = f"URLs of {counts[gateways]} objects" if is_summarized else _summarize(own)
+        urls = f"URLs of {counts[gateways]} objects" if is_summarized else _summarize(own, before)
         yield Finding.of(codes.HOST_LEAVES_GATEWAY, owner, urls=urls, gateways=gateways)
 
 
@@ -73,11 +74,12 @@ def _is_missing(gateway: str, host: str, state: RoutingState) -> bool:
     return bool(refs) and all(presence.is_missing(ref, state.reader) for ref in refs)
 
 
-def _summarize(changes: list[TrafficChange]) -> str:
-    """Describe one change and count the others. A redirect's match is the hardest to read."""
+def _summarize(changes: list[TrafficChange], state: RoutingState) -> str:
+    """Describe the change at the main URL, and count the others. A redirect is hard to read."""
     if all(change.selector for change in changes):
         return _summarize_selectors(changes)
-    first = min(changes, key=_is_redirect)
+    owner = state.reader.get(changes[0].owner)
+    first = min(changes, key=lambda item: (_is_redirect(item), main_url.rank(item.host, owner)))
     text = affected_requests.describe(first)
     if first.kind == "lost" and not (first.is_public or naming.is_service_host(first.host)):
         text += " (in the cluster)"  # a public gateway may still serve the same name

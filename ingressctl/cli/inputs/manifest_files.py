@@ -19,7 +19,7 @@ from ingressctl.cli.exit_status import CommandError
 from ingressctl.cli.inputs import git_repository
 from ingressctl.cli.inputs.loaded_manifests import LoadedManifests as LoadedManifests  # noqa: PLC0414
 from ingressctl.cli.inputs.loaded_manifests import UnitIndex
-from ingressctl.cli.inputs.repository import kustomize, reader, trees
+from ingressctl.cli.inputs.repository import kustomize, reader, rendering, trees
 from ingressctl.cli.inputs.repository.trees import WorkTree
 from ingressctl.cluster.client.kubeconfig.paths import list_search_paths
 from ingressctl.core.results.outcome import Origin
@@ -82,9 +82,7 @@ def read(
         if is_readable and is_empty and not may_be_empty:
             loaded.add_problem(str(Path(name)), *_describe_empty(contents[name], found, recursive))
     if kustomization:
-        output, notices = kustomize.build_in_place(kustomization, enable_helm=settings.enable_helm)
-        loaded.notices += notices
-        loaded.add_file(output, kustomization)
+        loaded.extend(rendering.render_in_place(kustomization, enable_helm=settings.enable_helm))
     if loaded.problems and not keep_problems:
         raise CommandError(dict.fromkeys(loaded.problems))
     loaded.notices = [*dict.fromkeys(loaded.notices), *loaded.report_skipped()]

@@ -6,9 +6,9 @@ import os.path
 import re
 import shutil
 import tempfile
-from collections.abc import Iterator
 from contextlib import ExitStack, suppress
 from functools import lru_cache
+from typing import NamedTuple
 
 from ingressctl.cli.exit_status import CommandError
 from ingressctl.cli.inputs.repository import helm, programs
@@ -33,29 +33,43 @@ def find_program() -> tuple[str, ...]:
     return ("kubectl", "kustomize") if shutil.which("kubectl") else ()
 
 
-def build_in_place(directory: str, *, enable_helm: bool) -> tuple[bytes, list[Diagnostic]]:
+class InPlaceBuild(NamedTuple):
+    """The output of -k, with the notices about it."""
+
+    output: bytes
+    notices: list[Diagnostic]
+    file: str
+    """The kustomization's own file, or the argument of -k if that is not a local directory."""
+    sources: dict[str, bytes]
+    """The local manifests that it includes, by their names in messages."""
+
+
+def build_in_place(directory: str, *, enable_helm: bool) -> InPlaceBuild:
     """Build the directory or URL of -k as kubectl does, with remote bases. Raises CommandError."""
     if not (program := find_program()):
         raise CommandError.of(
             "-k needs kustomize or kubectl, and neither is on the PATH",
             "install one of them, or pass the built manifests with -f",
         )
-    notices = list(_inspect(directory, enable_helm=enable_helm))
-    argument = f"./{directory}" if directory.startswith("-") else directory
-    return _run(program, [argument], directory, enable_helm=enable_helm), notices
-
-
-def _inspect(directory: str, *, enable_helm: bool) -> Iterator[Diagnostic]:
     tree, path = WorkTree([directory], {}), os.path.abspath(directory)
+    file, build = kustomization.find(path, tree), Build(path)
     with suppress(yaml_parser.YamlError):  # kustomize reports it
-        file = kustomization.find(path, tree)
         content = kustomization.parse(tree.read(file) or b"") if file else None
         build = kustomization.collect(path, content or {}, tree, enable_helm=False)
-        if enable_helm:
-            _refuse_helm_options(build, directory)
-        for url in dict.fromkeys(build.remote):
-            text = f"fetching {url}, which can change without a change to this repository"
-            yield Diagnostic(text, "", Origin(directory))
+    if enable_helm:
+        _refuse_helm_options(build, directory)
+    argument = f"./{directory}" if directory.startswith("-") else directory
+    return InPlaceBuild(
+        output=_run(program, [argument], directory, enable_helm=enable_helm),
+        notices=[_report_remote(url, directory) for url in dict.fromkeys(build.remote)],
+        file=tree.format_path(file) if file else directory,
+        sources={tree.format_path(item.path): item.data for item in build.resources},
+    )
+
+
+def _report_remote(url: str, directory: str) -> Diagnostic:
+    text = f"fetching {url}, which can change without a change to this repository"
+    return Diagnostic(text, "", Origin(directory))
 
 
 def build_copy(build: Build, program: tuple[str, ...], *, enable_helm: bool) -> bytes:

@@ -237,14 +237,7 @@ class Renderer:
             is_optional=folder_filter.is_optional,
             is_repeated=True,
         )
-        loaded.documents += (replace(item, origin=origin) for item in parsed.documents)
-        loaded.notices += (replace(item, origin=origin) for item in parsed.notices)
-        where = f"{origin}, as built by {self.tree.format_path(unit.path)}"
-        loaded.problems += (
-            Problem(item.text, item.remedy, f"{where}: {item.path}".removesuffix(": "))
-            for item in parsed.errors
-            if item.text != loader.EMPTY_FILE_MESSAGE
-        )
+        _add_output(parsed, origin, self.tree.format_path(unit.path), loaded)
 
     def _locate(self, chunk: bytes, unit: Unit, loaded: LoadedManifests) -> Origin:
         """Return where a built object is defined, or else the unit's own file."""
@@ -264,6 +257,48 @@ class Renderer:
         )
         loaded.texts[self.tree.format_path(path)] = data
         return Origin(self.tree.format_path(path), lines.get((kind, built)) or next(renamed, 1))
+
+
+def render_in_place(directory: str, *, enable_helm: bool) -> LoadedManifests:
+    """Return the objects of -k, each with the manifest that defines it. Raises CommandError."""
+    built = kustomize.build_in_place(directory, enable_helm=enable_helm)
+    loaded = LoadedManifests(notices=built.notices, texts=built.sources)
+    if not built.output.strip():
+        loaded.add_file(built.output, directory)  # reports it as empty
+    defined: dict[str, list[tuple[str, Origin]]] = {}
+    for file, data in built.sources.items():
+        for (kind, name), line in _map_lines(data).items():
+            defined.setdefault(kind, []).append((name, Origin(file, line)))
+    for chunk, _ in yaml_size.split_documents(built.output):
+        origin = _find_definition(chunk, defined) or Origin(built.file)
+        _add_output(loader.parse(chunk, origin.file), origin, built.file, loaded)
+    return loaded
+
+
+def _find_definition(chunk: bytes, defined: dict[str, list[tuple[str, Origin]]]) -> Origin | None:
+    """Return the only manifest that a built object can stem from, by its kind and its name."""
+    if (identity := _KIND_AND_NAME.search(chunk)) is None:
+        return None
+    kind, built = (os.fsdecode(text).strip("\"'") for text in identity.groups())
+    # kustomize may have added a prefix or a suffix to the name.
+    similar = [(name, origin) for name, origin in defined.get(kind, ()) if name and name in built]
+    longest = max((len(name) for name, _ in similar), default=0)
+    origins = [origin for name, origin in similar if len(name) == longest]
+    return origins[0] if len(origins) == 1 else None
+
+
+def _add_output(
+    parsed: loader.ParseResult, origin: Origin, builder: str, loaded: LoadedManifests
+) -> None:
+    """Add a parsed document of a program's output, whose own lines exist in no file."""
+    loaded.documents += (replace(item, origin=origin) for item in parsed.documents)
+    loaded.notices += (replace(item, origin=origin) for item in parsed.notices)
+    where = f"{origin}, as built by {builder}"
+    loaded.problems += (
+        Problem(item.text, item.remedy, f"{where}: {item.path}".removesuffix(": "))
+        for item in parsed.errors
+        if item.text != loader.EMPTY_FILE_MESSAGE
+    )
 
 
 def _iter_unresolved(unit: Unit) -> Iterator[str]:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import sys
 from collections.abc import Iterator
 from typing import Annotated, Any
 
@@ -91,6 +92,7 @@ def command(
             # Only a simulation yields the old findings, which JSON always lists.
             may_skip = not (show_all or output_format == "json")
             is_brief = may_skip and flags.exit.fail_on != "info"
+            printer.is_brief = is_brief and sys.stderr.isatty()
             checked = list(_check_each(flags, printer, may_skip=may_skip, is_brief=is_brief))
             reports, token = results.accept(checked, tokens, flags, printer)
             results.print_reports(reports, token, flags, output_format, printer, show_all=show_all)

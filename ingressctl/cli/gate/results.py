@@ -94,7 +94,7 @@ def print_reports(
             prefix = f"{against.removeprefix(git_base.PREFIX)}:"
         annotations = check_format.format_annotations(reports, flags.exit.fail_on, prefix)
         printer.print_raw("".join(f"{line}\n" for line in annotations))
-    printer.print_lines(lines)
+    printer.print_prose(lines)
 
 
 def print_verdict(
@@ -108,7 +108,7 @@ def print_verdict(
         if flags.base.against.startswith(git_base.PREFIX):
             place = "a commit message" + (" or the pull request" if is_on_github else "")
             advice = f"If the change is intended, add this line to {place}:"
-            printer.print_lines([advice, f"  {acceptance.TRAILER}: {token}"])
+            printer.print_prose([advice, f"  {acceptance.TRAILER}: {token}"])
         else:
             printer.print_lines([f"If the change is intended, pass --accept {token}"])
-    printer.print_lines([check_format.format_verdict(reports, threshold, printer.paint)])
+    printer.print_prose([check_format.format_verdict(reports, threshold, printer.paint)])

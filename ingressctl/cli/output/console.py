@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import os
+import re
 import sys
 from collections.abc import Iterable, Iterator, Mapping
 from contextlib import contextmanager
@@ -35,11 +36,26 @@ _LEVELS: Mapping[str, str] = {"error": "red", "warning": "yellow", "info": "cyan
 
 _COLOR_MARKER = f"<color-{os.urandom(8).hex()}>"
 """Stands for the start of a color code until the text is escaped. No input can contain it."""
+_COLOR_CODE = re.compile(rf"{_COLOR_MARKER}\d+m")
+_MESSAGE_LABELS = ("notice:", "warning:", "error:", "  help:")
+"""The starts of the lines on stderr that are sentences. Other lines may be commands to copy."""
 
 
 def sanitize(text: str) -> str:
     """Return the text as one line, in which only the colors of a `Colorizer` take effect."""
     return terminal_text.escape_line(text).replace(_COLOR_MARKER, "\x1b[")
+
+
+def wrap_line(line: str, width: int, hanging: int = 4) -> list[str]:
+    """Break a line between words, and indent the rest. Colors take no room."""
+    plain = _COLOR_CODE.sub("", line)
+    indent = " " * (len(plain) - len(plain.lstrip(" ")) + hanging)
+    first, *rest = layout.wrap(plain, width, indent) or [""]
+    colored = line[: max((code.end() for code in _COLOR_CODE.finditer(line)), default=0)]
+    start = _COLOR_CODE.sub("", colored)
+    if not first.startswith(start):  # a color would span several lines
+        return [line]
+    return [colored + first.removeprefix(start), *rest]
 
 
 def should_colorize(choice: str, stream: TextIO) -> bool:
@@ -85,7 +101,10 @@ class Printer:
         self.wraps_setup = False
         """Whether the set-up line is wrapped, because the rest of the output is."""
         self.is_brief = False
-        """Whether the notices about skipped input are replaced by a part of the set-up line."""
+        """Whether the notices about skipped input are replaced by a part of the set-up line.
+
+        On a terminal, that line then also leaves the details of its assumptions to --show-all.
+        """
 
     @contextmanager
     def defer_notices(self) -> Iterator[None]:
@@ -135,7 +154,7 @@ class Printer:
             self._print_setup_line(self._held_setups.pop(0))
 
     def _print_setup_line(self, setup: SetupLine) -> None:
-        if not (text := setup.format()):
+        if not (text := setup.format(is_short=self.is_brief and sys.stderr.isatty())):
             return
         width = layout.get_width(sys.stderr) if self.wraps_setup else sys.maxsize
         for line in layout.wrap(f"notice: {text}", width):
@@ -150,6 +169,13 @@ class Printer:
         text = terminal_text.join_lines(list(lines)).replace(_COLOR_MARKER, "\x1b[")
         if text:
             sys.stdout.write(f"{text}\n")
+
+    def print_prose(self, lines: Iterable[str]) -> None:
+        """Print lines to stdout, wrapped on a terminal. Logs and scripts get them whole."""
+        if sys.stdout.isatty():
+            width = layout.get_width(sys.stdout)
+            lines = [part for line in lines for part in wrap_line(line, width)]
+        self.print_lines(lines)
 
     def print_raw(self, text: str) -> None:
         """Write text to stdout unchanged. The caller must have escaped any input in it."""
@@ -175,11 +201,11 @@ class Printer:
             self._printed.add(text)
         if not self.quiet:
             write = sys.stderr.write if self._deferred is None else self._deferred.append
-            write(f"{sanitize(text)}\n")
+            write(_format_message(text))
 
     def warn(self, text: str) -> None:
         """Print a line to stderr, even with -q."""
-        sys.stderr.write(f"{sanitize(text)}\n")
+        sys.stderr.write(_format_message(text))
 
     def print_denial(
         self, text: str, *, is_warning: bool = False, is_summary: bool = False
@@ -239,6 +265,14 @@ class Printer:
             lines = format_findings(visible, self.paint_stderr)
         sys.stdout.flush()  # the two streams may share a pipe
         sys.stderr.writelines(f"{sanitize(line)}\n" for line in lines)
+
+
+def _format_message(text: str) -> str:
+    """Return a line for stderr. A terminal gets a sentence wrapped between words."""
+    lines = [text]
+    if sys.stderr.isatty() and _COLOR_CODE.sub("", text).startswith(_MESSAGE_LABELS):
+        lines = wrap_line(text, layout.get_width(sys.stderr), hanging=2)
+    return "".join(f"{sanitize(line)}\n" for line in lines)
 
 
 def merge_as_printed(
@@ -306,13 +340,10 @@ def format_findings(findings: Iterable[Finding], paint: Colorizer) -> Iterator[s
 def format_condensed(findings: Iterable[Finding], paint: Colorizer, width: int) -> Iterator[str]:
     """Format similar findings as one, most severe first, and wrap them between words."""
     for group in finding_groups.condense(findings):
-        level = table.get_level(group.finding)
-        text, *details = format_finding(group.finding, Colorizer(False))
-        first, *rest = layout.wrap(text, width, "    ")
-        yield paint(_LEVELS[level], level) + first.removeprefix(level)
-        yield from rest
+        text, *details = format_finding(group.finding, paint)
+        yield from wrap_line(text, width)
         for line in (*details, *_format_others(group)):
-            yield from layout.wrap(line, width, "    ")
+            yield from wrap_line(line, width, hanging=2)
 
 
 def _format_others(group: finding_report.FindingGroup) -> Iterator[str]:

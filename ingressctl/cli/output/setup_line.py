@@ -10,10 +10,14 @@ from ingressctl.core.results.outcome import Finding
 from ingressctl.finding_codes import codes
 
 _ASSUMPTIONS = {
-    codes.DEFAULT_RUNTIME_ASSUMED: ("runtime", finding_facts.ASSUMED_RUNTIME),
-    codes.GATEWAY_NOT_IN_INPUT: ("a listener for every host on", finding_facts.ASSUMED_GATEWAY),
+    codes.DEFAULT_RUNTIME_ASSUMED: ("stock runtimes", "runtime", finding_facts.ASSUMED_RUNTIME),
+    codes.GATEWAY_NOT_IN_INPUT: (
+        "open gateways",
+        "a listener for every host on",
+        finding_facts.ASSUMED_GATEWAY,
+    ),
 }
-"""The findings that only state an assumption, each with its wording and the name that follows."""
+"""The findings that only state an assumption: its short form, its wording and the names in it."""
 _MAX_NAMES = 2
 
 
@@ -28,29 +32,31 @@ class SetupLine:
     def __init__(self) -> None:
         self.setup = ""
         """The cluster's controllers, and the evidence for them."""
-        self._assumptions: dict[str, None] = {}
+        self._assumptions: dict[str, str] = {}
+        """Each assumption, with its short form."""
         self._facts: dict[str, None] = {}
 
-    def assume(self, assumption: str) -> None:
-        """Add something that completes "assuming ..."."""
-        self._assumptions[assumption] = None
+    def assume(self, assumption: str, short: str = "") -> None:
+        """Add something that completes "assuming ...". Its details follow it in parentheses."""
+        self._assumptions[assumption] = short or assumption.partition(" (")[0]
 
     def assume_findings(self, findings: tuple[Finding, ...]) -> None:
         """Add the findings that only state an assumption."""
-        for code, (wording, fact) in _ASSUMPTIONS.items():
+        for code, (short, wording, fact) in _ASSUMPTIONS.items():
             if names := sorted({name for name in map(fact.read, findings) if name}):
-                self.assume(f"{wording} {format_list(names, _MAX_NAMES)} ({code})")
+                self.assume(f"{wording} {format_list(names, _MAX_NAMES)} ({code})", short)
 
     def add(self, fact: str) -> None:
         """Add a clause about what the command reads or simulates."""
         self._facts[fact] = None
 
-    def format(self) -> str:
-        """Return the line, or "" if there is nothing to state."""
+    def format(self, *, is_short: bool = False) -> str:
+        """Return the line, or "" if there is nothing to state. `is_short` omits the details."""
         clauses = [f"set-up: {self.setup}"] if self.setup else []
         if self._assumptions:
-            *first, last = self._assumptions
-            clauses.append(
-                f"assuming {', '.join(first)} and {last}" if first else f"assuming {last}"
-            )
+            full = list(self._assumptions)
+            shown = list(self._assumptions.values()) if is_short else full
+            *first, last = shown
+            listed = f"{', '.join(first)} and {last}" if first else last
+            clauses.append(f"assuming {listed}{'' if shown == full else ' (see --show-all)'}")
         return "; ".join((*clauses, *self._facts))

@@ -100,6 +100,6 @@ def _print(
         printer.print_json(document)
         return
     trace = question.shows_skipped_rules
-    printer.print_raw(tracer.render_text(explanation, trace=trace))
+    printer.print_prose(tracer.render_text(explanation, trace=trace).splitlines())
     for name, walk in graph_runs.items():
         printer.print_lines(("", *graph_walks.format_lines(name, walk, trace=trace)))

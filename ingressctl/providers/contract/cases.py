@@ -1,8 +1,12 @@
-"""A route for each capability, with requests that use the feature and requests that nearly do."""
+"""The cases: a route for each capability, and the routes of whole services.
+
+Each has requests that use a feature, and requests that nearly do.
+"""
 
 from __future__ import annotations
 
 from collections.abc import Mapping
+from functools import lru_cache
 from urllib.parse import urlsplit
 
 from ingressctl.api.records import Record, replace
@@ -11,7 +15,8 @@ from ingressctl.core import model
 from ingressctl.core.model import HeaderMatch, Host, HostGroup, Match, PathMatch, Route, Rule
 from ingressctl.core.provider import Capability
 from ingressctl.core.table import Request
-from ingressctl.providers.contract.probes import Gateway, Probe
+from ingressctl.providers.contract import recorded, reference
+from ingressctl.providers.contract.probes import LOCAL_GATEWAY, Gateway, Probe
 
 HOST, PRIVATE_HOST = "iris.example.com", "iris.models.svc.cluster.local"
 STABLE, CANARY = "stable.models:80", "canary.models:80"
@@ -25,6 +30,7 @@ _CANARY = model.WeightedBackend(model.Service("models", "canary"), 80, role="can
 _DEFAULT = Rule("predict", (_STABLE,))
 _PRIVATE = Host(PRIVATE_HOST, reach="local", origin="internal")
 _EXPLAIN = PathMatch("regex", r"^/iris(/v1/[\w-]+:explain)$")
+_MODEL_HEADER = {"backends": {STABLE: 100}, "host": HOST, "path": "/", "header x-model": "iris"}
 _PREFLIGHT = {"origin": "https://app.example.com", "access-control-request-method": "POST"}
 
 
@@ -39,14 +45,42 @@ class Case(Record):
     """Text that the objects must contain, for features that a route table does not describe."""
     needs_finding: bool = True
     """Whether a provider that lacks the feature must report it. See `_UNREPORTED`."""
+    other_routes: tuple[Route, ...] = ()
+    is_combined: bool = False
+    """Whether the routes are a real service's. `needs` is empty, because any feature may occur."""
+
+    @property
+    def routes(self) -> tuple[Route, ...]:
+        """All routes of the owner."""
+        return (self.route, *self.other_routes)
 
     def __str__(self) -> str:
         """Return the name, as the ID of a test."""
         return self.name
 
 
+@lru_cache(maxsize=64)
+def combine(name: str, routes: tuple[Route, ...]) -> Case:
+    """Return a case that expects each request to be handled as the route model describes."""
+    rules = (rule for route in routes for group in route.groups for rule in group.rules)
+    cookies = (split.cookie.lower() for rule in rules for split in rule.splits)
+    written = tuple(dict.fromkeys(filter(None, cookies)))
+    probes = tuple(reference.generate_probes(routes))
+    return Case(name, (), routes[0], probes, written, other_routes=routes[1:], is_combined=True)
+
+
+def _build_neighbor(name: str) -> Route:
+    ref = _REF._replace(name=name)
+    route = _route(_DEFAULT, hosts=(Host(f"{name}.example.edu"),))
+    return replace(route, ref=ref, owner=_OWNER._replace(ref=ref, uid=f"{name}-uid"))
+
+
 def _route(*rules: Rule, hosts: tuple[Host, ...] = (Host(HOST),)) -> Route:
     return Route(_REF, _OWNER, (HostGroup(hosts, (PUBLIC,), rules),))
+
+
+def _match_prefix(prefix: str) -> Match:
+    return Match(PathMatch("prefix", prefix))
 
 
 def _select_canary(match: Match, *filters: model.Filter) -> Route:
@@ -97,6 +131,9 @@ PLAIN = Case(
     (_expect("/v1/iris:predict?raw=1", STABLE), _expect(f"//x{HOST}/", status=404)),
 )
 
+NEIGHBORS = (_build_neighbor("before"), _build_neighbor("after"))
+"""The routes of other services in the namespace, whose output is merged with that of each case."""
+
 _HOSTS = (
     PLAIN,
     Case(
@@ -129,7 +166,7 @@ _MATCHES = (
     Case(
         "path prefix",
         (),
-        _select_canary(Match(PathMatch("prefix", "/iris"))),
+        _select_canary(_match_prefix("/iris")),
         (_expect("/iris", CANARY), _expect("/iris/v1", CANARY), _expect("/iris2", STABLE)),
     ),
     Case(
@@ -150,6 +187,12 @@ _MATCHES = (
         _select_canary(Match(method="GET")),
         (_expect("/", CANARY, method="GET"), _expect("/", STABLE)),
     ),
+    Case(
+        "rule with two matches",
+        (),
+        _route(Rule("canary", (_CANARY,), (_match_prefix("/a"), _match_prefix("/b"))), _DEFAULT),
+        (_expect("/a", CANARY), _expect("/b", CANARY), _expect("/c", STABLE)),
+    ),
     _match_header(HeaderMatch("X-Tag", "exact", "v1.2"), "v1.2", "v1.23", "v1-2"),
     _match_header(HeaderMatch("X-Tag", "prefix", "v1.2"), "v1.23", "av1.2", "v1-2"),
     _match_header(HeaderMatch("X-Tag", "regex", "^v[0-9]$"), "v2", "v22"),
@@ -161,7 +204,7 @@ _FILTERS = (
         "request header",
         ("set-headers",),
         _route(replace(_DEFAULT, filters=(model.SetHeaders((("X-Model", "iris"),)),))),
-        (_expect("/", STABLE, headers={"x-model": "forged"}, model_header="iris"),),
+        (replace(_expect("/", headers={"x-model": "forged"}), expected=_MODEL_HEADER),),
     ),
     Case(
         "host rewrite",
@@ -172,7 +215,7 @@ _FILTERS = (
     Case(
         "prefix rewrite",
         ("path-rewrite",),
-        _select_canary(Match(PathMatch("prefix", "/iris")), model.RewritePath("prefix", "/")),
+        _select_canary(_match_prefix("/iris"), model.RewritePath("prefix", "/")),
         (_expect("/iris/v1?raw=1", CANARY, path="/v1?raw=1"), _expect("/iris", CANARY, path="/")),
     ),
     Case(
@@ -223,7 +266,7 @@ _BACKENDS = (
         "backend in another namespace",
         ("external-target",),
         _route(Rule("predict", (_EXTERNAL,))),
-        (_expect("/", "local.gateways:80"),),
+        (_expect("/", LOCAL_GATEWAY),),
     ),
     Case(
         "gRPC port",
@@ -276,4 +319,5 @@ CASES = (
     *_FILTERS,
     *_BACKENDS,
     *(replace(case, needs_finding=False) for case in _UNREPORTED),
+    *(combine(name, routes) for name, routes in recorded.ROUTES.items()),
 )

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
+from itertools import islice
 from typing import Literal
 
 from ingressctl.api.formats import durations
@@ -11,6 +12,9 @@ from ingressctl.core.model import External, WeightedBackend
 from ingressctl.core.table import Hop, NoRoute, Request
 
 Gateway = Literal["public", "local", "mesh"]
+
+LOCAL_GATEWAY = "local.gateways:80"
+_SUFFIX = ".svc.cluster.local"
 
 
 class Probe(Record):
@@ -24,7 +28,8 @@ class Probe(Record):
         """Describe the request for an error message."""
         request = self.request
         headers = f" with {request.headers}" if request.headers else ""
-        return f"{request.method} {request.scheme}://{request.host}{request.path}{headers}"
+        url = f"{request.scheme}://{request.host}{request.path}"
+        return f"{request.method} {url}{headers} at the {self.gateway} gateway"
 
 
 def observe(result: Hop | NoRoute) -> dict[str, object]:
@@ -38,11 +43,22 @@ def observe(result: Hop | NoRoute) -> dict[str, object]:
         "backends": compute_percents(result),
         "host": result.host,
         "path": result.path,
-        "model_header": result.headers.get("x-model"),
         "timeout": durations.parse_seconds(rule.timeout),
         "retries": rule.retries,
-        "mirrors": {_format_address(split): round(100 * share) for split, share in rule.mirrors},
+        "mirrors": {format_address(split): round(100 * share) for split, share in rule.mirrors},
+        **{f"header {name}": value for name, value in result.headers.items()},
     }
+
+
+def explain_failure(result: Hop | NoRoute) -> str:
+    """Return the gateway's error and its cause, or "" if it forwards or redirects the request."""
+    if isinstance(result, Hop):
+        rule = result.rule
+        causes = "; ".join(item.reason for item in rule.refused) or "it has no backend"
+        return f"a {rule.status} from {rule.source}: {causes}" if rule.status >= 500 else ""
+    skipped = (f"{item.source} {item.rule}".strip() + f": {item.reason}" for item in result.losers)
+    causes = "; ".join(islice(skipped, 3)) or "read returns no rule for the host at this gateway"
+    return f"a {result.status}: {causes}"
 
 
 def compute_percents(result: Hop | NoRoute) -> dict[str, int]:
@@ -50,14 +66,21 @@ def compute_percents(result: Hop | NoRoute) -> dict[str, int]:
     if isinstance(result, NoRoute) or result.rule.status:
         return {}
     return {
-        _format_address(split): round(100 * share)
+        _resolve_placeholder(split, result.host): round(100 * share)
         for split, share in result.rule.shares()
         if share and split in result.rule.splits
     }
 
 
-def _format_address(split: WeightedBackend) -> str:
+def _resolve_placeholder(split: WeightedBackend, host: str) -> str:
+    """Knative creates a Service for each of its hosts, which leads to its local gateway."""
+    address = format_address(split)
+    return LOCAL_GATEWAY if address == f"{host.removesuffix(_SUFFIX)}:80" else address
+
+
+def format_address(split: WeightedBackend) -> str:
+    """Return a backend as NAME.NAMESPACE:PORT."""
     target = split.target
     if isinstance(target, External):
-        return f"{target.host.removesuffix('.svc.cluster.local')}:{split.port}"
+        return f"{target.host.removesuffix(_SUFFIX)}:{split.port}"
     return f"{target.name}.{target.namespace}:{split.port}"

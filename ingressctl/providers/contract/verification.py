@@ -1,22 +1,27 @@
-"""Emit a case's route, read the objects back, and send the case's requests through the table."""
+"""Emit a case's routes, read the objects back, and send the case's requests through the table."""
 
 from __future__ import annotations
 
 import copy
 from collections.abc import Iterable, Iterator, Sequence
+from functools import partial
 
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, ref_of
-from ingressctl.core.model import GatewayRef, Route
+from ingressctl.core import lowering
+from ingressctl.core.kinds import SERVICE
+from ingressctl.core.model import GatewayRef, Route, Rule
 from ingressctl.core.passes import visibility
 from ingressctl.core.provider import Provider, ProviderOutput, get_traits
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.core.table import Hop, NoRoute, Request, Table
 from ingressctl.finding_codes import codes
-from ingressctl.providers.contract import cases, environment, probes
+from ingressctl.providers.contract import cases, environment, ordering, probes, reference
 from ingressctl.providers.contract.cases import Case
 from ingressctl.providers.contract.probes import Probe
+
+_MAX_LINES = 10
 
 
 class ContractError(AssertionError):
@@ -26,55 +31,91 @@ class ContractError(AssertionError):
 def verify(provider: Provider, case: Case, *, objects: Iterable[Raw] = ()) -> None:
     """Raise ContractError unless the provider passes. It can look up the additional `objects`."""
     stored = Snapshot.of(environment.OBJECTS).overlay(objects)
-    if violations := list(_find_violations(provider, case, stored)):
-        raise ContractError("\n  ".join((f'{provider.name} fails the case "{case}":', *violations)))
+    for variant in _list_variants(provider, case):
+        lines = list(dict.fromkeys(_find_violations(provider, variant, stored)))
+        if len(lines) > _MAX_LINES:
+            lines[_MAX_LINES:] = [f"and {len(lines) - _MAX_LINES} more"]
+        if lines:
+            raise ContractError("\n  ".join((f'{provider.name} fails the case "{case}":', *lines)))
+
+
+def _list_variants(provider: Provider, case: Case) -> list[Case]:
+    """Repeat a combined case with only the declared features, so that no loss excuses another."""
+    if not case.is_combined:
+        return [case]
+    routes = tuple(_drop_unreported_features(provider, route) for route in case.routes)
+    limits = lowering.Limits(provider.name, provider.capabilities, remedy="")
+    supported = tuple(route for route in lowering.lower(routes, limits)[0] if route.groups)
+    distinct = dict.fromkeys(filter(None, (routes, supported)))
+    return [cases.combine(case.name, variant) for variant in distinct]
+
+
+def _drop_unreported_features(provider: Provider, route: Route) -> Route:
+    """Remove what a provider may lack without a finding, and what `lower` leaves in place."""
+
+    def strip(rule: Rule) -> Rule:
+        if "mirror" not in provider.capabilities:
+            rule = replace(rule, mirrors=())
+        if "retries-off" not in provider.capabilities:
+            rule = replace(rule, retries=None)
+        if "response-headers" not in provider.capabilities:
+            splits = (replace(split, response_headers=(), cookie="") for split in rule.splits)
+            rule = replace(rule, splits=tuple(splits))
+        return rule
+
+    def is_usable(entry: GatewayRef) -> bool:
+        return entry.kind != "mesh" or "mesh" in provider.capabilities
+
+    groups = (
+        replace(
+            group,
+            entries=tuple(filter(is_usable, group.entries)),
+            rules=tuple(map(strip, group.rules)),
+        )
+        for group in route.groups
+    )
+    return route.with_groups(tuple(groups))
 
 
 def _find_violations(provider: Provider, case: Case, stored: Snapshot) -> Iterator[str]:
-    output = copy.deepcopy(emit(provider, case.route, stored))
+    output = copy.deepcopy(emit(provider, case.routes, stored))
     if output.failure:
         yield f"emit failed: {output.failure}"
         return
-    public = _find_public_gateways(provider, stored)
-    if emit(provider, case.route, stored) != output:
-        yield "emit returned another output for the same route"
-    yield from _check_metadata(provider, output, case.route)
+    yield from _check_stability(provider, case, output, stored)
+    before, after = (emit(provider, (route,), stored) for route in cases.NEIGHBORS)
+    yield from _check_metadata(provider, output, case.route, before)
 
-    emitted = provider.merge([output]).objects
+    emitted = provider.merge([before, output, after]).objects
     table = _read(provider, emitted, stored)
-    for gateway in public:
-        if table.find_hop(Request("POST", cases.PRIVATE_HOST, "/", entry=gateway)):
-            yield f"the private host {cases.PRIVATE_HOST} is served at a public gateway"
-
-    results = [(probe, _send(probe, table, public)) for probe in case.probes]
-    differences = [text for probe, result in results for text in _compare(probe, result)]
-    differences += (
-        f"no object contains {text}" for text in case.written if text not in str(emitted).lower()
-    )
-    is_reported = any(finding.code == codes.UNSUPPORTED_FEATURE for finding in output.findings)
-    if provider.capabilities.issuperset(case.needs):
-        yield from differences
-        if is_reported:
-            yield "a loss is reported, although the provider declares every capability of the route"
+    if table.unknown:  # the results of the requests would only hide the cause
+        yield from (f"read failed for {item.source}: {item.reason}" for item in table.unknown)
         return
-    if case.needs_finding and not is_reported:
-        yield from (f"{text}, and no finding reports the loss" for text in differences)
-    for probe, result in results:
-        yield from _check_fallback(probe, result)
+    public = _find_public_gateways(provider, stored)
+    yield from _check_privacy(case, table, public)
+    yield from _check_requests(provider, case, output, table, public)
 
 
-def emit(provider: Provider, route: Route, stored: Snapshot) -> ProviderOutput:
-    """Translate a route as the pipeline does: for its kind of gateway, and after the safeguard."""
+def emit(provider: Provider, routes: tuple[Route, ...], stored: Snapshot) -> ProviderOutput:
+    """Translate routes as the pipeline does: for their kind of gateway, and after the safeguard."""
     if get_traits(provider).has_ingress_classes:
-        classes = {cases.PUBLIC: GatewayRef("class", "public")}
-        groups = (
-            replace(group, entries=tuple(classes.get(entry, entry) for entry in group.entries))
-            for group in route.groups
-        )
-        route = route.with_groups(tuple(groups))
+        routes = tuple(map(_use_ingress_class, routes))
     reader = _create_reader(provider, stored)
-    routes, _ = visibility.apply((route,), reader)
+    routes, _ = visibility.apply(routes, reader)
     return provider.emit(routes, reads=reader)
+
+
+def _use_ingress_class(route: Route) -> Route:
+    classes = {cases.PUBLIC: GatewayRef("class", "public")}
+    groups = (
+        replace(group, entries=tuple(classes.get(entry, entry) for entry in group.entries))
+        for group in route.groups
+    )
+    return route.with_groups(tuple(groups))
+
+
+def _translate(provider: Provider, routes: tuple[Route, ...], stored: Snapshot) -> Sequence[Raw]:
+    return provider.merge([emit(provider, routes, stored)]).objects
 
 
 def _create_reader(provider: Provider, stored: Snapshot) -> Reader:
@@ -90,43 +131,94 @@ def _read(provider: Provider, emitted: Sequence[Raw], stored: Snapshot) -> Table
 
 def _find_public_gateways(provider: Provider, stored: Snapshot) -> list[str]:
     """Each provider names its gateways in its own way, so find those that serve a public route."""
-    output = provider.merge([emit(provider, cases.PLAIN.route, stored)])
-    table = _read(provider, output.objects, stored)
-    requests = (Request("POST", cases.HOST, "/", entry=name) for name in table.entries or ("",))
-    return [request.entry for request in requests if table.find_hop(request)]
+    table = _read(provider, _translate(provider, cases.PLAIN.routes, stored), stored)
+    names = table.entries or ("",)
+    requests = (Request("POST", cases.HOST, "/", entry=name) for name in names)
+    return [request.entry for request in requests if table.find_hop(request)] or list(names)
 
 
-def _check_metadata(provider: Provider, output: ProviderOutput, route: Route) -> Iterator[str]:
+def _check_stability(
+    provider: Provider, case: Case, output: ProviderOutput, stored: Snapshot
+) -> Iterator[str]:
+    if emit(provider, case.routes, stored) != output:
+        yield "emit returned another output for the same route"
+    elif case.is_combined:
+        field = ordering.find_unstable_field(partial(_translate, provider), case.routes, stored)
+        if field:
+            yield f"the order of {field} depends on hashes; sort it, or keep the order of the route"
+
+
+def _check_metadata(
+    provider: Provider, output: ProviderOutput, route: Route, neighbor: ProviderOutput
+) -> Iterator[str]:
+    kinds = provider.kinds or (SERVICE,)  # even a proxy needs the Service of `Route.alias`
     refs = [ref_of(obj) for obj in output.objects]
     for ref, obj in zip(refs, output.objects, strict=True):
-        if ref.group_kind not in provider.kinds:
+        if ref.group_kind not in kinds:
             yield f"{ref} is not among the provider's kinds"
         if ref.namespace != route.ref.namespace or not route.owner.controls(obj):
             yield f"{ref} needs the route's namespace and owner reference"
         if refs.count(ref) > 1:
             yield f"{ref} is emitted twice"
+        if ref in map(ref_of, neighbor.objects):
+            yield f"{ref} is also emitted for another service; derive the name from the route's"
+
+
+def _check_privacy(case: Case, table: Table, public: Sequence[str]) -> Iterator[str]:
+    private = (
+        host.name for route in case.routes for host in route.hosts() if host.reach == "local"
+    )
+    for host in (*private, cases.PRIVATE_HOST):
+        if any(table.find_hop(Request("POST", host, "/", entry=name)) for name in public):
+            yield f"the private host {host} is served at a public gateway"
+
+
+def _check_requests(
+    provider: Provider, case: Case, output: ProviderOutput, table: Table, public: Sequence[str]
+) -> Iterator[str]:
+    results = [(probe, _send(probe, table, public)) for probe in case.probes]
+    differences = [text for probe, result in results for text in _compare(probe, result)]
+    emitted = str(provider.merge([output]).objects).lower()
+    differences += (f"no object contains {text}" for text in case.written if text not in emitted)
+    is_reported = any(finding.code == codes.UNSUPPORTED_FEATURE for finding in output.findings)
+
+    # Real routes may exceed a limit that no capability describes, such as a number of backends.
+    if not case.is_combined and provider.capabilities.issuperset(case.needs):
+        yield from differences
+        if is_reported:
+            yield "a loss is reported, although the provider declares every capability of the route"
+        return
+    if case.needs_finding and not is_reported:
+        yield from (f"{text}, and no finding reports the loss" for text in differences)
+    intended = reference.build_table(case.routes)
+    for probe, result in results:
+        yield from _check_fallback(probe, result, intended)
 
 
 def _send(probe: Probe, table: Table, public: Sequence[str]) -> Hop | NoRoute:
     local = [name for name in table.entries if name not in (*public, "mesh")]
     gateways = {"public": public, "local": local, "mesh": ["mesh"]}[probe.gateway]
-    hops = (table.find_hop(replace(probe.request, entry=name)) for name in gateways)
-    return next(filter(None, hops), NoRoute("", 404, ()))
+    requests = [replace(probe.request, entry=name) for name in gateways]
+    if not requests:
+        return NoRoute("", 404, ())
+    return next(filter(None, map(table.find_hop, requests)), None) or table.match(requests[0])
 
 
 def _compare(probe: Probe, result: Hop | NoRoute) -> Iterator[str]:
     observed = probes.observe(result)
-    if not probe.expected.items() <= observed.items():
-        relevant = {key: observed[key] for key in observed if key in probe.expected}
-        yield f"{probe}: expected {probe.expected}, got {relevant or observed}"
+    wrong = {key: value for key, value in probe.expected.items() if observed.get(key) != value}
+    if not wrong:
+        return
+    if failure := probes.explain_failure(result):
+        yield f"{probe}: expected {wrong.get('backends', wrong)}, got {failure}"
+    else:
+        relevant = {key: observed[key] for key in wrong if key in observed}
+        yield f"{probe}: expected {wrong}, got {relevant or observed}"
 
 
-def _check_fallback(probe: Probe, result: Hop | NoRoute) -> Iterator[str]:
+def _check_fallback(probe: Probe, result: Hop | NoRoute, intended: Table) -> Iterator[str]:
     """Without a feature, a request may fail or reach the stable backend, but no rule may widen."""
-    expected = probe.expected.get("backends")
-    limits = dict(expected) if isinstance(expected, dict) else {}
-    if probe.expected.get("status") != 404:
-        limits[cases.STABLE] = 100
+    limits = reference.compute_limits(intended, probe)
     for backend, percent in probes.compute_percents(result).items():
         if percent > limits.get(backend, 0):
             yield f"{probe}: {backend} gets {percent}%, which is more than the route gives it"

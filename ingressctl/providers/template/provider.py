@@ -183,8 +183,11 @@ def _parse_documents(text: str, file: str) -> list[dict[str, Any]]:
     try:
         found = [item for item in yaml.load_all(text, yaml.CSafeLoader) if item is not None]
     except yaml.YAMLError as error:
-        line = str(error).splitlines()[0]
-        raise ProviderTemplateError(f"{file}: the output is not valid YAML: {line}") from None
+        problem = getattr(error, "problem", None) or str(error).splitlines()[0]
+        mark = getattr(error, "problem_mark", None)
+        location = f" at its line {mark.line + 1}" if mark else ""
+        message = f"{file}: the output is not valid YAML{location}: {problem}"
+        raise ProviderTemplateError(message) from None
     for item in found:
         if not isinstance(item, dict) or not isinstance(item.get("metadata", {}), dict):
             raise ProviderTemplateError(f"{file}: the output is not an object")

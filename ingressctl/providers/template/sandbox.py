@@ -7,6 +7,7 @@ loops or concatenation, so those are instrumented in the syntax tree before comp
 
 from __future__ import annotations
 
+import traceback
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from contextvars import ContextVar
 from typing import Any
@@ -122,14 +123,14 @@ def _build_bounded_range(*bounds: int) -> range:
     return result
 
 
-def compile_template(made: jinja2.Environment, source: str, file: str) -> jinja2.Template:
+def compile_template(env: jinja2.Environment, source: str, file: str) -> jinja2.Template:
     """Compile a template with resource limits. Raises ProviderTemplateError."""
     if len(source) > MAX_TEXT:
         raise ProviderTemplateError(f"{file}: the template has more than {MAX_TEXT} characters")
     try:
-        tree = made.parse(source, filename=file)
-        code = made.compile(_instrument(tree), filename=file)
-        return jinja2.Template.from_code(made, code, dict(made.globals))
+        tree = env.parse(source, filename=file)
+        code = env.compile(_instrument(tree), filename=file)
+        return jinja2.Template.from_code(env, code, dict(env.globals))
     except (jinja2.TemplateError, RecursionError, MemoryError) as error:
         raise ProviderTemplateError(_format_error(error, file)) from None
 
@@ -180,16 +181,17 @@ def render(template: jinja2.Template, file: str, values: Mapping[str, Any]) -> s
                 raise _SandboxLimitError(f"the output has more than {MAX_TEXT} characters")
             parts.append(part)
         return "".join(parts)
-    except jinja2.TemplateError as error:
+    except (jinja2.TemplateError, *_DATA_ERRORS) as error:
         raise ProviderTemplateError(_format_error(error, file)) from None
-    except _DATA_ERRORS as error:
-        raise ProviderTemplateError(f"{file}: {error}") from None
     finally:
         _STEPS.reset(token)
 
 
 def _format_error(error: BaseException, file: str) -> str:
-    line = getattr(error, "lineno", None)
+    # Only a syntax error has a line. For the others, Jinja2 adds the template to the traceback.
+    frames = traceback.walk_tb(error.__traceback__)
+    lines = [line for frame, line in frames if frame.f_code.co_filename == file]
+    line = lines[-1] if lines else getattr(error, "lineno", None)
     location = f"{file}:{line}" if line else file
     text = getattr(error, "message", None) or str(error) or type(error).__name__
     return f"{location}: {str(text).splitlines()[0]}"

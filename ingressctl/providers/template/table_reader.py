@@ -115,7 +115,9 @@ def read_objects(
         try:
             described.append((ref_of(obj), describe(obj)))
         except ProviderTemplateError as error:
-            failed.append(UnknownRoute(ref_of(obj), str(error).removeprefix(f"{file}: ")))
+            # The folder would only repeat the provider's name.
+            reason = str(error).replace(file, file.rpartition("/")[2], 1)
+            failed.append(UnknownRoute(ref_of(obj), reason))
     table = build_table(provider, described, file)
     return replace(table, unknown=(*failed, *table.unknown))
 

@@ -84,7 +84,7 @@ def fail(emit, route):
         (omit_owner, "one host", "owner reference"),
         (change_kind, "one host", "not among the provider's kinds"),
         (repeat_objects, "one host", "emitted twice"),
-        (emit_nothing, "one host", "got {'status': 404}"),
+        (emit_nothing, "one host", "got a 404: read returns no rule for the host"),
         (fail, "one host", "emit failed: no template"),
     ],
 )

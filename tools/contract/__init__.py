@@ -1,0 +1,1 @@
+"""Record the routes of real manifests for the provider contract."""

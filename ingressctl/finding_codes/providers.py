@@ -301,8 +301,9 @@ ROUTE_FAILS_AT_GATEWAY = define(
     "gateway {gateway} reports {text}",
     "fix the cause that the gateway names; until then it does not serve the route as written",
 )
-"""Cause: The status of an HTTPRoute or GRPCRoute has `Accepted`, `Programmed` or `ResolvedRefs` set
-to False, or `PartiallyInvalid` set to True.
+"""Cause: The status of an HTTPRoute or GRPCRoute has a False condition, such as `Accepted` or a
+gateway's own `kgateway.dev/Programmed`, or a True one that names a problem, such as
+`PartiallyInvalid`.
 
 Example: A gateway without regular expressions reports `Accepted=False` for a generated route.
 

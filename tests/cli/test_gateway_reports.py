@@ -7,6 +7,7 @@ import yaml
 
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Snapshot
+from ingressctl.core.status import conditions
 from ingressctl.plan.simulate import engine
 from tests.cli.cli_runner import run
 from tests.repros.folders import REPROS
@@ -19,6 +20,15 @@ FAILURES = [
     ({"Programmed": "False"}, "404"),
     ({"ResolvedRefs": "False"}, "500"),
     ({"PartiallyInvalid": "True"}, "unknown"),
+    ({"kgateway.dev/Programmed": "False"}, "unknown"),
+    ({"Reconciled": "False"}, "unknown"),
+    ({"example.com/Degraded": "True"}, "unknown"),
+]
+HEALTHY = [
+    {"PartiallyInvalid": "False"},
+    {"Conflicted": "False"},
+    {"Reconciled": "True"},
+    {"kuadrant.io/AuthPolicyAffected": "False"},
 ]
 
 
@@ -64,6 +74,52 @@ def test_the_controller_reports_a_failure(reported):
     assert (ready["status"], ready.get("reason")) == (
         ("False", "Vendor") if reported else ("True", None)
     )
+
+
+def get_ingress_ready(cluster):
+    (step,) = engine.run(Snapshot.of(cluster), Settings(assume="ready"), now=NOW).steps
+    return conditions.get_status(step.status, "IngressReady")
+
+
+@pytest.mark.parametrize("reported", HEALTHY)
+def test_a_condition_that_is_healthy_when_false_is_no_failure(ask, reported):
+    cluster = build_cluster(reported)
+    assert "[IC4606]" not in ask(cluster, "check")
+    assert "Vendor" not in ask(cluster, "describe", "isvc/fraud")
+    assert get_ingress_ready(cluster) == "True"
+
+
+def test_a_backend_without_pods_is_reported_but_is_not_the_routes_failure(ask):
+    cluster = build_cluster({"BackendsAvailable": "False"})
+    assert "[IC4606]" in ask(cluster, "check")
+    assert get_ingress_ready(cluster) == "True"
+
+
+@pytest.mark.parametrize(
+    ("entries", "is_failed"),
+    [
+        ([({"sectionName": "http"}, "False")], True),
+        ([({"port": 80}, "False")], True),
+        ([({"sectionName": "http"}, "True"), ({"sectionName": "other"}, "False")], False),
+        ([({}, "True"), ({}, None)], False),
+    ],
+    ids=["listener", "port", "one-of-two-listeners", "policy-controller"],
+)
+def test_a_status_need_not_repeat_the_parent_ref(ask, entries, is_failed):
+    cluster = build_cluster({})
+    for route in (obj for obj in cluster if obj["kind"] == "HTTPRoute"):
+        (entry,) = route["status"]["parents"]
+        accepted, resolved = entry["conditions"]
+        route["status"]["parents"] = [
+            entry
+            | {"parentRef": entry["parentRef"] | added}
+            | {"conditions": [accepted | {"status": status}, resolved] if status else []}
+            for added, status in entries
+        ]
+    assert ("[IC4606]" in ask(cluster, "check")) == is_failed
+    assert ("100 %" not in ask(cluster, "explain", URL)) == is_failed
+    assert ("Vendor" in ask(cluster, "describe", "isvc/fraud")) == is_failed
+    assert get_ingress_ready(cluster) == str(not is_failed)
 
 
 @pytest.mark.parametrize("other", [{"generation": 2}, {"parent": "removed"}])

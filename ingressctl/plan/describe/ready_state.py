@@ -28,6 +28,7 @@ from ingressctl.extensions.serving.resources import POD_AUTOSCALER, SERVERLESS_S
 from ingressctl.plan.describe import probe_failures
 from ingressctl.plan.manifests import overlay
 from ingressctl.providers.contour import status as contour_status
+from ingressctl.providers.gateway_api import route_conditions
 from ingressctl.sources import registry
 
 SUMMARY_CONDITIONS = ("Ready", "Succeeded")
@@ -247,22 +248,17 @@ def _read_http_route(obj: Raw) -> ReadyState:
         return ReadyState("Unknown", "NoParentStatus", "no gateway has accepted the route yet")
     generation = (obj.get("metadata") or {}).get("generation")
     found = [item for parent in parents for item in parent.get("conditions") or ()]
-    worst = next(
-        (state for state in map(_read_route_condition, found) if state.status != "True"), None
-    )
-    if worst:  # Envoy Gateway repeats a line for each rule
+    failed = [failure.condition for failure in route_conditions.list_failures(obj)]
+    pending = [item for item in found if parse_condition(item).status == "Unknown"]
+    if failed or pending:
+        worst = parse_condition((failed or pending)[0])
+        worst = worst._replace(status="False" if failed else "Unknown")
+        # Envoy Gateway repeats a line for each rule.
         return worst._replace(message=" ".join(dict.fromkeys(worst.message.splitlines())))
     observed = (item.get("observedGeneration") for item in found)
     if any(seen is not None and generation is not None and seen != generation for seen in observed):
         return ReadyState("Unknown", "StatusOutdated", "the gateway has not seen the latest change")
     return READY
-
-
-def _read_route_condition(condition: Raw) -> ReadyState:
-    state = parse_condition(condition)
-    if condition.get("type") != "PartiallyInvalid":
-        return state
-    return state._replace(status="False") if state.status == "True" else READY
 
 
 def _read_http_proxy(obj: Raw) -> ReadyState:

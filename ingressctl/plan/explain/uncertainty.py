@@ -55,8 +55,8 @@ def _iter_reported_failures(rule: TableRule, entry: str, reader: Reader) -> Iter
     for condition in list_items(gateway.get("status"), "conditions"):
         # Without a load balancer, a gateway still answers at its Service.
         lacks_address = condition.get("reason") == "AddressNotAssigned"
-        is_down = condition.get("type") != "ResolvedRefs" and route_conditions.is_failure(condition)
-        if is_down and not lacks_address:
+        is_required = condition.get("type") in route_conditions.REJECTIONS
+        if is_required and condition.get("status") == "False" and not lacks_address:
             yield f"Gateway {entry} is not {condition['type']}: {condition.get('reason')}"
 
 

@@ -9,14 +9,19 @@ from ingressctl.api.formats.mappings import get_mapping, list_items
 from ingressctl.api.refs import Raw, controller_ref, ref_of
 from ingressctl.core.kinds import POOLS
 from ingressctl.core.results.outcome import Finding
+from ingressctl.core.status import conditions
 from ingressctl.finding_codes import codes
 
-_FAILURES = (
-    ("Accepted", "False"),
-    ("Programmed", "False"),  # Kong accepts a route before it translates it
-    ("ResolvedRefs", "False"),
-    ("PartiallyInvalid", "True"),
-)
+REJECTIONS = ("Accepted", "Programmed")
+"""The conditions without which nothing is served. Kong accepts a route before it translates it."""
+
+_PROBLEM_WORDS = ("Conflict", "Degraded", "Denied", "Error", "Fail", "Invalid", "NotImplemented")
+"""A condition whose type has one of these words names a problem, so it is healthy when False."""
+_INFORMATION_WORDS = ("Affected", "Deprecated", "Overlap", "Overridden", "Warning")
+"""These describe a route that is served either way, as in `kuadrant.io/AuthPolicyAffected`."""
+_ENDPOINTS = "BackendsAvailable"
+"""Envoy Gateway sets this to False while a backend has no ready pod."""
+_LISTENER_FIELDS = ("sectionName", "port")
 
 
 class Failure(NamedTuple):
@@ -29,7 +34,7 @@ class Failure(NamedTuple):
     @property
     def is_rejection(self) -> bool:
         """Whether the parent serves none of the route's current rules."""
-        return self.is_current and self.condition["type"] in ("Accepted", "Programmed")
+        return self.is_current and self.condition["type"] in REJECTIONS
 
     def __str__(self) -> str:
         condition = self.condition
@@ -40,8 +45,21 @@ class Failure(NamedTuple):
 
 
 def is_failure(condition: Raw) -> bool:
-    """Return whether a condition says that the route is not served as it is written."""
-    return (condition.get("type"), condition.get("status")) in _FAILURES
+    """Return whether a condition says that the route is not served as it is written.
+
+    Gateways add types of their own, such as `kgateway.dev/Programmed` and GKE's `Reconciled`, so
+    any False condition counts unless its name shows that it means something else.
+    """
+    name = str(condition.get("type") or "").rpartition("/")[2]
+    if not name or any(word in name for word in _INFORMATION_WORDS):
+        return False
+    names_problem = any(word in name for word in _PROBLEM_WORDS)
+    return condition.get("status") == ("True" if names_problem else "False")
+
+
+def blocks_readiness(condition: Raw) -> bool:
+    """Return whether a failure is the route's own. The controller watches the pods itself."""
+    return is_failure(condition) and condition.get("type") != _ENDPOINTS
 
 
 def is_current(condition: Raw, route: Raw) -> bool:
@@ -57,7 +75,7 @@ def list_failures(route: Raw, parent: Raw | None = None) -> list[Failure]:
     return [
         Failure(item, condition, is_current(condition, route))
         for item in ([parent] if parent else list_items(route.get("spec"), "parentRefs"))
-        for entry in _iter_entries(route, item)
+        for entry in _list_entries(route, item)
         for condition in list_items(entry, "conditions")
         if is_failure(condition)
     ]
@@ -68,7 +86,7 @@ def is_accepted(route: Raw, parent: Raw) -> bool:
     return any(
         (condition.get("type"), condition.get("status")) == ("Accepted", "True")
         and is_current(condition, route)
-        for entry in _iter_entries(route, parent)
+        for entry in _list_entries(route, parent)
         if entry.get("controllerName")
         for condition in list_items(entry, "conditions")
     )
@@ -79,7 +97,7 @@ def report(route: Raw) -> Iterator[Finding]:
     for failure in list_failures(route):
         if failure.condition.get("reason") == "InvalidKind" and _has_pool(route):
             continue  # the checks of InferencePools report this with its remedy
-        _, namespace, name, *_ = _identify(failure.parent, route)
+        _, namespace, name = _identify(failure.parent, route)
         yield Finding.of(
             codes.ROUTE_FAILS_AT_GATEWAY if failure.is_current else codes.ROUTE_FAILED_AT_GATEWAY,
             *filter(None, (ref_of(route), controller_ref(route))),
@@ -94,14 +112,39 @@ def _has_pool(route: Raw) -> bool:
     return any((backend.get("group"), backend.get("kind")) in POOLS for backend in backends)
 
 
-def _iter_entries(route: Raw, parent: Raw) -> Iterator[Raw]:
+def _list_entries(route: Raw, parent: Raw) -> list[Raw]:
+    """Return the status entries of a parentRef.
+
+    A gateway need not repeat the parentRef exactly. Kong omits the port, and NGINX Gateway Fabric
+    adds the name of a listener.
+    """
+    siblings = [item for item in list_items(route.get("spec"), "parentRefs") if item != parent]
+    exact, similar = [], []
     for entry in list_items(route.get("status"), "parents"):
         reported = get_mapping(entry, "parentRef")
-        has_same_port = reported.get("port") in (None, parent.get("port"))
-        if has_same_port and _identify(reported, route) == _identify(parent, route):
-            yield entry
+        if _is_same(reported, parent, route):
+            exact.append(entry)
+        elif _may_be_same(reported, parent, route) and not any(
+            _is_same(reported, sibling, route) for sibling in siblings
+        ):
+            similar.append(entry)
+    # A parentRef that selects several listeners is attached if any of them accepts the route.
+    if any(conditions.get_status(entry, "Accepted") == "True" for entry in exact + similar):
+        similar = [item for item in similar if conditions.get_status(item, "Accepted") != "False"]
+    return exact + similar
+
+
+def _is_same(reported: Raw, parent: Raw, route: Raw) -> bool:
+    has_same_listener = all(reported.get(key) == parent.get(key) for key in _LISTENER_FIELDS)
+    return has_same_listener and _identify(reported, route) == _identify(parent, route)
+
+
+def _may_be_same(reported: Raw, parent: Raw, route: Raw) -> bool:
+    shared = (key for key in _LISTENER_FIELDS if reported.get(key) and parent.get(key))
+    has_same_listener = all(reported[key] == parent[key] for key in shared)
+    return has_same_listener and _identify(reported, route) == _identify(parent, route)
 
 
 def _identify(parent: Raw, route: Raw) -> tuple[object, ...]:
     namespace = parent.get("namespace") or ref_of(route).namespace
-    return parent.get("kind") or "Gateway", namespace, parent.get("name"), parent.get("sectionName")
+    return parent.get("kind") or "Gateway", namespace, parent.get("name")

@@ -11,6 +11,7 @@ from ingressctl.core.model import Route
 from ingressctl.core.provider import Readiness
 from ingressctl.core.results.gateway_waits import GatewayWait
 from ingressctl.core.snapshot import Reader
+from ingressctl.core.status import conditions
 from ingressctl.providers.gateway_api import emit, route_conditions, service_parents
 
 NO_PARENT = Readiness(
@@ -48,9 +49,10 @@ def _check_parents(obj: Raw, route: Route, parents: Iterable[Mapping[str, Any]])
         for group in route.groups
         if group.mesh_port
     }
+    # A policy controller adds an entry of its own, and so does each listener of some gateways.
     by_name = {
         emit.format_parent_name(parent.get("parentRef") or {}, route.ref.namespace): parent
-        for parent in parents
+        for parent in sorted(parents, key=lambda parent: _rank_entry(parent, obj))
     }
     for name in sorted(gateways | services):
         if name not in by_name:
@@ -60,9 +62,17 @@ def _check_parents(obj: Raw, route: Route, parents: Iterable[Mapping[str, Any]])
             return found
     for failure in route_conditions.list_failures(obj):
         name = emit.format_parent_name(failure.parent, route.ref.namespace)
-        if failure.is_current and name in gateways | services:
+        is_blocking = failure.is_current and route_conditions.blocks_readiness(failure.condition)
+        if is_blocking and name in gateways | services:
             return _build_rejection(failure.condition)
     return Readiness(True)
+
+
+def _rank_entry(entry: Raw, obj: Raw) -> tuple[bool, bool, bool]:
+    """Rank a Gateway's status entries. The highest is its current verdict on the route."""
+    accepted = conditions.get_condition(entry, "Accepted")
+    is_current = route_conditions.is_current(accepted, obj)
+    return bool(accepted), is_current, accepted.get("status") == "True"
 
 
 def _check_parent(parent: Mapping[str, Any], generation: object) -> Readiness:

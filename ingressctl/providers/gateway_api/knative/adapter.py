@@ -127,7 +127,7 @@ def _find_problem(route: Raw) -> str:
 def _iter_failures(route: Ref, reader: Reader) -> Iterator[str]:
     """A probe can pass although some of the backends answer 500, or some rules were dropped."""
     for parent in ((reader.get(route) or {}).get("status") or {}).get("parents") or ():
-        for failed in filter(route_conditions.is_failure, parent.get("conditions") or ()):
+        for failed in filter(route_conditions.blocks_readiness, parent.get("conditions") or ()):
             is_backend = failed["type"] == "ResolvedRefs"
             problem = "has an invalid backend" if is_backend else "is not fully served"
             yield f"{problem}: {failed.get('message') or failed.get('reason')}"

@@ -12,6 +12,7 @@ import pytest
 
 ARGO_CD = "github.com/argoproj/argo-cd/v3@v3.4.19"
 CONTOUR = "github.com/projectcontour/contour@v1.33.5"
+ENVOY_GATEWAY = "github.com/envoyproxy/gateway@v1.9.1"
 GATEWAY_API = "sigs.k8s.io/gateway-api@v1.6.3"
 ISTIO = "istio.io/api@v1.32.0"
 KNATIVE_NETWORKING = "knative.dev/networking@v0.0.0-20260120131110-a7cdca238a0d"

@@ -11,6 +11,7 @@ from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.formats.merge_patch import apply_merge_patch, build_merge_patch
 from ingressctl.api.records import Record
 from ingressctl.api.refs import Raw, annotations_of
+from ingressctl.plan.manifests import deployer_habits
 from ingressctl.plan.manifests.field_owners import FieldOwners, Manager
 
 ANNOTATION = "kubectl.kubernetes.io/last-applied-configuration"
@@ -45,7 +46,8 @@ def find(live: Raw, manifest: Raw, owners: FieldOwners) -> LastApply:
     candidates = []
     for manager in owners.managers:
         if manager.is_server_side or manager.name.startswith(_HELM):
-            managers = (manager, *_list_replaced(manager, owners))
+            is_merged = deployer_habits.is_merged_by_flux(live, manifest)
+            managers = (manager,) if is_merged else (manager, *_list_replaced(manager, owners))
             method = Method.SERVER_SIDE if manager.is_server_side else Method.HELM
             applied = owners.extract(*managers)
             # Controllers use server-side apply too, for example to add an annotation.

@@ -10,16 +10,18 @@ from collections.abc import Iterator, Mapping
 from typing import Any
 
 from ingressctl.api.formats.mappings import get_mapping, omit_empty, omit_keys
-from ingressctl.api.refs import Kind, Raw, annotations_of, kind_of, labels_of, uid_of
+from ingressctl.api.formats.merge_patch import apply_merge_patch
+from ingressctl.api.refs import Kind, Raw, annotations_of, kind_of, labels_of, ref_of, uid_of
 from ingressctl.core.drift import server_defaults
 from ingressctl.core.kinds import DEPLOYMENT, KNATIVE_SERVICE, SERVICE
-from ingressctl.core.routing.envoy_proxies import ENVOY_PROXY
-from ingressctl.plan.manifests import last_applied
+from ingressctl.plan.manifests import crd_defaults, deployer_habits, last_applied
 from ingressctl.plan.manifests.field_owners import FieldOwners, ListKeys
 from ingressctl.plan.manifests.last_applied import Method
 
 _ADDED = (
     "app.kubernetes.io/managed-by",
+    "argocd.argoproj.io/installation-id",
+    "argocd.argoproj.io/instance",
     "argocd.argoproj.io/tracking-id",
     "helm.toolkit.fluxcd.io/name",
     "kustomize.toolkit.fluxcd.io/name",
@@ -44,11 +46,6 @@ _DEFAULTS: Mapping[Kind, server_defaults.Defaults] = {
     **server_defaults.OF_BUILT_IN_KINDS,
     ("", "Namespace"): {"spec.finalizers": (["kubernetes"],)},
     KNATIVE_SERVICE: {"enableServiceLinks": (False,)},
-    ENVOY_PROXY: {
-        "envoyService.externalTrafficPolicy": ("Local",),
-        "envoyService.type": ("LoadBalancer",),
-        "logging.level": ({"default": "warn"},),
-    },
 }
 """The defaults that the simulated admission of an update would not set again."""
 
@@ -69,6 +66,7 @@ class ThreeWayMerge:
         self._others = [item for item in self._owners.managers if item not in self.last.managers]
         self._is_server_side = self.last.method is Method.SERVER_SIDE
         self._defaults = _DEFAULTS.get(kind_of(live), {})
+        self._crd_defaults = crd_defaults.BY_GROUP.get(ref_of(live).group)
         self._list_keys = _STRATEGIC_KEYS.get(kind_of(live), {})
         if self._is_server_side:
             self._list_keys = self._owners.find_list_keys()
@@ -76,10 +74,20 @@ class ThreeWayMerge:
     def build_submitted(self) -> Raw:
         """Return the manifest with the metadata that its deployer adds."""
         added = _ADDED if self._is_server_side else (*_ADDED, last_applied.ANNOTATION)
-        return _copy_metadata(self._live, self._manifest, added)
+        submitted = _copy_metadata(self._live, self._manifest, added)
+        label, is_tracked = (
+            deployer_habits.INSTANCE_LABEL,
+            deployer_habits.has_tracking_label(self._live),
+        )
+        if is_tracked or (is_tracked is None and label not in labels_of(submitted)):
+            labels = {label: labels_of(self._live)[label]}
+            return apply_merge_patch(submitted, {"metadata": {"labels": labels}})
+        return submitted
 
     def run(self) -> Raw:
         """Return the manifest with the stored fields that stay, apart from the server's own."""
+        if deployer_habits.is_skipped_by_flux(self._live, self._manifest):
+            return self._live
         foreign = self._owners.extract(*self._others)
         versions = (self.build_submitted(), self._live, self.last.applied, foreign)
         merged = self._merge_mapping("", *map(_select_content, versions))
@@ -115,7 +123,14 @@ class ThreeWayMerge:
         if not _is_subset(new, live):
             return False
         is_untouched = self.last.method is Method.CLIENT_SIDE and new == applied and foreign is None
-        return is_untouched or not server_defaults.has_extra_values(name, live, new, self._defaults)
+        if is_untouched and self._owners.managers:
+            return True
+        if self._crd_defaults is not None:
+            return not crd_defaults.has_extra_values(live, new, self._crd_defaults)
+        # Without managedFields, a patch looks like a webhook's default, but no default is a list.
+        if is_untouched and not _has_extra_list(live, new):
+            return True
+        return not server_defaults.has_extra_values(name, live, new, self._defaults)
 
     def _merge_mapping(
         self, name: str, new: Raw, live: Raw, applied: Raw, foreign: Raw, *, is_list: bool = False
@@ -137,9 +152,13 @@ class ThreeWayMerge:
     def _is_default(self, parent: str, name: str, value: Any) -> bool:
         """Return whether a field only seems to be applied: an update owns its defaults as well."""
         is_exact = self.last.method in (Method.CLIENT_SIDE, Method.SERVER_SIDE)
-        if is_exact or not self._defaults:
+        if is_exact or parent in ("labels", "annotations"):
             return False
-        return server_defaults.is_default(parent, name, value, self._defaults)
+        if self._crd_defaults is not None:
+            return crd_defaults.is_default(name, value, self._crd_defaults)
+        return bool(self._defaults) and server_defaults.is_default(
+            parent, name, value, self._defaults
+        )
 
     def _index(self, name: str, items: Any) -> dict[str, Raw]:
         """Return a list's items by their keys, or nothing if it is not merged by item."""
@@ -168,6 +187,15 @@ def _copy_metadata(live: Raw, obj: Raw, prefixes: tuple[str, ...]) -> Raw:
         if copied := {key: value for key, value in stored.items() if key.startswith(prefixes)}:
             metadata[field] = {**copied, **get_mapping(metadata, field)}
     return {**obj, "metadata": metadata}
+
+
+def _has_extra_list(stored: Any, written: Any) -> bool:
+    if isinstance(stored, dict):
+        fields = get_mapping(written)
+        return any(_has_extra_list(value, fields.get(key)) for key, value in stored.items())
+    if isinstance(stored, list) and isinstance(written, list):
+        return any(map(_has_extra_list, stored, written))
+    return isinstance(stored, list) and bool(stored)
 
 
 def _is_subset(part: Any, whole: Any) -> bool:

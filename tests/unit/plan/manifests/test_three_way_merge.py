@@ -134,3 +134,88 @@ def test_a_conflict_with_another_writer_is_reported(operation, remedy):
 def test_malformed_managed_fields_are_tolerated(fields):
     entry = {"manager": "kubectl", "operation": "Apply", "fieldsV1": fields}
     assert apply({"minReplicas": 2}, entry)[0]["minReplicas"] == 2
+
+
+INSTANCE = "app.kubernetes.io/instance"
+TRACKING = "argocd.argoproj.io/tracking-id"
+
+
+@pytest.mark.parametrize(
+    ("manager", "annotations", "is_kept", "is_assumed"),
+    [
+        ("argocd-controller", {}, True, False),
+        ("argocd-controller", {TRACKING: "shop:a/b:ns/a"}, True, False),
+        ("argocd-controller", {TRACKING: "other:a/b:ns/a"}, False, False),
+        ("kubectl-client-side-apply", {}, False, False),
+        ("", {}, True, True),
+        ("", HELM, False, False),
+    ],
+)
+def test_argo_cd_adds_its_tracking_label_again(manager, annotations, is_kept, is_assumed):
+    labels = {INSTANCE: "shop"}
+    record = {last_applied.ANNOTATION: json.dumps(model({"timeout": 5}, labels=labels))}
+    managers = [owns(manager, "Update")] if manager else []
+    metadata = {"labels": labels, "annotations": annotations | record, "managedFields": managers}
+    base = Snapshot.of([model({"timeout": 5}, uid="1", **metadata)])
+    result = overlay.merge(base, (Document(model({"timeout": 5}), Origin("a.yaml")),))
+    assert (INSTANCE in result.inputs[0].obj["metadata"].get("labels", {})) == is_kept
+    assert bool(result.notices) == is_assumed
+
+
+@pytest.mark.parametrize(
+    ("policy", "expected", "notice"),
+    [
+        ("Merge", {"minReplicas": 2, "canaryTrafficPercent": 0}, "the apply keeps"),
+        ("IfNotPresent", {"minReplicas": 1, "canaryTrafficPercent": 0}, "does not update"),
+        ("ignore", {"minReplicas": 1, "canaryTrafficPercent": 0}, "does not update"),
+    ],
+)
+def test_flux_follows_its_apply_policy(policy, expected, notice):
+    managers = [owns("kustomize-controller", "Apply", "minReplicas"), PATCH]
+    labels = {"kustomize.toolkit.fluxcd.io/name": "shop"}
+    stored = {"minReplicas": 1, "canaryTrafficPercent": 0}
+    base = Snapshot.of([model(stored, uid="1", labels=labels, managedFields=managers)])
+    manifest = model({"minReplicas": 2}, annotations={"kustomize.toolkit.fluxcd.io/ssa": policy})
+    result = overlay.merge(base, (Document(manifest, Origin("a.yaml")),))
+    assert result.inputs[0].obj["spec"]["predictor"] == expected
+    assert notice in result.notices[0].text
+
+
+def test_helm_3_is_only_assumed_to_keep_a_patched_field():
+    _, (notice,) = apply({"minReplicas": 2}, owns("helm", "Update", *APPLIED), PATCH)
+    assert "assuming that the apply keeps" in notice.text
+
+
+GATEWAY_API, ENVOY = "gateway.networking.k8s.io/v1", "gateway.envoyproxy.io/v1alpha1"
+LISTS = [
+    (GATEWAY_API, {"allowedRoutes": {"namespaces": {"from": "Same"}}}, True),
+    (GATEWAY_API, {"allowedRoutes": {"namespaces": {"from": "All"}}}, False),
+    (ENVOY, {"kind": "Service", "group": ""}, True),
+    (ENVOY, {"failOpen": True}, False),
+    (ENVOY, {"retry": {"numRetries": 2}}, False),
+    ("networking.istio.io/v1", {"match": [{"headers": {"x": {}}}]}, False),
+]
+
+
+@pytest.mark.parametrize("is_recorded", [False, True])
+@pytest.mark.parametrize(("version", "extra", "is_default"), LISTS)
+def test_a_dump_without_managers_keeps_only_the_defaults(version, extra, is_default, is_recorded):
+    spec = {"items": [{"name": "a"}]}
+    manifest = {"apiVersion": version, "kind": "Any", "metadata": {"name": "a"}, "spec": spec}
+    record = {last_applied.ANNOTATION: json.dumps(manifest)} if is_recorded else {}
+    metadata = {"name": "a", "uid": "1", "annotations": record}
+    live = manifest | {"metadata": metadata, "spec": {"items": [{"name": "a", **extra}]}}
+    assert overlay.merge_object(live, manifest)["spec"] == (live["spec"] if is_default else spec)
+
+
+@pytest.mark.parametrize(
+    ("extra", "is_default"),
+    [({"resources": {"limits": {"cpu": "1"}}}, True), ({"args": ["-v"]}, False)],
+)
+def test_a_list_that_a_patch_added_to_a_container_is_no_webhooks_default(extra, is_default):
+    manifest = model({"containers": [{"image": "a"}]})
+    record = {last_applied.ANNOTATION: json.dumps(manifest)}
+    live = model({"containers": [{"image": "a", **extra}]}, uid="1", annotations=record)
+    assert (
+        overlay.merge_object(live, manifest)["spec"] == (live if is_default else manifest)["spec"]
+    )

@@ -40,6 +40,8 @@ class Team:
         self.plan = {"compare": COMPARE, "steps": STEPS}
         self.fields, self.spec, self.annotations = {}, {}, {}
         """Further parts of the predictor, the spec and the metadata."""
+        self.container = {}
+        """Further fields of the predictor's `model`."""
         self.models, self.load_seconds = ["v1"], lambda: 15
         self._tickets = count(1)
         cluster.apply(*PREREQUISITES)
@@ -122,6 +124,14 @@ class Team:
         self.plan["skip"] = f"INC-{next(self._tickets)}"
         assert BYPASS in self._expect_no_comparison(self.predictor, "an urgent fix")
 
+    def overtake_fix(self):
+        fix = self._name_model(is_different=True)
+        self.plan["skip"] = f"INC-{next(self._tickets)}"
+        self._overtake(fix)
+
+    def overtake_revert(self):
+        self._overtake(self.accepted[-2:][0])
+
     def remove_attempt(self):
         self.plan["attempt"] = 2
         self.ship_good()
@@ -187,6 +197,7 @@ class Team:
 
     def build(self):
         spec = {"predictor": {**_build_predictor(self.predictor), **self.fields}, **self.spec}
+        spec["predictor"]["model"].update(self.container)
         if self.canary:
             canary = {"name": "next", **_build_predictor(self.canary)}
             spec["canary"] = [{"trafficPercent": self.percent, "predictor": canary}]
@@ -214,6 +225,16 @@ class Team:
         is_standard = self.mode == "Standard"
         self.predictor, self.canary = (self.serving, version) if is_standard else (version, "")
         assert not self.commit() & {BYPASS, RETURN}
+
+    def _overtake(self, version):
+        """Commit a good model while an accepted one loads. It must be compared with that one."""
+        self.predictor, self.canary = version, ""
+        self.cluster.pods.start_seconds[version] = 90
+        self.allowed.add(version)
+        self.commit()
+        if version != self.serving:
+            self.accepted.append(version)
+        self.ship_good()
 
     def _expect_rollback(self):
         self.run_until(lambda: self.progress.phase == "RolledBack", "there is no rollback")
@@ -258,6 +279,8 @@ WEIGHTS = {
     Team.replace_midway: 2,
     Team.forget_promotion: 1,
     Team.fix_urgently: 1,
+    Team.overtake_fix: 1,
+    Team.overtake_revert: 1,
     Team.remove_attempt: 1,
     Team.break_runtime: 1,
     Team.scale: 2,

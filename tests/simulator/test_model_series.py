@@ -57,6 +57,45 @@ def test_a_revert_does_not_wait_for_a_rollout_in_progress(mode):
         team.revert()
 
 
+@pytest.mark.parametrize("step", tiers.sample([Team.overtake_fix, Team.overtake_revert], 2))
+@pytest.mark.parametrize("mode", tiers.sample(MODES[::-1]))
+def test_an_accepted_model_serves_although_the_next_commit_overtakes_it(mode, step):
+    with start(mode) as team:
+        team.ship_different()
+        team.plan["readyTimeout"] = "1m" if mode == "Knative" else "5m"
+        step(team)
+
+
+def test_a_fix_that_never_starts_does_not_block_the_next_model():
+    with start("Knative") as team:
+        team.predictor, team.plan["skip"] = "fix", "INC-1"
+        team.cluster.pods.start_seconds["fix"] = NEVER
+        team.commit()
+        team.predictor, team.allowed = "v2", {"v1", "v2"}
+        team.commit()
+        assert team.progress.message.startswith("waiting for revision ")
+        team.cluster.run(600)
+        team.run_until(lambda: team.reached == {"v2"}, "the next model is blocked")
+
+
+def mount(folder):
+    return {"volumeMounts": [{"name": "models", "mountPath": "/models", "subPath": folder}]}
+
+
+@pytest.mark.parametrize(
+    "edit", tiers.sample([mount("v2"), {**mount("v1"), "workingDir": "/v2"}, mount("")], 2)
+)
+def test_any_field_can_make_a_new_model(edit):
+    with start("Knative") as team:
+        team.fields["volumes"] = [{"name": "models", "configMap": {"name": "models"}}]
+        for fields in (mount("v1"), edit):
+            team.container = fields
+            team.cluster.compared.clear()
+            team.commit()
+            team.run_until(lambda: team.progress.is_complete, "the rollout does not end")
+            assert team.cluster.compared
+
+
 def test_a_promotion_without_a_plan_keeps_traffic_from_the_retired_model():
     with start("Standard") as team:
         team.ship_good()
@@ -133,7 +172,7 @@ def downgrade_status(team):
     team.cluster.crash()
     status = team.stored["status"]
     progress = json.loads(status["annotations"][rollouts.PROGRESS_ANNOTATION])
-    del progress["model"]
+    del progress["model"], progress["modelSuffix"]
     progress.pop("attempt", None)
     annotations = {rollouts.PROGRESS_ANNOTATION: json.dumps(progress)}
     team.cluster.api.set_status(team.stored, {**status, "annotations": annotations}, "ingressctl")
@@ -152,6 +191,41 @@ def test_an_upgrade_restarts_no_rollout_and_allows_a_revert(mode, step):
         downgrade_status(team)
         assert team.progress == before
         team.revert()
+
+
+def drop_suffixes(team):
+    """Leave only what 0.7.0 stores, as after a rollback to it, and restart the controller."""
+    team.cluster.crash()
+    status = team.stored["status"]
+    annotations = dict(status["annotations"])
+    for key, field in zip(rollouts.STATE_ANNOTATIONS, ("modelSuffix", "suffixes"), strict=True):
+        stored = json.loads(annotations[key])
+        del stored[field]
+        annotations[key] = json.dumps(stored)
+    team.cluster.api.set_status(team.stored, {**status, "annotations": annotations}, "ingressctl")
+    team.cluster.start()
+    team.cluster.run(2)
+
+
+@pytest.mark.parametrize("mode", tiers.sample(MODES[::-1]))
+def test_an_upgrade_from_0_7_keeps_the_rollout_and_every_verdict(mode):
+    with start(mode) as team:
+        record = json.loads(team.stored["status"]["annotations"][rollouts.MODELS_ANNOTATION])
+        assert record["accepted"] == ["81d9c3b3c789abd1"]  # as 0.7.0 computes it
+        team.ship_different()
+        team.ship_wrong()
+        rejected = team.predictor, team.canary
+        team.start_good()
+        before = team.progress
+        drop_suffixes(team)
+        assert (team.progress.model, team.progress.weight) == (before.model, before.weight)
+        assert team.progress.comparison == before.comparison
+        team.predictor, team.canary = rejected
+        team.commit()
+        assert team.progress.message.startswith("this model was rolled back before")
+        team.revert()
+        team.revert()
+        assert team.serving == "v1"
 
 
 @pytest.mark.slow

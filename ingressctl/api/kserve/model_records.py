@@ -5,11 +5,11 @@ A model is named by the hash in `Progress.model`. Each list ends with its most r
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 
 import msgspec
 
-from ingressctl.api.kserve.rollouts import MODELS_ANNOTATION, Progress
+from ingressctl.api.kserve.rollouts import MODELS_ANNOTATION, Progress, split_model
 from ingressctl.api.records import replace
 
 MAX_ENTRIES = 10
@@ -31,6 +31,35 @@ class ModelRecord(msgspec.Struct, frozen=True, omit_defaults=True):
     rejected: tuple[Rejection, ...] = ()
     skips: tuple[str, ...] = ()
     """The values of the plan's `skip` that have been used."""
+    suffixes: tuple[str, ...] = ()
+    """Only the annotation has these. They are split off the models, so that 0.7.0 can read it."""
+
+    @property
+    def models(self) -> tuple[str, ...]:
+        """The accepted models, followed by the rejected ones."""
+        return *self.accepted, *(entry.model for entry in self.rejected)
+
+    def rename(self, rename: Callable[[str], str]) -> ModelRecord:
+        """Return the record with `rename` applied to each of `models`, in that order."""
+        accepted = tuple(map(rename, self.accepted))
+        rejected = tuple(replace(entry, model=rename(entry.model)) for entry in self.rejected)
+        return replace(self, accepted=accepted, rejected=rejected)
+
+    def add_suffix(self, model: str, *, is_stable: bool) -> ModelRecord:
+        """Give the entries that 0.7.0 stored for this model its whole identity.
+
+        Such an entry stands for the first matching model, and for no later one. If it is in both
+        lists, it stood for two models, of which only the stable one can be the accepted one.
+        """
+        prefix, _ = split_model(model)
+        accepted = self.accepted
+        if is_stable:
+            accepted = tuple(model if other == prefix else other for other in accepted)
+            return replace(self, accepted=accepted)
+        if any(entry.model == prefix for entry in self.rejected):
+            accepted = tuple(other for other in accepted if other != prefix)
+        unambiguous = replace(self, accepted=accepted)
+        return unambiguous.rename(lambda other: model if other == prefix else other)
 
     def accept(self, model: str) -> ModelRecord:
         """Return the record with this model as the most recently accepted one."""
@@ -60,12 +89,16 @@ class ModelRecord(msgspec.Struct, frozen=True, omit_defaults=True):
 
     def encode(self) -> str:
         """Return the value of the annotation."""
-        return msgspec.json.encode(self).decode()
+        suffixes = tuple(split_model(model)[1] for model in self.models)
+        stored = replace(self.rename(lambda model: split_model(model)[0]), suffixes=suffixes)
+        return msgspec.json.encode(stored).decode()
 
 
 def parse(annotations: Mapping[str, object]) -> ModelRecord | None:
     """Return the record in some annotations, or None if it is missing or malformed."""
     try:
-        return msgspec.json.decode(str(annotations[MODELS_ANNOTATION]), type=ModelRecord)
+        stored = msgspec.json.decode(str(annotations[MODELS_ANNOTATION]), type=ModelRecord)
     except (KeyError, ValueError, RecursionError):
         return None
+    suffixes = iter(stored.suffixes)
+    return replace(stored.rename(lambda model: model + next(suffixes, "")), suffixes=())

@@ -65,6 +65,10 @@ class Progress(msgspec.Struct, frozen=True, omit_defaults=True, rename="camel"):
     attempt: int = 1
     shortcut: Literal["", "Accepted", "Unchecked"] = ""
     """Why the plan's steps do not apply: the model is already accepted, or cannot be held back."""
+    next_stable: str = ""
+    """In Knative mode, the revision of an accepted model, until it is the stable one."""
+    model_suffix: str = ""
+    """Only the annotation has this. It is split off `model`, so that 0.7.0 can read the rest."""
 
     @property
     def is_complete(self) -> bool:
@@ -74,7 +78,7 @@ class Progress(msgspec.Struct, frozen=True, omit_defaults=True, rename="camel"):
     def has_same_model(self, other: Progress) -> bool:
         """Return whether both are about one model in one canary. 0.6.0 stored no `model`."""
         if self.model and other.model:
-            return (self.canary, self.model) == (other.canary, other.model)
+            return self.canary == other.canary and is_same_model(self.model, other.model)
         return self.revision == other.revision
 
     @property
@@ -128,6 +132,17 @@ class RolloutState(msgspec.Struct, frozen=True):
     """Set while the rollout needs a comparison and both versions have a Service."""
 
 
+def split_model(model: str) -> tuple[str, str]:
+    """Return the part of a model's identity that 0.7.0 knows, and the suffix with its dot."""
+    prefix, dot, suffix = model.partition(".")
+    return prefix, dot + suffix
+
+
+def is_same_model(first: str, second: str) -> bool:
+    """Compare two identities. One that 0.7.0 stored has no suffix, and matches any."""
+    return first in (second, split_model(second)[0]) or second == split_model(first)[0]
+
+
 def start_step(plan: Plan, step: int, canary: str, revision: str) -> Progress:
     """Return the progress at the start of a step."""
     weight = plan.steps[step - 1].weight
@@ -143,6 +158,7 @@ def move_to_step(plan: Plan, step: int, progress: Progress) -> Progress:
         model=progress.model,
         attempt=progress.attempt,
         shortcut=progress.shortcut,
+        next_stable=progress.next_stable,
     )
 
 
@@ -178,9 +194,10 @@ def parse_progress(annotations: Mapping[str, object]) -> Progress | None:
     if not isinstance(text, str):
         return None
     try:
-        return msgspec.json.decode(text, type=Progress)
+        stored = msgspec.json.decode(text, type=Progress)
     except (ValueError, RecursionError):
         return None
+    return replace(stored, model=stored.model + stored.model_suffix, model_suffix="")
 
 
 def with_progress(status: Mapping[str, Any], progress: Progress | None) -> Mapping[str, Any]:
@@ -190,6 +207,8 @@ def with_progress(status: Mapping[str, Any], progress: Progress | None) -> Mappi
         return status
     annotations = {key: text for key, text in current.items() if key != PROGRESS_ANNOTATION}
     if progress is not None:
-        annotations[PROGRESS_ANNOTATION] = msgspec.json.encode(progress).decode()
+        prefix, suffix = split_model(progress.model)
+        stored = replace(progress, model=prefix, model_suffix=suffix)
+        annotations[PROGRESS_ANNOTATION] = msgspec.json.encode(stored).decode()
     rest = {key: value for key, value in status.items() if key != "annotations"}
     return {**rest, "annotations": annotations} if annotations else rest

@@ -57,7 +57,7 @@ def check(obj: Raw, old: Raw, reader: Reader) -> Iterator[Finding]:
         yield from _check_fixed_weights(before, after)
     if progress is None or not target.get_spec(before.service, before.mode, progress.canary):
         return
-    if not progress.model:  # 0.6.0 stored it
+    if not rollouts.split_model(progress.model)[1]:  # 0.7.0 or an earlier release stored it
         progress = replace(progress, model=model_identity.identify_canary(before, progress.canary))
     if not _has_model(after, progress):
         if after.is_standard and (progress.is_complete or after.is_fresh):

@@ -6,7 +6,7 @@ from collections.abc import Iterator
 
 from ingressctl.api.kserve.model_records import ModelRecord
 from ingressctl.api.kserve.rollout_plans import Plan
-from ingressctl.api.kserve.rollouts import Progress
+from ingressctl.api.kserve.rollouts import Progress, is_same_model, split_model
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.status import workload_progress
 from ingressctl.core.values import Value
@@ -35,6 +35,7 @@ def load_history(scope: ServiceScope, plan: Plan) -> History:
     is_new, is_first = record is None, not (record and record.accepted)
     record = (record or ModelRecord()).add_result(progress)
     stable = model_identity.identify_component(scope, "predictor") if scope.is_standard else ""
+    record = _add_suffixes(scope, plan, record, stable)
     if plan.skip and plan.skip not in record.skips:
         component = "predictor" if scope.is_standard else plan.canary or "predictor"
         if is_new:  # the record may have been lost, and this value used long ago
@@ -50,6 +51,19 @@ def load_history(scope: ServiceScope, plan: Plan) -> History:
     return History(progress, record, stable)
 
 
+def _add_suffixes(scope: ServiceScope, plan: Plan, record: ModelRecord, stable: str) -> ModelRecord:
+    """Complete the identities that 0.7.0 recorded for the models which the manifest has now."""
+    if all(split_model(model)[1] for model in record.models):
+        return record
+    names = [plan.canary or "predictor"]
+    if scope.is_standard:
+        record = record.add_suffix(stable, is_stable=True)
+        names = [canary.predictor.name or "" for canary in scope.service.canaries]
+    for name in names:
+        record = record.add_suffix(model_identity.identify_canary(scope, name), is_stable=False)
+    return record
+
+
 def _has_served(scope: ServiceScope) -> bool:
     deployment = scope.get_deployment(scope.service.object_name("predictor"))
     return scope.assumes_ready or workload_progress.count_pods(deployment) > 0
@@ -57,7 +71,9 @@ def _has_served(scope: ServiceScope) -> bool:
 
 def _is_promotion(scope: ServiceScope, progress: Progress | None, stable: str) -> bool:
     """A user may promote a canary before its last step. Files do not show how far it has got."""
-    if progress is None or progress.model != stable or progress.shortcut == "Unchecked":
+    if progress is None or progress.shortcut == "Unchecked":
+        return False
+    if not is_same_model(progress.model, stable):
         return False
     return scope.is_fresh or not (progress.phase == "RolledBack" or progress.held)
 

@@ -1,4 +1,26 @@
-"""Decide from a service's history whether its model continues, starts or skips a rollout."""
+"""Decide from a service's history which state the rollout of the manifest's model is in.
+
+Each reconcile starts here. The first row that applies gives the state:
+
+| The model                                    | State                          | Weight         |
+|----------------------------------------------|--------------------------------|----------------|
+| has no stable revision beside it (Knative)   | Succeeded, or Unchecked        | 100            |
+| is that of the stored progress and attempt   | As stored, fitted to the plan  | As stored      |
+| changed along with the predictor (Standard)  | Unchecked                      | 100            |
+| was rolled back in this attempt              | RolledBack                     | 0              |
+| is already the stable revision (Knative)     | Succeeded                      | 100            |
+| was accepted before                          | Progressing, in a single step  | The final one  |
+| is new                                       | Progressing, at the first step | The first one  |
+
+Unchecked is a Succeeded rollout that accepts no model, because nothing could hold the model back.
+In Standard mode, the row of an accepted model comes directly after that of the stored progress.
+The last two states begin *held* at 0 if pods of an unaccepted model could get their weight.
+
+This module never advances a rollout. `reconcile.writes.rollout_steps` does, by time, comparisons
+and gates: from held to the first step, from step to step, and from there to Succeeded or
+RolledBack. `acceptance` then records the model as accepted or rejected. Only an edit leaves those
+two states: another model, another `attempt`, a `skip`, or a further step in the plan.
+"""
 
 from __future__ import annotations
 
@@ -9,9 +31,11 @@ from ingressctl.api.kserve import rollouts
 from ingressctl.api.kserve.rollout_plans import Plan, Step
 from ingressctl.api.kserve.rollouts import Progress
 from ingressctl.api.records import replace
+from ingressctl.api.refs import Raw
 from ingressctl.api.traffic import FULL_PERCENT
 from ingressctl.core.kinds import KNATIVE_REVISION, KNATIVE_SERVICE
 from ingressctl.core.results.outcome import Child
+from ingressctl.sources.kserve.inferenceservice.podspec import model_fields
 from ingressctl.sources.kserve.inferenceservice.rollout import model_identity, observation, target
 from ingressctl.sources.kserve.inferenceservice.rollout.acceptance import History
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
@@ -33,7 +57,7 @@ def decide_canary(scope: ServiceScope, plan: Plan, canary: str, history: History
     if is_spec_complete and history.is_stable_unchecked:
         # A restart would only move all traffic to an older model, which has the same change.
         message = "the canary has changed together with the predictor, as after a runtime's edit"
-        return replace(_complete(first, message), shortcut="Unchecked")
+        return _leave_unchecked(first, message)
     return _recall_rejection(first, history) or _start(scope, first, stored)
 
 
@@ -47,16 +71,15 @@ def decide_revision(
     """Return the progress of a component in Knative mode."""
     first, stored = _build_first_step(scope, plan, component), history.progress
     is_accepted = first.model in history.record.accepted
-    continued = _continue(scope, plan, first, stored)
     is_saved = component in saved_revisions.read(scope.service.status)
     if not (is_saved or restored_revisions.get_stable(scope, component)):
-        if is_accepted or stored is None or (stored.is_complete and stored.shortcut != "Unchecked"):
-            return _complete(first, _NOTHING_NEW)
-        return replace(_complete(first, "the stable revision was lost"), shortcut="Unchecked")
-    if continued and not (is_accepted and _is_overruled(continued)):
-        return continued
-    if rejected := _recall_rejection(first, history):
-        return rejected
+        return _serve_alone(first, stored, is_accepted=is_accepted)
+    if is_accepted and stored and _predates_acceptance(stored):
+        continued = None
+    else:
+        continued = _continue(scope, plan, first, stored)
+    if known := continued or _recall_rejection(first, history):
+        return known
     # After a stop, the children have the stable revision's template instead of the manifest's.
     children = () if is_saved else build_children()
     if observation.is_rolled_out(scope, component, children):
@@ -99,9 +122,16 @@ def _is_retry(stored: Progress, attempt: int) -> bool:
     return attempt > stored.attempt if stored.phase == "Succeeded" else attempt != stored.attempt
 
 
-def _is_overruled(progress: Progress) -> bool:
+def _predates_acceptance(progress: Progress) -> bool:
     """Return whether the progress predates the acceptance of its model by `skip`."""
     return progress.shortcut == "Unchecked" or not (progress.shortcut or progress.is_complete)
+
+
+def _serve_alone(first: Progress, stored: Progress | None, *, is_accepted: bool) -> Progress:
+    """Without a stable revision, the model gets all traffic. That accepts only a first model."""
+    if is_accepted or stored is None or (stored.is_complete and stored.shortcut != "Unchecked"):
+        return _complete(first, _NOTHING_NEW)
+    return _leave_unchecked(first, "the stable revision was lost")
 
 
 def _start(scope: ServiceScope, first: Progress, stored: Progress | None) -> Progress:
@@ -134,6 +164,10 @@ def _complete(first: Progress, message: str) -> Progress:
     return replace(first, phase="Succeeded", step=first.steps, weight=FULL_PERCENT, message=message)
 
 
+def _leave_unchecked(first: Progress, message: str) -> Progress:
+    return replace(_complete(first, message), shortcut="Unchecked")
+
+
 def _was_rolled_out(scope: ServiceScope, component: str, children: Sequence[Child]) -> bool:
     """Recognize the models of the last two stable revisions, which may predate the record."""
     ref = scope.build_ref(KNATIVE_SERVICE, scope.service.object_name(component))
@@ -144,7 +178,15 @@ def _was_rolled_out(scope: ServiceScope, component: str, children: Sequence[Chil
     template = get_mapping(desired, "spec", "template")
     names = filter(None, map(status.get, ("latestRolledoutRevision", "previousRolledoutRevision")))
     revisions = (scope.reader.get(scope.build_ref(KNATIVE_REVISION, name)) for name in names)
-    return any(promotions.runs_model(revision, template) for revision in revisions if revision)
+    return any(_has_model(revision, template) for revision in revisions if revision)
+
+
+def _has_model(revision: Raw, template: Raw) -> bool:
+    running, desired = (
+        model_fields.describe(get_mapping(obj, "spec"), get_mapping(obj, "metadata"))
+        for obj in (revision, template)
+    )
+    return running == desired and promotions.runs_model(revision, template)  # adds the storage
 
 
 def _follow_plan(stored: Progress, plan: Plan, scope: ServiceScope) -> Progress:

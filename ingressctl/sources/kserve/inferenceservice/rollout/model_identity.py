@@ -1,7 +1,8 @@
 """Identify a model by what its pods run: its storage, and its containers with their runtime.
 
-A canary and a predictor with the same model have the same hash. Scaling, resources, probes and
-scheduling are not part of it. Clusters store these hashes, so changing one restarts rollouts.
+A canary and a predictor with the same model have the same identity, `PREFIX.SUFFIX`. The suffix is
+a hash of every field that can matter. The prefix is the hash that 0.7.0 stored, which covers fewer.
+It must never change, so that either release recognizes the models that the other has recorded.
 """
 
 from __future__ import annotations
@@ -10,25 +11,27 @@ import hashlib
 
 import msgspec
 
-from ingressctl.api.formats.mappings import get_mapping, list_items
+from ingressctl.api.formats.mappings import get_mapping, list_items, omit_keys
 from ingressctl.api.kserve import inferenceservices
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, uid_of
 from ingressctl.sources.kserve.inferenceservice.errors import ComponentError
-from ingressctl.sources.kserve.inferenceservice.podspec import predictor_pod
+from ingressctl.sources.kserve.inferenceservice.podspec import model_fields, predictor_pod
 from ingressctl.sources.kserve.inferenceservice.podspec.predictor_pod import ResolvedPredictor
 from ingressctl.sources.kserve.inferenceservice.rollout import target
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
 from ingressctl.sources.kserve.inferenceservice.workloads import canaries
 
-_FIELDS = ("storageUri", "uri", "storage", "image", "command", "args", "envFrom")
+_PREFIX_FIELDS = ("storageUri", "uri", "storage", "image", "command", "args", "envFrom")
+_RUNTIME_SELECTORS = ("runtime", "runtimeVersion", "protocolVersion")
+"""The pod shows their effect. Naming the runtime that was selected anyway makes no new model."""
 
 
 def identify_component(scope: ServiceScope, component: str) -> str:
     """Return the hash of a component's model, or "" if its runtime is unknown."""
     if component != "predictor":
         spec = scope.get_component_spec(component)
-        return _hash(spec, spec)
+        return _identify(spec, model_fields.describe(spec, scope.service.raw["metadata"], spec))
     try:
         return _hash_predictor(scope, _resolve_predictor(scope))
     except ComponentError:  # the components phase reports it
@@ -61,21 +64,40 @@ def _hash_predictor(scope: ServiceScope, predictor: ResolvedPredictor) -> str:
     if predictor.choice and predictor.choice.named.assumed and uid_of(scope.service.raw):
         return ""  # the cluster's hashes are those of its real runtime
     pod = predictor_pod.build_pod(predictor, scope.service, reader=scope.reader)
-    return _hash(predictor.written, {**pod.fields, "containers": list(pod.containers)})
+    spec = {**predictor.written, **pod.fields, "containers": list(pod.containers)}
+    model = omit_keys(get_mapping(spec, "model"), *_RUNTIME_SELECTORS)
+    spec["model"] = {key: model.get(key) for key in predictor_pod.NON_CONTAINER_FIELDS}
+    metadata = (
+        {"labels": pod.labels, "annotations": pod.annotations},
+        scope.service.raw["metadata"],
+        predictor.written,
+    )
+    descriptions = [model_fields.describe(spec, *metadata)]
+    if predictor.choice and spec.get("workerSpec") is not None:
+        workers = get_mapping(predictor.choice.serves.spec, "workerSpec")
+        descriptions.append(model_fields.describe(workers, *metadata))
+    return _identify(spec, *descriptions)
 
 
-def _hash(spec: Raw, pod: Raw) -> str:
+def _identify(spec: Raw, *descriptions: Raw) -> str:
+    return f"{_compute_prefix(spec)}.{_hash(descriptions)}"
+
+
+def _hash(value: object) -> str:
+    return hashlib.sha256(msgspec.json.encode(value, order="sorted")).hexdigest()[:16]
+
+
+def _compute_prefix(spec: Raw) -> str:
     model, art = get_mapping(spec, "model"), get_mapping(spec, "art")
     parts = (
         {key: model.get(key) for key in ("storageUri", "storage")},  # the rest is in the pod
         {**art, "image": art.get("image") or art.get("runtimeVersion")},
         *list_items(spec, "storageUris"),
-        *list_items(pod, "initContainers"),
-        *list_items(pod, "containers"),
+        *list_items(spec, "initContainers"),
+        *list_items(spec, "containers"),
     )
-    volumes = {str(volume.get("name")): volume for volume in list_items(pod, "volumes")}
-    encoded = msgspec.json.encode([volumes, *map(_describe, parts)], order="sorted")
-    return hashlib.sha256(encoded).hexdigest()[:16]
+    volumes = {str(volume.get("name")): volume for volume in list_items(spec, "volumes")}
+    return _hash([volumes, *map(_describe, parts)])
 
 
 def _describe(part: Raw) -> Raw:
@@ -83,4 +105,4 @@ def _describe(part: Raw) -> Raw:
         str(variable.get("name")): variable.get("value") or variable.get("valueFrom")
         for variable in list_items(part, "env")
     }
-    return {"env": env, **{key: part[key] for key in _FIELDS if part.get(key)}}
+    return {"env": env, **{key: part[key] for key in _PREFIX_FIELDS if part.get(key)}}

@@ -21,6 +21,7 @@ from ingressctl.sources.kserve.inferenceservice.rollout import (
     comparison,
     decision,
     gate_metrics,
+    next_stable,
     observation,
     obstacles,
     storage,
@@ -42,7 +43,7 @@ def reconcile(scope: ServiceScope, build: Build) -> Outcome:
         return storage.write(scope, build(scope), None, None)
     if service.stopped:  # stopping clears the status, but must not undo a rollback
         stored, record = storage.read(scope)
-        kept = replace(stored, serving_since=None, waiting_since=None) if stored else None
+        kept = stored and replace(stored, serving_since=None, waiting_since=None, next_stable="")
         return storage.write(scope, build(scope), kept, record)
     if ignored := obstacles.check_controller(scope):
         return storage.write(scope, _add_findings(build(scope), ignored), None, None)
@@ -67,9 +68,10 @@ def _roll_out(
     progress = _decide(scope, plan, canary, history, build)
     is_new = not (history.progress and history.progress.has_same_model(progress))
     plan = decision.select_plan(scope, plan, progress)
-    progress = comparison.hold(plan, progress)
+    progress = next_stable.inherit(scope, comparison.hold(plan, progress), history.progress)
     blocked = obstacles.check_transformer(scope)
-    if not blocked and progress.message.endswith(_TRANSFORMER_SPLIT):
+    excuse = _TRANSFORMER_SPLIT if blocked else next_stable.describe_wait(progress)
+    if not excuse and progress.message.endswith((_TRANSFORMER_SPLIT, next_stable.WAIT_ENDING)):
         progress = replace(progress, waiting_since=None, message="")  # readyTimeout starts now
     is_first_step = progress.phase == "Progressing" and progress.step == 1
     must_wait = (obstacle and plan.gates) or (blocked and is_new)
@@ -84,8 +86,10 @@ def _roll_out(
     state = observation.observe(scope, plan, progress, outcome)
     state = gate_metrics.add_series(scope, state, outcome, obstacle)
     state = comparison.add_job(scope, state)
-    if blocked and progress.phase != "RolledBack":
-        return replace(_add_findings(outcome, blocked), rollout=_wait_for_transformer(state))
+    state = next_stable.record(scope, state)
+    if excuse and progress.phase != "RolledBack":
+        outcome = _add_findings(outcome, blocked) if blocked else outcome
+        return replace(outcome, rollout=_wait_without_timeout(state, excuse))
     return replace(_keep_demoted_predictor(scope, state, outcome), rollout=state)
 
 
@@ -118,15 +122,15 @@ def _keep_demoted_predictor(scope: ServiceScope, state: RolloutState, outcome: O
     return replace(outcome, children=tuple(children))
 
 
-def _wait_for_transformer(state: RolloutState) -> RolloutState:
+def _wait_without_timeout(state: RolloutState, waiting_for: str) -> RolloutState:
     """Keep the weight, but claim no success. The model is not at fault, so nothing times out."""
-    message = f"waiting for {_TRANSFORMER_SPLIT}"
+    message = f"waiting for {waiting_for}"
     return replace(
         state,
         plan=replace(state.plan, ready_timeout=Duration()),
         progress=replace(state.progress, phase="Progressing", message=message),
         is_updated=False,
-        waiting_for=_TRANSFORMER_SPLIT,
+        waiting_for=waiting_for,
     )
 
 

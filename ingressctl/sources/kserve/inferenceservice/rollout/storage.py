@@ -69,6 +69,7 @@ def _omit_counters(progress: Progress) -> Progress:
         checked_at=None,
         failures=0,
         inconclusive=0,
+        next_stable="",  # after a restore, another revision can have that name
         comparison=Comparison("Pending") if is_open else progress.comparison,
     )
 

@@ -1,9 +1,30 @@
 """Simulate a change to running services up to the end of its rollout.
 
 The reconcilers send traffic only to ready workloads, so by themselves they stop at the moment after
-the apply. This module stands in for the rest of the cluster: each workload that the change creates
-or gives new pods becomes ready, and its owner is reconciled again. A workload that the change does
-not touch keeps its observed status, even if it is failing.
+the apply. `_Cluster` stands in for the other controllers, and `run` lets the two take turns:
+
+    reconcile everything -> the cluster acts -> reconcile what read its changes -+-> result
+                                   ^---------------------------------------------+
+                                   until the cluster has nothing to do, or for MAX_ROUNDS
+
+In each round, the cluster takes every object that is in a state on the left to the one beside it:
+
+    state                                      next state                    actor       method
+    Deployment with a new pod template         available                     Kubernetes  workloads
+    Knative Service with a new template        its next revision is ready    Knative     workloads
+    the same with new traffic, labels or URL   its route is updated          Knative     workloads
+    edited Knative Service from a manifest     numbered after the baseline   Knative     continued
+    route that no gateway has reported on      accepted                      gateway     accepted
+    outdated Service or status beside KServe   updated                       KServe      kserve
+    workload that only the baseline has        restored, for one round       -           leftovers
+    object that KServe no longer wants         deleted                       KServe      deletions
+
+The last column is part of the name of the `_Cluster` method. Where ingressctl replaces Knative
+Serving, the cluster only stores a Knative Service, and the next reconcile acts on it.
+
+"New" is relative to the version on which the cluster last acted, so each edit is handled once. A
+workload that the change does not touch keeps its observed status, even if it is failing.
+`ready_workloads` builds the statuses, and `kserve_controller` what KServe would write.
 """
 
 from __future__ import annotations
@@ -114,8 +135,16 @@ class _Cluster:
         self._outcomes: dict[tuple[Ref, Snapshot], Outcome] = {}
 
     def iter_updates(self, simulation: Simulation) -> Iterator[Raw]:
-        """Yield the workloads that the cluster has yet to act on, as they would end up."""
+        """Yield the objects that the cluster has yet to act on, as they would end up."""
         reader = Reader(simulation.snapshot, self._base.settings, providers=self._base.providers)
+        yield from self._iter_started_workloads(simulation, reader)
+        yield from self._iter_continued(reader)
+        yield from self._iter_accepted_routes(simulation)
+        yield from self._iter_kserve_writes(simulation)
+        yield from self._iter_leftovers(simulation)
+
+    def _iter_started_workloads(self, simulation: Simulation, reader: Reader) -> Iterator[Raw]:
+        """Play Kubernetes and Knative for each workload that differs from its previous version."""
         for desired in (*self._iter_children(simulation), *self._iter_inputs()):
             ref = ref_of(desired)
             stored = reader.get(ref) or desired
@@ -133,10 +162,6 @@ class _Cluster:
                 yield from self._run_knative(edited, reader, is_edited, has_new_pods)
             elif has_new_pods:
                 yield ready_workloads.start_deployment(self._apply(desired, stored, has_new_pods))
-        yield from self._iter_continued(reader)
-        yield from self._iter_accepted_routes(simulation)
-        yield from self._iter_kserve_writes(simulation)
-        yield from self._iter_leftovers(simulation)
 
     def list_deletions(self, simulation: Simulation) -> list[Ref]:
         """Return the objects that KServe and the garbage collector have yet to delete."""
@@ -205,11 +230,11 @@ class _Cluster:
         A manifest has no status, so both of its versions would count their revisions from 00001,
         and a new revision that takes all the traffic would look like the old one.
         """
-        settings = reader.settings
         for obj in reader.snapshot.list(KNATIVE_SERVICE):
             previous = self._base.get(ref_of(obj))
-            is_simulated = settings.replaces_serving and not settings.is_predicted(obj)
-            if previous is None or previous.get("spec") == obj.get("spec") or is_simulated:
+            if previous is None or previous.get("spec") == obj.get("spec"):
+                continue
+            if _is_reconciled_by_ingressctl(obj, reader.settings):
                 continue
             if overlay.is_live(previous) or obj.get("status"):
                 continue
@@ -271,18 +296,25 @@ class _Cluster:
         self, obj: Raw, reader: Reader, is_edited: bool, has_new_pods: bool
     ) -> Iterator[Raw]:
         """Yield a Knative Service with its next status, or for the simulated Serving to act on."""
-        settings = reader.settings
-        if settings.replaces_serving and not settings.is_predicted(obj):
+        if _is_reconciled_by_ingressctl(obj, reader.settings):
             if obj is not reader.get(ref_of(obj)):
                 self.left_to_serving.add(ref_of(obj))
-                yield serving_storage.store(obj, reader.snapshot, settings)
+                yield serving_storage.store(obj, reader.snapshot, reader.settings)
         elif has_new_pods:
             yield ready_workloads.start_revision(obj, reader)
-        elif is_edited or ready_workloads.predict_url(obj, reader) not in (
-            get_mapping(obj, "status").get("url"),
-            ready_workloads.predict_url(obj, self._base),
-        ):
+        elif is_edited or self._has_new_url(obj, reader):
             yield ready_workloads.update_route(obj, reader)
+
+    def _has_new_url(self, service: Raw, reader: Reader) -> bool:
+        """Return whether the change gives a Knative Service a URL that its status lacks."""
+        url = ready_workloads.predict_url(service, reader)
+        is_reported = url == get_mapping(service, "status").get("url")
+        return not is_reported and url != ready_workloads.predict_url(service, self._base)
+
+
+def _is_reconciled_by_ingressctl(service: Raw, settings: Settings) -> bool:
+    """Return whether the simulation runs ingressctl's Knative Serving for a Knative Service."""
+    return settings.replaces_serving and not settings.is_predicted(service)
 
 
 def may_affect_pods(old: Raw | None, new: Raw | None, settings: Settings) -> bool:

@@ -1,11 +1,34 @@
 """Wait for route changes to reach the gateways.
 
-Three things wait: an owner's first Ready, a URL or address with a new host, and the deletion of old
-backends. A successful probe only shows that the gateway knows the host, so it ends the first wait.
-The others wait for an xDS acknowledgement, or for the gateway's report and the settle time.
+A reconciler returns the status of the final state. Clients act on a status at once, so this module
+decides which parts of it must wait. It keeps no state: each decision follows from stored objects
+and the `ApplyContext`, so that a restart does not end a wait.
 
-An owner is "closing" from the edit that makes its public routes demand credentials until every
-gateway enforces that. It is not Ready in that time.
+`RouteTimer` computes the *delay*, the seconds for which a gateway may still serve older routes:
+
+    a proxy has not acknowledged the routes     the settle time, again at each reconcile
+    routes are written or deleted now           the settle time
+    a gateway reports an earlier generation     the settle time, again at each reconcile
+    otherwise                                   what is left of it since the last write or report
+
+The route condition is then in one of these states:
+
+    state        condition   entered when                               left when
+    unreported   Unknown     a new route has no status from a gateway   it has one, or at a timeout
+    settling     Unknown     the routes would be Ready, but were not    a probe succeeds, or without
+                                                                        a conclusive one, delay is 0
+    ready        True        settling ends                              see the next three
+    catching up  True        a gateway is behind an edit of the routes  it reports, or the condition
+                                                                        fails after the settle time
+    closing      Unknown     public routes begin to demand credentials  the delay is 0
+    moving       Unknown     the URL's host is replaced at once         the delay is 0
+
+`is_unreported` selects the first, `should_stay_ready` "catching up", and `should_delay_ready` the
+other waits. A probe only shows that the gateway knows the host, so it ends no wait but "settling".
+
+Two more things wait for the delay, whatever the condition. A status keeps its old URL while that
+host is still served (`keep_old_urls`), and old backends are not deleted (`safe_pruning`).
+`planner` computes the delay, and `status_writes.adjust_for_propagation` applies the decisions.
 """
 
 from __future__ import annotations
@@ -107,11 +130,10 @@ class RouteTimer:
         # Closing a service also changes the routes of its Knative Services. The previous controller
         # may not have written those, so a restart begins that wait again.
         restarted = self._context.started if _may_be_closing(self._obj, self._result) else None
+        changes_without_route = (deleted, restarted, self._find_interrupted_closing())
         return max(
-            waits.compute_settling(settle, self._find_interrupted_closing(), now),
             waits.compute_propagation(self._stored_routes, self._result.providers, settle, now),
-            waits.compute_settling(settle, restarted, now),
-            waits.compute_settling(settle, deleted, now),
+            *(waits.compute_settling(settle, time, now) for time in changes_without_route),
         )
 
     def _find_interrupted_closing(self) -> datetime | None:
@@ -159,8 +181,7 @@ def should_delay_ready(
         return False
     if _was_ready(obj, result):
         # An owner that is Ready already waits again only if it is closing or loses its host.
-        is_closing = _is_closing(obj, result)
-        return delay > 0 and (is_closing or _replaces_host(obj, result, settings))
+        return delay > 0 and (_is_closing(obj, result) or _replaces_host(obj, result, settings))
     # For the first Ready, a conclusive probe decides. Without one, the settle time does.
     is_served = _read_probe(result, context, writes_routes=routed)
     if is_served is None:
@@ -259,12 +280,9 @@ def should_stay_ready(obj: Raw, result: ReconcileResult, delay: float) -> bool:
     status reports that the gateway is behind. An owner that is being closed does not stay Ready,
     because its old routes still admit anonymous requests.
     """
-    kind = result.outcome.ready_condition
-    if not kind or not delay or not _was_ready(obj, result):
+    if not delay or result.gateway_wait is not GatewayWait.CURRENT_REPORT:
         return False
-    if _is_closing(obj, result):
-        return False
-    return result.gateway_wait is GatewayWait.CURRENT_REPORT
+    return _was_ready(obj, result) and not _is_closing(obj, result)
 
 
 def keep_ready(status: Mapping[str, Any], result: ReconcileResult) -> Mapping[str, Any]:

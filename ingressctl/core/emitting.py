@@ -7,10 +7,9 @@ from typing import Any
 from ingressctl.api.formats.mappings import omit_empty
 from ingressctl.core.model import Route
 from ingressctl.core.results.outcome import Finding
-from ingressctl.extensions.second_hop.envoy_hop import share_at_hop
 from ingressctl.finding_codes import codes
 
-__all__ = ["frame", "loss", "share_at_hop"]
+__all__ = ["frame", "loss"]
 
 
 def frame(api_version: str, kind: str, route: Route, *, name: str = "") -> dict[str, Any]:

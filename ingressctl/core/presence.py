@@ -43,9 +43,14 @@ _INSTALLED_SERVICES = frozenset(
 """The Services that Istio and Knative's network layers install, whatever their namespace has."""
 
 
+def is_listed(kind: Kind, reader: Reader) -> bool:
+    """Return whether the snapshot has every object of the kind, as the controller's cache does."""
+    return reader.snapshot.is_live or kind in reader.settings.listed
+
+
 def is_complete(kind: Kind, namespace: str, reader: Reader) -> bool:
     """Return whether the snapshot has a cluster's objects of a kind, listed or exported."""
-    if reader.snapshot.is_live or kind in reader.settings.listed:
+    if is_listed(kind, reader):
         return True
     return reader.derived(
         ("has exported", kind, namespace),

@@ -9,11 +9,11 @@ from ingressctl.api.formats import key_servers
 from ingressctl.api.kserve import configmaps
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw
+from ingressctl.core import presence
 from ingressctl.core.access import policy
 from ingressctl.core.model import Access
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader
-from ingressctl.extensions.kingress import lookups
 from ingressctl.finding_codes import codes
 
 REASONS = {
@@ -65,7 +65,7 @@ def find_problems(access: Access, reader: Reader) -> Iterator[Finding]:
             continue
         ref = policy.get_secret_ref(access, name)
         secret = reader.get(ref)
-        if secret is None and not lookups.is_listed(ref.group_kind, reader):
+        if secret is None and not presence.is_listed(ref.group_kind, reader):
             yield Finding.of(codes.KEY_SECRET_NOT_IN_INPUT, access.holder, secret=str(ref))
         elif text := _check_secret(secret, parse):
             yield Finding.of(

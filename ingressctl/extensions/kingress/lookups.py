@@ -2,14 +2,8 @@
 
 from __future__ import annotations
 
-from ingressctl.api.refs import Kind
 from ingressctl.core.routing import knative_hosts
 from ingressctl.core.snapshot import Reader
-
-
-def is_listed(kind: Kind, reader: Reader) -> bool:
-    """Return whether the snapshot has every object of the kind, as the controller's cache does."""
-    return reader.snapshot.is_live or kind in reader.settings.listed
 
 
 def needs_gateway_certificate(reader: Reader) -> bool:

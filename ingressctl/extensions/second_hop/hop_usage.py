@@ -8,7 +8,7 @@ from ingressctl.api.formats.mappings import list_items
 from ingressctl.api.formats.timestamps import parse_timestamp
 from ingressctl.api.model_host import lists_models
 from ingressctl.api.refs import Owner, Raw, Ref, owner_of
-from ingressctl.core import waits
+from ingressctl.core import presence, waits
 from ingressctl.core.access import policy
 from ingressctl.core.drift import managed_fields
 from ingressctl.core.extensions import get_format
@@ -18,7 +18,6 @@ from ingressctl.core.passes import tenancy
 from ingressctl.core.provider import Readiness
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.status import route_record, stored_routes
-from ingressctl.extensions.kingress import lookups
 from ingressctl.extensions.second_hop import envoy_hop, hop_routes
 from ingressctl.extensions.second_hop.envoy_hop import EnvoyHop
 from ingressctl.extensions.serving.resources import ENDPOINT_SLICE
@@ -123,7 +122,7 @@ def describe_outage(hop: EnvoyHop, reader: Reader) -> str:
 
 
 def _has_pods(hop: EnvoyHop, reader: Reader) -> bool:
-    if reader.settings.assume == "ready" or not lookups.is_listed(ENDPOINT_SLICE.identity, reader):
+    if reader.settings.assume == "ready" or not presence.is_listed(ENDPOINT_SLICE.identity, reader):
         return True
     labels = {_SERVICE_LABEL: hop.public.name}
     return any(

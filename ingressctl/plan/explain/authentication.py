@@ -12,10 +12,10 @@ from ingressctl.api.access import claims, credentials
 from ingressctl.api.access.credentials import CredentialsError
 from ingressctl.api.records import Record
 from ingressctl.api.refs import Raw
+from ingressctl.core import presence
 from ingressctl.core.access import policy
 from ingressctl.core.model import Access
 from ingressctl.core.snapshot import Reader
-from ingressctl.extensions.kingress import lookups
 
 T = TypeVar("T")
 
@@ -101,7 +101,7 @@ def _read_secret(access: Access, name: str, parse: Callable[[Raw], T], reader: R
     ref = policy.get_secret_ref(access, name)
     secret = reader.get(ref)
     if secret is None:
-        if lookups.is_listed(ref.group_kind, reader):
+        if presence.is_listed(ref.group_kind, reader):
             raise CredentialsError(f"{ref} does not exist")
         return None
     try:

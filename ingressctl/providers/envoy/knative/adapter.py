@@ -8,6 +8,7 @@ from ingressctl.api.formats import certificates
 from ingressctl.api.knative.ingresses import CLUSTER_LOCAL, EXTERNAL, KIngress
 from ingressctl.api.refs import Kind
 from ingressctl.api.switches import Switch
+from ingressctl.core import presence
 from ingressctl.core.kinds import ENDPOINT_SLICE, SECRET
 from ingressctl.core.model import Route
 from ingressctl.core.results.outcome import Finding
@@ -100,7 +101,7 @@ def _wait_for_backends(ingress: KIngress, reader: Reader) -> Pending | None:
 
 def _is_known(kind: Kind, ingress: KIngress, reader: Reader) -> bool:
     """Return whether an object of this kind that is missing from the snapshot does not exist."""
-    return lookups.is_listed(kind, reader) and not reader.assumes_ready(ingress.owner.ref)
+    return presence.is_listed(kind, reader) and not reader.assumes_ready(ingress.owner.ref)
 
 
 def _build_probes(ingress: KIngress, reader: Reader) -> Iterator[Probe]:

@@ -18,6 +18,7 @@ from pathlib import Path
 from e2e.pods import api
 from e2e.pods.images import table
 from e2e.pods.kubelet import pod_manager
+from e2e.pods.kubelet.pod_state import NodeContext
 from e2e.pods.network import addresses, api_service, commands, lock, namespaces, service_sync
 
 SERVER_SECONDS = 60
@@ -46,7 +47,7 @@ async def _serve(args: argparse.Namespace, folder: Path) -> None:
     node = namespaces.Node(args.host_address)
     shutdown = asyncio.create_task(_wait_for_shutdown())
     async with api.connect(args.kubeconfig) as client:
-        context = pod_manager.NodeContext(client, node, args.node, folder, images)
+        context = NodeContext(client, node, args.node, folder, images)
         try:
             await node.start()
             await pod_manager.wait_for_server(client, SERVER_SECONDS)
@@ -62,7 +63,7 @@ async def _serve(args: argparse.Namespace, folder: Path) -> None:
             await node.stop()
 
 
-async def _run(context: pod_manager.NodeContext) -> None:
+async def _run(context: NodeContext) -> None:
     async with asyncio.TaskGroup() as tasks:
         tasks.create_task(service_sync.ServiceSync(context.client, context.node).run())
         tasks.create_task(api_service.serve(context.client))

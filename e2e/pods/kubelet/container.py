@@ -5,7 +5,7 @@ from __future__ import annotations
 import asyncio
 import contextlib
 import time
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from e2e.pods.images import table
 from e2e.pods.kubelet import (
@@ -14,12 +14,9 @@ from e2e.pods.kubelet import (
     processes,
     service_accounts,
     sources,
-    status,
     volumes,
 )
-
-if TYPE_CHECKING:
-    from e2e.pods.kubelet.pod import Pod
+from e2e.pods.kubelet.pod_state import ContainerState, PodState, now
 
 # A real kubelet backs off from ten seconds to five minutes, which is too slow for tests.
 INITIAL_BACKOFF, MAX_BACKOFF = 0.5, 20.0
@@ -28,18 +25,12 @@ RETRY_SECONDS = 1.0
 HOOK_SECONDS = 60.0
 
 
-class Container:
-    """A container of a pod, whose public attributes make up its status."""
+class Container(ContainerState):
+    """A container of a pod, and its process."""
 
-    def __init__(self, spec: dict[str, Any], pod: Pod) -> None:
-        self.spec, self.pod = spec, pod
-        self.name: str = spec["name"]
-        self.restarts = 0
-        self.ready = False
-        self.started = asyncio.Event()
-        self.exit_code: int | None = None
-        self.state: dict[str, Any] = {"waiting": {"reason": "PodInitializing"}}
-        self.last_state: dict[str, Any] = {}
+    def __init__(self, spec: dict[str, Any], pod: PodState) -> None:
+        super().__init__(spec)
+        self.pod = pod
         self._process: processes.Process | None = None
         self._env: dict[str, str] = {}
 
@@ -92,7 +83,7 @@ class Container:
             except sources.MissingSourceError as error:
                 self.set_waiting("CreateContainerConfigError", str(error))
             else:
-                self.state = {"running": {"startedAt": status.now()}}
+                self.state = {"running": {"startedAt": now()}}
                 self.pod.mark_dirty()
                 return
             await asyncio.sleep(RETRY_SECONDS)
@@ -126,7 +117,7 @@ class Container:
             await asyncio.gather(probing, return_exceptions=True)
 
     def _set_terminated(self, code: int) -> None:
-        started_at = self.state.get("running", {}).get("startedAt", status.now())
+        started_at = self.state.get("running", {}).get("startedAt", now())
         tail = self._process.tail() if self._process and code else ""
         self._process = None
         self.exit_code = code
@@ -138,7 +129,7 @@ class Container:
                 "reason": "Error" if code else "Completed",
                 "message": tail,
                 "startedAt": started_at,
-                "finishedAt": status.now(),
+                "finishedAt": now(),
             }
         }
         self.pod.mark_dirty()

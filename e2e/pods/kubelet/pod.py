@@ -6,39 +6,27 @@ import asyncio
 import contextlib
 import shutil
 from collections.abc import Mapping
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from e2e.pods import api
 from e2e.pods.kubelet import container, service_accounts, sources, status, volumes
-from e2e.pods.network import namespaces
-
-if TYPE_CHECKING:
-    from e2e.pods.kubelet.pod_manager import NodeContext
+from e2e.pods.kubelet.pod_state import NodeContext, PodState
 
 DEFAULT_GRACE = 30
 RETRY_SECONDS = 0.5
 Container = container.Container
 
 
-class Pod:
+class Pod(PodState):
     """A pod on this node. `update` and `mark_deleted` pass on changes to its object."""
 
     def __init__(self, obj: Mapping[str, Any], context: NodeContext) -> None:
-        self.obj = obj
-        self.context = context
-        meta = obj["metadata"]
-        self.namespace, self.name, self.uid = meta["namespace"], meta["name"], meta["uid"]
-        self.folder = context.folder / self.uid
-        self.sandbox: namespaces.Sandbox | None = None
-        self.started = status.now()
+        super().__init__(obj, context)
         self.inits: list[Container] = []
         self.containers: list[Container] = []
-        self.initialized = False
-        self.conditions: dict[str, Mapping[str, Any]] = {}
         self._path = f"/api/v1/namespaces/{self.namespace}/pods/{self.name}"
         self._terminating = asyncio.Event()
         self._deleted = False
-        self._dirty = asyncio.Event()
 
     def update(self, obj: Mapping[str, Any]) -> None:
         """Handle a new version of the Pod object."""
@@ -51,10 +39,6 @@ class Pod:
         """Handle a forced deletion of the Pod object."""
         self._deleted = True
         self._terminating.set()
-
-    def mark_dirty(self) -> None:
-        """Schedule a status update."""
-        self._dirty.set()
 
     async def run(self) -> None:
         """Run the pod from binding to final deletion."""

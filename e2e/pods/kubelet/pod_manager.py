@@ -10,29 +10,15 @@ import asyncio
 import contextlib
 import logging
 from collections.abc import Mapping
-from dataclasses import dataclass
-from pathlib import Path
 from typing import Any
 
 from e2e.pods import api
-from e2e.pods.images import table
 from e2e.pods.kubelet import pod as pods
-from e2e.pods.network import namespaces
+from e2e.pods.kubelet.pod_state import NodeContext
 
 LOG = logging.getLogger(__name__)
 PODS = "/api/v1/pods"
 RETRY_SECONDS = 1.0
-
-
-@dataclass(frozen=True, slots=True)
-class NodeContext:
-    """The state shared by all pods on this node."""
-
-    client: api.Client
-    node: namespaces.Node
-    name: str
-    folder: Path
-    images: table.ImageTable
 
 
 async def serve(context: NodeContext) -> None:

@@ -2,23 +2,14 @@
 
 from __future__ import annotations
 
-import datetime
 from collections.abc import Mapping
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
+from e2e.pods.kubelet.pod_state import ContainerState, PodState, now
 from e2e.pods.network import addresses
 
-if TYPE_CHECKING:
-    from e2e.pods.kubelet.container import Container
-    from e2e.pods.kubelet.pod import Pod
 
-
-def now() -> str:
-    """Return the current time in Kubernetes' timestamp format."""
-    return datetime.datetime.now(datetime.UTC).strftime("%Y-%m-%dT%H:%M:%SZ")
-
-
-def build_status(pod: Pod) -> dict[str, Any]:
+def build_status(pod: PodState) -> dict[str, Any]:
     """Return the status patch. It omits other writers' conditions, which the merge keeps."""
     status: dict[str, Any] = {
         "phase": compute_phase(pod),
@@ -26,15 +17,19 @@ def build_status(pod: Pod) -> dict[str, Any]:
         "hostIP": addresses.NODE,
         "hostIPs": [{"ip": addresses.NODE}],
         "conditions": _build_conditions(pod),
-        "initContainerStatuses": [_build_container_status(container) for container in pod.inits],
-        "containerStatuses": [_build_container_status(container) for container in pod.containers],
+        "initContainerStatuses": [
+            _build_container_status(container, pod) for container in pod.inits
+        ],
+        "containerStatuses": [
+            _build_container_status(container, pod) for container in pod.containers
+        ],
     }
     if pod.sandbox is not None:
         status |= {"podIP": pod.sandbox.address, "podIPs": [{"ip": pod.sandbox.address}]}
     return status
 
 
-def compute_phase(pod: Pod) -> str:
+def compute_phase(pod: PodState) -> str:
     """Return Pending until all containers start, then Running until they all finish."""
     policy = pod.obj["spec"].get("restartPolicy", "Always")
     if policy == "Never" and any(container.exit_code for container in pod.inits):
@@ -55,11 +50,11 @@ def compute_phase(pod: Pod) -> str:
     return "Running" if all_started else "Pending"
 
 
-def _is_running(container: Container) -> bool:
+def _is_running(container: ContainerState) -> bool:
     return "running" in container.state
 
 
-def _build_conditions(pod: Pod) -> list[dict[str, Any]]:
+def _build_conditions(pod: PodState) -> list[dict[str, Any]]:
     ready = bool(pod.containers) and all(container.ready for container in pod.containers)
     return [
         _update_condition(pod, kind, is_true)
@@ -73,13 +68,13 @@ def _build_conditions(pod: Pod) -> list[dict[str, Any]]:
     ]
 
 
-def _has_passed_gates(pod: Pod) -> bool:
+def _has_passed_gates(pod: PodState) -> bool:
     conditions = pod.obj.get("status", {}).get("conditions") or ()
     true = {condition["type"] for condition in conditions if condition["status"] == "True"}
     return all(gate["conditionType"] in true for gate in pod.obj["spec"].get("readinessGates", ()))
 
 
-def _update_condition(pod: Pod, kind: str, is_true: bool) -> dict[str, Any]:
+def _update_condition(pod: PodState, kind: str, is_true: bool) -> dict[str, Any]:
     state = "True" if is_true else "False"
     before: Mapping[str, Any] = pod.conditions.get(kind, {})
     if before.get("status") != state:
@@ -88,19 +83,15 @@ def _update_condition(pod: Pod, kind: str, is_true: bool) -> dict[str, Any]:
     return dict(before)
 
 
-def _build_container_status(container: Container) -> dict[str, Any]:
+def _build_container_status(container: ContainerState, pod: PodState) -> dict[str, Any]:
+    has_succeeded = "terminated" in container.state and container.exit_code == 0
     return {
         "name": container.name,
         "image": container.spec.get("image", ""),
         "imageID": container.spec.get("image", ""),
-        "ready": container.ready
-        or ("terminated" in container.state and container.exit_code == 0 and _is_init(container)),
+        "ready": container.ready or (has_succeeded and container in pod.inits),
         "started": container.started.is_set(),
         "restartCount": container.restarts,
         "state": container.state,
         "lastState": container.last_state,
     }
-
-
-def _is_init(container: Container) -> bool:
-    return container in container.pod.inits

@@ -10,12 +10,10 @@ import shlex
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from e2e.pods.kubelet import environment, service_accounts, sources
-
-if TYPE_CHECKING:
-    from e2e.pods.kubelet.pod import Pod
+from e2e.pods.kubelet.pod_state import PodState
 
 DEFAULT_PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
 ROOT = Path("/")
@@ -31,7 +29,7 @@ class Mounts:
     account: Path | None
 
 
-def write(pod: Pod, data: sources.Data, account: Path | None) -> Mounts:
+def write(pod: PodState, data: sources.Data, account: Path | None) -> Mounts:
     """Write all volumes of a pod. Raises MissingSourceError."""
     folders: dict[str, Path] = {}
     for volume in pod.obj["spec"].get("volumes", ()):
@@ -52,7 +50,7 @@ def write(pod: Pod, data: sources.Data, account: Path | None) -> Mounts:
 
 
 def _list_files(
-    part: Mapping[str, Any], pod: Pod, data: sources.Data
+    part: Mapping[str, Any], pod: PodState, data: sources.Data
 ) -> Iterator[tuple[str, bytes]]:
     for field, kind, name in (
         ("configMap", "configmaps", "name"),

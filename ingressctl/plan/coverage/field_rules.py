@@ -50,25 +50,26 @@ from ingressctl.plan.coverage.leaves import Leaf
 from ingressctl.providers.ingress import nginx_annotations
 
 Treatment = Literal["evaluated", "inert", "additive", "unchecked"]
+"""How a preview treats the change of a field. `FieldRules` defines each value."""
 
 
 class FieldRules(Record):
     """The space-separated patterns of one kind. The first group that covers a field applies."""
 
     unchecked: str = ""
-    """Exceptions from the groups below."""
+    """Reported as not checked, although a group below covers a parent of the field."""
     evaluated: str = ""
     """Read by the checks or the traffic report."""
     inert: str = ""
     """Cannot affect a request, given that new pods are assumed to become ready."""
     additive: str = ""
-    """Not read, but only changing or removing the field can make a request fail."""
+    """Not evaluated. Adding the field is safe, and changing or removing it is not checked."""
     attachment: str = ""
     """Evaluated fields that select the requests to which the unchecked fields apply."""
     is_route: bool = False
     """Whether gateways read annotations of this kind, so that any vendor's may matter."""
     names_targets: bool = False
-    """Whether the kind names gateways, Services or pods as a route does, but is none."""
+    """Whether the kind is not a route, but refers to gateways, Services or pods like one."""
 
 
 _HOST = "{Host,host,:authority}"

@@ -69,7 +69,9 @@ def _evaluate_side(own: Pods, peer: Pods, port: Port, reader: Reader, direction:
                 for rule in get_list(spec, direction)
             )
             admissions.append((selects, admits))
-    if all(admits for _, admits in admissions) or (True, True) in admissions:
+    if any(selects and admits for selects, admits in admissions):
+        return Verdict(is_admitted=True)
+    if all(admits for _, admits in admissions):  # so it does not matter which ones select the pods
         return Verdict(is_admitted=True)
     is_blocked = any(selecting.values()) and all(admits is False for _, admits in admissions)
     return Verdict(False if is_blocked else None, tuple(selecting))

@@ -210,7 +210,8 @@ def _build_matches(
 def build_authority_regex(host: str, *, any_case: bool) -> str:
     """Return a regex that matches the host with an optional port."""
     flag = "(?i)" if any_case else ""
-    return rf"{flag}^{re.escape(host).replace(chr(92) + '-', '-')}(?::\d{{1,5}})?$"
+    escaped = re.escape(host).replace(r"\-", "-")  # like KServe, whose Go leaves a dash as it is
+    return rf"{flag}^{escaped}(?::\d{{1,5}})?$"
 
 
 def _build_uri_matches(path: PathMatch) -> list[dict[str, str]]:

@@ -20,7 +20,7 @@ The route condition is then in one of these states:
     ready        True        settling ends                              see the next three
     catching up  True        a gateway is behind an edit of the routes  it reports, or the condition
                                                                         fails after the settle time
-    closing      Unknown     public routes begin to demand credentials  the delay is 0
+    closing      Unknown     the second hop begins to guard the host    the delay is 0
     moving       Unknown     the URL's host is replaced at once         the delay is 0
 
 `is_unreported` selects the first, `should_stay_ready` "catching up", and `should_delay_ready` the

@@ -1,4 +1,15 @@
-"""Decide whether a rollout waits, checks its gates, advances or rolls back."""
+"""Decide whether a rollout waits, checks its gates, advances or rolls back.
+
+While a rollout is Progressing, `decide` takes the first of these that applies:
+
+    a comparison is due            ask for it; `apply_comparison` records the result
+    the canary or route is behind  wait, and roll back at the plan's ready timeout
+    the plan has no gates          pause, then go to the next step
+    otherwise                      pause, and ask for a check of the gates at each interval
+
+A passed check at the end of the pause leads to the next step, and from the last one to Succeeded.
+Too many failed or inconclusive checks lead to RolledBack. The caller sends the queries.
+"""
 
 from __future__ import annotations
 
@@ -112,8 +123,10 @@ def decide(state: RolloutState, check: GateCheck | None, now: datetime) -> Decis
     if check is not None:
         checked = replace(state, progress=replace(progress, message=pausing))
         return Decision(_apply_check(checked, check, end))
-    last = max(since, progress.checked_at or since)
-    due = min(last + plan.interval, end) if last < end else last + plan.interval
+    last_check = max(since, progress.checked_at or since)
+    due = last_check + plan.interval
+    if last_check < end:  # the final check is at the end of the pause
+        due = min(due, end)
     return Decision(progress, needs_check=True) if now >= due else Decision(progress, due)
 
 

@@ -170,6 +170,12 @@ class RouteMatch(NamedTuple):
     host: str
     match: bytes
     group_backends: frozenset[Target] = frozenset()
+
+    @property
+    def created(self) -> tuple[bool, str]:
+        """The part of `age` that orders by time, without the name that breaks ties."""
+        is_uncreated, timestamp, _, _ = self.age
+        return is_uncreated, timestamp
     """The backends of a rule that the members of a traffic group repeat in their routes."""
 
 
@@ -247,7 +253,7 @@ def _report_duplicate(loser: RouteMatch, winner: RouteMatch, context: CheckConte
         refs = [*owners, *refs]
     else:
         remedy = _SAME_MATCH.format(loser=loser.ref, winner=winner.ref)
-    is_older = winner.age[:2] < loser.age[:2]  # the rest of the key is the name
+    is_older = winner.created < loser.created
     return Finding.of(
         codes.ROUTE_SHADOWED,
         *refs,

@@ -46,7 +46,7 @@ def add_route(route: Reconciliation) -> None:
 
 
 def remove_stale_routes(state: Reconciliation) -> None:
-    """Remove from a Configuration or Revision the Routes that have finished with it."""
+    """Remove from a Configuration or Revision the Routes that no longer use it."""
     if state.owner.ref.kind == REVISION.kind and get_routing_state(state.obj) != ACTIVE:
         return
     routes = get_routes(state.obj)
@@ -120,19 +120,19 @@ def _refers_to(state: Reconciliation, entry: Raw) -> bool:
     if entry.get("revisionName") == state.name and state.owner.ref.kind == REVISION.kind:
         return True
     return any(
-        ref_of(target) == state.owner.ref or (_follows_latest(entry) and _is_next(state, target))
+        ref_of(target) == state.owner.ref
+        or (_follows_latest(entry) and _is_upcoming_revision(state, target))
         for target in _list_targets(state, entry)
     )
 
 
-def _is_next(revision: Reconciliation, configuration: Raw) -> bool:
+def _is_upcoming_revision(revision: Reconciliation, configuration: Raw) -> bool:
     """Return whether a Route that follows the Configuration has yet to learn of the revision."""
     if controller_ref(revision.obj) != ref_of(configuration):
         return False
     status = configuration.get("status") or {}
-    is_new = generations.get_revision_number(revision.obj) >= generations.get_observed(
-        configuration
-    )
+    observed = generations.get_observed(configuration)
+    is_new = generations.get_revision_number(revision.obj) >= observed
     return is_new or status.get("latestReadyRevisionName") == revision.name
 
 
@@ -163,6 +163,7 @@ def _get_owner_name(obj: Raw, kind: str) -> str:
 
 
 def _set_routes(state: Reconciliation, target: Raw, routes: set[str]) -> None:
+    """Patch the `routes` annotation and a Revision's routingState, unless they are up to date."""
     annotations: dict[str, str | None] = {}
     metadata: dict[str, object] = {"annotations": annotations}
     if routes != get_routes(target):

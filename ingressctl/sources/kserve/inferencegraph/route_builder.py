@@ -31,6 +31,7 @@ from ingressctl.sources.kserve.common import (
     gateways,
     ingress_extras,
     metadata,
+    previous_hosts,
     provider_moves,
     public_access,
     visibility,
@@ -80,7 +81,7 @@ def build_route(scope: GraphScope, ingress: IngressConfig, provider: str) -> Rou
     primary_host = render_host(scope, ingress)
     names = [Host(primary_host), *list_additional_hosts(scope, ingress, primary_host)]
     taken = [name.name for name in names]
-    names += domain_templates.list_former_hosts(
+    names += previous_hosts.list_former_hosts(
         graph.status.get("url"), taken, graph.owner, provider, reader
     )
     rule = Rule(

@@ -40,6 +40,7 @@ from ingressctl.sources.kserve.common import (
     gateway_choice,
     gateways,
     metadata,
+    previous_hosts,
     private_hosts,
     provider_moves,
     public_access,
@@ -226,7 +227,7 @@ def _list_inherited_hosts(context: RoutingContext, host: str) -> tuple[Host, ...
     extra = context.ingress.additionalIngressDomains or ()
     additional = domain_templates.list_additional_hosts(kserve, domains, extra, context.reader)
     names = (kserve, *(other.name for other in additional))
-    return domain_templates.list_inherited_hosts(names, context.service.raw, context.reader)
+    return previous_hosts.list_inherited_hosts(names, context.service.raw, context.reader)
 
 
 def _build_host_rules(context: RoutingContext) -> tuple[Rule, ...]:

@@ -27,7 +27,13 @@ from ingressctl.core.model import (
     Service,
     WeightedBackend,
 )
-from ingressctl.sources.kserve.common import domain_templates, gateways, metadata, public_access
+from ingressctl.sources.kserve.common import (
+    domain_templates,
+    gateways,
+    metadata,
+    previous_hosts,
+    public_access,
+)
 from ingressctl.sources.kserve.inferenceservice import service_ports
 from ingressctl.sources.kserve.inferenceservice.reconcile_state import RoutingContext
 from ingressctl.sources.kserve.inferenceservice.routes import (
@@ -73,13 +79,13 @@ def _list_inherited_hosts(context: RoutingContext, component: str, name: str) ->
         host = domain_templates.render_host(service, named, context.ingress, reader)
     except naming.InvalidNameError:
         return ()
-    return domain_templates.list_inherited_hosts((host,), service.raw, reader)
+    return previous_hosts.list_inherited_hosts((host,), service.raw, reader)
 
 
 def _list_former_hosts(
     context: RoutingContext, url: str | None, names: Sequence[str]
 ) -> tuple[Host, ...]:
-    return domain_templates.list_former_hosts(
+    return previous_hosts.list_former_hosts(
         url, names, context.service.owner, context.provider, context.reader
     )
 

@@ -16,6 +16,8 @@ from ingressctl.providers.template.definition import TemplateSet
 from ingressctl.reconcile import registry
 from ingressctl.reconcile.resources import kinds
 
+__all__ = ["load_providers"]
+
 
 def load_providers(folder: Path | None = None) -> Mapping[str, Provider]:
     """Return all providers by name. Raises ValueError if `folder` is invalid.

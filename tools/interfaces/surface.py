@@ -30,9 +30,10 @@ from ingressctl.core import findings
 ROOT = Path(__file__).resolve().parents[2]
 PUBLIC_MODULES = {
     "api": "admission dns refs",
+    "cli": "plugins",
     "core": (
-        "emitting lowering model naming passes provider results.outcome settings snapshot table "
-        "values"
+        "backend_metrics emitting lowering model naming passes provider results.outcome "
+        "route_format settings snapshot table values"
     ),
     "plan": "explain",
     "providers": "contract envoy gateway_api ingress istio",

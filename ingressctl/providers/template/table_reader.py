@@ -1,17 +1,7 @@
 """Build a route table from the output of a provider's `read.yaml.j2`.
 
-The template is rendered once per object. It outputs one YAML document per rule, in the
-gateway's evaluation order:
-
-    hosts: [a.example.com]            entries: [name]            (empty: all gateways)
-    name: predict                     priority: 0                (higher wins first)
-    match: {path: {kind: prefix, value: /v1}, headers: [{name, kind, value}], method: ""}
-    prefix: element | character       (how the gateway reads a prefix)
-    backends: [{service, namespace, port, weight}]
-    setHeaders: [{name, value}]       rewriteHost: ""            timeout: 60s
-    rewritePath: {kind: prefix|full|regex, value, pattern}
-    note: ""                          (what is not evaluated, but leaves the backends as they are)
-    unknown: ""                       (what makes the match or the backends unknown)
+The template is rendered once per object. It outputs one YAML document per rule, in the gateway's
+evaluation order. `_Rule` is the schema, which docs/reference/provider-api.md describes.
 """
 
 from __future__ import annotations

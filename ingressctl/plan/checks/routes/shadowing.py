@@ -170,13 +170,13 @@ class RouteMatch(NamedTuple):
     host: str
     match: bytes
     group_backends: frozenset[Target] = frozenset()
+    """The backends of a rule that the members of a traffic group repeat in their routes."""
 
     @property
     def created(self) -> tuple[bool, str]:
         """The part of `age` that orders by time, without the name that breaks ties."""
         is_uncreated, timestamp, _, _ = self.age
         return is_uncreated, timestamp
-    """The backends of a rule that the members of a traffic group repeat in their routes."""
 
 
 def _check_gateway_api(table: Table, context: CheckContext) -> Iterator[Finding]:

@@ -1,0 +1,68 @@
+"""The author of a provider finds every value in the reference, and needs only public modules."""
+
+import re
+
+import pytest
+
+from ingressctl.api.records import replace
+from ingressctl.core import model
+from ingressctl.providers import contract
+from ingressctl.providers.template import context, definition, provider, table_reader
+from tools.docs.generator import ROOT
+from tools.interfaces import surface
+
+REFERENCE = (ROOT / "docs/reference/provider-api.md").read_text("utf-8")
+GUIDE = (ROOT / "docs/gateways/custom.md").read_text("utf-8")
+
+
+def find_row(field):
+    rows = (line for line in REFERENCE.splitlines() if line.startswith("| "))
+    return next((row for row in rows if f"`{field}`" in row.split(" | ")[0]), "")
+
+
+def build_variables():
+    """Return a value of each kind, with every optional mapping and list filled."""
+    route = contract.CASES[0].route
+    [group], pairs = route.groups, (("name", "value"),)
+    split = replace(group.rules[0].splits[0], response_headers=pairs)
+    match = model.Match(model.PathMatch("exact", "/"), (model.HeaderMatch("name", "present"),))
+    filters = (model.SetHeaders(pairs), model.RewritePath("full", "/"), model.Redirect())
+    group = replace(group, rules=(model.Rule("rule", (split,), (match,), filters),))
+    route = replace(route, groups=(group,), cors=model.Cors(()), tls=(model.Tls((), "secret"),))
+    [variables] = context.iter_contexts((route,), "rule")
+    rule = variables["rule"]
+    return variables | {"match": rule["matches"][0], "split": rule["splits"][0]}
+
+
+@pytest.mark.parametrize(("name", "fields"), build_variables().items(), ids=build_variables())
+def test_each_field_of_a_variable_has_its_shape(name, fields):
+    for field, value in fields.items():
+        row = find_row(f"{name}.{field}")
+        assert row, field
+        item = value[0] if value and isinstance(value, list) else value
+        is_own_variable = re.search(r"`\[(group|host|rule|match|split)\]`", row)
+        if item and isinstance(item, dict) and not is_own_variable:
+            assert "{" + ", ".join(item) + "}" in row
+
+
+def test_each_field_that_a_template_returns_is_listed():
+    fields = (*table_reader._Rule.model_fields, *definition.Definition.model_fields)
+    assert [field for field in fields if not find_row(field)] == []
+
+
+def test_each_filter_is_listed():
+    assert [name for name in provider._FILTERS if f"\\| {name}" not in REFERENCE] == []
+
+
+def test_the_pages_name_only_public_modules():
+    public = set()
+    for entry in surface.iter_python_entries():
+        _, module, name, *_ = entry.split()
+        public |= {module, f"{module}.{name}"}
+    text = REFERENCE + GUIDE
+    named = set(re.findall(r"`(ingressctl(?:\.\w+)+)", text))
+    for module, names in re.findall(r"from (ingressctl\S*) import (.*)", text):
+        named |= {f"{module}.{name}" for name in names.split(", ")}
+    assert len(named) > 10
+    assert named - public == set()
+    assert re.findall(r"\w+/\w+\.py", text) == []

@@ -13,11 +13,12 @@ import yaml
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Ref, ref_of
 from ingressctl.core.compat.differences import Compat
+from ingressctl.core.kinds import KNATIVE_SERVICE
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.core.table import Request
-from ingressctl.plan.simulate import engine
-from ingressctl.reconcile import registry
+from ingressctl.plan.simulate import engine, ready_workloads
+from ingressctl.reconcile import pipeline, registry
 
 NOW = datetime(2026, 1, 1, tzinfo=UTC)
 IRIS = Ref("serving.kserve.io", "InferenceService", "demo", "iris")
@@ -72,7 +73,9 @@ class Cluster:
             build_config_map("knative-serving", "config-autoscaler", {}),
         )
         self.snapshot = Snapshot.of(knative).overlay(objects)
-        self.store(self.build_config(ingress), build_service(manifest))
+        service = build_service(manifest)
+        self._ref = ref_of(service)
+        self.store(self.build_config(ingress), service)
 
     def build_config(self, ingress):
         data = {"ingress": INGRESS | dict(ingress), "deploy": {"defaultDeploymentMode": self._mode}}
@@ -85,11 +88,32 @@ class Cluster:
         """Write objects, and reconcile until nothing changes. One pass shows a transition."""
         result = engine.run(self.snapshot.overlay(objects), self.settings, now=NOW, passes=passes)
         self.snapshot = result.snapshot
-        [self.result] = (step for step in result.steps if step.ref == IRIS)
+        [self.result] = (step for step in result.steps if step.ref == self._ref)
         return self
 
     def edit(self, manifest, **options):
         return self.store(build_service(manifest) | {"status": self.status}, **options)
+
+    def build_routes(self, manifest):
+        """Return the routes of a running controller's first reconcile after an edit.
+
+        The workloads still report their previous state, and no restriction has been applied.
+        """
+        service = build_service(manifest) | {"status": self.status}
+        snapshot = self.snapshot.overlay([service, *self._list_running_knative_services()])
+        snapshot.is_live = True
+        reader = Reader(
+            snapshot,
+            replace(self.settings, assume="observed"),
+            providers=registry.load_providers(),
+            claimants=pipeline.CLAIMANTS,
+        )
+        return pipeline.SOURCES[IRIS.group_kind](service, reader=reader, now=NOW).routes
+
+    def _list_running_knative_services(self):
+        reader = Reader(self.snapshot, self.settings, providers={})
+        services = self.snapshot.list(KNATIVE_SERVICE)
+        return [ready_workloads.start_revision(service, reader) for service in services]
 
     def restart(self, **settings):
         self.settings = replace(self.settings, **settings)
@@ -103,7 +127,7 @@ class Cluster:
 
     @property
     def status(self):
-        return self.snapshot.get(IRIS)["status"]
+        return self.snapshot.get(self._ref)["status"]
 
     @property
     def codes(self):

@@ -7,6 +7,7 @@ from tests.unit.specification import PATH_TEMPLATE, Cluster
 
 SERVICE, PREDICTOR = "http://iris-demo.example.com/", "http://iris-predictor-demo.example.com/"
 STABLE, BLUE, GREEN = "iris-predictor:80", "iris-blue-predictor:80", "iris-green-predictor:80"
+RED = "iris-red-predictor:80"
 GRPC = {"content-type": "application/grpc"}
 UNAVAILABLE = {"status": {"conditions": [{"type": "Available", "status": "False"}]}}
 
@@ -120,3 +121,43 @@ def test_a_tag_selects_one_variant_whatever_its_weight(tag, backend):
     cluster = Cluster(tags + with_canaries(blue=0, green=100))
     assert cluster.get_weights(SERVICE, {"knative-serving-tag": tag}) == {backend: 100}
     assert cluster.get_weights(f"http://{tag}-iris-predictor-demo.example.com/") == {backend: 100}
+
+
+def deploy_running(**percents):
+    cluster = Cluster(with_canaries(**percents))
+    status = AVAILABLE | {"replicas": 1, "updatedReplicas": 1, "availableReplicas": 1}
+    return cluster.store(*(obj | {"status": status} for obj in cluster.list("Deployment").values()))
+
+
+@pytest.mark.parametrize(
+    ("red", "weights"),
+    [
+        (10, {STABLE: 20, RED: 10, BLUE: 40, GREEN: 30}),
+        (50, {STABLE: 0, RED: 50, BLUE: 40, GREEN: 10}),
+        (80, {STABLE: 0, RED: 80, BLUE: 20, GREEN: 0}),
+    ],
+)
+def test_several_removed_canaries_share_what_is_left_in_their_order(red, weights):
+    cluster = deploy_running(blue=40, green=30, red=0)
+    cluster.store(cluster.get("Deployment", "iris-predictor") | UNAVAILABLE)
+    assert cluster.edit(with_canaries(red=red), passes=1).get_weights(SERVICE) == weights
+
+
+def test_only_the_canary_that_gets_a_new_model_waits_for_its_higher_weight():
+    edited = """
+        spec:
+          canary:
+          - {trafficPercent: 50, predictor: {name: blue, containers: [image: "model:2"]}}
+          - {trafficPercent: 30, predictor: {name: green}}
+    """
+    routes = deploy_running(blue=10, green=5).build_routes(edited)
+    weights = [[split.weight for split in route.groups[0].rules[0].splits] for route in routes]
+    assert weights == [[60, 10, 30]] * 2
+
+
+def test_a_tag_selects_its_canary_when_an_earlier_one_is_unready():
+    tags = "metadata: {annotations: {serving.kserve.io/enable-tag-routing: 'true'}}\n"
+    cluster = Cluster(tags + with_canaries(blue=10, green=10, red=10))
+    cluster.store(cluster.get("Deployment", "iris-blue-predictor") | UNAVAILABLE)
+    for tag, backend in (("green", GREEN), ("red", RED)):
+        assert cluster.get_weights(SERVICE, {"knative-serving-tag": tag}) == {backend: 100}

@@ -222,3 +222,48 @@ def test_the_rules_of_a_path_have_stable_names():
     cluster = deploy("spec: {explainer: {}}", provider="gateway_api", ingress=PATH_TEMPLATE)
     rules = cluster.result.outcome.routes[0].groups[-1].rules
     assert [rule.name for rule in rules] == ["path-explain", "path-explain1", "path-predict"]
+
+
+CHOSEN = "metadata: {annotations: {serving.kserve.io/ingress-gateways: edge/partners}}\n"
+
+
+@pytest.mark.parametrize("content_type", ["application/json", "application/grpc"])
+def test_each_host_leads_to_its_own_component_in_every_protocol(content_type):
+    manifest = CHOSEN + "spec: {transformer: {}, explainer: {}}"
+    cluster = deploy(manifest, provider="gateway_api", ingress=GATEWAYS)
+    headers = {"content-type": content_type}
+    hops = {host: cluster.send(f"http://{host}/", headers) for host in cluster.list_hosts()}
+    assert {host: hop.host for host, hop in hops.items()} == {
+        "iris.demo.example.com": TRANSFORMER,
+        "iris-predictor.demo.example.com": PREDICTOR,
+        "iris-transformer.demo.example.com": TRANSFORMER,
+        "iris-explainer.demo.example.com": EXPLAINER,
+    }
+    port = 81 if "grpc" in content_type else 80
+    assert {hop.rule.splits[0].port for hop in hops.values()} == {port}
+
+
+@pytest.mark.parametrize(
+    ("private", "public"),
+    [
+        (["predictor"], {"iris", "iris-transformer", "iris-explainer"}),
+        (["predictor", "explainer"], {"iris", "iris-transformer"}),
+    ],
+)
+def test_the_builder_drops_private_components_before_their_urls_change(private, public):
+    """The desired routes are checked, because a later restriction would hide a mistake."""
+    components = {"predictor": {}, "transformer": {}, "explainer": {}}
+    cluster = deploy(f"{CHOSEN}spec: {components}", ingress=GATEWAYS)
+    components |= {name: parse(PRIVATE)["metadata"] for name in private}
+    routes = cluster.build_routes(f"{CHOSEN}spec: {components}")
+    hosts = {host.name for route in routes for host in route.hosts() if host.reach == "public"}
+    assert hosts == {f"{name}.demo.example.com" for name in public}
+
+
+def test_the_builder_drops_every_public_host_before_the_urls_change():
+    spec = "spec: {transformer: {}}"
+    ingress = GATEWAYS | PATH_TEMPLATE | {"additionalIngressDomains": ["a.test"]}
+    cluster = deploy(CHOSEN + spec, ingress=ingress)
+    metadata = parse(CHOSEN)["metadata"] | parse(PRIVATE)["metadata"]
+    [route] = cluster.build_routes(f"metadata: {metadata}\n{spec}")
+    assert {host.reach for host in route.hosts()} == {"local"}

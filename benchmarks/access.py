@@ -113,11 +113,13 @@ async def measure(count):
             for _ in range(BATCHES)
         ]
         return {
-            "open_ms": statistics.median(one["open"] for one in batches),
-            "key_added_ms": statistics.median(one["m0"] - one["open"] for one in batches),
-            "many_keys_added_ms": statistics.median(one["many"] - one["open"] for one in batches),
+            "open_ms": statistics.median(item["open"] for item in batches),
+            "key_added_ms": statistics.median(item["m0"] - item["open"] for item in batches),
+            "many_keys_added_ms": statistics.median(
+                item["many"] - item["open"] for item in batches
+            ),
             "largest_mib": largest,
-            "jwt_added_ms": statistics.median(one["jwt"] - one["open"] for one in batches),
+            "jwt_added_ms": statistics.median(item["jwt"] - item["open"] for item in batches),
             "memory": read_memory_percent(rig),
         }
 

@@ -72,7 +72,7 @@ def measure_cpu(checkout: Path, arguments: list[str]) -> float:
 def measure_fastest(runs: dict[str, tuple[Path, list[str]]], rounds: int) -> dict[str, float]:
     """Run each case in turn, and return its lowest CPU time, because other load only adds to it."""
     times = [{case: measure_cpu(*command) for case, command in runs.items()} for _ in range(rounds)]
-    return {case: min(one[case] for one in times) for case in runs}
+    return {case: min(item[case] for item in times) for case in runs}
 
 
 def main() -> None:

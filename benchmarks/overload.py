@@ -59,7 +59,7 @@ async def flood(port, count, size):
         started += [Upload(port, NAME, size) for _ in range(missing)]
         await asyncio.sleep(0.05)
     before = None
-    while before != (before := [(one.sent, one.response.done()) for one in started]):
+    while before != (before := [(item.sent, item.response.done()) for item in started]):
         await asyncio.sleep(SETTLE_SECONDS)
     return started
 
@@ -83,11 +83,11 @@ async def measure(scenario, count, size):
         other = Counter()
         stack.callback(asyncio.create_task(use_other_model(port, other)).cancel)
         started = await flood(port, count, size)
-        held = [one for one in started if not one.response.done()]
+        held = [item for item in started if not item.response.done()]
         if scenario == "stalled":
-            started = [one for one in started if not one.response.cancel()]
+            started = [item for item in started if not item.response.cancel()]
         activator.api.put(activator_rig.build_slice(pod.address))
-        responses = await asyncio.gather(*(one.response for one in started))
+        responses = await asyncio.gather(*(item.response for item in started))
         return {
             "held": len(held),
             "uploads": Counter(classify(*response) for response in responses),

@@ -113,12 +113,12 @@ class Scenarios:
 
             result = rollout.run("good")
             assert result.phase == "Succeeded", result
-            (serving,) = (one for one in rollout.read_status() if one["observed"])
+            (serving,) = (item for item in rollout.read_status() if item["observed"])
             assert (serving["desired"], serving["observed"]) == (100, 100)
             assert serving["errorRate"] < SCRAPE_ERROR
             assert serving["p99Seconds"] > 0
-            assert "IC7203" not in {one["code"] for one in shell.check()}
-        assert not [one for one in rollout.traffic.failures if '"broken"' not in one.text]
+            assert "IC7203" not in {item["code"] for item in shell.check()}
+        assert not [item for item in rollout.traffic.failures if '"broken"' not in item.text]
         chart.check_controllers(bed)
 
     def test_a_mirrored_canary_that_rejects_requests_gets_no_share(
@@ -151,5 +151,5 @@ class Scenarios:
 
             result = rollout.run("good")
             assert result.phase == "Succeeded", result
-            (serving,) = (one for one in rollout.read_status("10m") if one["desired"])
+            (serving,) = (item for item in rollout.read_status("10m") if item["desired"])
             assert serving["errorRate"] < SCRAPE_ERROR

@@ -113,13 +113,13 @@ class Scenarios:
         host, predictor = f"{name}-default.example.com", {"model": build_model("one")}
         hosts = (host, f"{name}-predictor-default.example.com")
         await run(deploy, shell, name, mode, predictor=predictor)
-        assert [fetch(one)[0] for one in hosts] == [200, 200]
+        assert [fetch(host)[0] for host in hosts] == [200, 200]
 
         keys = put_keys(bed, name, OLD_KEY)
         await run(deploy, shell, name, mode, keys, predictor=predictor)
-        assert {fetch(one)[0] for one in hosts for _ in range(20)} == {401}
-        for one in hosts:
-            status, body = fetch(one, x_api_key=OLD_KEY)
+        assert {fetch(host)[0] for host in hosts for _ in range(20)} == {401}
+        for item in hosts:
+            status, body = fetch(item, x_api_key=OLD_KEY)
             assert status == 200, body
             headers = json.loads(body)["headers"]
             assert headers["x-ingressctl-client"] == "alice"
@@ -220,7 +220,7 @@ class Scenarios:
 
 
 def _check_findings(shell: Terminal) -> None:
-    found = [one for one in shell.check() if one["level"] != "info"]
+    found = [item for item in shell.check() if item["level"] != "info"]
     assert not found, found
 
 

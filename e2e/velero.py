@@ -26,7 +26,9 @@ def back_up(bed: Bed, namespace: str) -> dict[str, list[Object]]:
     names = {}
     for plural, *_, version, _, kind in map(str.split, table.splitlines()):
         names[version, kind] = f"{plural}.{version.rpartition('/')[0]}".rstrip(".")
-    others = sorted(one for one in names.values() if one not in _PRIORITIES and "events" not in one)
+    others = sorted(
+        name for name in names.values() if name not in _PRIORITIES and "events" not in name
+    )
     backup: dict[str, list[Object]] = {name: [] for name in (*_PRIORITIES, *others)}
     options = ("-n", namespace, "-o=json", "--show-managed-fields")
     for obj in json.loads(bed.kubectl("get", ",".join(backup), *options))["items"]:

@@ -35,7 +35,7 @@ def gateway(name="kserve-ingress-gateway", namespace="kserve", listener=None, **
 
 
 def llm_service(name="chat", model="tiny", *, adapters=(), router=None, annotations=None, **spec):
-    lora = [{"name": one, "uri": f"hf://example/{one}"} for one in adapters]
+    lora = [{"name": item, "uri": f"hf://example/{item}"} for item in adapters]
     spec = {
         "model": {"name": model, "uri": "hf://example/tiny"}
         | ({"lora": {"adapters": lora}} if lora else {}),
@@ -131,4 +131,4 @@ def predict_children(obj, *others):
     start = Snapshot.of([obj, *others])
     result = engine.run(start, Settings(), now=datetime.now(UTC)).snapshot
     owned = result.owned(owner_of(obj))
-    return [one for one in owned if ref_of(one).group_kind != LEGACY_INFERENCE_POOL]
+    return [obj for obj in owned if ref_of(obj).group_kind != LEGACY_INFERENCE_POOL]

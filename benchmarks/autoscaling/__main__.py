@@ -116,7 +116,7 @@ async def measure_all(bed: Bed, options: argparse.Namespace) -> Figures:
             for size in (0, *options.sizes):
                 figures |= await run.measure(size, names)
                 for name in names:
-                    idle, busy = (figures[f"{name}_{one}_wake_p50_ms"] for one in (0, size))
+                    idle, busy = (figures[f"{name}_{item}_wake_p50_ms"] for item in (0, size))
                     figures[f"{name}_{size}_wake_ratio"] = busy / idle
         finally:
             watching.cancel()

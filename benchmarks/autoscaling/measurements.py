@@ -146,7 +146,7 @@ def count_late_decisions(controller: Controller) -> dict[float, float]:
     lines = (line for line in controller.metrics().splitlines() if line.startswith(LATENESS))
     families = text_string_to_metric_families("\n".join(lines))
     samples = (sample for family in families for sample in family.samples)
-    buckets = {float(one.labels["le"]): one.value for one in samples}
+    buckets = {float(sample.labels["le"]): sample.value for sample in samples}
     return {bound: max(buckets.values()) - count for bound, count in buckets.items()}
 
 

@@ -101,8 +101,8 @@ def _get_selector(monitor: Any) -> Any:
 
 
 def _build_target(pod: Any, port: str, job: str) -> dict[str, Any]:
-    ports = (one for container in pod["spec"]["containers"] for one in container.get("ports", ()))
-    (number,) = (one["containerPort"] for one in ports if one.get("name") == port)
+    ports = (port for container in pod["spec"]["containers"] for port in container.get("ports", ()))
+    (number,) = (item["containerPort"] for item in ports if item.get("name") == port)
     labels = {"job": job, "namespace": pod["metadata"]["namespace"], "pod": pod["metadata"]["name"]}
     return {"targets": [f"{pod['status']['podIP']}:{number}"], "labels": labels}
 

@@ -208,9 +208,9 @@ class Load:
 def summarize(failures: Sequence[Failure]) -> list[str]:
     """Return a line for each group of like failures."""
     groups: dict[str, list[str]] = {}
-    for one in failures:
-        client, response = "with the key" if one.has_key else "anonymous", one.response
+    for item in failures:
+        client, response = "with the key" if item.has_key else "anonymous", item.response
         answer = f"{response.status} {response.text}{response.version}"
-        request = f"{one.url.kind} {one.url.host}{one.url.prefix}, {client}"
-        groups.setdefault(f"{one.steps}: {request}: {answer}", []).append(one.time)
+        request = f"{item.url.kind} {item.url.host}{item.url.prefix}, {client}"
+        groups.setdefault(f"{item.steps}: {request}: {answer}", []).append(item.time)
     return [f"{len(at)} from {min(at)} to {max(at)}: {text}" for text, at in groups.items()]

@@ -152,10 +152,10 @@ class History:
         """Record the backends that `preview` predicts for each URL that changes."""
         command = f"ingressctl preview -f {self._write(state)} -o traffic-json --exit-zero"
         report = json.loads(self._shell.run(f"{command} --show-all"))
-        errors = [one for one in report["findings"] if one["level"] == "error"]
+        errors = [finding for finding in report["findings"] if finding["level"] == "error"]
         assert not errors, errors
         self._warnings = {item["code"] for item in report["findings"] if item["level"] == "warning"}
-        for change in (one for group in report["groups"] for one in group["changes"]):
+        for change in (change for group in report["groups"] for change in group["changes"]):
             if (request := change.get("request")) and not request["headers"]:
                 address = re.sub(r"^\w+://|:\d+|/$", "", request["url"])
                 address = re.sub(rf"^{WILDCARD_LABEL}[^/]*/", "example.com/", address)
@@ -208,7 +208,7 @@ def run_all(
 
     with ThreadPoolExecutor(count) as pool:
         runs = [pool.submit(run, mode, seed) for seed in sequences for mode in MODES]
-    return [failure for one in runs for failure in one.result().failures]
+    return [failure for item in runs for failure in item.result().failures]
 
 
 def _get_backend(pod: str) -> str:

@@ -41,7 +41,10 @@ def add_tokenizer(writer: gguf.GGUFWriter, folder: Path) -> None:
     writer.add_tokenizer_pre("smollm")
     writer.add_token_list([tokens[number] for number in numbers])
     writer.add_token_types(
-        [gguf.TokenType.CONTROL if one in special else gguf.TokenType.NORMAL for one in numbers]
+        [
+            gguf.TokenType.CONTROL if number in special else gguf.TokenType.NORMAL
+            for number in numbers
+        ]
     )
     gguf.SpecialVocab(folder, load_merges=True).add_to_gguf(writer)
     writer.add_add_bos_token(False)

@@ -101,7 +101,7 @@ def edit(old, peers, rng):
     if isinstance(old, str):
         return rng.choice((rng.choice(STRINGS),) * 4 + (old.swapcase(), f"{old}.", old[:-1]))
     if isinstance(old, list):
-        return [copy.deepcopy(one) for one in (*old, *old[:1] * rng.choice((1, 1, 1, 16, 70)))]
+        return [copy.deepcopy(item) for item in (*old, *old[:1] * rng.choice((1, 1, 1, 16, 70)))]
     if isinstance(old, dict):
         peer = rng.choice(peers)
         if isinstance(peer, dict) and (missing := sorted(peer.keys() - old.keys())):

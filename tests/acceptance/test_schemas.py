@@ -17,8 +17,8 @@ from tests.acceptance import mutations
 FILES = ("gateway_api", "istio")
 SAMPLES = {
     obj["metadata"]["name"] + obj["kind"]: obj
-    for one in FILES
-    for obj in mutations.load_samples(one)
+    for item in FILES
+    for obj in mutations.load_samples(item)
 }
 
 
@@ -31,10 +31,10 @@ def test_a_valid_object_is_accepted(name):
 def test_every_error_of_a_mutated_object_has_a_path_and_a_remedy(name):
     mutants = [mutations.mutate(name, seed)[0] for seed in range(500)]
     errors = [
-        one for obj in mutants for one in schema.validate(obj, kinds.SCHEMAS[kind_of(obj)][1])
+        item for obj in mutants for item in schema.validate(obj, kinds.SCHEMAS[kind_of(obj)][1])
     ]
     assert len(errors) > 100
-    assert all(one.path.startswith(("spec", "metadata")) and one.remedy for one in errors)
+    assert all(error.path.startswith(("spec", "metadata")) and error.remedy for error in errors)
 
 
 @pytest.mark.parametrize(
@@ -62,7 +62,7 @@ def test_a_mistake_is_described(name, path, value, message):
     for key in parents:
         holder = holder[key]
     holder[last] = value
-    assert any(message in one for one in mutations.list_rejections(obj))
+    assert any(message in item for item in mutations.list_rejections(obj))
 
 
 @pytest.mark.xfail(strict=True, reason="the loader refuses the null, which the API server drops")

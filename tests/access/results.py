@@ -26,7 +26,9 @@ class Result:
         self.snapshot, self.steps = simulation.snapshot, simulation.steps
         self.routes = [route for step in self.steps for route in step.output.routes]
         self.messages = {
-            one.code: findings.format_message(one) for step in self.steps for one in step.findings
+            finding.code: findings.format_message(finding)
+            for step in self.steps
+            for finding in step.findings
         }
 
     @property

@@ -72,7 +72,7 @@ def test_the_model_hosts_route_is_not_recreated_during_an_uninstall(provider, mo
     cluster = Cluster(provider, monkeypatch, secondHop=HOP, modelHost="models.example.com")
     cluster.apply(service := builders.service(annotations={"ingressctl.dev/models": "small"}))
     namespace, name = HOP.split("/")
-    cluster.snapshot = Snapshot.of(one for one in cluster.snapshot if ref_of(one)[2] != namespace)
+    cluster.snapshot = Snapshot.of(obj for obj in cluster.snapshot if ref_of(obj)[2] != namespace)
     go_live(cluster)
     assert not reconcile(cluster, service)[0].shared.created
 
@@ -80,7 +80,7 @@ def test_the_model_hosts_route_is_not_recreated_during_an_uninstall(provider, mo
     cluster.snapshot = cluster.snapshot.overlay([hop])
     go_live(cluster)
     created = reconcile(cluster, service)[0].shared.created
-    assert {one["metadata"]["ownerReferences"][0]["uid"] for one in created} == {"hop"}
+    assert {item["metadata"]["ownerReferences"][0]["uid"] for item in created} == {"hop"}
 
 
 def _start_canary(cluster, service):
@@ -91,7 +91,7 @@ def _start_canary(cluster, service):
     cluster.snapshot = cluster.snapshot.overlay(
         [
             {**stored, "status": {**stored["status"], "canaryStatuses": []}},
-            *({**one, "status": status} for one in cluster.snapshot.list(DEPLOYMENT)),
+            *({**item, "status": status} for item in cluster.snapshot.list(DEPLOYMENT)),
         ]
     )
 

@@ -125,7 +125,7 @@ def test_a_gateway_that_cannot_deny_requests_loses_the_route_and_the_pods_stay()
     assert not policies
     assert MISSPELLED[0] in result.messages["IC8001"]
     assert "iris-predictor" in {
-        ref_of(one).name for one in result.snapshot.list(("apps", "Deployment"))
+        ref_of(item).name for item in result.snapshot.list(("apps", "Deployment"))
     }
 
 

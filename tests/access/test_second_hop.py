@@ -70,7 +70,7 @@ def test_a_canary_and_its_tags_change_only_envoy(provider, monkeypatch):
     assert list_route_objects(cluster) == before
     assert list_backends(cluster) == {HOP_SERVICE}
     weights = stored_routes.iter_route_backends(cluster.list_routes())
-    assert ("iris-blue-predictor", 60) in {(one.service.name, one.weight) for one in weights}
+    assert ("iris-blue-predictor", 60) in {(item.service.name, item.weight) for item in weights}
     assert (
         conditions.get_status(cluster.snapshot.get(ref_of(build(0)))["status"], "Ready") == "True"
     )
@@ -156,9 +156,13 @@ def test_only_authentication_takes_a_hop_without_pods(annotations, is_forwarded,
 def test_a_knative_request_stays_in_envoy_after_the_first_rule(provider, monkeypatch):
     cluster = Cluster(provider, monkeypatch, secondHop=HOP)
     cluster.apply(builders.service(mode="Knative"))
-    rules = (rule for one in cluster.list_routes() for group in one.groups for rule in group.rules)
+    rules = (
+        rule for route in cluster.list_routes() for group in route.groups for rule in group.rules
+    )
     targets = {split.target for rule in rules for split in rule.splits}
-    assert {one.entry for one in targets if isinstance(one, External)} == {f"{HOP}-internal"}
+    assert {target.entry for target in targets if isinstance(target, External)} == {
+        f"{HOP}-internal"
+    }
 
 
 @each_provider
@@ -229,7 +233,7 @@ def test_a_mesh_does_not_split_the_requests_of_the_hop_or_a_comparison(annotatio
     inside = {"ingressctl.dev/split-in-cluster": "true"}
     cluster = Cluster("istio", monkeypatch, secondHop=HOP)
     cluster.apply(builders.service(annotations=annotations | inside, canary=[canary]))
-    (mesh,) = (one for one in list_route_objects(cluster) if one["spec"]["gateways"] == ["mesh"])
+    (mesh,) = (obj for obj in list_route_objects(cluster) if obj["spec"]["gateways"] == ["mesh"])
     first, last = mesh["spec"]["http"]
     assert ROUTED.name in first["match"][0]["headers"]
     assert (len(first["route"]), len(last["route"])) == (1, 2)
@@ -245,7 +249,7 @@ def test_a_limit_alone_withdraws_nothing(provider, build, monkeypatch):
     assert cluster.find_reached() == ways != {}
     ingress = cluster.snapshot.get(Ref(*ingresses.KIND, NAMESPACE, "app"))
     step, plan = reconcile(cluster, ingress or service)
-    assert "IC8051" in {one.code for one in step.findings}
+    assert "IC8051" in {finding.code for finding in step.findings}
     assert "RateLimitNotEnforced" in {event.reason for event in plan.events}
 
 
@@ -254,7 +258,9 @@ def review(cluster, obj, **changes):
     old = cluster.snapshot.get(ref_of(obj))
     new = {**old, "metadata": {**old["metadata"], **obj["metadata"]}} if old else obj
     decision = decisions.review_object(new, old, reader)
-    return decision.errors, {one.code for one in decision.warnings if "IC80" in one.code}
+    return decision.errors, {
+        warning.code for warning in decision.warnings if "IC80" in warning.code
+    }
 
 
 @pytest.mark.parametrize(

@@ -67,7 +67,9 @@ def test_a_protected_service_is_forwarded_and_envoy_checks_its_keys(cluster):
 def test_the_model_host_is_forwarded_and_a_model_name_has_one_owner(cluster):
     cluster.apply(*(builders.service(name, {"ingressctl.dev/models": "small"}) for name in "ab"))
     assert list_backends(cluster)["models.example.com"] == ["hop.ingressctl"]
-    members = (one for one in cluster.list_routes() if any(group.dispatch for group in one.groups))
+    members = (
+        route for route in cluster.list_routes() if any(group.dispatch for group in route.groups)
+    )
     assert {route.owner.ref.name for route in members} == {"a"}
 
 

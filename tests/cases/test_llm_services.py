@@ -36,11 +36,13 @@ def summarize(obj):
     if ref_of(obj).group_kind != LLM_INFERENCE_SERVICE:
         return {"labels": labels_of(obj), "spec": obj["spec"]}
     status = obj.get("status", {})
-    failing = [one for one in status.get("conditions", ()) if one["status"] == "False"]
+    failing = [
+        condition for condition in status.get("conditions", ()) if condition["status"] == "False"
+    ]
     return {
         "url": status.get("url"),
         "addresses": status.get("addresses"),
-        "failure": [one["reason"] for one in failing if one["type"] == "Ready"],
+        "failure": [item["reason"] for item in failing if item["type"] == "Ready"],
     }
 
 

@@ -87,7 +87,7 @@ def _check_conditions(entry: Mapping[str, Any], attempts: tuple[Attempt, ...]) -
         yield UNSUPPORTED_KEYS["start"]
     if set(stub) - {"delaySeconds"}:
         yield UNSUPPORTED_KEYS["stub"]
-    limits = (limit for one in attempts for leaf in iter_leaves(one) for limit in leaf.timeouts)
+    limits = (limit for item in attempts for leaf in iter_leaves(item) for limit in leaf.timeouts)
     for limit in limits:
         if limit.seconds and limit.seconds < stub.get("delaySeconds", 0):
             yield f"{limit.where} times out after {limit.text}"

@@ -51,9 +51,9 @@ def _iter_hosts_and_routes(table: dict[str, Any]) -> Iterator[NamedResource]:
     for virtual_host in table.get("virtualHosts") or ():
         hosts = tuple(map(str, virtual_host.get("domains") or ()))
         virtual_host["routes"] = [
-            one
-            for one in virtual_host.get("routes") or ()
-            if not (_is_probe(one) or _is_upload(one))
+            route
+            for route in virtual_host.get("routes") or ()
+            if not (_is_probe(route) or _is_upload(route))
         ]
         yield "VirtualHost", (str(virtual_host.get("name")), *hosts), virtual_host
         for route in virtual_host.get("routes") or ():

@@ -27,9 +27,9 @@ def compare(folder, before, after, *args):
 def list_problems(done, key="findings"):
     """Return the errors and warnings of ``check -o json`` as ``CODE message; help``."""
     return [
-        f"{one['code']} {one['message']}; {one['help']}"
-        for one in json.loads(done.out)[key]
-        if one["level"] != "info"
+        f"{item['code']} {item['message']}; {item['help']}"
+        for item in json.loads(done.out)[key]
+        if item["level"] != "info"
     ]
 
 

@@ -56,7 +56,7 @@ def store(obj):
 
 
 def select_errors(found):
-    return {(one["code"], one["message"]) for one in found if one["level"] == "error"}
+    return {(item["code"], item["message"]) for item in found if item["level"] == "error"}
 
 
 @pytest.mark.parametrize("is_export", tiers.sample([False, True]), ids=["manifests", "export"])

@@ -20,11 +20,11 @@ EXTERNAL = {"type": "External", "external": {"metric": QUERY, "target": {"value"
 def list_findings(code, *objects):
     stdin = yaml.safe_dump_all(objects).encode()
     done = run("check", "-f", "-", "--against", "none", "-o", "json", stdin=stdin)
-    return [one for one in json.loads(done.out)["findings"] if one["code"] == code]
+    return [finding for finding in json.loads(done.out)["findings"] if finding["code"] == code]
 
 
 def assert_reported(found, text):
-    assert [text in one["message"] for one in found] == ([True] if text else []), found
+    assert [text in item["message"] for item in found] == ([True] if text else []), found
 
 
 def config(name, data):
@@ -210,7 +210,7 @@ def test_a_listener_is_only_unusable_if_the_grants_are_known():
 def test_an_external_name_backend(class_name, levels):
     alias = build("v1", "Service", "oak", {"type": "ExternalName", "externalName": "example.net"})
     objects = (build_gateway(class_name), ATTACHED, alias)
-    assert [one["level"] for one in list_findings("IC3405", *objects)] == levels
+    assert [finding["level"] for finding in list_findings("IC3405", *objects)] == levels
     words = ("explain", "http://a.example.org/", "-f", "-", "--against", "none")
     trace = run(*words, stdin=yaml.safe_dump_all(objects).encode()).out
     assert ("returns 500" in trace) == (levels == ["warning"])

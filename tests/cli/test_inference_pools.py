@@ -186,7 +186,7 @@ def test_a_trace_shows_only_the_problems_of_its_pool():
     ],
 )
 def test_a_pool_that_stops_answering_loses_its_urls(tmp_path, after):
-    assert any(one.startswith("IC3501") for one in gate(tmp_path, WORKING, after))
+    assert any(item.startswith("IC3501") for item in gate(tmp_path, WORKING, after))
 
 
 def test_a_selector_that_moves_to_other_pods_changes_the_traffic(tmp_path):
@@ -208,4 +208,4 @@ def test_other_settings_of_a_pickers_destination_rule_are_not_checked(tmp_path):
 def test_the_destination_rule_of_an_unknown_picker_is_not_checked(tmp_path):
     after = replace(WORKING, without=("Deployment/chat-epp",))
     found = gate(tmp_path, replace(after, without=NO_RULE), after)
-    assert [one[:6] for one in found] == ["IC1701"]
+    assert [item[:6] for item in found] == ["IC1701"]

@@ -28,7 +28,7 @@ def test_flags_do_not_change_a_trace(seed, ingress_class):
         results = [
             invoke(objects, *words, *flags) for flags in (("--no-knative-serving",), SIMULATED)
         ]
-        predicted, simulated = (knative_settings.summarize(one.out) for one in results)
+        predicted, simulated = (knative_settings.summarize(result.out) for result in results)
         assert predicted == simulated, host
         lines += predicted
     assert any("-00001" in line for line in lines), "no request reached a revision"
@@ -37,11 +37,11 @@ def test_flags_do_not_change_a_trace(seed, ingress_class):
 def test_an_invalid_config_istio_is_a_finding():
     case = knative_settings.generate(0, "istio")
     broken = knative_settings.build_config_map("config-istio", {"external-gateways": "[{}]"})
-    others = [one for one in case.config_maps if one["metadata"]["name"] != "config-istio"]
+    others = [item for item in case.config_maps if item["metadata"]["name"] != "config-istio"]
     result = invoke(
         [*others, broken, case.build_model(labels={"audience": "staff"})], "check", "-o", "json"
     )
-    assert "IC2070" in {one["code"] for one in json.loads(result.out)["findings"]}
+    assert "IC2070" in {finding["code"] for finding in json.loads(result.out)["findings"]}
 
 
 def test_the_routes_of_an_unknown_class_are_unknown():

@@ -109,7 +109,7 @@ PUBLIC = "IC8221 .*Gateway lab/inner is public.*ClusterIP"
 def test_a_refused_service_is_not_published(objects, pattern):
     objects = replace(PROTECTED, *objects)
     found = check(objects)
-    assert any(re.match(pattern, one) for one in found), found
+    assert any(re.match(pattern, item) for item in found), found
     assert "model=" not in offline(objects, "get", "routes", "-A").out
 
 
@@ -121,13 +121,13 @@ def test_the_members_of_a_traffic_group_need_the_same_keys(secret, is_refused):
         m.member(route=GROUP, api_keys="keys"),
         m.member("next", route=GROUP, models="", api_keys=secret),
     ]
-    assert any(re.match("IC8221 .*another policy", one) for one in check(objects)) == is_refused
+    assert any(re.match("IC8221 .*another policy", item) for item in check(objects)) == is_refused
 
 
 def test_an_open_service_cannot_publish_the_pool_of_a_protected_one():
     borrowed = {("spec", "router", "scheduler"): {"pool": {"ref": {"name": "chat-inference-pool"}}}}
     objects = [*PROTECTED, edit(m.member("open", "free"), borrowed)]
-    assert any(re.match("IC8221 .*lab/open leads to its pods", one) for one in check(objects))
+    assert any(re.match("IC8221 .*lab/open leads to its pods", item) for item in check(objects))
     assert "model=free" not in offline(objects, "get", "routes", "-A").out
 
 
@@ -144,18 +144,18 @@ def test_a_path_prefix_cannot_lead_to_another_service():
 
 
 def test_a_name_that_the_server_lacks_needs_a_rewrite():
-    assert [one[:6] for one in check([*PLATFORM, m.member(models="chat")])] == ["IC8222"]
+    assert [item[:6] for item in check([*PLATFORM, m.member(models="chat")])] == ["IC8222"]
     assert check([*PLATFORM, m.member(models="chat", model_rewrite="chat=tiny")]) == []
 
 
 def test_a_name_has_one_owner_among_both_kinds():
     objects = [*PLATFORM, m.member(), model_manifests.service("other", "tiny")]
-    assert "IC8101" in [one[:6] for one in check(objects)]
+    assert "IC8101" in [item[:6] for item in check(objects)]
 
 
 def test_exposing_the_gateway_fails_the_gate(tmp_path):
     found = gate(tmp_path, PROTECTED, replace(PROTECTED, m.gateway("inner", "lab")))
-    assert {"IC8221", "IC3501"} <= {one[:6] for one in found}
+    assert {"IC8221", "IC3501"} <= {item[:6] for item in found}
 
 
 def isvc(mode):
@@ -238,7 +238,7 @@ def test_a_new_adapter_exposes_nothing(tmp_path, config):
 def test_publishing_a_private_service_exposes_it(tmp_path, config):
     before = [*replace(PLATFORM, config), m.member(), m.member("code", "coder", models="")]
     found = gate(tmp_path, before, replace(before, m.member("code", "coder")))
-    assert [one[:6] for one in found] == ["IC3502"]
+    assert [item[:6] for item in found] == ["IC3502"]
 
 
 def build_envoy_gateway(service=None, *, has_proxy=True):
@@ -269,7 +269,7 @@ PATCH = {"value": {"spec": {"externalIPs": ["203.0.113.1"]}}}
     ],
 )
 def test_keys_need_a_gateway_that_is_known_to_be_private(objects, code):
-    assert [one[:6] for one in check(objects)] == [code]
+    assert [item[:6] for item in check(objects)] == [code]
 
 
 def test_an_envoy_proxy_makes_a_gateway_private():
@@ -326,7 +326,7 @@ FOREIGN = edit(
 )
 def test_a_public_route_in_front_of_the_private_gateway_is_reported(upstream_routes, is_refused):
     objects = [*PROTECTED, m.gateway(), *upstream_routes]
-    [found] = [one for one in check(objects) if one.startswith("IC8221")]
+    [found] = [item for item in check(objects) if item.startswith("IC8221")]
     assert "/front leads to its pods" in found
     assert ("refuses to publish" in found) == is_refused
     assert ("model=" not in offline(objects, "get", "routes", "-A").out) == is_refused
@@ -336,4 +336,4 @@ def test_a_public_route_in_front_of_the_private_gateway_is_reported(upstream_rou
     "front", [m.route("front", TO_INNER, parent="lab/inner"), build_virtual_service("mesh")]
 )
 def test_a_private_route_may_forward_to_the_private_gateway(front):
-    assert not [one for one in check([*PROTECTED, front]) if one.startswith("IC822")]
+    assert not [item for item in check([*PROTECTED, front]) if item.startswith("IC822")]

@@ -96,12 +96,12 @@ def test_the_assumed_version_is_named_unless_the_input_has_the_preset():
 )
 def test_a_harmful_change_fails_the_gate(tmp_path, before, after, pattern):
     found = gate(tmp_path, replace(PLATFORM, *before), replace(PLATFORM, *after))
-    assert any(re.match(pattern, one) for one in found), found
+    assert any(re.match(pattern, item) for item in found), found
 
 
 def test_a_gateway_that_no_file_defines_is_not_checked(tmp_path):
     found = gate(tmp_path, [on_gateway("old")], [on_gateway("new")])
-    assert any(re.match("IC1701 .*Gateway kserve/new", one) for one in found), found
+    assert any(re.match("IC1701 .*Gateway kserve/new", item) for item in found), found
 
 
 @pytest.mark.parametrize(
@@ -145,14 +145,14 @@ def test_the_members_of_a_group_share_a_model(tmp_path):
 
 def test_the_default_services_cannot_share_an_istio_gateway():
     objects = [m.gateway_class(), m.gateway(), CHAT, m.llm_service("code", "coder")]
-    assert [one[:6] for one in check(objects)] == ["IC8213", "IC8213", "IC8214"]
+    assert [item[:6] for item in check(objects)] == ["IC8213", "IC8213", "IC8214"]
     assert check([*objects[:3], m.destination_rule("chat-epp-service")]) == []
 
 
 def test_a_selector_that_kserve_merges_with_its_own_must_match_the_pods():
     pool = {"spec": {"selector": {"matchLabels": {"tier": "gpu"}}}}
     router = {"route": {}, "scheduler": {"pool": pool}}
-    assert [one[:6] for one in check([*PLATFORM, m.llm_service(router=router)])] == ["IC8211"]
+    assert [item[:6] for item in check([*PLATFORM, m.llm_service(router=router)])] == ["IC8211"]
     assert check([*PLATFORM, m.llm_service(router=router, labels={"tier": "gpu"})]) == []
 
 

@@ -41,13 +41,13 @@ def test_explain_follows_a_request_through_both(invoke, provider):
 
 def test_check_finds_nothing_wrong(invoke):
     found = json.loads(invoke("check", "-o", "json").out)["findings"]
-    assert not [one for one in found if one["level"] != "info"]
+    assert not [item for item in found if item["level"] != "info"]
 
 
 def test_the_route_map_has_both(invoke, provider):
     page = invoke("get", "routes", "-o", "html").out
     rows = json.loads(re.search(r"(?s)<script[^>]*json[^>]*>(.*?)</script>", page)[1])["rows"]
-    access = {one["gateway"]: one["access"] for one in rows if one["host"] in URL}
+    access = {item["gateway"]: item["access"] for item in rows if item["host"] in URL}
     assert access.pop(HOP) == "protected: API key"
     assert len(access) == 1
 

@@ -51,7 +51,7 @@ def write_models(tmp_path, *namespaces):
 
 
 def list_findings(result, code):
-    return [one for one in json.loads(result.out)["findings"] if one["code"] == code]
+    return [finding for finding in json.loads(result.out)["findings"] if finding["code"] == code]
 
 
 def test_each_input_gets_the_configuration_of_its_release(cluster, tmp_path):

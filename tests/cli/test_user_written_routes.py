@@ -77,12 +77,15 @@ def test_an_unreadable_route_is_unknown_by_itself():
 def test_only_a_changed_unknown_route_is_a_warning(before, after, codes, tmp_path):
     (tmp_path / "all.yaml").write_text(yaml.safe_dump_all([WIKI, *before]))
     found = json.loads(call("check -o json", *after, against=tmp_path).out)["introduced"]
-    assert {one["code"] for one in found if one["level"] != "info"} == codes
+    assert {item["code"] for item in found if item["level"] != "info"} == codes
 
 
 def test_negation_is_moved_to_the_matchers():
     found = expressions.list_alternatives("A() && !(B(`) || x`) && !C())")
-    assert [[(one["name"], one["args"], one["negated"]) for one in item] for item in found] == [
+    assert [
+        [(element["name"], element["args"], element["negated"]) for element in item]
+        for item in found
+    ] == [
         [("A", [], False), ("B", [") || x"], True)],
         [("A", [], False), ("C", [], False)],
     ]

@@ -48,8 +48,8 @@ def check(objects, *flags):
     words = ("check", "-f", "-", "--against", "none", "--fail-on", "warning", "-o", "json")
     done = run(*words, *flags, stdin=yaml.safe_dump_all(objects).encode())
     found = json.loads(done.out)["findings"]
-    severe = (one for one in found if one["level"] != "info")
-    return done.code, {(one["code"], one["objects"][0]["name"]) for one in severe}
+    severe = (item for item in found if item["level"] != "info")
+    return done.code, {(item["code"], item["objects"][0]["name"]) for item in severe}
 
 
 UNSERVED = {

@@ -72,5 +72,5 @@ def find_owners(cluster, host):
         obj["metadata"]["name"]
         for obj in cluster.server.objects.select(("serving.kserve.io", "inferenceservices"), "")
         for route in cluster.replica.fleet.get_routes(ref_of(obj))
-        if host in {one.name for one in route.hosts()}
+        if host in {item.name for item in route.hosts()}
     }

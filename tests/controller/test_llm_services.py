@@ -58,4 +58,4 @@ async def test_the_models_follow_kserves_route_and_its_gateway(server, kubeconfi
         monkeypatch.setattr(model_host, "publish", lambda *_: crashes.append(1) or 1 / 0)
         set_type("NodePort")
         await eventually("a second crash", lambda: crashes[1:])
-    assert [one for one in server.written if one.namespace == "lab"] == []
+    assert [item for item in server.written if item.namespace == "lab"] == []

@@ -25,8 +25,10 @@ async def wait_for_values(port, metric, label, expected):
         await asyncio.sleep(0.05)
         async with aiohttp.request("GET", f"http://127.0.0.1:{port}/metrics") as response:
             families = text_string_to_metric_families(await response.text())
-        samples = (one for family in families for one in family.samples if one.name == metric)
-        if (found := {one.labels[label]: one.value for one in samples}) == expected:
+        samples = (
+            sample for family in families for sample in family.samples if sample.name == metric
+        )
+        if (found := {sample.labels[label]: sample.value for sample in samples}) == expected:
             return
     raise AssertionError(f"{metric} is {found}")
 

@@ -13,7 +13,9 @@ pytestmark = pytest.mark.virtual_clock
 
 async def test_a_stored_mistake_gets_a_warning_event(server, kubeconfig):
     def list_warnings():
-        return [one for one in list_kind(server, "Event") if one["reason"] == "VisibilityIgnored"]
+        return [
+            item for item in list_kind(server, "Event") if item["reason"] == "VisibilityIgnored"
+        ]
 
     obj = builders.service("iris", labels={KSERVE_VISIBILITY: "ClusterLocal"})
     server.put({**obj, "spec": {"predictor": PART}})

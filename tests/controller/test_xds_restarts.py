@@ -60,7 +60,7 @@ def list_routes(cluster, objects):
     served = cluster.replica.fleet._resources
     return {
         obj["metadata"]["name"]: {
-            one.ref.name: one.groups for one in served.get_routes(ref_of(obj))
+            item.ref.name: item.groups for item in served.get_routes(ref_of(obj))
         }
         for obj in objects
     }

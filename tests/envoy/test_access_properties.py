@@ -41,7 +41,9 @@ def build_owner(kind, name, annotations, rng):
         services = [name]
     yield owner
     yield builders.mapping(f"{name}.example.org", owner["apiVersion"], owner["kind"], name)
-    yield from (builders.mapping(f"{one}.example.net", "v1", "Service", one) for one in services)
+    yield from (
+        builders.mapping(f"{service}.example.net", "v1", "Service", service) for service in services
+    )
 
 
 def build_manifests(rng):

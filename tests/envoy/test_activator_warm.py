@@ -315,7 +315,7 @@ async def test_a_warm_grpc_stream_is_counted_until_it_ends():
         echo = channel.stream_stream("/test/Echo")
         async with asyncio.timeout(TIMEOUT_SECONDS):
             while not await rig.read_metric("warm_requests_total"):
-                assert [one async for one in echo(iter([b"a"]), metadata=metadata)] == [b"a"]
+                assert [item async for item in echo(iter([b"a"]), metadata=metadata)] == [b"a"]
                 await asyncio.sleep(0.1)
         call = echo(metadata=metadata, timeout=TIMEOUT_SECONDS)
         await call.write(b"first")

@@ -96,7 +96,7 @@ async def test_envoy_routes_requests_as_explain_predicts(
         table = await rig.serve(*(route for owned in served.routes.values() for route in owned))
         assert not rig.refusals, rig.refusals
         asked_now = list(requests_of(made, table, served))
-        wanted = [predict(one, table, served) for one in asked_now]
+        wanted = [predict(item, table, served) for item in asked_now]
         checks = (check(rig, one, end) for one, end in zip(asked_now, wanted, strict=True))
         results = await asyncio.gather(*checks)
         asked += len(results)

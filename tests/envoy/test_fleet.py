@@ -435,7 +435,7 @@ async def test_a_new_leader_holds_a_target_for_requests_at_others(
         other.set_routes(route("one", "other"))
         await wait_until(lambda: not other.proxies.has_unacked_routes(owner))
         port = allocate_port()
-        places = tuple(("127.0.0.1", one) for one in (port, ports[1]))
+        places = tuple(("127.0.0.1", item) for item in (port, ports[1]))
         leader = placed(Replica(port, gateway_port, peer_delay=600.0, replicas=places), stubs)
         leader.set_routes(route("one", "other"), route("other"))
         leader.set_certificates(other.data)

@@ -27,13 +27,13 @@ OTHER = "other-00001"
 
 
 def list_finished(started):
-    return [one.response.result() for one in started if one.response.done()]
+    return [item.response.result() for item in started if item.response.done()]
 
 
 async def wait_until_stalled(started):
     """Return the most that one upload has sent, once none makes progress."""
     before = None
-    while before != (before := [one.sent for one in started]):
+    while before != (before := [item.sent for item in started]):
         await asyncio.sleep(0.5)
     return max(before)
 
@@ -57,10 +57,10 @@ async def test_the_gateway_limits_each_backend_and_says_why():
         assert set(list_finished(large + small)) == {(503, cause)}
         assert await Upload(rig.port, "healthy", SIZE).response == (200, "ok")
         # This includes the socket buffers of the client, Envoy and the server.
-        assert await wait_until_stalled([one for one in large if not one.response.done()]) < SIZE
+        assert await wait_until_stalled([item for item in large if not item.response.done()]) < SIZE
         assert len(list_finished(large + small)) == 8
-        for one in large + small:
-            one.response.cancel()
+        for element in large + small:
+            element.response.cancel()
 
 
 async def test_a_body_of_unknown_size_counts_as_an_upload():
@@ -115,7 +115,7 @@ async def test_the_activator_leaves_memory_for_other_revisions(rig):
 
         async with run_pod() as own:
             await activator.put(build_slice(own.address))
-            responses = await asyncio.gather(*(one.response for one in flood))
+            responses = await asyncio.gather(*(item.response for item in flood))
         assert sum(f'"size": {SIZE}' in body for _, body in responses) == 5
         await activator.wait_for_metric("reserved_bytes", 0)
 

@@ -25,9 +25,9 @@ async def read_counts(rig):
     ):
         families = text_string_to_metric_families(await response.text())
     return {
-        (names.parse_route(one.labels["route"])[0].name, one.labels["code"]): one.value
+        (names.parse_route(sample.labels["route"])[0].name, sample.labels["code"]): sample.value
         for family in families
-        for one in family.samples
+        for sample in family.samples
     }
 
 

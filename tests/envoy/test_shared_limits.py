@@ -25,7 +25,7 @@ def local_cluster(monkeypatch):
     def add_peers(directory):
         config = build_bootstrap(directory)
         sockets = ({"address": "127.0.0.1", "port_value": port + 1} for port in range(PODS))
-        endpoints = [{"endpoint": {"address": {"socket_address": one}}} for one in sockets]
+        endpoints = [{"endpoint": {"address": {"socket_address": item}}} for item in sockets]
         assignment = {"cluster_name": "peers", "endpoints": [{"lb_endpoints": endpoints}]}
         config["static_resources"]["clusters"].append(
             {"name": "peers", "load_assignment": assignment}

@@ -64,7 +64,7 @@ async def check(rig, access, headers, expected, host="m.org"):
 
 def test_many_hosts_share_one_parsed_copy_of_the_keys(monkeypatch):
     parsed, parse = [], credentials.parse_api_keys
-    monkeypatch.setattr(credentials, "parse_api_keys", lambda one: parsed.append(1) or parse(one))
+    monkeypatch.setattr(credentials, "parse_api_keys", lambda item: parsed.append(1) or parse(item))
     builder = snapshot.SnapshotBuilder(NullResolver(), 8080)
     builder.configure(builder.options, Snapshot.of([builders.secret("keys", MANY, "ns")]))
     hosts = tuple(f"tag-{number}.org" for number in range(80))
@@ -90,7 +90,7 @@ async def test_a_large_set_of_keys_acts_like_a_small_one(rig):
         await check(rig, KEYS, headers, expected)
     assert await call(rig, BOB, "M.org:80", "/a/../../b?key=jwks") == (200, "bob")
     assert await call(rig, BOB, "grpc.org") == (200, "bob")
-    assert [(await call(rig, one, "few.org"))[0] for one in (BOB, BOB, ALICE)] == [200, 429, 200]
+    assert [(await call(rig, item, "few.org"))[0] for item in (BOB, BOB, ALICE)] == [200, 429, 200]
     headers = {"Host": "grpc.org", "content-type": "application/grpc"}
     async with rig.client.post(rig.base + "/a.B/C", headers=headers) as response:
         assert response.headers["grpc-status"] == "16"

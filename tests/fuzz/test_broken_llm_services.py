@@ -70,7 +70,7 @@ def test_any_value_in_any_field_is_survived():
     objects = build_objects()
     paths, chance = [path for path in iter_paths(objects) if path[1:]], random.Random(0)
     for _ in range(EXAMPLES):
-        path, value, command = (chance.choice(one) for one in (paths, VALUES, COMMANDS))
+        path, value, command = (chance.choice(item) for item in (paths, VALUES, COMMANDS))
         broken = edit(objects, {path: copy.deepcopy(value)})
         done = offline([model_manifests.config(), m.keys(), *broken], *command)
         assert "error: unexpected" not in done.err, (path, value, command)

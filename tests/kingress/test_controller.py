@@ -164,8 +164,10 @@ async def test_a_deletion_finishes_after_istio_is_uninstalled(cluster):
         cluster.server.take((istio, "gateways"), (istio, "virtualservices"))
 
         def list_missing():
-            lists = (one for one in cluster.server.log if (one.verb, one.status) == ("list", 404))
-            return {one.plural for one in lists}
+            lists = (
+                item for item in cluster.server.log if (item.verb, item.status) == ("list", 404)
+            )
+            return {item.plural for item in lists}
 
         await eventually("both 404s", lambda: list_missing() >= {"gateways", "virtualservices"})
         cluster.server.delete(KINGRESS, "web")

@@ -69,7 +69,7 @@ def test_tls_entry_cannot_name_the_host_of_another_namespace(invoke):
     obj = kingress("web", rule("web.test"), tls=builders.tls("web.test", "shop.test"))
     secret = Authority().issue_secret("team-a", "web-tls", "web.test")
     result = invoke([holder, obj, secret], "render")
-    (gateway,) = (one for one in yaml.safe_load(result.out)["items"] if one["kind"] == "Gateway")
+    (gateway,) = (item for item in yaml.safe_load(result.out)["items"] if item["kind"] == "Gateway")
     assert [server["hosts"] for server in gateway["spec"]["servers"]] == [["web.test"]]
     assert "host shop.test belongs to KIngress team-b/shop" in result.err
 

@@ -141,7 +141,10 @@ def test_the_previous_class_serves_until_the_new_one_has_been_ready_for_a_while(
     )
     assert len(world.list(VIRTUAL_SERVICE)) == 2
     obj = simulate(*world).get(ref_of(kingress()))
-    times = [{**one, "lastTransitionTime": NOW.isoformat()} for one in obj["status"]["conditions"]]
+    times = [
+        {**condition, "lastTransitionTime": NOW.isoformat()}
+        for condition in obj["status"]["conditions"]
+    ]
     ready = {**obj, "status": {**obj["status"], "conditions": times}}
     for seconds, remaining in ((59, 2), (60, 0)):
         later = NOW + timedelta(seconds=seconds)
@@ -156,7 +159,7 @@ def test_a_finalizer_stays_while_the_secrets_cannot_be_listed():
     world = edit(served, obj, deletionTimestamp=NOW.isoformat(), finalizers=[ingresses.FINALIZER])
     deleted = world.get(ref_of(obj))
     complete = plan(deleted, world, planner.ApplyContext())
-    assert [one.ref[1:3] for one in complete.deletes] == [("Secret", "istio-system")]
+    assert [item.ref[1:3] for item in complete.deletes] == [("Secret", "istio-system")]
     assert complete.finalizers.remove == (ingresses.FINALIZER,)
     incomplete = planner.ApplyContext(incomplete=frozenset({("", "Secret", None)}))
     assert plan(deleted, world, incomplete).is_empty

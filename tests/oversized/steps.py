@@ -37,7 +37,7 @@ def assert_fails_and_keeps_everything(seed, objects, field):
     step = get_step(simulation, ref)
     assert conditions.get_status(step.status, "Ready") == "False"
     assert json.dumps(field)[1:-1] in json.dumps(step.status)
-    assert all(len(json.dumps(one.status)) < MAX_STATUS_BYTES for one in simulation.steps)
+    assert all(len(json.dumps(step.status)) < MAX_STATUS_BYTES for step in simulation.steps)
     assert not step.outcome.children
     assert not step.changes.deleted
     assert step.outcome.keep.everything or not step.outcome.route_kinds

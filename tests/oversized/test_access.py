@@ -18,7 +18,7 @@ from tests.oversized.steps import (
     get_step,
 )
 
-REFUSED = [one for one in registry.ANNOTATIONS if one.kinds and not one.is_lenient]
+REFUSED = [item for item in registry.ANNOTATIONS if item.kinds and not item.is_lenient]
 SECRETS = {
     "many keys": (builders.KEYS, {"a": "\n".join(map(str, range(100_000)))}),
     "many entries": (builders.KEYS, {f"n{number}": f"k{number}" for number in range(20_000)}),
@@ -30,10 +30,10 @@ SECRETS = {
 @pytest.mark.parametrize(
     ("seed", "annotation"),
     [
-        pytest.param(seed, one, id=f"{seed}-{one.key}")
+        pytest.param(seed, item, id=f"{seed}-{item.key}")
         for seed in ("InferenceService", "InferenceGraph", "Service", "DomainMapping")
-        for one in REFUSED
-        if one.applies_to(kind_of(SEEDS[seed][0]))
+        for item in REFUSED
+        if item.applies_to(kind_of(SEEDS[seed][0]))
     ],
 )
 def test_a_long_annotation_is_refused_by_name(seed, annotation):

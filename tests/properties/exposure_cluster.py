@@ -104,7 +104,9 @@ class Cluster:
     def find_reached(self, *, has_key=False):
         """Return, for each Service with pods, the public hosts that reach it."""
         reader = Reader(self.snapshot, self.settings, providers=PROVIDERS)
-        tables = [one.read(self.snapshot, reads=reader) for one in PROVIDERS.values() if one.kinds]
+        tables = [
+            item.read(self.snapshot, reads=reader) for item in PROVIDERS.values() if item.kinds
+        ]
         if routes := tuple(self.list_routes()):
             envoy = PROVIDERS["envoy"]
             resources = envoy.merge([ProviderOutput(routes[0].owner, (), routes)]).objects
@@ -112,7 +114,7 @@ class Cluster:
         reached = {}
         for table in tables:
             for virtual_host in table.hosts:
-                public = [one for one in virtual_host.entries if not _is_internal(one)]
+                public = [entry for entry in virtual_host.entries if not _is_internal(entry)]
                 for host in (
                     virtual_host.hosts if public and not (has_key and HOP in public) else ()
                 ):

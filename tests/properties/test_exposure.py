@@ -121,7 +121,7 @@ def test_every_way_in_takes_the_hop_and_returns_without_it(provider, monkeypatch
 
 
 def get_policy(cluster, host):
-    routes = (one for one in cluster.list_routes() if host in (h.name for h in one.hosts()))
+    routes = (route for route in cluster.list_routes() if host in (h.name for h in route.hosts()))
     return next(routes).access
 
 

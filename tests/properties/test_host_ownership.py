@@ -128,7 +128,7 @@ class Cluster:
             for hosts in stored_routes.list_served_hosts(
                 obj, Reader(self.snapshot, self.settings, providers={})
             ).values()
-            for host in hosts.difference(*(one.hosts for one in ingresses.parse_rules(obj)))
+            for host in hosts.difference(*(item.hosts for item in ingresses.parse_rules(obj)))
         }
         return {host: found for host, found in self.list_routed().items() if host not in leaving}
 
@@ -137,12 +137,12 @@ class Cluster:
         for obj in self.snapshot:
             if obj["kind"] in OWNER_KINDS and self.get_ready(obj).get("status") == "True":
                 urls = (
-                    one.get("url") for one in (obj["status"], *obj["status"].get("traffic", ()))
+                    item.get("url") for item in (obj["status"], *obj["status"].get("traffic", ()))
                 )
                 rules = ingresses.parse_rules(obj) if ref_of(obj)[:2] == ingresses.KIND else ()
                 hosts = (
                     *(urlsplit(url).hostname for url in urls if url),
-                    *(host for one in rules for host in one.hosts),
+                    *(host for item in rules for host in item.hosts),
                 )
                 yield from ((ref_of(obj), host) for host in hosts if host in PUBLIC)
 
@@ -294,7 +294,7 @@ def test_knative_service_without_a_kingress_competes_with_a_model(is_model_first
     )
     routes = (route for step in result.steps for route in step.output.routes)
     holders = {
-        one.ref.namespace for one in routes if any(host.name == IRIS for host in one.hosts())
+        route.ref.namespace for route in routes if any(host.name == IRIS for host in route.hosts())
     }
     assert holders == {"ml-prod" if is_model_first else "prod"}
     assert (cluster.get_ready(iris)["status"] == "True") == is_model_first

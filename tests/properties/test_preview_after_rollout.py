@@ -181,5 +181,7 @@ async def test_the_predicted_routes_are_served_once_the_pods_are_ready(provider,
                     assert routes == served, f"--write {write}, from {old} to {manifest}"
             if served != list_served(before, requests):
                 moved += 1
-                assert all(any(one.kind != "restart" for one in item.changes) for item in reports)
+                assert all(
+                    any(change.kind != "restart" for change in item.changes) for item in reports
+                )
         assert moved >= EDITS // 4

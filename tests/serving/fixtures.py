@@ -33,4 +33,4 @@ async def cluster(tmp_path, monkeypatch, caplog):
         server.put(config_map("config-deployment", DEPLOYMENT_CONFIG))
         server.put(endpoints("activator-service", KNATIVE, ACTIVATOR_IP))
         yield Cluster(server, server.kubeconfig(tmp_path / "kubeconfig"))
-    assert not [one for one in caplog.get_records("call") if "internal error" in one.message]
+    assert not [item for item in caplog.get_records("call") if "internal error" in item.message]

@@ -52,7 +52,7 @@ def get_message(server):
 def list_reasons(server):
     """Return the reasons of the Events about Configurations."""
     events = server.list_events()
-    return [one["reason"] for one in events if one["regarding"]["kind"] == "Configuration"]
+    return [event["reason"] for event in events if event["regarding"]["kind"] == "Configuration"]
 
 
 def reject(verb, plural, code, times=1_000, **fields):
@@ -75,11 +75,11 @@ async def test_a_service_is_served_without_kserve_and_a_restart_writes_nothing(c
     assert server.get(KSERVICE, "hello")["status"]["url"] == "http://hello.team-a.example.com"
     assert cluster.list_names(*REVISIONS) == ["hello-00001"]
     assert list_addresses(server, "hello-00001") == [ACTIVATOR_IP]
-    assert all(one.status == 201 for one in server.written if one.verb == "create")
+    assert all(item.status == 201 for item in server.written if item.verb == "create")
     async with cluster.run():
         await cluster.deploy(kservice("other"))
         await cluster.settle()
-    rewritten = {one.plural for one in server.written[writes:] if one.name.startswith("hello")}
+    rewritten = {item.plural for item in server.written[writes:] if item.name.startswith("hello")}
     assert rewritten <= {"podautoscalers", "metrics"}  # their statuses report the measurements
 
 
@@ -190,7 +190,7 @@ async def test_nothing_is_written_while_knative_runs(cluster, caplog):
     )
 
     def count_errors():
-        return sum("already running" in one.message for one in caplog.records)
+        return sum("already running" in record.message for record in caplog.records)
 
     async with cluster.run():
         await eventually("reported", count_errors)

@@ -22,7 +22,7 @@ NAMES = [f"m{number}" for number in range(5)]
 def list_domains(server):
     """Return the domain of each service's public host, or "" if it has none."""
     rules = (ingresses.parse_rules(server.get(KINGRESS, name)) for name in NAMES)
-    hosts = ("".join(rule.hosts[0] for rule in one if not rule.is_local) for one in rules)
+    hosts = ("".join(rule.hosts[0] for rule in item if not rule.is_local) for item in rules)
     return [host.partition(".team-a.")[2] for host in hosts]
 
 

@@ -79,6 +79,6 @@ def test_check_predicts_kserve_behavior_at_handover(is_handed_over):
     settings = replace(cluster.settings, write=frozenset({"routes"}), beside_kserve=True)
     simulation = engine.run(world, settings, now=NOW)
     found = runner.collect_findings(simulation, base=world, settings=settings)
-    texts = {one.code: findings.format_message(one) for one in found if one.code[:5] == "IC572"}
+    texts = {item.code: findings.format_message(item) for item in found if item.code[:5] == "IC572"}
     assert texts.keys() == (set() if is_handed_over else {"IC5722", "IC5723"})
     assert is_handed_over or "http://iris-predictor.team-a.example.com" in texts["IC5722"]

@@ -35,7 +35,7 @@ def to_field_set(value, keyed):
     tree = {}
     for name, inner in value.items():
         if name in keyed:
-            items = {f'k:{{"name":"{one["name"]}"}}': to_field_set(one, ()) for one in inner}
+            items = {f'k:{{"name":"{item["name"]}"}}': to_field_set(item, ()) for item in inner}
             tree[f"f:{name}"] = items
         else:
             is_granular = isinstance(inner, dict) and name not in ("nodeSelector", "selector")

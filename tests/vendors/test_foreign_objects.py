@@ -67,7 +67,7 @@ def list_exposed(after, before):
     done = run("check", "-f", after, "--against", before, "-o", "json")
     assert done.code in (0, 1), done.err
     found = json.loads(done.out)["introduced"]
-    return {one["objects"][0]["name"] for one in found if one["code"] == "IC3502"}
+    return {item["objects"][0]["name"] for item in found if item["code"] == "IC3502"}
 
 
 @pytest.mark.parametrize("seed", tiers.sample(SEEDS))

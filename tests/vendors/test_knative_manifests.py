@@ -48,8 +48,8 @@ def test_every_unknown_field_is_reported_once_and_no_known_one():
             found = admission_review.collect_findings(
                 obj, snapshot=Snapshot.of(()), settings=Settings()
             )
-            reported = [one.path for one in (*found, *inputs.check_objects([obj]))]
-            assert sum("misspelled" in one for one in reported) == 1, (kind, path)
+            reported = [item.path for item in (*found, *inputs.check_objects([obj]))]
+            assert sum("misspelled" in item for item in reported) == 1, (kind, path)
             known = (build_with_field(api_version, kind, path, name, None) for name in names)
             assert not list(inputs.check_objects(known))
 

@@ -58,7 +58,11 @@ KINGRESS = objects.obj(
     spec={"rules": [kingress_cluster.rule()]},
 )
 INPUTS = (
-    *((one.code, one.finds) for one in EXAMPLES if one.code in DENIED and one.compat == "better"),
+    *(
+        (item.code, item.finds)
+        for item in EXAMPLES
+        if item.code in DENIED and item.compat == "better"
+    ),
     ("IC1301", (objects.config(), objects.standard(predictor={"minReplicas": "one"}))),
     ("IC8011", (objects.config(), objects.standard(predictor={"annotations": KEYS}))),
     ("IC2501", (objects.config(), KINGRESS)),
@@ -81,6 +85,6 @@ def test_the_webhook_denies_the_object_that_check_reports(code, inputs):
     (ref,) = {item.refs[0] for item in reported if item.code == code}
     settings = Settings(write=frozenset({"routes", "serving"}))
     reads = Reader(world, settings, providers=registry.load_providers())
-    (obj,) = (one for one in inputs if ref_of(one) == ref)
+    (obj,) = (item for item in inputs if ref_of(item) == ref)
     review = decisions.review_config_map if ref[:2] == CONFIG_MAP else decisions.review_object
     assert review(obj, None, reads).errors

@@ -126,12 +126,12 @@ def get_given(setting: str) -> dict[str, Any]:
 
 @cache
 def _list_exemptions(setting: str) -> list[Exemption]:
-    return [one for one in load_exemptions() if _matches(setting, one.settings)]
+    return [item for item in load_exemptions() if _matches(setting, item.settings)]
 
 
 def find_exemption(setting: str, cell: Cell) -> Exemption | None:
     """Return the first entry of outcomes.yaml that applies."""
-    return next((one for one in _list_exemptions(setting) if cell.is_in(one.cells)), None)
+    return next((item for item in _list_exemptions(setting) if cell.is_in(item.cells)), None)
 
 
 def get_outcome(setting: str, cell: Cell) -> Outcome:

@@ -75,7 +75,7 @@ class _Run:
             found = runner.collect_findings(
                 self._simulation, base=self._inputs, settings=self._settings
             )
-            self._found = {(one.code, repr(one.args)) for one in found}
+            self._found = {(finding.code, repr(finding.args)) for finding in found}
         return self._found
 
     def _describe_builtin_gateway(self) -> str:
@@ -172,5 +172,5 @@ def list_surprises(setting: str) -> list[str]:
 if __name__ == "__main__":
     patterns = sys.argv[1:] or ["*"]
     for name in catalog.list_settings():
-        if any(fnmatchcase(name, one) for one in patterns) and (found := list_surprises(name)):
+        if any(fnmatchcase(name, glob) for glob in patterns) and (found := list_surprises(name)):
             print(name, *found, sep="  ", flush=True)

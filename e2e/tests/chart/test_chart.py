@@ -317,7 +317,7 @@ def test_alerts_follow_the_features_and_link_to_the_manual(name: str) -> None:
     values = {**charts.SETS[name], "serviceMonitor": {"enabled": True}, "prometheusRule": rule}
     objects = charts.render(values)
     (group,) = charts.find_object(objects, "PrometheusRule", "ingressctl")["spec"]["groups"]
-    alerts = {one["alert"]: one for one in group["rules"]}
+    alerts = {rule["alert"]: rule for rule in group["rules"]}
     assert "IngressctlErrorFindings" not in alerts
     assert ("IngressctlNoLeader" in alerts) == (name in ("shipped", "scale-to-zero"))
     assert ("IngressctlActivatorDisconnected" in alerts) == (name == "scale-to-zero")

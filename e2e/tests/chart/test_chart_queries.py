@@ -104,7 +104,7 @@ def test_without_data_no_panel_shows_health(tmp_path, setup):
             expected[target["expr"]] = {"{}": 0} if is_count else {}
             if is_count:
                 colors = [
-                    one["color"] for one in defaults["thresholds"]["steps"] if not one["value"]
+                    step["color"] for step in defaults["thresholds"]["steps"] if not step["value"]
                 ]
                 assert colors == ["red"]
     evaluate(tmp_path, {f"up{{{CONTROLLER}}}": "0x40"}, expected)

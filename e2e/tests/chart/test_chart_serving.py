@@ -71,8 +71,10 @@ def test_uninstalling_keeps_knatives_namespace_and_configuration():
 
 def test_argo_cd_never_prunes_what_helm_keeps():
     annotations = [obj["metadata"].get("annotations", {}) for obj in render({})]
-    kept = [one for one in annotations if "helm.sh/resource-policy" in one]
-    assert {one["argocd.argoproj.io/sync-options"] for one in kept} == {"Prune=false,Delete=false"}
+    kept = [item for item in annotations if "helm.sh/resource-policy" in item]
+    assert {item["argocd.argoproj.io/sync-options"] for item in kept} == {
+        "Prune=false,Delete=false"
+    }
 
 
 def test_on_istio_cluster_local_hosts_get_their_own_gateway():
@@ -117,14 +119,14 @@ def test_on_kubeflow_the_release_may_call_the_activator(has_hop):
     policy = charts.find_object(
         charts.render(values), "AuthorizationPolicy", "ingressctl-activator"
     )
-    sources = [one["source"] for one in policy["spec"]["rules"][0]["from"]]
+    sources = [item["source"] for item in policy["spec"]["rules"][0]["from"]]
     assert {"namespaces": [charts.NAMESPACE]} in sources
 
 
 def test_on_envoy_gateway_the_local_gateway_trusts_the_public_ones_scheme():
     objects = render(helm.load_values("envoy-gateway"))
     policy = charts.find_object(objects, "ClientTrafficPolicy", "ingressctl-local")["spec"]
-    assert [one["name"] for one in policy["targetRefs"]] == ["ingressctl-local"]
+    assert [ref["name"] for ref in policy["targetRefs"]] == ["ingressctl-local"]
     assert policy["clientIPDetection"] == {"xForwardedFor": {"numTrustedHops": 1}}
     config = gateway_config.parse(read_config(objects, "config-gateway"))
     assert config.local.implementation == config.public.implementation == ENVOY_GATEWAY

@@ -27,10 +27,12 @@ def list_pods(objects):
 def test_pods_prefer_different_zones_and_nodes():
     for pod in list_pods(render()):
         constraints = pod["spec"]["topologySpreadConstraints"]
-        keys = {one["topologyKey"] for one in constraints}
+        keys = {item["topologyKey"] for item in constraints}
         assert keys == {"kubernetes.io/hostname", "topology.kubernetes.io/zone"}
-        for one in constraints:
-            assert one["labelSelector"]["matchLabels"].items() <= pod["metadata"]["labels"].items()
+        for element in constraints:
+            assert (
+                element["labelSelector"]["matchLabels"].items() <= pod["metadata"]["labels"].items()
+            )
 
 
 def test_a_workload_replaces_the_common_scheduling_values():
@@ -47,7 +49,7 @@ def test_a_workload_replaces_the_common_scheduling_values():
     assert [pod["nodeSelector"]["pool"] for pod in pods] == ["control", "system", "system"]
     assert [bool(pod["affinity"]["podAntiAffinity"]) for pod in pods] == [True, False, True]
     selectors = [pod["topologySpreadConstraints"][0]["labelSelector"] for pod in pods]
-    components = [one["matchLabels"]["app.kubernetes.io/component"] for one in selectors]
+    components = [item["matchLabels"]["app.kubernetes.io/component"] for item in selectors]
     assert components == ["controller", "gateway", "activator"]
 
 
@@ -84,7 +86,7 @@ def test_monitors_take_relabelings():
     )
     specs = [obj["spec"] for obj in objects if obj["kind"].endswith("Monitor")]
     endpoints = [(spec.get("endpoints") or spec["podMetricsEndpoints"])[0] for spec in specs]
-    assert [{key: one[key] for key in rules} for one in endpoints] == [rules] * 3
+    assert [{key: endpoint[key] for key in rules} for endpoint in endpoints] == [rules] * 3
 
 
 def test_adding_a_team_changes_no_pod():

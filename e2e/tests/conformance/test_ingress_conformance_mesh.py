@@ -26,7 +26,7 @@ def install_gateways(bed):
     local["metadata"]["labels"] = {"experimental.istio.io/disable-gateway-port-translation": "true"}
     ports = {gateway_config.PUBLIC: gateways.PLAIN, gateway_config.LOCAL: gateways.LOCAL}
     manifests.apply(
-        bed, [local, *(gateway_config.build_istio_gateway(*one) for one in ports.items())]
+        bed, [local, *(gateway_config.build_istio_gateway(*item) for item in ports.items())]
     )
 
 

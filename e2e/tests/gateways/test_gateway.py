@@ -153,8 +153,8 @@ def test_two_hops_with_a_split_on_the_second(bed: Bed) -> None:
     ask = functools.partial(stub.fetch, bed.gateway.address, "/v1", host="outer.istio.test")
     poll.until("an answer", ask, seconds=30)
     responses = [ask() for _ in range(REQUESTS)]
-    assert {one["host"] for one in responses} == {"inner.default.svc.cluster.local"}
-    seconds = sum(one["name"] == "second" for one in responses)
+    assert {response["host"] for response in responses} == {"inner.default.svc.cluster.local"}
+    seconds = sum(response["name"] == "second" for response in responses)
     assert abs(seconds - REQUESTS * 0.2) < 5 * (REQUESTS * 0.2 * 0.8) ** 0.5
 
 

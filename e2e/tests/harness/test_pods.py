@@ -139,7 +139,7 @@ def test_init_containers_run_in_order(bed: Bed, pods: PodRuntime) -> None:
     _wait_ready(bed, "pod/ordered")
     _wait_log(pods, "ordered", "main", "first\nsecond\n")
     inits = _get(bed, "pod/ordered")["status"]["initContainerStatuses"]
-    assert [one["restartCount"] for one in inits] == [1, 0]
+    assert [item["restartCount"] for item in inits] == [1, 0]
 
 
 def test_environment_and_files_are_those_of_the_object(bed: Bed, pods: PodRuntime) -> None:
@@ -181,7 +181,11 @@ def test_nothing_is_left_of_a_deleted_pod(bed: Bed, pods: PodRuntime) -> None:
         objects.dump_yaml(objects.build_pod("leaving", {"image": "shell", "args": ["-c", script]}))
     )
     _wait_ready(bed, "pod/leaving")
-    (place,) = [one for one in runtime.list_namespaces() if one.endswith(".default.leaving")]
+    (place,) = [
+        namespace
+        for namespace in runtime.list_namespaces()
+        if namespace.endswith(".default.leaving")
+    ]
     bed.kubectl("delete", "pod", "leaving", "--wait")
     assert pods.log("default", "leaving", "c") == "asked\n"
     assert place not in runtime.list_namespaces()
@@ -229,10 +233,10 @@ def _ready(bed: Bed, service: str) -> set[str]:
     label = f"kubernetes.io/service-name={service}"
     slices = json.loads(bed.kubectl("get", "endpointslices", "-l", label, "-o", "json"))["items"]
     return {
-        one["targetRef"]["name"]
+        endpoint["targetRef"]["name"]
         for piece in slices
-        for one in piece.get("endpoints") or ()
-        if one["conditions"]["ready"]
+        for endpoint in piece.get("endpoints") or ()
+        if endpoint["conditions"]["ready"]
     }
 
 

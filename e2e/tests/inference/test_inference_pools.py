@@ -63,7 +63,8 @@ class Lab:
         """Return the outcomes of some requests: a status, "unpicked" or the picked pod's model."""
         address = address or self.get("service", "inner-istio")["spec"]["clusterIP"]
         pods = {
-            one["metadata"]["name"]: one["status"].get("podIP") for one in self.get("pods")["items"]
+            item["metadata"]["name"]: item["status"].get("podIP")
+            for item in self.get("pods")["items"]
         }
         opener = urllib.request.build_opener(urllib.request.ProxyHandler({}))
         body = json.dumps({"model": "tiny", "prompt": "hello"}).encode()
@@ -99,8 +100,8 @@ class Lab:
 
     def list_problems(self):
         """Return the advice for each problem of a pool or an LLMInferenceService, by code."""
-        found = (one for one in self.shell.check() if one["level"] != "info")
-        return {one["code"]: one["help"] for one in found if one["code"].startswith("IC82")}
+        found = (item for item in self.shell.check() if item["level"] != "info")
+        return {item["code"]: item["help"] for item in found if item["code"].startswith("IC82")}
 
     def expect_health(self, *names):
         for name in names:
@@ -192,7 +193,7 @@ def deploy_service(lab, service):
     """Store a service, and the objects that KServe would create for it."""
     lab.apply(service)
     children = m.predict_children(lab.get("llminferenceservice", "poet"), m.private_gateway())
-    selectors = {one["metadata"]["name"]: one["spec"].get("selector") for one in children}
+    selectors = {child["metadata"]["name"]: child["spec"].get("selector") for child in children}
     servers, pickers = selectors["poet-kserve-workload-svc"], selectors["poet-epp-service"]
     lab.apply(
         *children,
@@ -216,19 +217,19 @@ def poet(lab):
     assert "poet-epp-service.lab.svc.cluster.local" in lab.list_problems()["IC8213"]
     lab.apply(m.destination_rule("poet-epp-service"))
     lab.expect("/lab/poet", "poet-kserve")
-    return next(one for one in children if one["kind"] == "HTTPRoute"), key
+    return next(child for child in children if child["kind"] == "HTTPRoute"), key
 
 
 def test_the_api_server_refuses_the_matches_of_an_eighth_adapter(lab, poet):
     route = json.loads(json.dumps(poet[0]))
-    rule = next(one for one in route["spec"]["rules"] if one["name"] == "v1-model-routing")
+    rule = next(rule for rule in route["spec"]["rules"] if rule["name"] == "v1-model-routing")
     rule["matches"] = rule["matches"][:8] * 9
     with pytest.raises(KubectlError, match="at most 64"):
         lab.apply(route)
     (lab.shell.folder / "poet.json").write_text(json.dumps(m.member("poet", adapters="abcdefgh")))
     output = lab.shell.run("ingressctl check -f poet.json -o json --exit-zero")
     found = json.loads(output)["introduced"]
-    assert any(one["code"] == "IC8201" and "72 items" in one["message"] for one in found), found
+    assert any(item["code"] == "IC8201" and "72 items" in item["message"] for item in found), found
 
 
 def test_the_openai_client_streams_through_the_model_host(lab, poet):

@@ -109,7 +109,7 @@ def test_the_manual_serves_a_model_and_protects_every_host(bed, shell, gateway, 
     hosts = ("iris-default.example.com", "iris-predictor-default.example.com", "iris.example.org")
     urls = [f"http://{host}/" for host in (*hosts, "example.com/default/iris")]
     assert [gateway.send(url).version for url in urls] == ["v1"] * len(urls)
-    assert not [one for one in shell.check() if one["level"] != "info"]
+    assert not [item for item in shell.check() if item["level"] != "info"]
 
     policy = yaml.safe_load(terminal.read_block("Protect a service", "yaml", PAGE))
     (provider,) = policy["spec"]["jwt"]["providers"]
@@ -118,7 +118,7 @@ def test_the_manual_serves_a_model_and_protects_every_host(bed, shell, gateway, 
     provider["localJWKS"] = {"type": "Inline", "inline": json.dumps({"keys": [key]})}
     manifests.apply(bed, [policy])
     gateway.wait("every URL needs a token", lambda: {gateway.send(u).status for u in urls} == {401})
-    assert "IC8041" not in {one["code"] for one in shell.check()}
+    assert "IC8041" not in {item["code"] for item in shell.check()}
     assert "SecurityPolicy default/iris (jwt)" in shell.run(f"ingressctl explain {urls[0]}")
     chart.check_controllers(bed)
 

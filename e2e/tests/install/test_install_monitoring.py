@@ -49,12 +49,12 @@ def shell(bed, pods):
 
 def list_rules(bed):
     rule = json.loads(bed.kubectl("get", "prometheusrule/ingressctl", "-n=ingressctl", "-o=json"))
-    return {one["alert"]: one["expr"] for one in rule["spec"]["groups"][0]["rules"]}
+    return {item["alert"]: item["expr"] for item in rule["spec"]["groups"][0]["rules"]}
 
 
 def list_alerts(state=".+", period="1s"):
     found = monitoring.query(f'last_over_time(ALERTS{{alertstate=~"{state}"}}[{period}])')
-    return {one.labels["alertname"] for one in found}
+    return {item.labels["alertname"] for item in found}
 
 
 def wait_for_alerts(*names, state=".+"):
@@ -66,11 +66,13 @@ def wait_for_alerts(*names, state=".+"):
 def list_dashboard_queries(shell):
     shell.run(terminal.read_block("Dashboard", "sh", PAGE))
     dashboard = json.loads((shell.folder / "dashboard.json").read_text())
-    queries = [one["expr"] for panel in dashboard["panels"] for one in panel.get("targets", ())]
+    queries = [
+        target["expr"] for panel in dashboard["panels"] for target in panel.get("targets", ())
+    ]
     _, namespaces, _ = dashboard["templating"]["list"]
     selector, label = re.fullmatch(r"label_values\((.*), (\w+)\)", namespaces["query"]).groups()
     for name, value in VARIABLES.items():
-        queries = [one.replace(name, value) for one in queries]
+        queries = [item.replace(name, value) for item in queries]
     return [*queries, f'count by ({label}) ({selector[:-1]}, {label}="default"}})']
 
 
@@ -117,9 +119,9 @@ def test_faults_raise_their_alerts_and_every_panel_has_data(bed, shell):
         queries = list_dashboard_queries(shell)
         # `>= 0` drops NaN. A panel is a graph, so it has data if any recent point has.
         assert not [
-            one
-            for one in queries
-            if not monitoring.query(f"count_over_time((({one}) >= 0)[2m:1s])")
+            item
+            for item in queries
+            if not monitoring.query(f"count_over_time((({item}) >= 0)[2m:1s])")
         ]
     poll.until(
         "the alert has ended with its service",

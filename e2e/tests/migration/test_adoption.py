@@ -57,7 +57,7 @@ def test_beside_then_alone(bed):
     assert get_condition_status({"status": status()}, "Ready") == "True", status()
     assert routed_ports() == {8080}
     ports = get(bed, "service", "iris-predictor")["spec"]["ports"]
-    assert {(one["port"], one["targetPort"], one.get("appProtocol")) for one in ports} == {
+    assert {(port["port"], port["targetPort"], port.get("appProtocol")) for port in ports} == {
         (80, 9000, "kubernetes.io/h2c"),
         (8080, 8080, None),
     }

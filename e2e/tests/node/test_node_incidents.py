@@ -66,7 +66,7 @@ def wait_for_status(service, status):
 
 def list_alerts(severity=".+"):
     found = monitoring.query(f'ALERTS{{alertstate="firing", severity=~"{severity}"}}', PROMETHEUS)
-    return {one.labels["alertname"].removeprefix("Ingressctl"): one.labels for one in found}
+    return {item.labels["alertname"].removeprefix("Ingressctl"): item.labels for item in found}
 
 
 def wait_for_alert(name, *services):

@@ -54,7 +54,7 @@ def test_each_release_wakes_and_serves_only_its_own_services(node):
         )
         gateway = find_gateway(node, release)
         statuses = {
-            one: stub.fetch_status(gateway, f"model-{one}.example.com") for one in TEAMS.values()
+            item: stub.fetch_status(gateway, f"model-{item}.example.com") for item in TEAMS.values()
         }
         assert statuses == {**dict.fromkeys(TEAMS.values(), 404), team: 200}
         assert "Traceback" not in node.read_pod_logs(release)

@@ -70,7 +70,9 @@ def wait_for_canaries(node):
         iris, wine = (read(node, "isvc", name).get("status", {}) for name in ("iris", "wine"))
         traffic = iris.get("components", {}).get("predictor", {}).get("traffic", ())
         split = {target["revisionName"][-1]: target["percent"] for target in traffic}
-        canaries = [(one["ready"], one["trafficPercent"]) for one in wine.get("canaryStatuses", ())]
+        canaries = [
+            (status["ready"], status["trafficPercent"]) for status in wine.get("canaryStatuses", ())
+        ]
         return split == {"1": 80, "2": 20} and canaries == [(True, 20)]
 
     poll.until("both canaries have 20%", has_both_splits, seconds=workloads.SECONDS, interval=1)

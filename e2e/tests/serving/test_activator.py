@@ -98,7 +98,9 @@ def list_activators(bed):
 async def count_held(pod):
     async with aiohttp.request("GET", f"http://{pod['status']['podIP']}:9090/metrics") as response:
         lines = (await response.text()).splitlines()
-    return sum(float(one.split()[-1]) for one in lines if one.startswith("ingressctl_activator_he"))
+    return sum(
+        float(line.split()[-1]) for line in lines if line.startswith("ingressctl_activator_he")
+    )
 
 
 def test_a_grpc_call_wakes_a_revision(bed, gateway):

@@ -32,7 +32,11 @@ def list_uids(bed):
 
 
 def list_addresses(obj):
-    return {one["ip"] for subset in obj.get("subsets", ()) for one in subset.get("addresses", ())}
+    return {
+        address["ip"]
+        for subset in obj.get("subsets", ())
+        for address in subset.get("addresses", ())
+    }
 
 
 def wait_for_activator(bed, namespace, service):

@@ -58,11 +58,11 @@ def list_pruned(value, schema, path):
 def test_no_field_of_the_sdk_is_unknown(kind, models):
     spec = build_sample(ROOTS[kind], models)
     assert len(spec) > 4
-    assert [one.path for one in unknown_fields.find({"kind": kind, "spec": spec})] == []
+    assert [item.path for item in unknown_fields.find({"kind": kind, "spec": spec})] == []
 
 
 @pytest.mark.parametrize("kind", ROOTS)
 def test_the_crd_keeps_every_field_of_the_sdk(kind, models):
-    (crd,) = (one for one in crds.load_project_crds() if one["spec"]["names"]["kind"] == kind)
+    (crd,) = (item for item in crds.load_project_crds() if item["spec"]["names"]["kind"] == kind)
     schema = crd["spec"]["versions"][0]["schema"]["openAPIV3Schema"]["properties"]["spec"]
     assert list(list_pruned(build_sample(ROOTS[kind], models), schema, "spec")) == []

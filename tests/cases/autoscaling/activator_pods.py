@@ -50,7 +50,9 @@ def compute_capacity(share):
 def run_pick_indices(case):
     def apply(step):
         pods, total = name_pods(step["pods"]), step["activators"]
-        shares = [assign_pods(pods, 1, Position(one, total)).endpoints for one in range(total)]
+        shares = [
+            assign_pods(pods, 1, Position(number, total)).endpoints for number in range(total)
+        ]
         size = min(map(len, shares))
         begin = pods.index(shares[step["index"]][0])
         remnants = sum(len(share) > size for share in shares)
@@ -144,8 +146,8 @@ def run_stats(case):
         stats = sorted(report.stats, key=lambda stat: stat.name) if report else []
         assert expected or not stats
         return [
-            {"revision": one.name, "concurrency": one.concurrency, "requests": one.requests}
-            for one in stats
+            {"revision": item.name, "concurrency": item.concurrency, "requests": item.requests}
+            for item in stats
         ]
 
     return [apply(*pair) for pair in zip(case["series"], case["expect"], strict=True)]

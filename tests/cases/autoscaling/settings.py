@@ -54,13 +54,13 @@ def load_spec(config):
 def run_annotations(case):
     config = case["config"]
     violations = autoscaling.validate(config["annotations"] or {}, load_config(config))
-    errors = [describe_error(one.message, paths=list(one.keys)) for one in violations]
+    errors = [describe_error(item.message, paths=list(item.keys)) for item in violations]
     return describe_verdict(case, errors)
 
 
 def describe_verdict(case, errors):
     order = [error["message"] for error in case["expect"].get("errors", ())]
-    errors.sort(key=lambda one: order.index(one["message"]) if one["message"] in order else -1)
+    errors.sort(key=lambda item: order.index(item["message"]) if item["message"] in order else -1)
     return {"valid": not errors, "errors": errors}
 
 
@@ -75,7 +75,9 @@ def run_validation(case):
     for refusal in refusals:  # Knative merges equal messages, and names fields only in the paths
         message = re.sub(r"(?<=field\(s\)): .*", "", refusal.message)
         paths.setdefault(message, []).append(refusal.path.replace('["', ".").replace('"]', ""))
-    return describe_verdict(case, [describe_error(one, paths=sorted(paths[one])) for one in paths])
+    return describe_verdict(
+        case, [describe_error(path, paths=sorted(paths[path])) for path in paths]
+    )
 
 
 def run_defaults(case):

@@ -99,7 +99,9 @@ def check_reconcile(case: Case) -> list[str]:
     }
     gateways = runner.InjectedGateways(lambda *probe: probe in passed)
     failures = runner.check_reconcile(case, gateways)
-    probed = {f"{case.ingress['metadata']['namespace']}/{one.key}": one for one in gateways.probes}
+    probed = {
+        f"{case.ingress['metadata']['namespace']}/{probe.key}": probe for probe in gateways.probes
+    }
     for answer in (answer for answer in answers if answer["call"] == "DoProbes" and probed):
         failures += comparison.diff_values(
             probed[answer["key"]].version, answer["version"], "probe"

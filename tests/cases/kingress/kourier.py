@@ -75,7 +75,7 @@ def _normalize(table):
         side: {host["domains"][0]: _normalize_host(host) for host in hosts}
         for side, hosts in table["tables"].items()
     }
-    clusters = {one["name"]: one for one in table["clusters"]}
+    clusters = {cluster["name"]: cluster for cluster in table["clusters"]}
     for cluster in clusters.values():
         if upstream := cluster.get("upstreamTLS"):
             upstream.pop("trustedCA", None)
@@ -93,7 +93,9 @@ def _normalize(table):
 
 
 def _normalize_host(host):
-    routes = [{key: value for key, value in one.items() if key != "name"} for one in host["routes"]]
+    routes = [
+        {key: value for key, value in route.items() if key != "name"} for route in host["routes"]
+    ]
     for route in routes:
         if headers := route["match"].pop("headers", None):
             route["match"]["headers"] = {name.lower(): value for name, value in headers.items()}
@@ -137,7 +139,7 @@ class _Resources:
                     for name, host in chosen.items()
                 }
         clusters = map(self._describe_cluster, self._list(names.CLUSTER))
-        used = {one["name"]: one for one in clusters if one["name"]}
+        used = {cluster["name"]: cluster for cluster in clusters if cluster["name"]}
         return {"tables": tables, "clusters": used, "sni": sni}
 
     def _list(self, kind, prefix=""):
@@ -172,7 +174,7 @@ class _Resources:
             if route["name"] == names.NO_RULE or "priority" in route.get("route", {}):
                 continue  # Kourier has no final 404 route, and no copies for uploads
             matchers = route["match"].get("headers", ())
-            headers = {one["name"]: one["string_match"]["exact"] for one in matchers}
+            headers = {item["name"]: item["string_match"]["exact"] for item in matchers}
             if headers.pop("x-forwarded-proto", scheme) != scheme:
                 continue
             match = {"prefix": route["match"]["prefix"], "headers": headers}
@@ -192,9 +194,13 @@ class _Resources:
         described = {
             "clusters": [
                 _drop_empty(
-                    {**_describe_headers(one), "name": self._name(one), "weight": one["weight"]}
+                    {
+                        **_describe_headers(cluster),
+                        "name": self._name(cluster),
+                        "weight": cluster["weight"],
+                    }
                 )
-                for one in action.get("weighted_clusters", {}).get("clusters", single)
+                for cluster in action.get("weighted_clusters", {}).get("clusters", single)
             ],
             "rewriteHost": action.get("host_rewrite_literal"),
             "timeout": action["timeout"],
@@ -214,8 +220,8 @@ class _Resources:
     def _describe_cluster(self, cluster):
         load = cluster.get("load_assignment") or self._dump[names.ENDPOINTS, cluster["name"]]
         sockets = (
-            one["endpoint"]["address"]["socket_address"]
-            for one in load["endpoints"][0].get("lb_endpoints", ())
+            endpoint["endpoint"]["address"]["socket_address"]
+            for endpoint in load["endpoints"][0].get("lb_endpoints", ())
         )
         (protocol,) = cluster["typed_extension_protocol_options"].values()
         described = {
@@ -225,7 +231,7 @@ class _Resources:
             "http2": "http2_protocol_options" in protocol["explicit_http_config"],
             "endpoints": [
                 {"address": one["address"], "port": one["port_value"]}
-                for one in sorted(sockets, key=lambda one: one["address"])
+                for one in sorted(sockets, key=lambda item: item["address"])
             ],
         }
         if socket := cluster.get("transport_socket"):
@@ -240,7 +246,7 @@ def _describe_tls(context):
         "alpn": context.get("alpn_protocols", []),
         "minVersion": context["tls_params"]["tls_minimum_protocol_version"],
         "maxVersion": context["tls_params"]["tls_maximum_protocol_version"],
-        "subjectAltNames": [one["matcher"]["exact"] for one in alt_names],
+        "subjectAltNames": [name["matcher"]["exact"] for name in alt_names],
     }
 
 

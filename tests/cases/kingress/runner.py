@@ -86,7 +86,7 @@ class InjectedGateways:
     def check(self, ingress, probes, reads) -> Readiness:
         self.probes = probes
         return Readiness(
-            all(self.has_passed(one.key, one.version or ingress.hash) for one in probes)
+            all(self.has_passed(probe.key, probe.version or ingress.hash) for probe in probes)
         )
 
 
@@ -146,11 +146,11 @@ def check_reconcile(
     written = [apply.body for stage in plan.stages for apply in stage]
     written += [{**edit.stored, "spec": edit.spec} for edit in plan.edits]
     deletes = (case.expected_extras.get("Writes") or {}).get("deletes") or ()
-    wanted = {(one["resource"], one.get("namespace", ""), one.get("name")) for one in deletes}
+    wanted = {(item["resource"], item.get("namespace", ""), item.get("name")) for item in deletes}
     deleted = {
-        (kinds.BY_IDENTITY[one.ref[:2]].plural, one.ref.namespace, one.ref.name)
-        for one in plan.deletes
-        if not ignore(one.ref)
+        (kinds.BY_IDENTITY[item.ref[:2]].plural, item.ref.namespace, item.ref.name)
+        for item in plan.deletes
+        if not ignore(item.ref)
     }
     expected = (obj for obj in case.expected if not ignore(ref_of(obj)))
     return [

@@ -84,7 +84,7 @@ def _parse_network(case: Case):
 
 
 def _parse_domains(case: Case):
-    return {one.name: dict(one.selector) for one in knative_hosts.list_domains(case.reads())}
+    return {item.name: dict(item.selector) for item in knative_hosts.list_domains(case.reads())}
 
 
 def _select_domain(case: Case):

@@ -95,7 +95,7 @@ def _check_error(case: Case, error) -> list[str]:
 
 def _check_lookups(lookups, table) -> list[str]:
     """Compare the objects that were read, which a controller must watch."""
-    expected = {(one["kind"], one["name"]): False for one in table["missing"]}
+    expected = {(item["kind"], item["name"]): False for item in table["missing"]}
     expected |= {("Configuration", name): True for name in table["configurations"]}
     expected |= {("Revision", name): True for name in table["revisions"]}
     actual = {key: obj is not None for key, obj in lookups.items()}

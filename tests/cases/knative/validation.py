@@ -111,7 +111,7 @@ def _drop_unset(value):
 
 
 def _judge(case: Case, refusals, prefix: str) -> list[str]:
-    errors = [(one.path, one.message) for one in refusals]
+    errors = [(item.path, item.message) for item in refusals]
     if case.error is None:
         return [f"unexpected error: {message}: {path}" for path, message in errors]
     match = case.error["match"]
@@ -120,7 +120,7 @@ def _judge(case: Case, refusals, prefix: str) -> list[str]:
         text, paths = match, ""
     found = [_flatten(path) for path, message in errors if text in message]
     wanted = [_flatten(prefix + path.partition("=")[0]) for path in paths.split(", ")]
-    if all(any(_is_same_field(one, other) for one in found) for other in wanted):
+    if all(any(_is_same_field(item, other) for item in found) for other in wanted):
         return []
     return [f"errors are {errors}, expected {match!r}"]
 

@@ -61,7 +61,7 @@ def check_reconcile(case: Case, reconcile) -> list[str]:
     if stated is None:
         kinds = {obj["kind"] for obj in expected}
         return failures + compare_objects(
-            [one for one in written if one["kind"] in kinds], expected
+            [item for item in written if item["kind"] in kinds], expected
         )
     return [
         *failures,
@@ -112,10 +112,10 @@ def _reduce_writes(spec) -> dict[str, str]:
     Knative recreates a Service to change its type, where ingressctl updates it. Knative also
     deletes a Certificate that it has just updated, because its cache is stale.
     """
-    verbs = {f"{KINDS[one['resource']]} {one['name']}": "delete" for one in spec["deletes"]}
+    verbs = {f"{KINDS[item['resource']]} {item['name']}": "delete" for item in spec["deletes"]}
     deleted = set(verbs)
-    verbs |= {f"{one['kind']} {one['name']}": "update" for one in spec["updates"]}
-    for key in (f"{one['kind']} {one['name']}" for one in spec["creates"]):
+    verbs |= {f"{item['kind']} {item['name']}": "update" for item in spec["updates"]}
+    for key in (f"{item['kind']} {item['name']}" for item in spec["creates"]):
         verbs[key] = "update" if key in deleted else "create"
     return verbs
 

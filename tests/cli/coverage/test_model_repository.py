@@ -106,7 +106,7 @@ def gate(tmp_path, monkeypatch):
             Path(folder, "all.yaml").write_text(version.replace("MODE", mode))
         flags = ("--against", "old", "--prune", "--provider", provider, "-o", "json")
         found = json.loads(run("check", "-f", "new", *flags).out)["introduced"]
-        return {one["code"]: one for one in found if one["level"] != "info"}
+        return {item["code"]: item for item in found if item["level"] != "info"}
 
     return check
 

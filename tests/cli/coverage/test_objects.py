@@ -154,7 +154,7 @@ def test_renaming_a_route_detaches_its_policy():
     objects = repository.start()
     objects["HTTPRoute/api"]["metadata"]["name"] = "api-v2"
     repository.save(objects)
-    assert any("BackendTrafficPolicy lab/limit still refers" in one for one in list_unchecked())
+    assert any("BackendTrafficPolicy lab/limit still refers" in item for item in list_unchecked())
 
 
 def test_a_reference_to_something_outside_the_files_is_not_checked():

@@ -55,5 +55,5 @@ class ApiServer(MockServer):
             {"type": "message_delta", "delta": {}, "usage": {"output_tokens": 5}},
             {"type": "message_stop"},
         )
-        text = "".join(f"event: {one['type']}\ndata: {json.dumps(one)}\n\n" for one in events)
+        text = "".join(f"event: {event['type']}\ndata: {json.dumps(event)}\n\n" for event in events)
         return web.Response(text=text, content_type="text/event-stream")

@@ -107,7 +107,7 @@ async def test_the_scanner_agrees_with_python(tmp_path):
             if result == PODS[b"b"]:
                 fields = parse(content_type, body)
                 expected = [(name, b"bb" if name == "model" else value) for name, value in fields]
-                assert [parse(content_type, one) for one in received] == [expected], (SEED, body)
+                assert [parse(content_type, item) for item in received] == [expected], (SEED, body)
             else:
                 assert received == ([body] if result == PODS[b"org/a"] else []), (SEED, body)
             results[result] += 1

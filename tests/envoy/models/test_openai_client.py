@@ -97,7 +97,9 @@ async def test_a_follow_up_reaches_the_pod_that_stored_the_response(tmp_path, mo
 
         async with connect(host) as client:
             create = client.responses.create
-            unstored = [await create(model="llm", input=str(one), store=False) for one in range(16)]
+            unstored = [
+                await create(model="llm", input=str(number), store=False) for number in range(16)
+            ]
             assert len({reply.model for reply in unstored}) > 1
 
             first = await create(model="llm", input="first")

@@ -77,7 +77,7 @@ class Bodies:
     def _string(self, text):
         spelling = self.random.randrange(6)
         if spelling == 0 and text.isascii():
-            letters = (self.random.choice((r"\u%04x", r"\u%04X")) % ord(one) for one in text)
+            letters = (self.random.choice((r"\u%04x", r"\u%04X")) % ord(item) for item in text)
             return f'"{"".join(letters)}"'
         written = json.dumps(text, ensure_ascii=spelling < 3)
         return written.replace("/", r"\/") if spelling == 1 else written

@@ -18,7 +18,7 @@ def test_every_key_in_the_source_is_registered():
     assert not used - registry.BY_KEY.keys() - registry.INTERNAL_KEYS - NOT_KEYS
 
 
-@pytest.mark.parametrize("annotation", registry.ANNOTATIONS, ids=lambda one: one.key)
+@pytest.mark.parametrize("annotation", registry.ANNOTATIONS, ids=lambda item: item.key)
 def test_the_example_is_valid_and_each_slip_is_recognized(annotation):
     assert validation.check(annotation, annotation.example) is None
     key = annotation.key

@@ -109,7 +109,7 @@ def test_abandoned_requests_are_slower_than_every_bucket(tmp_path):
 
 
 def test_istio_reports_abandoned_requests_with_the_code_0(tmp_path):
-    series = [one.replace("503", "0") for one in list_istio_series("a")]
+    series = [item.replace("503", "0") for item in list_istio_series("a")]
     query = request_metrics.build_error_rate([request_metrics.select_istio_service("ns", "a")], 60)
     check(tmp_path, build_input(series, 1, 1, 1), {query: 500})
 

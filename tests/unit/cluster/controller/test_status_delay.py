@@ -12,7 +12,7 @@ from ingressctl.cluster.controller.status_delay import (
 
 
 def refs(number: int) -> list[Ref]:
-    return [Ref("g", "Kind", "ns", str(one)) for one in range(number)]
+    return [Ref("g", "Kind", "ns", str(item)) for item in range(number)]
 
 
 class Clock:

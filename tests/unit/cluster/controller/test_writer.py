@@ -43,9 +43,9 @@ def plan(name: str, number: int) -> WritePlan:
         {
             "apiVersion": "v1",
             "kind": "Service",
-            "metadata": {"name": f"{name}-{one}", "namespace": "team"},
+            "metadata": {"name": f"{name}-{item}", "namespace": "team"},
         }
-        for one in range(number)
+        for item in range(number)
     ]
     return WritePlan(stages=(tuple(Apply(ref=ref_of(body), body=body) for body in bodies),))
 
@@ -70,5 +70,7 @@ async def test_bulk_writes_leave_capacity_for_edits() -> None:
         assert server.asked[-1].startswith("edit")
         server.free.set()
     assert sorted(learned) == sorted(
-        f"{name}-{one}" for name in ("bulk", "edit", "more") for one in range(MAX_CONCURRENT_WRITES)
+        f"{name}-{number}"
+        for name in ("bulk", "edit", "more")
+        for number in range(MAX_CONCURRENT_WRITES)
     )

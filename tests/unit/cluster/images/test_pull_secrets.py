@@ -51,4 +51,4 @@ def test_credentials_apply_by_host_and_path(url, image, applies):
 )
 def test_the_legacy_format_is_read_and_malformed_content_is_ignored(content, count):
     secret = {"data": {".dockercfg": base64.b64encode(content).decode()}}
-    assert [one.authorization for one in pull_secrets.parse_secret(secret)] == [BASIC] * count
+    assert [item.authorization for item in pull_secrets.parse_secret(secret)] == [BASIC] * count

@@ -65,7 +65,7 @@ async def test_a_retry_for_a_deleted_revision_is_refused_and_leaves_no_series():
         changes = (await first.wait_for_response()).request_headers.response.header_mutation
         source.delete()
 
-        headers = {one.header.key: one.header.raw_value for one in changes.set_headers}
+        headers = {header.header.key: header.header.raw_value for header in changes.set_headers}
         retry = Call(headers, {sidecar.RETRY_METADATA: "true"})
         tasks.create_task(handler.handle(retry))
         refusal = (await retry.wait_for_response()).immediate_response

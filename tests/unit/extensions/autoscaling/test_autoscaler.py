@@ -111,7 +111,7 @@ def test_bounds_at_startup_on_activation_under_load_and_when_idle(annotations, c
     revision = Simulation(annotations, **config)
     seen = [revision.autoscaler.desired, revision.hold(100), revision.run(20)]
     revision.hold(0)
-    assert tuple(one.replicas for one in (*seen, revision.run(60))) == sizes
+    assert tuple(item.replicas for item in (*seen, revision.run(60))) == sizes
 
 
 def test_a_revision_without_a_route_ignores_its_minimum():

@@ -127,7 +127,7 @@ def test_fix_that_is_not_reconciled_yet_is_waited_for(mode):
 def simulate(obj):
     world = Snapshot.of([*configure("gateway_api", secondHop=HOP, enableGatewayApi=True), obj])
     objects = list(engine.run(world, SETTINGS, now=NOW).snapshot)
-    return objects, {one["kind"]: one for one in objects}
+    return objects, {obj["kind"]: obj for obj in objects}
 
 
 def test_a_canary_without_any_route_has_no_weights_to_wait_for():

@@ -67,7 +67,9 @@ def test_a_promotion_waits_for_the_rollout(provider: str) -> None:
     assert cluster.run()[V2] == 50
     assert cluster.hold(STABLE, {}) == {STABLE: 80, V3: 20}
     assert not cluster.get("Deployment", V2)
-    assert [one["name"] for one in cluster.objects[IRIS]["status"]["canaryStatuses"]] == ["v3"]
+    assert [status["name"] for status in cluster.objects[IRIS]["status"]["canaryStatuses"]] == [
+        "v3"
+    ]
 
 
 def test_a_deleted_route_comes_back_during_a_rollout() -> None:
@@ -354,5 +356,5 @@ def test_describe_shows_the_share_of_a_leaving_canary() -> None:
         now=cluster.now,
         providers=registry.load_providers(),
     )
-    shares = [(one.role, one.desired, one.served) for one in description.splits[0].shares]
+    shares = [(item.role, item.desired, item.served) for item in description.splits[0].shares]
     assert shares == [("stable", 80, 30), ("canary", 20, 20), ("leaving", 0, 50)]

@@ -18,17 +18,17 @@ ENVOY_GATEWAY = {"gatewayImplementation": "envoy-gateway"}
 
 
 def list_series(cluster):
-    return [one.requests for one in reconcile(cluster).outcome.rollout.series]
+    return [item.requests for item in reconcile(cluster).outcome.rollout.series]
 
 
 def list_findings(cluster):
-    found = (one for one in reconcile(cluster).findings if one.code == "IC7203")
-    return [f"{findings.get_level(one)}: {findings.format_message(one)}" for one in found]
+    found = (finding for finding in reconcile(cluster).findings if finding.code == "IC7203")
+    return [f"{findings.get_level(item)}: {findings.format_message(item)}" for item in found]
 
 
 def report_controller(cluster, name):
     for route in [obj for obj in cluster.snapshot if kind_of(obj) == HTTP_ROUTE]:
-        conditions = [{"type": one, "status": "True"} for one in ("Accepted", "ResolvedRefs")]
+        conditions = [{"type": item, "status": "True"} for item in ("Accepted", "ResolvedRefs")]
         parents = [
             {"parentRef": parent, "controllerName": name, "conditions": conditions}
             for parent in route["spec"]["parentRefs"]
@@ -47,7 +47,7 @@ def report_controller(cluster, name):
 )
 def test_series_of_a_standard_canary(provider, ingress, selector):
     cluster = start(provider, **ingress)
-    assert any(selector in one for one in list_series(cluster)), list_series(cluster)
+    assert any(selector in item for item in list_series(cluster)), list_series(cluster)
     assert (progress(cluster).weight, list_findings(cluster)) == (10, [])
 
 
@@ -63,7 +63,7 @@ def test_route_status_identifies_the_gateway(controller, selector):
     (notice,) = list_findings(cluster)
     assert notice.startswith("info: ")
     report_controller(cluster, controller)
-    assert {selector in one for one in list_series(cluster)} == {True}
+    assert {selector in item for item in list_series(cluster)} == {True}
     assert (progress(cluster).weight, list_findings(cluster)) == (10, [])
 
 
@@ -97,7 +97,7 @@ def test_only_built_in_gates_separate_the_backends():
     annotate(cluster, BUILT_IN)
     assert has_filters()
     store(cluster, step=3, weight=100)
-    assert {"/backend/1" in one for one in list_series(cluster)} == {True}
+    assert {"/backend/1" in item for item in list_series(cluster)} == {True}
     annotate(cluster, None)
     assert not has_filters()
 

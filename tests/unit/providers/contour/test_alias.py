@@ -11,7 +11,14 @@ def test_it_declares_the_port_that_a_domain_mapping_routes_to(monkeypatch):
     target = ("serving.kserve.io/v1beta1", "InferenceService", "iris")
     service = builders.service(annotations={}, mode="Knative")
     cluster.apply(service, builders.mapping("iris.example.org", *target))
-    routes = (one for proxy in cluster.snapshot.list(HTTP_PROXY) for one in proxy["spec"]["routes"])
-    used = {one["port"] for route in routes for one in route["services"] if one["name"] == "iris"}
+    routes = (
+        route for proxy in cluster.snapshot.list(HTTP_PROXY) for route in proxy["spec"]["routes"]
+    )
+    used = {
+        service["port"]
+        for route in routes
+        for service in route["services"]
+        if service["name"] == "iris"
+    }
     alias = cluster.snapshot.get(Ref(*SERVICE, builders.NAMESPACE, "iris"))
     assert used == {port["port"] for port in alias["spec"]["ports"]} == {80}

@@ -30,12 +30,12 @@ def store(proxy):
 
 
 def list_serving(proxy):
-    return {one.service.name for one in HttpProxyFormat().list_backends(proxy)}
+    return {backend.service.name for backend in HttpProxyFormat().list_backends(proxy)}
 
 
 def list_loaded(proxy):
     spec = proxy["spec"]
-    names = {one["name"] for route in spec.get("routes", ()) for one in route["services"]}
+    names = {service["name"] for route in spec.get("routes", ()) for service in route["services"]}
     return names | ({"hop"} if "includes" in spec else set())
 
 

@@ -82,7 +82,9 @@ def test_hosts_are_probed_where_clients_reach_them():
     rules = (rule(HOST), rule("plain.org"), rule(LOCAL_HOST))
     obj = kingress(*rules, tls=[build.certificate("cert", HOST)], httpOption="Redirected")
     probes = translate(obj, BACKEND).probes
-    assert [(one.hosts, one.service.name, one.port, one.accepts_redirect) for one in probes] == [
+    assert [
+        (probe.hosts, probe.service.name, probe.port, probe.accepts_redirect) for probe in probes
+    ] == [
         ((HOST,), "ingressctl-gateway", 443, False),
         (("plain.org",), "ingressctl-gateway", 80, True),
         ((LOCAL_HOST,), "ingressctl-gateway-internal", 80, False),

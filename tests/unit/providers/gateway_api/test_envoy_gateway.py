@@ -139,7 +139,7 @@ def test_the_order_of_rules_changes_no_destination(tag, path):
         (iris,) = snapshot.list(ref_of(service())[:2])
         url = iris["status"]["url"].partition("://")[2].partition("/")[0]
         urls = (f"{url}/team-a/iris{path}", f"iris-team-a.{url}{path}")
-        return [get_destination(send(snapshot, one, **{TAG_HEADER: tag})) for one in urls]
+        return [get_destination(send(snapshot, url, **{TAG_HEADER: tag})) for url in urls]
 
     expected = find()
     assert 404 not in expected
@@ -228,7 +228,7 @@ ROUTE_KINDS = ("HTTPRoute", "VirtualService", "Ingress", "HTTPProxy")
 @pytest.mark.parametrize(("obj", "label"), [(service(), SERVICE_LABEL), (graph(), GRAPH_LABEL)])
 def test_every_route_has_its_owners_label(name, obj, label):
     snapshot = simulate(obj, provider=name, pathTemplate="/{{ .Namespace }}/{{ .Name }}")
-    routes = [one for one in snapshot if one["kind"] in ROUTE_KINDS]
+    routes = [obj for obj in snapshot if obj["kind"] in ROUTE_KINDS]
     assert {labels_of(route).get(label) for route in routes} == {ref_of(obj).name}
 
 

@@ -142,7 +142,7 @@ def test_mesh_routes_keep_every_feature():
 
     def list_mesh_routes(**ingress):
         routes, _ = simulate(obj, **ingress)
-        return [one for one in routes if one["spec"]["parentRefs"][0]["kind"] == "Service"]
+        return [route for route in routes if route["spec"]["parentRefs"][0]["kind"] == "Service"]
 
     assert list_mesh_routes(gatewayImplementation="aws-alb") == list_mesh_routes() != []
 
@@ -235,7 +235,7 @@ def test_a_kingress_names_its_revision_on_the_rule(name):
         assert_accepted(cluster.snapshot.list(HTTP_ROUTE), name)
     assert cluster.ready["status"] == "True"
     assert knative.send(cluster) == {"old": 0.1, "new": 0.9}
-    assert {one["Knative-Serving-Revision"] for one in list_set_headers(cluster)} == {"new"}
+    assert {header["Knative-Serving-Revision"] for header in list_set_headers(cluster)} == {"new"}
     assert cluster.codes == ["IC4001"]
 
 

@@ -157,8 +157,8 @@ def test_a_host_with_a_certificate_is_also_probed_over_https(compat, secure):
     cluster.settle(*rules, tls=[tls(HOST)])
     cluster.edit(*rules, tls=[tls(HOST)])
     cluster.step()
-    assert [one.hosts for one in cluster.probes if one.scheme == "https"] == secure
-    assert len({one.key for one in cluster.probes}) == len(cluster.probes) == 3 + len(secure)
+    assert [probe.hosts for probe in cluster.probes if probe.scheme == "https"] == secure
+    assert len({probe.key for probe in cluster.probes}) == len(cluster.probes) == 3 + len(secure)
 
 
 def test_nothing_is_redirected_before_there_is_a_certificate():

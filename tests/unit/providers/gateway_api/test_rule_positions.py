@@ -50,8 +50,8 @@ def store(route, *, is_reported=True):
         for kind in ("Accepted", "ResolvedRefs")
     ]
     parents = [
-        {"controllerName": CONTROLLER, "conditions": found, "parentRef": one}
-        for one in route["spec"].get("parentRefs", [{}])
+        {"controllerName": CONTROLLER, "conditions": found, "parentRef": parent}
+        for parent in route["spec"].get("parentRefs", [{}])
     ]
     metadata = {**route["metadata"], "generation": 2, "managedFields": [entry]}
     return {**route, "metadata": metadata, "status": {"parents": parents}}
@@ -163,14 +163,15 @@ def test_a_service_that_gets_keys_is_not_ready_before_its_open_rules_are_gone(mo
     routes, history = cluster.snapshot.list(HTTP_ROUTE), []
     for _ in range(3):
         cluster.snapshot = cluster.snapshot.overlay(
-            store({**cluster.snapshot.get(ref_of(one)), "spec": one["spec"]}) for one in routes
+            store({**cluster.snapshot.get(ref_of(route)), "spec": route["spec"]})
+            for route in routes
         )
         go_live(cluster)
         step, plan = reconcile(cluster, builders.service(), LATER)
         assert not plan.deletes
         routes = step.output.objects
-        active = (rule for one in routes for rule in list_active(one).values())
-        backends = {one["name"] for rule in active for one in rule["backendRefs"]}
+        active = (rule for route in routes for rule in list_active(route).values())
+        backends = {backend["name"] for rule in active for backend in rule["backendRefs"]}
         history.append(
             (backends, conditions.get_reason(plan.status, "Ready"), step.has_more_stages)
         )

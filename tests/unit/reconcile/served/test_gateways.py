@@ -59,11 +59,11 @@ def map_hosts(cluster):
     for name in ("istio", "gateway_api", "ingress", "contour"):
         table = PROVIDERS[name].read(cluster.snapshot, reads=reader)
         for entry in (
-            one
-            for one in table.entries
-            if "local" not in one and "internal" not in one and one != "mesh"
+            entry
+            for entry in table.entries
+            if "local" not in entry and "internal" not in entry and entry != "mesh"
         ):
-            for host in {host for one in table.hosts for host in one.hosts if "example" in host}:
+            for host in {host for item in table.hosts for host in item.hosts if "example" in host}:
                 if isinstance(table.match(Request("POST", host, "/", entry=entry)), Hop):
                     found.setdefault(entry, set()).add(host)
     return found

@@ -244,9 +244,9 @@ def test_a_revision_gets_longer_timeouts_only_with_another_change():
     def apply(obj):
         cluster.apply(obj)
         outcome = next(step for step in cluster.steps if step.ref == ref_of(build(None))).outcome
-        return next(one.body for one in outcome.children if "template" in one.body["spec"])["spec"][
-            "template"
-        ]
+        return next(child.body for child in outcome.children if "template" in child.body["spec"])[
+            "spec"
+        ]["template"]
 
     def read_limits(template):
         return tuple(map(template["spec"].get, ("responseStartTimeoutSeconds", "timeoutSeconds")))

@@ -107,11 +107,11 @@ SITUATIONS = {
 }
 
 
-@pytest.mark.parametrize("restrict", decision.RESTRICTIONS, ids=lambda one: one.__module__)
+@pytest.mark.parametrize("restrict", decision.RESTRICTIONS, ids=lambda item: item.__module__)
 def test_a_restriction_is_needed(restrict, monkeypatch):
     run, expected = SITUATIONS[restrict]
     assert run(monkeypatch) == expected
-    others = tuple(one for one in decision.RESTRICTIONS if one is not restrict)
+    others = tuple(item for item in decision.RESTRICTIONS if item is not restrict)
     monkeypatch.setattr(decision, "RESTRICTIONS", others)
     assert run(monkeypatch) != expected
 

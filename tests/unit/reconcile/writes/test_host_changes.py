@@ -50,7 +50,7 @@ def route(name: str, backend: str, *hosts: str) -> Raw:
 def hostnames(obj: Raw, *others: Raw, compat: str = "better", provider: str = "") -> list[str]:
     chosen = builders.settings(compat, provider=provider, assume="ready")
     outcome = builders.reconcile(obj, RUNTIME, *others, chosen=chosen)
-    (top,) = [one for one in outcome.routes if one.ref.name == "iris"]
+    (top,) = [item for item in outcome.routes if item.ref.name == "iris"]
     return [host.name for host in top.hosts()]
 
 
@@ -78,7 +78,7 @@ def test_a_component_has_its_own_old_host() -> None:
         route("iris-predictor", "iris-predictor", own_host),
         chosen=builders.settings(assume="ready"),
     )
-    (own,) = [one for one in outcome.routes if one.ref.name == "iris-predictor"]
+    (own,) = [item for item in outcome.routes if item.ref.name == "iris-predictor"]
     assert [host.name for host in own.hosts()] == [
         "iris-predictor-team-a.example.com",
         "iris-predictor-team-a.old.test",
@@ -194,7 +194,12 @@ def led_to(plan: WritePlan) -> set[str]:
     """The backends that have weight in the routes that are written."""
     specs = [apply.body["spec"] for stage in plan.stages for apply in stage]
     rules = [rule for spec in specs for rule in spec.get("rules", ())]
-    return {one["name"] for rule in rules for one in rule["backendRefs"] if one.get("weight", 1)}
+    return {
+        backend["name"]
+        for rule in rules
+        for backend in rule["backendRefs"]
+        if backend.get("weight", 1)
+    }
 
 
 def written(plan: WritePlan) -> set[str]:

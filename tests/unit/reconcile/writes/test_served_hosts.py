@@ -36,7 +36,7 @@ def claimed(obj: Raw, _: Reader) -> tuple[Claim, ...]:
 
 def hosts(obj: Raw, *others: Raw) -> set[str]:
     store = ObjectStore(Settings(), (Claimant(KIND, claimed),))
-    store.apply_changes([(ref_of(one), one) for one in (obj, *others)])
+    store.apply_changes([(ref_of(item), item) for item in (obj, *others)])
     store.schedule_claims()
     while store.pending_claims:
         store.refresh_claims()

@@ -88,7 +88,7 @@ def test_a_revision_is_forgotten_after_a_period_without_load():
     for now in (0.5, 1):
         tracker.end_request(key, now)
     reports = [tracker.end_period(now).stats for now in (1, 2, 3)]
-    assert [[(one.concurrency, one.requests) for one in stats] for stats in reports] == [
+    assert [[(item.concurrency, item.requests) for item in stats] for stats in reports] == [
         [(0.5, 1)],
         [(0, 0)],
         [],

@@ -30,7 +30,7 @@ OTHER = kingress(rule(OTHER_HOST), name="other", tls=tls_for(OTHER_HOST))
 
 
 def deploy(origin, *ingresses):
-    return [origin, *(obj for one in ingresses for obj in list_written(translate(one, origin)))]
+    return [origin, *(obj for item in ingresses for obj in list_written(translate(item, origin)))]
 
 
 def list_servers(translation):

@@ -23,7 +23,9 @@ def condition(kind, status, age=0, **more):
 
 
 def find_child(outcome, resource):
-    return next((one.body for one in outcome.children if one.ref[:2] == resource.identity), None)
+    return next(
+        (child.body for child in outcome.children if child.ref[:2] == resource.identity), None
+    )
 
 
 def get_patched_replicas(outcome):

@@ -87,7 +87,10 @@ def test_settings_add_volumes():
     cluster.configure("deployment", {"queue-sidecar-token-audiences": "vault, "})
     cluster.configure("observability", {"logging.enable-var-log-collection": "true"})
     spec = cluster.template["spec"]
-    mounts = [[mount["mountPath"] for mount in one["volumeMounts"]] for one in spec["containers"]]
+    mounts = [
+        [mount["mountPath"] for mount in container["volumeMounts"]]
+        for container in spec["containers"]
+    ]
     assert mounts == [["/var/log"], ["/etc/podinfo", "/var/run/secrets/tokens"]]
     assert len(spec["volumes"]) == 3
 

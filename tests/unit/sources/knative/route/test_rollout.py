@@ -89,7 +89,7 @@ def take_step(state, by_tag, now, seconds):
     assert stored == state
     state = rollout.advance(rollout.schedule(stored, now, seconds), rollout.build_goal(by_tag), now)
     for tag, targets in by_tag.items():
-        shares = [one for target in targets for one in state.list_shares(tag, target)]
+        shares = [item for target in targets for item in state.list_shares(tag, target)]
         assert sum(share.percent for share in shares) == 100
         assert all(share.percent >= 0 for share in shares)
     return state

@@ -52,7 +52,7 @@ def test_an_edit_is_ready_once_no_old_router_is_left(source):
         steps.append(report(cluster, **status))
     assert cluster.condition("Ready")[:2] == ("Unknown", "RouterUpdating")
     assert (cluster.url(), bool(cluster.get(ROUTE))) == (url, True)
-    assert not [one for step in steps for one in step.outcome.events if one.type == "Warning"]
+    assert not [event for step in steps for event in step.outcome.events if event.type == "Warning"]
     report(cluster, replicas=1, updatedReplicas=1)
     assert cluster.condition("Ready")[0] == "True"
 

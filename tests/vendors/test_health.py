@@ -13,6 +13,7 @@ from random import Random
 import pytest
 import yaml
 
+from ingressctl.api.kserve import rollouts
 from ingressctl.api.refs import Ref, ref_of
 from ingressctl.core.kinds import COLLECTOR, DEPLOYMENT
 from ingressctl.sources.kserve.pods import download_failures, names
@@ -134,7 +135,8 @@ def test_a_service_is_current_exactly_when_its_latest_spec_is_served(judge, star
                 spec[field] = rng.choice((1, 1, 1, -1) if field == "replicas" else range(1, 50))
                 cluster.apply(build_service(**spec))
         if (edited := cluster.get(build_service()))["metadata"]["generation"] != before:
-            assert judge(edited)["kstatus"] == "InProgress"
+            verdict = judge(edited)
+            assert (verdict["kstatus"], verdict["override"]) == ("InProgress", "Progressing")
         cluster.settle()
         verdict = judge(cluster.get(build_service()))
         if spec["replicas"] < 0 or not cluster.get(RUNTIME):
@@ -217,15 +219,50 @@ def test_a_rejected_model_is_never_healthy_and_fails_until_it_is_replaced(judge,
             assert (set(seen), seen[-1]) == ({("InProgress", "Progressing"), final}, final)
 
 
-def test_the_override_sees_a_rollback_beside_kserve(judge):
+def test_the_override_follows_a_rollout_beside_kserve(judge):
+    def record(ref, obj, _):
+        if ref == SERVICE and (progress := rollouts.read_progress(obj)):
+            seen[progress.phase, progress.needs_comparison] = judge(obj)["override"]
+
     with KServeCluster("istio") as cluster:
-        rollout = Rollout(cluster)
+        rollout, seen = Rollout(cluster), {}
+        cluster.api.watchers.append(record)
         rollout.start(BAD)
         rollout.reach("comparison failed")
-        assert judge(cluster.api.objects[SERVICE])["override"] == "Degraded"
+        assert seen == {("Progressing", True): "Progressing", ("RolledBack", True): "Degraded"}
         rollout.start(RIGHT)
         rollout.reach("all steps")
-        assert judge(cluster.api.objects[SERVICE])["override"] != "Degraded"
+        assert judge(cluster.api.objects[SERVICE])["override"] == "Healthy"
+
+
+@pytest.mark.parametrize("kind", ["InferenceService", "InferenceGraph"])
+@pytest.mark.parametrize("observed", [{}, {"observedGeneration": 1}, {"observedGeneration": 7}])
+@pytest.mark.parametrize(
+    ("ready", "routes", "expected"),
+    [
+        ("True", None, "Healthy"),
+        ("True", "True", "Healthy"),
+        ("True", "False", "Progressing"),
+        ("Unknown", "True", "Progressing"),
+    ],
+)
+def test_the_override_ignores_the_generation_that_kserve_reports(
+    judge, kind, observed, ready, routes, expected
+):
+    def build_entry(manager, *fields):
+        owned = {"f:status": {f"f:{field}": {} for field in fields}}
+        return {"manager": manager, "subresource": "status", "fieldsV1": owned}
+
+    obj = objects.obj("serving.kserve.io/v1beta1", kind, "iris")
+    obj["metadata"]["generation"] = 4
+    obj["metadata"]["managedFields"] = [
+        build_entry("manager", "conditions", *observed),
+        build_entry(f"ingressctl-{kind.lower()}", "annotations"),
+    ]
+    annotations = {"ingressctl.dev/route-ready": routes} if routes else {}
+    conditions = [{"type": "Ready", "status": ready}]
+    obj["status"] = {**observed, "conditions": conditions, "annotations": annotations}
+    assert judge(obj)["override"] == expected
 
 
 async def test_knative_kinds_are_current_once_an_edit_is_served(judge, serving_cluster):

@@ -283,6 +283,7 @@ INTERNAL_KEYS = frozenset(
         "port-name",
         "private-tags",
         "provisional-hosts",
+        "reconciling",
         "rollout-models",
         "rollout-progress",
         "route-ready",

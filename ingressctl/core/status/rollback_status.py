@@ -1,4 +1,4 @@
-"""Record a rollback where deployers look for a failure, without making the service unready."""
+"""Record a rollback or a pending comparison where deployers look, and leave the service Ready."""
 
 from __future__ import annotations
 
@@ -11,6 +11,10 @@ from ingressctl.core.status import conditions
 CONDITION = "Stalled"
 ANNOTATION = "ingressctl.dev/stalled"
 """Has the condition's message where KServe writes the conditions."""
+COMPARING_ANNOTATION = "ingressctl.dev/reconciling"
+"""Stands in for the condition Reconciling there. Argo CD's scripts cannot parse the progress."""
+ANNOTATIONS = (ANNOTATION, COMPARING_ANNOTATION)
+COMPARING = "the canary has not passed its comparison yet"
 
 
 def describe(status: Mapping[str, Any]) -> str:
@@ -21,6 +25,19 @@ def describe(status: Mapping[str, Any]) -> str:
     if conditions.get_status(status, "Stopped") == "True":
         return ""
     return f"the new model of {progress.canary} was rolled back: {progress.message}"
+
+
+def is_comparing(status: Mapping[str, Any]) -> bool:
+    """Deployers wait for this verdict, but not for the steps, which can outlast their timeout."""
+    progress = rollouts.read_progress({"status": status})
+    return progress is not None and progress.phase == "Progressing" and progress.needs_comparison
+
+
+def build_annotations(status: Mapping[str, Any]) -> dict[str, str]:
+    """Return the status annotations that tell deployers of a rollout beside KServe."""
+    if message := describe(status):
+        return {ANNOTATION: message}
+    return {COMPARING_ANNOTATION: COMPARING} if is_comparing(status) else {}
 
 
 def with_condition(status: Mapping[str, Any]) -> Mapping[str, Any]:

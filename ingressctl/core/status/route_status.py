@@ -27,7 +27,7 @@ ROUTER_ANNOTATION = "ingressctl.dev/router-update"
 """Changes whenever KServe has to update the router of a graph."""
 UNPUBLISHED_ANNOTATION = "ingressctl.dev/unpublished"
 """Marks a graph that KServe left without a route, until ingressctl gives it one."""
-_ANNOTATIONS = (READY_ANNOTATION, URL_ANNOTATION, STATUS_ANNOTATION, rollback_status.ANNOTATION)
+_ANNOTATIONS = (READY_ANNOTATION, URL_ANNOTATION, STATUS_ANNOTATION, *rollback_status.ANNOTATIONS)
 _URL_FIELDS = ("url", "address")
 
 Status = Mapping[str, Any]
@@ -97,12 +97,11 @@ def encode(obj: Raw, desired: Status) -> Status:
     stored = route_record.with_text(stored, route_record.get_text({"status": desired}))
     stored = _copy_graph_annotations(stored, desired)
     ready = conditions.get_status(desired, types.route)
+    annotations = rollback_status.build_annotations(desired)
     if not ready:
-        return _with_annotations(stored, {})
+        return _with_annotations(stored, annotations)
     text = msgspec.json.encode(_route_part(desired, stored, types), order="sorted").decode()
-    annotations = {READY_ANNOTATION: ready, STATUS_ANNOTATION: text}
-    if rollback := rollback_status.describe(desired):
-        annotations[rollback_status.ANNOTATION] = rollback
+    annotations |= {READY_ANNOTATION: ready, STATUS_ANNOTATION: text}
     if desired.get("url") and (
         ready == "True" or URL_ANNOTATION in get_mapping(stored, "annotations")
     ):

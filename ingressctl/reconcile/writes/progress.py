@@ -13,7 +13,6 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from ingressctl.api.kserve import rollouts
 from ingressctl.api.observed_generation import is_observed
 from ingressctl.api.refs import Raw, ref_of
 from ingressctl.core.kinds import DEPLOYMENT, KNATIVE_SERVICE
@@ -41,8 +40,8 @@ def report(
     is_stalled = conditions.get_status(status, rollback_status.CONDITION)
     may_progress = conditions.get_status(status, "Ready") == "True" and not is_stalled
     message = ""
-    if may_progress and _is_comparing(status):
-        message = "the canary has not passed its comparison yet"
+    if may_progress and rollback_status.is_comparing(status):
+        message = rollback_status.COMPARING
     elif may_progress and not is_served(obj):
         message = next(_list_pending(status, result, snapshot), "")
         # The first Ready has already waited for the gateway.
@@ -59,7 +58,7 @@ def report(
 
 def is_final(stored: Mapping[str, Any]) -> bool:
     """Return whether `report` has nothing to add to or remove from an unchanged status."""
-    is_updating = conditions.get_status(stored, CONDITION) or _is_comparing(stored)
+    is_updating = conditions.get_status(stored, CONDITION) or rollback_status.is_comparing(stored)
     return not is_updating and rollback_status.with_condition(stored) == stored
 
 
@@ -74,12 +73,6 @@ def is_served(obj: Raw) -> bool:
         and conditions.get_status(stored, "Ready") == "True"
         and not conditions.get_status(stored, CONDITION)
     )
-
-
-def _is_comparing(status: Mapping[str, Any]) -> bool:
-    """Deployers wait for this verdict, but not for the steps, which can outlast their timeout."""
-    rollout = rollouts.read_progress({"status": status})
-    return rollout is not None and rollout.phase == "Progressing" and rollout.needs_comparison
 
 
 def _list_pending(

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
 
+from ingressctl.api.kserve import inferenceservices
 from ingressctl.cli import ingress_classes, suggestions, xds_options
 from ingressctl.cli.exit_status import CommandError
 from ingressctl.core.provider import Provider
@@ -48,6 +49,8 @@ def _check_watchable(provider: Provider) -> None:
 
 def select_sources(text: str, settings: Settings, *, knative: bool) -> Mapping[Kind, Reconcile]:
     """Return the sources that --controllers enables, and Serving's. Raises CommandError."""
+    if settings.has_only_rollouts:
+        return {inferenceservices.KIND: pipeline.SOURCES[inferenceservices.KIND]}
     serving = pipeline.SERVING if settings.replaces_serving else {}
     available = ingress_classes.drop_disabled(pipeline.SOURCES, settings)
     if knative and settings.provider == xds_options.PROVIDER and not settings.ingress_classes:

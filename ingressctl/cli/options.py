@@ -188,8 +188,10 @@ class ReconcileFlags:
         typer.Option(
             "--write",
             metavar="PARTS",
-            autocompletion=complete_from("routes", "routes,workloads"),
-            help="Objects that ingressctl manages: routes, or routes,workloads.",
+            autocompletion=complete_from(
+                "routes", "routes,workloads", "routes,rollouts", "rollouts"
+            ),
+            help="What ingressctl manages: routes, workloads, and beside KServe rollouts.",
         ),
     ] = "routes"
     beside: Annotated[

@@ -83,6 +83,8 @@ class Controller(Record, kw_only=True):
     """Whether the other program's webhooks also default and validate the services."""
     overrides_disabled_routing: bool = False
     """Whether the keys that disable routing address only the other program."""
+    drives_revisions: bool = False
+    """Whether rollout plans steer the revisions that KServe creates in Knative mode."""
     lacking: Features = NO_FEATURES
     """The features that are missing because an older release of KServe writes their part."""
 
@@ -157,7 +159,7 @@ _BY_SETUP: dict[Setup, Controller] = {
 
 
 @lru_cache(maxsize=32)
-def describe(setup: Setup, kserve_release: str) -> Controller:
+def describe(setup: Setup, kserve_release: str, *, has_rollouts: bool = False) -> Controller:
     """Return the controller of a set-up with a version of KServe. Raises ValueError."""
     controller = _BY_SETUP[setup]
     is_kserve = {
@@ -166,5 +168,7 @@ def describe(setup: Setup, kserve_release: str) -> Controller:
     }
     missing = releases.find(kserve_release).lacking
     return replace(
-        controller, lacking=frozenset(feature for feature in missing if is_kserve[feature.part])
+        controller,
+        drives_revisions=has_rollouts and is_kserve["workloads"],
+        lacking=frozenset(feature for feature in missing if is_kserve[feature.part]),
     )

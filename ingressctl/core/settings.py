@@ -13,8 +13,9 @@ from ingressctl.core.compat.differences import BETTER, KSERVE, Compat
 from ingressctl.core.controller import Controller, Setup, describe
 
 Assume = Literal["ready", "observed"]
-Part = Literal["routes", "workloads", "serving"]
-"""The objects that a controller can manage. "serving" is those of Knative Serving."""
+Part = Literal["routes", "workloads", "serving", "rollouts"]
+"""What a controller can manage. "serving" is the objects of Knative Serving, and "rollouts" the
+split between the revisions of a service that KServe runs."""
 
 
 class Settings(Record, dict=True):
@@ -81,7 +82,13 @@ class Settings(Record, dict=True):
     @cached_property
     def controller(self) -> Controller:
         """The capabilities of the controllers that write the routes and the workloads."""
-        return describe(self.setup, self.kserve_release or releases.DEVELOPMENT)
+        release = self.kserve_release or releases.DEVELOPMENT
+        return describe(self.setup, release, has_rollouts="rollouts" in self.write)
+
+    @property
+    def has_only_rollouts(self) -> bool:
+        """Whether the reconcilers run rollout plans, and build neither routes nor workloads."""
+        return self.write == {"rollouts"}
 
     @property
     def has_kserve(self) -> bool:
@@ -96,11 +103,12 @@ class Settings(Record, dict=True):
     def with_setup(self, setup: Setup) -> Settings:
         """Return the settings of a set-up. KServe alone has none of ingressctl's features."""
         settings = replace(self, kserve_alone=setup == "kserve", beside_kserve=setup == "beside")
-        if setup == "ingressctl":
-            return replace(settings, write=self.write | {"workloads"})
-        settings = replace(settings, write=self.write - {"workloads"})
         if setup == "beside":
-            return settings
+            return replace(settings, write=self.write - {"workloads"})
+        write: frozenset[Part] = self.write - {"rollouts"} or frozenset({"routes"})
+        if setup == "ingressctl":
+            return replace(settings, write=write | {"workloads"})
+        settings = replace(settings, write=write - {"workloads"})
         return replace(
             settings, compat=KSERVE, provider="", has_second_hop=False, has_llm_services=False
         )

@@ -362,6 +362,74 @@ requests.
 Fix: Put the model that serves back in the manifest. That needs no rollout.
 """
 
+EDIT_ESCAPES_PLAN = define(
+    "IC7215",
+    "error",
+    "edit escapes the rollout plan",
+    "{problem}",
+    "{remedy}",
+)
+"""Cause: Beside KServe in Knative mode, a plan keeps traffic on the stable revision. The webhook
+refuses an edit after which KServe would give all traffic to another revision, without the plan's
+checks. See docs/reference/rollouts.md.
+
+Example: A model was rolled back, and the next commit removes the plan or stops the service.
+
+Fix: Put the model that serves back in the manifest, wait until its rollout has succeeded, and
+repeat the edit. To accept the model instead, add `skip: REASON` to the plan.
+"""
+
+PERCENT_OVERRIDDEN = define(
+    "IC7216",
+    "warning",
+    "canaryTrafficPercent is overridden",
+    "the value {given} has no effect, because the rollout plan sets this field",
+    "remove the field from the manifest; to end a rollout, use ingressctl canary abort or promote",
+)
+"""Cause: Beside KServe in Knative mode, the controller sets `canaryTrafficPercent` from the plan,
+and the webhook undoes every other write of it. A value in Git also shows as drift in Argo CD, and
+makes a server-side apply fail with a conflict unless it is forced.
+
+Example: During a rollout, `kubectl patch` sets the field to 0, and it stays at 50.
+
+Fix: Leave the field out of the manifest. `ingressctl canary abort` and `promote` end a rollout.
+"""
+
+RUNTIME_EDIT_REACHES_CANARY = define(
+    "IC7217",
+    "warning",
+    "runtime edit reaches a canary",
+    "the canary of {service} has {percent}% of the traffic, which its next revision can get "
+    "unchecked until the controller has reset the rollout",
+    "edit the runtime after that rollout has ended, or abort it first",
+)
+"""Cause: Beside KServe in Knative mode, a step's share goes to whichever revision is the latest.
+An edit of the service resets that share in the same write, but an edit of its runtime cannot. The
+controller resets it a moment later, which is too late if it is not running.
+
+Example: A ServingRuntime gets a new image while one of its services is at a step of 50%.
+
+Fix: Edit the runtime while none of its services has a canary with traffic. Each service then rolls
+the edit out by its plan.
+"""
+
+KSERVE_IGNORES_ROLLOUT = define(
+    "IC7218",
+    "warning",
+    "KServe does not follow the rollout",
+    "the rollout has halted, because KServe has not acted on the request to {action}",
+    "{remedy}",
+)
+"""Cause: For two minutes, KServe has not applied the service's spec, its `canaryTrafficPercent` or
+its stable revision to the Knative Service. Its controller may be down or unable to build the pods,
+or a new release may no longer follow these fields. The weight does not rise meanwhile.
+
+Example: A service with a plan has the annotation `serving.kserve.io/disable-auto-update`.
+
+Fix: Remove that annotation, or fix what KServe's log and Events report. The rollout then continues.
+Also make sure that `serviceAnnotationDisallowedList` does not list `ingressctl.dev/rollout-stamp`.
+"""
+
 ABANDONED_REVISION_GAINS_TRAFFIC = define(
     "IC7290",
     "warning",

@@ -12,16 +12,10 @@ roles:
       resources: [inferenceservices]
       verbs: [get, list, watch]
     - apiGroups: [serving.kserve.io]
-      resources: [inferencegraphs]
-      verbs: [get, list, watch]
-    - apiGroups: [serving.kserve.io]
       resources: [servingruntimes]
       verbs: [get, list, watch]
     - apiGroups: ['']
       resources: [services]
-      verbs: [get, list, watch]
-    - apiGroups: [apps]
-      resources: [deployments]
       verbs: [get, list, watch]
   - when: [writes]
     namespaced: true
@@ -29,12 +23,18 @@ roles:
     - apiGroups: [serving.kserve.io]
       resources: [inferenceservices/status]
       verbs: [patch]
-    - apiGroups: [serving.kserve.io]
-      resources: [inferenceservices/finalizers]
-      verbs: [update]
     - apiGroups: ['']
       resources: [configmaps]
       verbs: [get]
+    - apiGroups: [events.k8s.io]
+      resources: [events]
+      verbs: [create]
+  - when: [writes, objects]
+    namespaced: true
+    rules:
+    - apiGroups: [serving.kserve.io]
+      resources: [inferenceservices/finalizers]
+      verbs: [update]
     - apiGroups: ['']
       resources: [pods]
       verbs: [list]
@@ -44,9 +44,6 @@ roles:
     - apiGroups: [serving.kserve.io]
       resources: [inferencegraphs/finalizers]
       verbs: [update]
-    - apiGroups: [events.k8s.io]
-      resources: [events]
-      verbs: [create]
   - when: [pods]
     namespaced: true
     rules:
@@ -84,6 +81,15 @@ roles:
     - apiGroups: [serving.kserve.io]
       resources: [inferenceservices]
       verbs: [patch]
+  - when: [objects]
+    namespaced: true
+    rules:
+    - apiGroups: [serving.kserve.io]
+      resources: [inferencegraphs]
+      verbs: [get, list, watch]
+    - apiGroups: [apps]
+      resources: [deployments]
+      verbs: [get, list, watch]
   - when: [llm-services]
     namespaced: true
     rules:
@@ -393,6 +399,22 @@ roles:
       verbs: [get, list, watch]
     - apiGroups: ['']
       resources: [configmaps]
+      verbs: [get, list, watch]
+- name: rollouts
+  place: everywhere
+  when: [rollouts]
+  blocks:
+  - when: [writes]
+    namespaced: true
+    rules:
+    - apiGroups: [serving.kserve.io]
+      resources: [inferenceservices]
+      verbs: [patch]
+  - when: []
+    namespaced: true
+    rules:
+    - apiGroups: [serving.knative.dev]
+      resources: [revisions]
       verbs: [get, list, watch]
 - name: provider-contour
   place: everywhere

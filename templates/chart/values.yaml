@@ -13,8 +13,8 @@ provider: ""
 # optionally `extraRules`, RBAC rules in addition to those for the kinds in its provider.yaml.
 templateProviders: {}
 
-# -- What the controller manages: routes, workloads, or both. Include workloads only if KServe does
-# not manage them.
+# -- What the controller manages: routes, workloads and rollouts. Include workloads only if KServe
+# does not manage them, and rollouts to run plans on the revisions of a KServe in Knative mode.
 write: [routes]
 
 # -- Set to "kserve" if KServe manages the workloads; ingressctl then ignores the settings that
@@ -85,7 +85,7 @@ webhook:
   # batcher to model pods.
   enabled: false
   # -- Fail or Ignore: what the API server does if no replica responds. Beside KServe it is Ignore
-  # for KServe's kinds.
+  # for KServe's kinds. With rollouts in `write`, it is always Fail for a service that has a plan.
   failurePolicy: Fail
   # -- Seconds that the API server waits for a response.
   timeoutSeconds: 10

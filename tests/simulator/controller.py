@@ -83,10 +83,13 @@ class _Recorder:
 class Process(Controller):
     """A controller that runs from its creation until `kill`, as the only replica."""
 
-    def __init__(self, cluster):
-        installation, recorder = cluster.installation, _Recorder(cluster)
+    def __init__(self, cluster, installation=None, is_reconciled=lambda _: True):
+        installation, recorder = installation or cluster.installation, _Recorder(cluster)
         serving = pipeline.SERVING if installation.settings.replaces_serving else {}
-        sources = [*pipeline.SOURCES.items(), *serving.items()]
+        sources = [
+            item for item in {**pipeline.SOURCES, **serving}.items() if is_reconciled(item[0])
+        ]
+        self._envoy = cluster.envoy if installation.providers else None
         cluster.timing.shuffle(sources)  # the order in which a new controller reaches the kinds
         super().__init__(
             Client(cluster.api, cluster.timing.draw_request),
@@ -98,7 +101,7 @@ class Process(Controller):
             observer=recorder,
             recorder=recorder,
             may_write=lambda: self._is_alive,
-            route_sink=cluster.envoy.connect(self.requeue),
+            route_sink=self._envoy and self._envoy.connect(self.requeue),
         )
         self.retrying = set()
         """The objects whose last reconcile failed."""
@@ -121,7 +124,8 @@ class Process(Controller):
         """Stop at once. Requests that have not reached the API server are lost."""
         self._is_alive = False
         self._cluster.api.watchers.remove(self._watch)
-        self._cluster.envoy.disconnect()
+        if self._envoy:
+            self._envoy.disconnect()
         self.task.cancel()
 
     def _watch(self, ref, obj, is_deleted):

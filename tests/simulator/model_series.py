@@ -31,6 +31,8 @@ MAX_WAIT_SECONDS = 600
 class Team:
     """Edits one service. Each public method is a commit or a fault, and checks what follows."""
 
+    host = HOST
+
     def __init__(self, cluster, mode):
         self.cluster, self.mode = cluster, mode
         self.accepted, self.allowed = ["v1"], {"v1"}
@@ -64,7 +66,7 @@ class Team:
 
     @property
     def reached(self):
-        answers = self.cluster.network.send(HOST)
+        answers = self.cluster.network.send(self.host)
         return {answer.text for answer in answers if answer.status == 200 and answer.share}
 
     def ship_good(self):

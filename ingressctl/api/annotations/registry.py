@@ -286,6 +286,7 @@ INTERNAL_KEYS = frozenset(
         "reconciling",
         "rollout-models",
         "rollout-progress",
+        "rollout-stamp",
         "route-ready",
         "route-status",
         "router-update",

@@ -35,6 +35,18 @@ class Comparison(msgspec.Struct, frozen=True, omit_defaults=True):
     """Whether the requests could not be read, so that there are no responses to inspect."""
 
 
+class Observed(msgspec.Struct, frozen=True, omit_defaults=True, rename="camel"):
+    """The edit and the Revision that a rollout is about, if KServe creates the revisions."""
+
+    stamp: str = ""
+    revision: str = ""
+    """The Revision that has the stamp, or "" until it exists."""
+    source: str = ""
+    """The identity of the model in the spec and its runtime, when that Revision was first seen."""
+    is_skipping: bool = False
+    """Whether the plan's `skip` accepts that Revision's model once it exists."""
+
+
 class Progress(msgspec.Struct, frozen=True, omit_defaults=True, rename="camel"):
     """The state of a rollout. `step` starts at 1. In Knative mode, `canary` is a component."""
 
@@ -69,6 +81,7 @@ class Progress(msgspec.Struct, frozen=True, omit_defaults=True, rename="camel"):
     """In Knative mode, the revision of an accepted model, until it is the stable one."""
     model_suffix: str = ""
     """Only the annotation has this. It is split off `model`, so that 0.7.0 can read the rest."""
+    kserve: Observed | None = None
 
     @property
     def is_complete(self) -> bool:
@@ -130,6 +143,8 @@ class RolloutState(msgspec.Struct, frozen=True):
     """The seconds after which a hanging request fails, and the built-in gates can count it."""
     comparison_job: ComparisonJob | None = None
     """Set while the rollout needs a comparison and both versions have a Service."""
+    kserve_status: Raw = {}
+    """A merge patch of KServe's own status fields, to be written together with the progress."""
 
 
 def split_model(model: str) -> tuple[str, str]:
@@ -159,6 +174,7 @@ def move_to_step(plan: Plan, step: int, progress: Progress) -> Progress:
         attempt=progress.attempt,
         shortcut=progress.shortcut,
         next_stable=progress.next_stable,
+        kserve=progress.kserve,
     )
 
 

@@ -54,6 +54,7 @@ def command(
 
     Examples:
       ingressctl run --beside kserve
+      ingressctl run --beside kserve --write rollouts --webhook-port 9443
       ingressctl run --write routes,workloads --provider gateway_api
       ingressctl run --knative-serving --knative-ingress-class kourier
       ingressctl run --dry-run --dev --namespace team-a
@@ -63,6 +64,7 @@ def command(
         plan = replace(
             plan, webhook=webhook_options.build_options(webhooks, dry_run=process.dry_run)
         )
+        _check_rollouts(plan)
         plan = xds_options.apply_flags(plan, proxies)
         _run(plan, reach, process, xds_options.build_server(plan, proxies))
 
@@ -90,11 +92,12 @@ def _build_config(
     settings = replace(settings, ingress_classes=frozenset(classes), selector=selector)
     settings = replace(settings, has_llm_services=scope.llm_services)
     settings = serving_options.apply_flags(settings, serving, knative=scope.knative)
+    providers = controller_selection.select_providers(
+        installed, scope.providers, settings.provider, classes.values()
+    )
     return ManagerConfig(
         settings=settings,
-        providers=controller_selection.select_providers(
-            installed, scope.providers, settings.provider, classes.values()
-        ),
+        providers={} if settings.has_only_rollouts else providers,
         sources=controller_selection.select_sources(
             scope.controllers, settings, knative=scope.knative
         ),
@@ -126,6 +129,18 @@ def _build_config(
         resync=process.resync_seconds,
         timing=InformerTiming(idle_timeout=process.watch_silence_seconds),
     )
+
+
+def _check_rollouts(config: ManagerConfig) -> None:
+    if not config.settings.controller.drives_revisions:
+        return
+    if not config.knative:
+        raise CommandError.of("--write rollouts conflicts with --no-knative", "remove one of them")
+    if config.webhook is None and not config.options.dry_run:
+        raise CommandError.of(
+            "--write rollouts needs the webhooks, which hold back new revisions",
+            "add --webhook-port 9443",
+        )
 
 
 def _check_secret_name(text: str) -> str:

@@ -91,12 +91,12 @@ def _parse_assume(text: str) -> Assume:
 
 
 def _parse_write(text: str) -> frozenset[Part]:
-    known: tuple[Part, ...] = ("routes", "workloads")
+    known: tuple[Part, ...] = ("routes", "workloads", "rollouts")
     names = [part.strip() for part in text.split(",")]
     unknown = [part for part in names if part not in known]
     if unknown:
         raise CommandError.of(
-            f"invalid --write value {unknown[0]!r}", f"use {' or '.join(known)}, or both"
+            f"invalid --write value {unknown[0]!r}", f"use one or more of {', '.join(known)}"
         )
     return frozenset(part for part in known if part in names)
 
@@ -108,5 +108,10 @@ def _parse_beside(text: str, write: frozenset[Part]) -> bool:
         raise CommandError.of(
             "--beside kserve conflicts with --write workloads: KServe manages the workloads",
             "remove one of them",
+        )
+    if not text and "rollouts" in write:
+        raise CommandError.of(
+            "--write rollouts steers the revisions that KServe creates",
+            "add --beside kserve; without KServe, plans run with --write routes,workloads",
         )
     return bool(text)

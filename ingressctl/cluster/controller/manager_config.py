@@ -181,7 +181,7 @@ def build_admission_config(
     Its watches are among the controller's, so they need no further permissions.
     """
     sources = [source for kind, source in registry.BY_KIND.items() if kind in config.sources]
-    cached = registration.list_cached_resources(sources)
+    cached = registration.list_cached_resources(sources, config.settings)
     config_maps = {
         (CONFIG_MAP, name) for name in registration.list_config_namespaces(config.settings)
     }

@@ -78,9 +78,9 @@ class RolloutDriver(PerOwnerTask[_PendingCheck | _PendingComparison]):
             decision = self._decide_by_gates(ref, state, now)
         remaining = (decision.due - now).total_seconds() if decision.due else None
         requeue_after = waits.select_earliest(plan.requeue_after, delay, remaining)
-        return replace(
-            rollout_writes.add_progress(plan, obj, decision.progress), requeue_after=requeue_after
-        )
+        progress = rollout_writes.wait_for_promotion(state, decision.progress)
+        plan = rollout_writes.add_progress(plan, obj, progress, state.kserve_status)
+        return replace(plan, requeue_after=requeue_after)
 
     def forget(self, ref: Ref) -> None:
         """Cancel a rollout's gate check, and stop exporting it."""

@@ -171,7 +171,7 @@ class PlanWriter:
     async def _write_stages(
         self, plan: WritePlan, obj: Raw, result: WriteResult, run_all: RunAll
     ) -> Raw:
-        """Send the writes up to the last stage, and return the owner with its new finalizers."""
+        """Send the writes up to the last stage, and return the owner with its new version."""
         manager = managed_fields.get_manager_name(ref_of(obj).kind)
         patches: list[Write] = [
             partial(self._send_patch, patch, manager, result) for patch in plan.patches
@@ -198,6 +198,8 @@ class PlanWriter:
                 result.refused += result.skipped_ports
             if result.refused:
                 break
+        if version := result.new_versions.get((ref_of(obj), version_of(obj))):
+            return {**obj, "metadata": {**obj["metadata"], "resourceVersion": version}}
         return obj
 
     async def _fall_back(self, fallback: Fallback, manager: str, result: WriteResult) -> None:

@@ -29,7 +29,7 @@ class CaBundleWriter:
     async def publish(self, authorities: bytes, *, keep_others: bool) -> bool:
         """Add these PEM certificates to each bundle. Return False if another writer interfered.
 
-        A missing configuration is skipped: there is no mutating one beside KServe, and an
+        A missing configuration is skipped: there may be no mutating one beside KServe, and an
         administrator may delete both. Raises ApiStatusError or TransportError.
         """
         for resource in _RESOURCES:

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Collection, Mapping, Sequence
 
 from ingressctl.api.formats import field_paths
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, is_terminating, kind_of, labels_of, ref_of
 from ingressctl.cluster.cache.cluster_cache import ClusterCache
 from ingressctl.cluster.webhook import json_patch
@@ -63,6 +64,25 @@ class ResourceWebhooks:
             return AdmissionResponse(warnings=(warning,))
         fetched = await self._references.fetch(obj, self._read_cache()) if self._references else ()
         return _to_response(decisions.review_object(obj, old, self._read_cache().over(fetched)))
+
+    async def mutate_rollout(self, request: AdmissionRequest) -> AdmissionResponse:
+        """Set the fields with which a rollout plan holds back KServe's next revision."""
+        obj, old = request.obj, request.old
+        if not self._was_or_is_managed(obj, old):
+            return AdmissionResponse()
+        stored, decision = decisions.hold_revisions(obj, old, self._read_cache())
+        return replace(_to_response(decision), patch=tuple(json_patch.diff(obj, stored)))
+
+    async def validate_rollout(self, request: AdmissionRequest) -> AdmissionResponse:
+        """Deny an edit that escapes a rollout plan, and warn of those that it cannot hold back."""
+        obj, old = request.obj, request.old
+        if not self._was_or_is_managed(obj, old):
+            return AdmissionResponse()
+        return _to_response(decisions.review_rollout(obj, old, self._read_cache()))
+
+    def _was_or_is_managed(self, obj: Raw, old: Raw | None) -> bool:
+        """A service that leaves the selector loses its plan."""
+        return any(self._is_managed(version, old) for version in (obj, old or obj))
 
     def _read_cache(self) -> Reader:
         self._cache.store.release_caches()

@@ -97,6 +97,9 @@ class AdmissionService:
             "/mutate": resources.mutate,
             "/validate": resources.validate,
         }
+        if config.settings.controller.drives_revisions:
+            webhooks["/mutate-rollouts"] = resources.mutate_rollout
+            webhooks["/validate-rollouts"] = resources.validate_rollout
         if config.mutates_pods:
             mutators = list(
                 filter(None, (source.admission.pod_mutator for source in config.sources))

@@ -119,6 +119,17 @@ class Restrictions(Record, kw_only=True):
     """The kinds of its route objects that no provider declares. They are closed after a crash."""
 
 
+class RolloutAdmission(Record, kw_only=True):
+    """The webhooks that hold back the revisions which another controller creates."""
+
+    mutate: Callable[[Raw, Raw | None, Reader], tuple[Raw, tuple[Finding, ...]]]
+    """Returns the object to store and the warnings, given the new and the stored version."""
+    review: Callable[[Raw, Raw | None, Reader], Iterable[Finding]]
+    """Finds the errors that deny the write."""
+    review_related: Callable[[Raw, Reader], Iterable[Finding]]
+    """Finds the warnings for a write of a related object."""
+
+
 class Admission(Record, kw_only=True):
     """The webhooks' defaulting, validation and warnings for a kind."""
 
@@ -139,6 +150,7 @@ class Admission(Record, kw_only=True):
     """Finds the webhook's warnings that depend on the stored version, which a create lacks."""
     check_configuration: Callable[[Raw, Reader], Iterable[Finding]] | None = None
     """Checks inferenceservice-config for the webhook. Errors deny the change."""
+    rollouts: RolloutAdmission | None = None
     pod_mutator: PodMutator | None = None
     """Completes the pods of this source's workloads when they are created."""
 

@@ -13,6 +13,9 @@ WRITES: Feature = "writes"
 """Enabled unless the controller runs in dry-run mode."""
 ROUTES: Feature = "routes"
 WORKLOADS: Feature = "workloads"
+OBJECTS: Feature = "objects"
+"""Enabled with routes or workloads. A controller that only runs rollouts creates no objects."""
+ROLLOUTS: Feature = "rollouts"
 KNATIVE: Feature = "knative"
 KINGRESS: Feature = "kingress"
 """Enabled if any Knative ingress class is served. Each class adds ``kingress:CLASS``."""
@@ -43,12 +46,18 @@ def allow_write(resource: Resource, *when: Feature, verbs: tuple[str, ...] = WRI
     return replace(allow_read(resource, WRITES, *when), verbs=verbs)
 
 
+def allow_status(resource: Resource, *when: Feature) -> tuple[PolicyRule, ...]:
+    """Return the rules for watching a resource and writing its status."""
+    write = allow_write(resource, *when, verbs=("patch",))
+    return allow_read(resource, *when), replace(write, resource=f"{resource.plural}/status")
+
+
+def allow_children(resource: Resource, *when: Feature) -> PolicyRule:
+    """Return the rule for the owner's finalizers, which setting blockOwnerDeletion requires."""
+    write = allow_write(resource, *when, verbs=("update",))
+    return replace(write, resource=f"{resource.plural}/finalizers")
+
+
 def allow_reconcile(resource: Resource, *when: Feature) -> tuple[PolicyRule, ...]:
     """Return the rules for watching a resource, writing its status and creating its children."""
-    write = allow_write(resource, *when)
-    return (
-        allow_read(resource, *when),
-        replace(write, resource=f"{resource.plural}/status", verbs=("patch",)),
-        # Setting blockOwnerDeletion requires permission to update the owner's finalizers.
-        replace(write, resource=f"{resource.plural}/finalizers", verbs=("update",)),
-    )
+    return *allow_status(resource, *when), allow_children(resource, *when)

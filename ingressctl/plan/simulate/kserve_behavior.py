@@ -85,8 +85,10 @@ def copy_metadata(workload: Raw, owner: Raw, reader: Reader) -> Raw:
     disallowed = config.disallowed_annotations if is_filtered else frozenset()
     template = workload["spec"]["template"]
     metadata = dict(get_mapping(template, "metadata"))
+    component = get_mapping(owner, "spec", labels_of(workload).get("component", ""))
     for field in ("labels", "annotations"):
-        built, inherited = get_mapping(metadata, field), get_mapping(owner, "metadata", field)
+        built = get_mapping(metadata, field)
+        inherited = {**get_mapping(owner, "metadata", field), **get_mapping(component, field)}
         values = {key: text for key, text in built.items() if not _is_withheld(key)}
         for key in inherited.keys() - disallowed:
             if _is_withheld(key) or (field == "annotations" and _is_unread(key)):

@@ -92,6 +92,25 @@ def review_object(obj: Raw, old: Raw | None, reader: Reader) -> Decision:
     return Decision(_exclude(violations, existing), existing, warnings)
 
 
+def hold_revisions(obj: Raw, old: Raw | None, reader: Reader) -> tuple[Raw, Decision]:
+    """Return the object to store, so that its rollout plan decides on a new revision's traffic."""
+    source = registry.find_source(obj)
+    if source is None or source.admission.rollouts is None or admission_review.check_limits(obj):
+        return obj, Decision()
+    stored, warnings = source.admission.rollouts.mutate(obj, old, reader)
+    return stored, Decision(warnings=warnings)
+
+
+def review_rollout(obj: Raw, old: Raw | None, reader: Reader) -> Decision:
+    """Validate only what a rollout plan depends on. KServe's webhook validates the rest."""
+    exceeded, source = admission_review.check_limits(obj), registry.find_source(obj)
+    if source is not None and source.admission.rollouts is not None:
+        errors = exceeded or tuple(source.admission.rollouts.review(obj, old, reader))
+        return Decision(errors, warnings=() if errors else _check_write(obj, old, reader))
+    hooks = () if exceeded else filter(None, (item.admission.rollouts for item in registry.SOURCES))
+    return Decision(warnings=tuple(f for hook in hooks for f in hook.review_related(obj, reader)))
+
+
 def list_references(obj: Raw, reader: Reader) -> list[Ref]:
     """Return the objects that could add warnings to a review, and that the reader lacks."""
     source = registry.find_source(obj)

@@ -27,15 +27,17 @@ def list_config_namespaces(settings: Settings) -> frozenset[str]:
     return frozenset((settings.config_namespace, *knative))
 
 
-def list_cached_resources(sources: Iterable[Source]) -> frozenset[Resource]:
+def list_cached_resources(sources: Iterable[Source], settings: Settings) -> frozenset[Resource]:
     """Return the resources that admission reads, besides the configuration.
 
-    A source's own kind is included only if its objects refer to each other.
+    A source's own kind is included only if its objects refer to each other, or if the edit of a
+    related object can affect their rollouts.
     """
     found: set[Resource] = set()
     for source in sources:
         if source.admission.rules or source.admission.pod_mutator:
-            found.update(
-                source.inputs.related, (source.resource,) if source.inputs.refers_to_sources else ()
-            )
+            found.update(source.inputs.related)
+            has_rollouts = source.admission.rollouts and settings.controller.drives_revisions
+            if source.inputs.refers_to_sources or has_rollouts:
+                found.add(source.resource)
     return frozenset(found)

@@ -13,6 +13,7 @@ from collections.abc import Collection, Iterable, Iterator, Mapping
 from typing import Literal, Protocol
 
 from ingressctl.api.knative.ingresses import CLASS_SUFFIX
+from ingressctl.api.kserve import inferenceservices
 from ingressctl.api.records import Record, replace
 from ingressctl.core.kinds import (
     CONFIG_MAP,
@@ -32,7 +33,9 @@ from ingressctl.core.source import permissions
 from ingressctl.core.source.permissions import (
     KINGRESS,
     KNATIVE,
+    OBJECTS,
     READ,
+    ROLLOUTS,
     ROUTES,
     SERVING,
     WORKLOADS,
@@ -124,7 +127,7 @@ BASE = Role(
             for item in source.inputs.related
         ),
         _allow_read(SERVICE),
-        _allow_read(DEPLOYMENT),
+        _allow_read(DEPLOYMENT, OBJECTS),
         *(rule for source in registry.PROXY_ONLY for rule in source.permissions),
         *dict.fromkeys(
             rule
@@ -155,6 +158,17 @@ COMPONENTS = Role(
     (WORKLOADS,),
 )
 """The role for managing component and router workloads in place of KServe."""
+
+KSERVE_ROLLOUTS = Role(
+    "rollouts",
+    "everywhere",
+    (
+        replace(_allow_write(inferenceservices.KIND), verbs=("patch",)),
+        permissions.allow_read(REVISION),
+    ),
+    (ROLLOUTS,),
+)
+"""The role for steering the revisions that KServe creates."""
 
 CONFIGURATION = (
     Role(
@@ -304,7 +318,8 @@ def list_roles(providers: Iterable[ProviderInfo]) -> tuple[Role, ...]:
     hop_roles = (
         _build_hop_role(provider) for provider in ordered if get_traits(provider).forwards_to_hop
     )
-    return (BASE, COMPONENTS, *provider_roles, *namespaced, GATEWAY_ENDPOINTS, *hop_roles)
+    parts = (BASE, COMPONENTS, KSERVE_ROLLOUTS)
+    return (*parts, *provider_roles, *namespaced, GATEWAY_ENDPOINTS, *hop_roles)
 
 
 def select_features(
@@ -322,6 +337,7 @@ def select_features(
     """Return the features that the given `run` settings enable."""
     chosen = {KNATIVE: knative, WRITES: not dry_run, LEADER: leader, PODS: pods}
     chosen |= {KINGRESS: bool(ingress_classes), SECOND_HOP: second_hop}
+    chosen[OBJECTS] = write != {ROLLOUTS}
     chosen[permissions.LLM_SERVICES] = llm_services
     chosen |= dict.fromkeys(map(get_class_feature, ingress_classes), True)
     enabled = (feature for feature, is_on in chosen.items() if is_on)

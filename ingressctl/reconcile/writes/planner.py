@@ -85,6 +85,8 @@ def build_plan(
     if is_paused(obj):
         plan = build_closing_plan(step, snapshot, settings)
         return _add_route_record(replace(plan, findings=(_report_paused(step.ref),)), obj, step)
+    if settings.has_only_rollouts:
+        return _plan_rollout(obj, step)
     if step.policy.requires_all_inputs and shared_writes.lacks_input(step, context):
         # A ConfigMap that cannot be read is not one with default values.
         return build_closing_plan(step, snapshot, settings)
@@ -197,6 +199,20 @@ def _plan_translated(
         ready_condition=result.outcome.ready_condition,
         writes_routes=any(apply.method == "apply" for apply in applies),
         report_rejection=_select_rejection_report(obj, result.outcome),
+    )
+
+
+def _plan_rollout(obj: Raw, result: ReconcileResult) -> WritePlan:
+    """Plan for a controller that writes no routes, and so has no gateway to wait for."""
+    status = result.status
+    is_stored = status is None or route_status.encode(obj, status) == (obj.get("status") or {})
+    return WritePlan(
+        patches=result.patches,
+        status=None if is_stored else status,
+        events=result.outcome.events,
+        findings=result.findings,
+        requeue_after=result.requeue_after,
+        shares_status=True,
     )
 
 

@@ -22,7 +22,7 @@ def wait_for_routes(state: RolloutState, result: ReconcileResult, delay: float) 
     The propagation `delay` only postpones the start of a pause. A running pause continues while
     proxies reconnect to a restarted controller.
     """
-    if state.waiting_for:
+    if state.waiting_for or state.progress.kserve:  # KServe's split is in none of these routes
         return state
     unwritten = set(map(ref_of, (*result.changes.created, *result.changes.changed)))
     if (
@@ -36,17 +36,31 @@ def wait_for_routes(state: RolloutState, result: ReconcileResult, delay: float) 
     return state
 
 
-def add_progress(plan: WritePlan, obj: Raw, progress: Progress) -> WritePlan:
+def wait_for_promotion(state: RolloutState, progress: Progress) -> Progress:
+    """Postpone the success of KServe's latest revision until it is the stable one."""
+    if progress.kserve is None or not progress.is_complete or state.progress.is_complete:
+        return progress
+    revision = state.names["canary"]
+    if revision == state.names["stable"]:
+        return replace(progress, next_stable="")
+    message = f"waiting for Knative to route {progress.weight}% to {revision}"
+    return replace(progress, phase="Progressing", message=message, next_stable=revision)
+
+
+def add_progress(
+    plan: WritePlan, obj: Raw, progress: Progress, kserve_status: Raw | None = None
+) -> WritePlan:
     """Add the progress and its Events. Routes follow a new weight only once it is stored."""
     stored = rollouts.read_progress(obj)
-    if progress == stored and plan.status is None:
+    if progress == stored and plan.status is None and not kserve_status:
         return plan
     current = route_status.decode(obj, is_shared=plan.shares_status).get("status") or {}
     return replace(
         plan,
         status=rollouts.with_progress(plan.status or current, progress),
         events=(*plan.events, *_build_events(stored, progress)),
-        is_transient=plan.is_transient and progress == stored,
+        is_transient=plan.is_transient and progress == stored and not kserve_status,
+        kserve_status=kserve_status,
     )
 
 

@@ -24,10 +24,11 @@ from ingressctl.core.source.interface import (
     Hosts,
     Inputs,
     Restrictions,
+    RolloutAdmission,
     Source,
     Writes,
 )
-from ingressctl.core.source.permissions import WORKLOADS, WRITES, PolicyRule
+from ingressctl.core.source.permissions import OBJECTS, WORKLOADS, WRITES, PolicyRule
 from ingressctl.core.source.pod_mutation import PODS, PodMutator
 from ingressctl.sources.kserve import admission
 from ingressctl.sources.kserve.checks import (
@@ -63,6 +64,10 @@ if TYPE_CHECKING:
     from ingressctl.sources.kserve.inferencegraph import claims as graph_claims
     from ingressctl.sources.kserve.inferencegraph import reconcile as graph_reconcile
     from ingressctl.sources.kserve.inferenceservice import last_applied
+    from ingressctl.sources.kserve.inferenceservice.rollout.beside_kserve import (
+        admission as rollout_admission,
+    )
+    from ingressctl.sources.kserve.inferenceservice.rollout.beside_kserve import runtime_edits
     from ingressctl.sources.kserve.pods import download_failures, mutator
 else:
     canary_actions = DeferredModule("ingressctl.sources.kserve.canary_edits.actions")
@@ -71,6 +76,9 @@ else:
     graph_claims = DeferredModule("ingressctl.sources.kserve.inferencegraph.claims")
     graph_reconcile = DeferredModule("ingressctl.sources.kserve.inferencegraph.reconcile")
     last_applied = DeferredModule("ingressctl.sources.kserve.inferenceservice.last_applied")
+    _ROLLOUTS = "ingressctl.sources.kserve.inferenceservice.rollout.beside_kserve"
+    rollout_admission = DeferredModule(f"{_ROLLOUTS}.admission")
+    runtime_edits = DeferredModule(f"{_ROLLOUTS}.runtime_edits")
     download_failures = DeferredModule("ingressctl.sources.kserve.pods.download_failures")
     mutator = DeferredModule("ingressctl.sources.kserve.pods.mutator")
 
@@ -105,7 +113,7 @@ _POD_PERMISSIONS = (
 
 _COMPARISON_PERMISSIONS = (
     PolicyRule("", "configmaps", ("get",), (WRITES,)),
-    PolicyRule("", "pods", ("list",), (WRITES,)),
+    PolicyRule("", "pods", ("list",), (WRITES, OBJECTS)),
 )
 """A rollout's comparison reads its requests, and checks which pods can answer them."""
 
@@ -186,7 +194,8 @@ INFERENCE_SERVICE = Source(
     resource=_SERVICES,
     reconcile=reconcile.reconcile,
     permissions=(
-        *permissions.allow_reconcile(_SERVICES),
+        *permissions.allow_status(_SERVICES),
+        permissions.allow_children(_SERVICES, OBJECTS),
         *_COMPARISON_PERMISSIONS,
         *_POD_PERMISSIONS,
     ),
@@ -229,6 +238,11 @@ INFERENCE_SERVICE = Source(
     restrictions=_RESTRICTIONS,
     admission=Admission(
         pod_mutator=_POD_MUTATOR,
+        rollouts=RolloutAdmission(
+            mutate=rollout_admission.mutate,
+            review=rollout_admission.review,
+            review_related=runtime_edits.review,
+        ),
         find_implementations=_find_implementations,
         rules=dict.fromkeys((inferenceservices.KIND, *admission.RUNTIMES), admission.admit),
         find_spec_errors=admission.find_service_errors,
@@ -261,7 +275,7 @@ INFERENCE_SERVICE = Source(
 INFERENCE_GRAPH = Source(
     resource=_GRAPHS,
     reconcile=graph_reconcile.reconcile,
-    permissions=permissions.allow_reconcile(_GRAPHS),
+    permissions=permissions.allow_reconcile(_GRAPHS, OBJECTS),
     inputs=Inputs(
         # Only the routers' ConfigMaps are needed, and unrelated ones may be large.
         watch_labels={CONFIG_MAP: GRAPH_LABEL},

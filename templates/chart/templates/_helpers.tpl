@@ -95,6 +95,7 @@ helm.sh/chart: {{ printf "%s-%s" .root.Chart.Name .root.Chart.Version | replace 
 {{- define "ingressctl.features" -}}
 {{- include "ingressctl.applyDefaults" . -}}
 {{- $on := .Values.write -}}
+{{- if without .Values.write "rollouts" }}{{ $on = append $on "objects" }}{{ end -}}
 {{- range .Values.providers }}{{ $on = append $on (printf "provider:%s" .) }}{{ end -}}
 {{- if not .Values.dryRun }}{{ $on = append $on "writes" }}{{ end -}}
 {{- if .Values.knative.enabled }}{{ $on = append $on "knative" }}{{ end -}}

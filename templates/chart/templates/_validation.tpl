@@ -4,6 +4,7 @@
 {{- include "ingressctl.check.providers" . -}}
 {{- include "ingressctl.check.gateways" . -}}
 {{- include "ingressctl.check.serving" . -}}
+{{- include "ingressctl.check.rollouts" . -}}
 {{- include "ingressctl.check.removals" . -}}
 {{- include "ingressctl.check.moves" . -}}
 {{- include "ingressctl.check.kserve" . -}}
@@ -122,6 +123,24 @@
 {{- end -}}
 {{- if and .Values.knativeServing.config (not .Values.knativeServing.createConfig) -}}
 {{- fail "knativeServing.config needs knativeServing.createConfig: enable it, or edit the ConfigMaps in namespace knative-serving instead" -}}
+{{- end -}}
+{{- end -}}
+{{- end -}}
+
+{{- define "ingressctl.check.rollouts" -}}
+{{- $hasObjects := without .Values.write "rollouts" -}}
+{{- if and $hasObjects (not .Values.providers) -}}
+{{- fail "providers is empty: list at least one, unless write has only rollouts" -}}
+{{- end -}}
+{{- if has "rollouts" .Values.write -}}
+{{- if ne .Values.beside "kserve" -}}
+{{- fail "rollouts in the write list steers the revisions that KServe creates: set beside to kserve, or leave it out, since plans also run with workloads" -}}
+{{- end -}}
+{{- if not (and .Values.knative.enabled (or .Values.webhook.enabled .Values.dryRun)) -}}
+{{- fail "rollouts in the write list needs knative.enabled, and webhook.enabled to hold back new revisions" -}}
+{{- end -}}
+{{- if and (not $hasObjects) (or .Values.providers .Values.knativeServing.enabled) -}}
+{{- fail "a release that writes only rollouts has no providers: set providers to [], or add routes to the write list" -}}
 {{- end -}}
 {{- end -}}
 {{- end -}}

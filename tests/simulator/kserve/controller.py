@@ -7,13 +7,18 @@ observed on the real controller: it waits for nothing, and writes the status las
 import asyncio
 from typing import NamedTuple
 
+from ingressctl.api.formats.mappings import get_mapping, omit_empty, omit_keys
+from ingressctl.api.kserve import inferenceservices, rollout_holds
 from ingressctl.api.kserve.inferenceservices import STOP_ANNOTATION
+from ingressctl.api.kserve.rollout_holds import PREVIOUS_FIELD, STABLE_FIELD
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Ref, annotations_of, controller_ref, ref_of, version_of
 from ingressctl.core.kinds import DEPLOYMENT, KNATIVE_SERVICE, SERVICE
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.status import route_status
 from ingressctl.plan.simulate import engine, kserve_controller
 from ingressctl.reconcile import registry
+from ingressctl.sources.kserve.inferenceservice.workloads import knative_traffic
 
 MANAGER = "manager"
 _WATCHED_CHILDREN = (DEPLOYMENT, KNATIVE_SERVICE, SERVICE)
@@ -33,6 +38,10 @@ class KServe:
         self.writes = []
         self.conflicts = 0
         """The number of status updates that failed because the object had changed meanwhile."""
+        self.delay = 0
+        """The seconds for which each reconcile stays in the queue."""
+        self.edit = lambda obj: obj
+        """Changes a service before it is read, as a release would that ignores some fields."""
         self._cluster, self._api = cluster, cluster.api
         self._queued, self._tasks, self._bodies = set(), {}, {}
         self._api.watchers.append(self._watch)
@@ -42,6 +51,9 @@ class KServe:
         return not self._tasks
 
     def _watch(self, ref, obj, is_deleted):
+        if ref.kind.endswith("ServingRuntime"):
+            for service in self._api.list_kind(inferenceservices.KIND):
+                self._enqueue(ref_of(service))
         owner = controller_ref(obj) if ref.group_kind in _WATCHED_CHILDREN else ref
         if route_status.is_kserve_kind(self._api.objects.get(owner, {})):
             self._enqueue(owner)
@@ -54,20 +66,21 @@ class KServe:
 
     async def _work(self, ref):
         while ref in self._queued:
-            await asyncio.sleep(self._cluster.timing.draw_watch())
+            await asyncio.sleep(self.delay + self._cluster.timing.draw_watch())
             self._queued.discard(ref)
             if obj := self._api.objects.get(ref):
-                await self._reconcile(obj)
+                await self._reconcile(self.edit(obj))
         del self._tasks[ref]
 
     async def _reconcile(self, obj):
         settings = self._cluster.installation.settings
         reader = Reader(self._cluster.snapshot, settings, providers=registry.load_providers())
         outcome = kserve_controller.reconcile(obj, reader, self._api.now())
+        outcome = _track_revisions(obj, outcome, reader)
         for ref, body in _order_writes(obj, outcome):
             await asyncio.sleep(self._cluster.timing.uniform(0.02, 0.08))
             self._write(ref, body)
-        self._write_status(obj, kserve_controller.build_status(obj, outcome))
+        self._write_status(obj, _build_status(obj, outcome))
         if outcome.errors and obj["kind"] == "InferenceGraph":  # a service has no address yet
             self._cluster.loop.call_later(5, self._enqueue, ref_of(obj))
 
@@ -90,6 +103,53 @@ class KServe:
             self._api.set_status(obj, updated["status"], MANAGER)
         else:  # the change that is in the way has queued the object again
             self.conflicts += 1
+
+
+def _build_status(obj, outcome):
+    """A stop clears the whole status, with ingressctl's annotations."""
+    if rollout_holds.get_stamp(obj, "predictor") and annotations_of(obj).get(STOP_ANNOTATION):
+        return omit_keys(outcome.status, "annotations", "components")
+    return kserve_controller.build_status(obj, outcome)
+
+
+def _track_revisions(obj, outcome, reader):
+    """Apply KServe's own rule for the stable revision, which is blunter than the prediction's.
+
+    It returns to the previous revision even while Knative has yet to create the next one. The
+    traffic block has the stable revision as it was before the reconcile.
+    """
+    components = dict(get_mapping(outcome.status, "components"))
+    children = list(outcome.children)
+    for index, child in enumerate(children):
+        if child.ref.group_kind != KNATIVE_SERVICE or obj["kind"] != "InferenceService":
+            continue
+        name = child.body["metadata"]["labels"]["component"]
+        stored = get_mapping(obj, "status", "components", name)
+        percent, stable = rollout_holds.get_percent(obj, name), stored.get(STABLE_FIELD, "")
+        template = child.body["spec"]["template"]
+        traffic = knative_traffic.build_targets(percent, stable, annotations_of(template))
+        if name in components and rollout_holds.get_stamp(obj, name):
+            body = {**child.body, "spec": {"template": template, "traffic": traffic}}
+            children[index] = replace(child, body=body)
+            tracked = _track_stable(stored, get_mapping(reader.get(child.ref), "status"))
+            components[name] = omit_keys(components[name], STABLE_FIELD, PREVIOUS_FIELD) | tracked
+    if not components:
+        return outcome
+    status = {**outcome.status, "components": components}
+    return replace(outcome, children=tuple(children), status=status)
+
+
+def _track_stable(stored, knative):
+    stable, previous = stored.get(STABLE_FIELD), stored.get(PREVIOUS_FIELD)
+    ready = knative.get("latestReadyRevisionName")
+    targets = [item for item in knative.get("traffic", ()) if item.get("revisionName") == ready]
+    share = sum(item["percent"] for item in targets if item.get("latestRevision"))
+    has_all = sum(item["percent"] for item in targets) == 100
+    if stable != ready and share == 100:
+        stable, previous = ready, stable
+    elif stable == ready == knative.get("latestCreatedRevisionName") and share < 100 and has_all:
+        stable = previous or stable
+    return omit_empty(**{STABLE_FIELD: stable, PREVIOUS_FIELD: previous})
 
 
 def _order_writes(obj, outcome):

@@ -53,14 +53,29 @@ from ingressctl.sources.kserve.inferenceservice.views import DISABLE_AUTO_UPDATE
 
 if TYPE_CHECKING:
     from ingressctl.sources.kserve.inferenceservice.rollout import phase as rollout_phase
+    from ingressctl.sources.kserve.inferenceservice.rollout.beside_kserve import (
+        phase as kserve_rollout_phase,
+    )
 else:
+    kserve_rollout_phase = DeferredModule(
+        "ingressctl.sources.kserve.inferenceservice.rollout.beside_kserve.phase"
+    )
     rollout_phase = DeferredModule("ingressctl.sources.kserve.inferenceservice.rollout.phase")
 
-_reconcile_rollout = rollout_phase.reconcile  # named here, so that a server loads it at startup
+# Named here, so that a server loads them at startup.
+_reconcile_rollout, _add_kserve_rollout = rollout_phase.reconcile, kserve_rollout_phase.reconcile
 
 
 def reconcile(obj: Raw, *, reader: Reader, now: datetime) -> Outcome:
     """Return the desired workloads, routes and status of an InferenceService."""
+    settings = reader.settings
+    outcome = Outcome(keep=KEEP_ALL) if settings.has_only_rollouts else _build(obj, reader, now)
+    if settings.controller.drives_revisions and rollouts.has_plan_or_state(obj):
+        return _add_kserve_rollout(obj, outcome, reader, now)
+    return outcome
+
+
+def _build(obj: Raw, reader: Reader, now: datetime) -> Outcome:
     outcome = _record_generation(obj, _reconcile(obj, reader, now), reader)
     outcome = knative_exposure.report(obj, outcome, reader)
     outcome = private_hosts.record_tags(obj, outcome, reader)

@@ -12,7 +12,7 @@ annotations:
 
 {{/*
 The common fields of the webhook `name` served at `path`. An `optional` webhook is skipped while no
-replica responds. `namespaces` overrides the watched namespaces.
+replica responds, and a `required` one never is. `namespaces` overrides the watched namespaces.
 
 There is no caBundle here: the controller or cert-manager writes it, and Helm leaves alone a field
 that the chart never sets.
@@ -26,7 +26,7 @@ that the chart never sets.
       namespace: {{ .root.Release.Namespace }}
       path: {{ .path }}
       port: 443
-  failurePolicy: {{ if .optional }}Ignore{{ else }}{{ .root.Values.webhook.failurePolicy }}{{ end }}
+  failurePolicy: {{ if .optional }}Ignore{{ else if .required }}Fail{{ else }}{{ .root.Values.webhook.failurePolicy }}{{ end }}
   matchPolicy: Equivalent
   sideEffects: {{ .sideEffects | default "None" }}
   timeoutSeconds: {{ int .root.Values.webhook.timeoutSeconds }}
@@ -49,7 +49,7 @@ kinds are only validated, and their webhooks are optional.
 {{- $registry := include "ingressctl.webhook.registry" . | fromYaml -}}
 {{- $isBeside := eq .root.Values.beside "kserve" -}}
 {{- $entries := list -}}
-{{- if not (and $isBeside (eq .path "/mutate")) -}}
+{{- if and (without .root.Values.write "rollouts") (not (and $isBeside (eq .path "/mutate"))) -}}
 {{- $entries = append $entries (dict "name" "namespaced" "rules" $registry.namespaced "optional" $isBeside) -}}
 {{- if or (empty .root.Values.namespaces) .root.Values.clusterScopedReads -}}
 {{- $entries = append $entries (dict "name" "cluster" "rules" $registry.cluster "partOfChart" "NotIn" "optional" $isBeside) -}}
@@ -78,4 +78,23 @@ kinds are only validated, and their webhooks are optional.
     expression: request.resource.resource == 'services' || request.userInfo.username != 'system:serviceaccount:{{ $.root.Release.Namespace }}:{{ include "ingressctl.serviceAccountName" $.root }}'
   {{- end }}
 {{- end }}
+{{- end -}}
+
+{{/*
+The webhook at `path` for the services that have a rollout plan, or had one before the write. It
+fails closed, because a write that it misses could give an unchecked model traffic.
+*/}}
+{{- define "ingressctl.webhook.rollouts" -}}
+{{ include "ingressctl.webhook.entry" (merge (dict "name" "rollouts" "required" true) .) }}
+  rules:
+  - {apiGroups: [serving.kserve.io], apiVersions: [v1beta1], resources: [inferenceservices], operations: [CREATE, UPDATE]}
+  matchConditions:
+  - name: has-plan
+    expression: >-
+      (has(object.metadata.annotations) && 'ingressctl.dev/rollout' in object.metadata.annotations) ||
+      (oldObject != null && has(oldObject.metadata.annotations) && 'ingressctl.dev/rollout' in oldObject.metadata.annotations)
+  - name: not-terminating
+    expression: oldObject == null || !has(oldObject.metadata.deletionTimestamp)
+  - name: not-written-by-controller
+    expression: request.userInfo.username != 'system:serviceaccount:{{ .root.Release.Namespace }}:{{ include "ingressctl.serviceAccountName" .root }}'
 {{- end -}}

@@ -1,10 +1,13 @@
-{{- if and (include "ingressctl.webhook.enabled" .) (or (ne .Values.beside "kserve") .Values.knativeServing.enabled) }}
+{{- if and (include "ingressctl.webhook.enabled" .) (or (ne .Values.beside "kserve") .Values.knativeServing.enabled (has "rollouts" .Values.write)) }}
 apiVersion: admissionregistration.k8s.io/v1
 kind: MutatingWebhookConfiguration
 metadata:
   {{- include "ingressctl.webhook.metadata" . | nindent 2 }}
 webhooks:
 {{- include "ingressctl.webhook.resources" (dict "root" . "path" "/mutate") }}
+{{- if has "rollouts" .Values.write }}
+{{ include "ingressctl.webhook.rollouts" (dict "root" . "path" "/mutate-rollouts") }}
+{{- end }}
 {{- if has "workloads" .Values.write }}
 {{- range $source, $label := (include "ingressctl.webhook.registry" . | fromYaml).podLabels }}
 {{ include "ingressctl.webhook.entry" (dict "root" $ "name" (printf "%s-pods" $source) "path" "/mutate-pods" "sideEffects" "NoneOnDryRun") }}

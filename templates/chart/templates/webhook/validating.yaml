@@ -8,6 +8,14 @@ metadata:
   {{- include "ingressctl.webhook.metadata" . | nindent 2 }}
 webhooks:
 {{- include "ingressctl.webhook.resources" (dict "root" . "path" "/validate") }}
+{{- if has "rollouts" .Values.write }}
+{{ include "ingressctl.webhook.rollouts" (dict "root" . "path" "/validate-rollouts") }}
+# Optional, because it only warns.
+{{ include "ingressctl.webhook.entry" (dict "root" . "name" "rollout-runtimes" "path" "/validate-rollouts" "optional" true) }}
+  rules:
+  - {apiGroups: [serving.kserve.io], apiVersions: [v1alpha1], resources: [servingruntimes, clusterservingruntimes], operations: [CREATE, UPDATE]}
+{{- end }}
+{{- if without .Values.write "rollouts" }}
 # Optional, because no replica is ready until this ConfigMap exists.
 {{ include "ingressctl.webhook.entry" (dict "root" . "name" "configuration" "path" "/validate" "optional" true "namespaces" (list (include "ingressctl.configNamespace" .))) }}
   rules:
@@ -15,6 +23,7 @@ webhooks:
   matchConditions:
   - name: inferenceservice-config
     expression: has(object.metadata.name) && object.metadata.name == 'inferenceservice-config'
+{{- end }}
 {{- if .Values.knativeServing.enabled }}
 {{ include "ingressctl.webhook.entry" (dict "root" . "name" "knative-configuration" "path" "/validate" "optional" true "namespaces" (list "knative-serving")) }}
   rules:

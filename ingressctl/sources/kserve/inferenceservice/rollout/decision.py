@@ -89,6 +89,41 @@ def decide_revision(
     return _start(scope, first, stored)
 
 
+def decide_observed(
+    scope: ServiceScope,
+    plan: Plan,
+    component: str,
+    history: History,
+    model: str,
+    *,
+    is_stable: bool,
+) -> Progress:
+    """Like `decide_revision`, for the `model` of a Revision that KServe has created.
+
+    Until there is one, the model is "". Every rollout begins held, and only a promotion ends one.
+    """
+    first, stored = _build_first_step(scope, plan, component, model), history.progress
+    held = replace(first, weight=0, held=True)
+    if not restored_revisions.get_stable(scope, component):
+        return _complete(replace(first, model=""), _NOTHING_NEW)
+    if not model:
+        if stored is None or stored.is_complete or stored.revision != first.revision:
+            return held
+        return _follow_plan(stored, select_plan(scope, plan, stored), scope)
+    is_accepted = model in history.record.accepted
+    if is_stable and not is_accepted:
+        return _leave_unchecked(first, "KServe has promoted it while the plan did not hold it back")
+    if is_stable:
+        if stored and stored.is_complete and stored.model == model:
+            return _complete(first, _NOTHING_NEW) if stored.shortcut == "Unchecked" else stored
+        return _complete(first, _NOTHING_NEW)
+    if is_accepted:
+        return _skip_steps(scope, plan, first, None)
+    is_running = stored and stored.model and not stored.is_complete
+    continued = _continue(scope, plan, first, stored) if is_running else None
+    return continued or _recall_rejection(first, history) or held
+
+
 def select_plan(scope: ServiceScope, plan: Plan, progress: Progress) -> Plan:
     """Return the plan to follow. With a shortcut, it has one step and nothing that can fail."""
     if not progress.shortcut:
@@ -96,9 +131,12 @@ def select_plan(scope: ServiceScope, plan: Plan, progress: Progress) -> Plan:
     return Plan((Step(plan.steps[-1].weight if scope.is_standard else FULL_PERCENT),))
 
 
-def _build_first_step(scope: ServiceScope, plan: Plan, canary: str) -> Progress:
+def _build_first_step(
+    scope: ServiceScope, plan: Plan, canary: str, model: str | None = None
+) -> Progress:
     revision = target.compute_revision(scope.service, scope.mode, canary, plan)
-    model = model_identity.identify_canary(scope, canary)
+    if model is None:
+        model = model_identity.identify_canary(scope, canary)
     first = rollouts.start_step(plan, 1, canary, revision)
     return replace(first, model=model, attempt=plan.attempt)
 

@@ -21,10 +21,12 @@ from ingressctl.sources.kserve.inferenceservice.podspec.predictor_pod import Res
 from ingressctl.sources.kserve.inferenceservice.rollout import target
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
 from ingressctl.sources.kserve.inferenceservice.workloads import canaries
+from ingressctl.sources.kserve.pods import names
 
 _PREFIX_FIELDS = ("storageUri", "uri", "storage", "image", "command", "args", "envFrom")
 _RUNTIME_SELECTORS = ("runtime", "runtimeVersion", "protocolVersion")
 """The pod shows their effect. Naming the runtime that was selected anyway makes no new model."""
+_SIDECAR_ANNOTATIONS = (f"{names.INTERNAL}logger", f"{names.INTERNAL}batcher")
 
 
 def identify_component(scope: ServiceScope, component: str) -> str:
@@ -51,6 +53,20 @@ def identify_canary(scope: ServiceScope, name: str) -> str:
         return _hash_predictor(scope, canary)
     except ComponentError:
         return ""
+
+
+def identify_revision(revision: Raw) -> str:
+    """Return the identity of the model in a Revision or its template.
+
+    KServe has moved the storage to annotations there, so it differs from that of the spec.
+    """
+    spec, metadata = get_mapping(revision, "spec"), get_mapping(revision, "metadata")
+    injected = {
+        key: text
+        for key, text in get_mapping(metadata, "annotations").items()
+        if key.startswith(names.INTERNAL) and not key.startswith(_SIDECAR_ANNOTATIONS)
+    }
+    return _identify(spec, model_fields.describe(spec, metadata), injected)
 
 
 def _resolve_predictor(scope: ServiceScope) -> ResolvedPredictor:

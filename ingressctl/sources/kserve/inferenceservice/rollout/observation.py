@@ -50,7 +50,7 @@ def _observe_deployment(
         waiting_for = f"Deployment {name} to finish updating"
     else:
         waiting_for = _check_split(scope, outcome, name, progress.weight)
-    names = _build_names(scope, name, service.object_name("predictor"))
+    names = build_names(scope, name, service.object_name("predictor"))
     return RolloutState(plan, progress, names, is_updated, waiting_for)
 
 
@@ -88,7 +88,7 @@ def _observe_revision(
     stable = component.get("latestRolledoutRevision")
     if stable == revision:  # at 100%, the canary already counts as rolled out
         stable = component.get("previousRolledoutRevision")
-    names = _build_names(scope, revision, stable or "")
+    names = build_names(scope, revision, stable or "")
     return RolloutState(plan, progress, names, is_updated, waiting_for)
 
 
@@ -113,7 +113,8 @@ def _get_current_status(scope: ServiceScope, ref: Ref, children: Iterable[Child]
     return status if (status.get("observedGeneration") or 0) >= generation else {}
 
 
-def _build_names(scope: ServiceScope, canary: str, stable: str) -> dict[str, str]:
+def build_names(scope: ServiceScope, canary: str, stable: str) -> dict[str, str]:
+    """Return the values of the placeholders in gate queries."""
     service = scope.service
     return {
         "namespace": service.namespace,

@@ -15,14 +15,21 @@ from ingressctl.sources.kserve.inferenceservice.workloads import split_bypass
 def check_controller(scope: ServiceScope) -> Finding | None:
     """Report a plan that the cluster's controllers can never run."""
     settings = scope.reader.settings
-    if scope.is_standard:
+    can_split_revisions = "workloads" in settings.write or settings.controller.drives_revisions
+    if scope.is_standard and settings.has_only_rollouts:
+        reason = "in Standard mode the routes split the traffic, and KServe writes them"
+        remedy = "use Knative mode, or let ingressctl write the routes (--write routes,rollouts)"
+    elif scope.is_standard:
         if settings.controller.has(Feature.CANARY_FIELDS):
             return None
         names = release_gaps.name_releases(Feature.CANARY_FIELDS, scope.reader)
         reason = f"{names['release']} has no spec.canary"
         remedy = f"upgrade to {names['since']}, or replace its controller with ingressctl"
-    elif scope.mode == "Knative" and "workloads" in settings.write:
+    elif scope.mode == "Knative" and can_split_revisions:
         return None
+    elif scope.mode == "Knative" and settings.has_kserve:
+        reason = "KServe splits the traffic in Knative mode, and no controller steers it"
+        remedy = "install ingressctl with rollouts in the chart's write list (values/rollouts.yaml)"
     else:
         reason = f"another controller splits the traffic in {scope.mode} mode"
         remedy = remedies.offer(

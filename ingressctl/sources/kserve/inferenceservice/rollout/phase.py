@@ -39,6 +39,8 @@ _TRANSFORMER_SPLIT = f"the transformer's requests to be split ({codes.ROLLOUT_BL
 def reconcile(scope: ServiceScope, build: Build) -> Outcome:
     """Call `build` with the rollout's weight and record the progress. The plan must be valid."""
     service = scope.service
+    if scope.mode == "Knative" and scope.reader.settings.controller.drives_revisions:
+        return build(scope)  # `beside_kserve` adds the rollout afterwards
     if PLAN_ANNOTATION not in service.annotations:
         return storage.write(scope, build(scope), None, None)
     if service.stopped:  # stopping clears the status, but must not undo a rollback

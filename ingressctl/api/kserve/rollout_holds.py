@@ -1,0 +1,88 @@
+"""The two fields of a component with which a rollout plan holds back KServe's latest revision."""
+
+from __future__ import annotations
+
+from ingressctl.api.formats.mappings import get_mapping, get_text, omit_keys
+from ingressctl.api.kserve import rollouts
+from ingressctl.api.kserve.rollouts import Progress
+from ingressctl.api.records import replace
+from ingressctl.api.refs import Raw
+from ingressctl.api.traffic import FULL_PERCENT
+
+PERCENT_FIELD = "canaryTrafficPercent"
+STAMP_ANNOTATION = "ingressctl.dev/rollout-stamp"
+STABLE_FIELD, PREVIOUS_FIELD = "latestRolledoutRevision", "previousRolledoutRevision"
+
+
+def get_percent(obj: Raw, component: str) -> int | None:
+    """Return the share of the component's latest revision, or None if the field is absent."""
+    percent = get_mapping(obj, "spec", component).get(PERCENT_FIELD)
+    return percent if isinstance(percent, int) else None
+
+
+def get_stamp(obj: Raw, component: str) -> str:
+    """Return the mark of the component's last edit, or "" if it has had none under a plan."""
+    return get_text(obj, "spec", component, "annotations", STAMP_ANNOTATION)
+
+
+def is_held(obj: Raw, component: str) -> bool:
+    """Return whether KServe leaves the promotion of the component's revisions to someone else."""
+    percent = get_percent(obj, component)
+    return percent is not None and percent < FULL_PERCENT
+
+
+def would_return_to_previous(obj: Raw, component: str) -> bool:
+    """Return whether KServe could take the start of a hold for a rollback to an older revision."""
+    previous = get_mapping(obj, "status", "components", component).get(PREVIOUS_FIELD)
+    return bool(previous) and not is_held(obj, component)
+
+
+def with_hold(obj: Raw, component: str, percent: int | None, stamp: str) -> Raw:
+    """Return the service with both fields replaced. None and "" remove them."""
+    if (get_percent(obj, component), get_stamp(obj, component)) == (percent, stamp):
+        return obj
+    stored = get_mapping(obj, "spec", component)
+    spec = omit_keys(stored, PERCENT_FIELD, "annotations")
+    annotations = omit_keys(get_mapping(stored, "annotations"), STAMP_ANNOTATION)
+    if stamp:
+        annotations[STAMP_ANNOTATION] = stamp
+    if annotations:
+        spec["annotations"] = annotations
+    if percent is not None:
+        spec[PERCENT_FIELD] = percent
+    return {**obj, "spec": {**obj["spec"], component: spec}}
+
+
+def read_current_progress(obj: Raw, component: str) -> Progress | None:
+    """Return the stored progress, or None unless it is about the component's last edit."""
+    progress = rollouts.read_progress(obj)
+    if progress is None or progress.kserve is None or progress.canary != component:
+        return None
+    return progress if progress.kserve.stamp == get_stamp(obj, component) else None
+
+
+def is_releasable(obj: Raw, component: str) -> bool:
+    """Return whether the component's latest revision may get all traffic."""
+    status = get_mapping(obj, "status", "components", component)
+    if not (status.get(STABLE_FIELD) and is_held(obj, component)):
+        return True  # it gets all traffic anyway
+    progress = read_current_progress(obj, component)
+    if progress is None or progress.kserve is None:
+        return False
+    revision = progress.kserve.revision
+    is_latest = revision == status.get("latestCreatedRevision") == status.get("latestReadyRevision")
+    return is_latest and (progress.is_complete or progress.next_stable == revision)
+
+
+def abort(progress: Progress, reason: str) -> Progress:
+    """Return the progress that makes the controller roll the canary back."""
+    return replace(
+        progress, phase="RolledBack", weight=0, message=reason, shortcut="", next_stable=""
+    )
+
+
+def promote(progress: Progress) -> Progress:
+    """Return the progress that makes the controller accept and promote the canary."""
+    revision = progress.kserve.revision if progress.kserve else ""
+    accepted = replace(progress, shortcut="Accepted", next_stable=revision, held=False)
+    return replace(accepted, phase="Progressing", step=1, steps=1, weight=FULL_PERCENT, message="")

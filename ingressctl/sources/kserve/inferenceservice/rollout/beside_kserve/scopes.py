@@ -1,0 +1,44 @@
+"""Read a service as the webhook and the controller need it, without building any of its objects."""
+
+from __future__ import annotations
+
+import hashlib
+
+import msgspec
+
+from ingressctl.api.kserve import rollouts
+from ingressctl.api.kserve.configmaps import ConfigError
+from ingressctl.api.kserve.inferenceservices import FieldTypeError
+from ingressctl.api.refs import Raw, labels_of
+from ingressctl.core.snapshot import Reader
+from ingressctl.sources.kserve.common import configuration, deployment_modes
+from ingressctl.sources.kserve.inferenceservice import views
+from ingressctl.sources.kserve.inferenceservice.reconcile_state import StatusDraft
+from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
+
+
+def build(obj: Raw, reader: Reader) -> ServiceScope | None:
+    """Return None if the service is malformed or the configuration invalid."""
+    try:
+        service, config = views.read(obj, reader), configuration.load(reader)
+        mode = deployment_modes.resolve(service, config, reader)
+    except (FieldTypeError, ConfigError):
+        return None
+    return ServiceScope(service, config, mode, StatusDraft.of(service, reader), reader)
+
+
+def find_component(scope: ServiceScope) -> str:
+    """Return the component whose revisions a valid plan controls, or ""."""
+    obj = scope.service.raw
+    plan = rollouts.read_plan(obj)
+    if plan is None or scope.mode != "Knative":
+        return ""
+    if not scope.reader.settings.selector.selects(labels_of(obj)):
+        return ""
+    component = plan.canary or "predictor"
+    return component if component in dict(scope.service.components) else ""
+
+
+def compute_stamp(previous: str, change: object) -> str:
+    """Return the stamp after a change. A revert gets a new one, as its revision is new too."""
+    return hashlib.sha256(msgspec.json.encode([previous, change], order="sorted")).hexdigest()[:16]

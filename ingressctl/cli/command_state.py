@@ -10,6 +10,7 @@ from ingressctl.cli.inputs.command_context import CommandContext
 from ingressctl.core.snapshot import Snapshot
 from ingressctl.plan.describe import inspector
 from ingressctl.plan.describe.inspector import Description
+from ingressctl.plan.describe.tag_routes import TagRoute
 from ingressctl.plan.describe.traffic_splits import Share, TrafficSplit
 from ingressctl.plan.routing import effective_state
 from ingressctl.plan.routing.effective_state import EffectiveState
@@ -47,10 +48,30 @@ def describe(obj: Raw, state: EffectiveState, context: CommandContext) -> Descri
         written=context.overlay.snapshot,
     )
     models = find_models(state.snapshot, context)
-    splits = (
+    splits = tuple(
         replace(split, shares=tuple(_name_models(split, models))) for split in description.splits
     )
-    return replace(description, splits=tuple(splits))
+    tags = tuple(
+        replace(tag, models=_list_reached(tag, splits, models)) if tag.effect else tag
+        for tag in description.tags
+    )
+    return replace(description, splits=splits, tags=tags)
+
+
+def _list_reached(
+    tag: TagRoute, splits: tuple[TrafficSplit, ...], models: ServedModels
+) -> tuple[tuple[str, float], ...]:
+    """Return the models that answer a tag's request. The predictor's split applies to a call."""
+    if tag.call is None:
+        return ((model, 100),) if (model := models.find(tag.backend)) else ()
+    by_name = {(split.owner.name, split.owner.namespace): split.shares for split in splits}
+    name, _, domain = tag.call.host.partition(":")[0].partition(".")
+    reached: dict[str, float] = {}
+    for share in by_name.get((name, domain.partition(".")[0]), ()):
+        if share.served:
+            model = share.model or share.name
+            reached[model] = reached.get(model, 0) + share.served
+    return tuple(reached.items())
 
 
 def _name_models(split: TrafficSplit, models: ServedModels) -> Iterator[Share]:

@@ -45,6 +45,8 @@ class RuleChange(Record):
     detail: str = ""
     is_summary: bool = False
     """Whether `match` stands for all the rules of a language model."""
+    is_call: bool = False
+    """Whether the backends are those that a transformer or an explainer calls."""
 
 
 class HostGroup(Record):
@@ -242,6 +244,7 @@ def _iter_silent_rules(
                     before=before,
                     after=after,
                     selector="",
+                    via="",
                 )
 
 
@@ -368,7 +371,12 @@ def _group_hosts(
         else:
             counts = dict.fromkeys(sorted(rules, key=_rank_rule), 1)
             groups.append(HostGroup((name,), counts, is_new))
-    return tuple(sorted(groups, key=lambda group: group.is_new))
+    return tuple(sorted(groups, key=_rank_group))
+
+
+def _rank_group(group: HostGroup) -> tuple[bool, bool]:
+    """Sort new hosts last. Clients call a transformer's hosts, and not those of its predictor."""
+    return (group.is_new, not any(rule.is_call for rule in group.rules))
 
 
 def _rank_rule(rule: RuleChange) -> tuple[bool, bool, str, bool]:
@@ -411,6 +419,8 @@ def _describe(owner: Ref, change: TrafficChange, traffic: TrafficReport) -> Rule
     is_summary = bool(change.selector)
     names = [name_rule(side) for side in (new, old) if side]
     match = change.selector or max(names, key=lambda name: (name != ANY_REQUEST, len(name)))
+    if change.via:
+        match += f" via {change.via}"
 
     # A rule answers requests that used to fail.
     if change.kind == "new" and new:
@@ -429,7 +439,8 @@ def _describe(owner: Ref, change: TrafficChange, traffic: TrafficReport) -> Rule
             return RuleChange("+", name_rule(new), "backend", after=after)
         if is_removed and not is_added:
             return RuleChange("-", name_rule(old), "backend", after=after)
-    return RuleChange("~", match, "backend", before, after, is_summary=is_summary)
+    is_call = bool(change.via)
+    return RuleChange("~", match, "backend", before, after, is_summary=is_summary, is_call=is_call)
 
 
 def _shorten_shares(shares: Shares, owner: Ref) -> Shares:

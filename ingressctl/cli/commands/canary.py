@@ -11,20 +11,16 @@ from typing import Annotated, Literal
 
 import typer
 
-from ingressctl.api.kserve.inferenceservices import TAG_ANNOTATION
 from ingressctl.api.records import Record, replace
-from ingressctl.api.refs import annotations_of
 from ingressctl.cli import diagnostics, name_completion, options
-from ingressctl.cli.canary import actions, changes, promotion, status, target
+from ingressctl.cli.canary import actions, changes, promotion, status, tags, target
 from ingressctl.cli.canary.compare.flags import CompareFlags
 from ingressctl.cli.canary.metrics import MetricsFlags
 from ingressctl.cli.canary.target import Target
 from ingressctl.cli.exit_status import CommandError
 from ingressctl.cli.inputs import cluster_reader, command_context
-from ingressctl.cli.output import describe_format
 from ingressctl.cli.output.console import Printer
 from ingressctl.core.source.canary_edits import Request
-from ingressctl.plan.describe import tag_routes
 
 ACTIONS = actions.ACTIONS
 
@@ -116,7 +112,7 @@ def command(
         service = load(printer)
         cluster = base if service.context.on_cluster and not input_flags.has_files else None
         if action == "tags":
-            _print_tags(service, flags.output_format, printer)
+            tags.show(service, flags.output_format, printer)
         elif flags.watch:
             _watch(service, load, cluster, metrics_flags, flags.output_format, printer)
         elif action == "status":
@@ -247,28 +243,3 @@ def _check_usage(
         raise CommandError.of(f"--watch cannot be used with {action}", "use status --watch")
     if flags.watch and any(name == "-" or Path(name).is_fifo() for name in input_flags.filename):
         raise CommandError.of("--watch cannot read a pipe again", "pass a file with -f")
-
-
-def _print_tags(service: Target, output_format: str, printer: Printer) -> None:
-    tags = service.reconcile(printer).tags
-    if output_format != "text":
-        routes = list(map(describe_format.tag_to_json, tags))
-        printer.print_objects([{"object": service.ref._asdict(), "tags": routes}], output_format)
-    elif tags:
-        printer.print_lines(tag_routes.format_lines(tags))
-    elif not service.is_inference_service:
-        printer.info(f"{service.ref} has no tags; they need a tag in spec.traffic")
-    elif not service.context.settings.controller.routes.routes_standard_tags:
-        printer.info(
-            f"{service.ref} has no tags; KServe alone routes them only in Knative mode, "
-            f'with {TAG_ANNOTATION}: "true"'
-        )
-    elif annotations_of(service.obj).get(TAG_ANNOTATION) == "true":
-        printer.info(
-            f"found no tags of {service.ref}; they need a ready predictor whose runtime can be read"
-        )
-    else:
-        printer.info(
-            f'{service.ref} has no tags; they need the annotation {TAG_ANNOTATION}: "true" '
-            "and a ready predictor"
-        )

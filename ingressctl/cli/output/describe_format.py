@@ -259,6 +259,9 @@ def tag_to_json(item: tag_routes.TagRoute) -> dict[str, Any]:
         "headers": {item.header: item.tag} if item.header else {},
         "clusterLocal": item.is_local,
         "command": item.format_command(),
+        **({"via": item.call.component} if item.call else {}),
+        **({"bypassesTransformer": True} if item.bypasses_transformer else {}),
+        **({"models": dict(item.models)} if item.models and item.effect else {}),
     }
 
 

@@ -115,6 +115,8 @@ def format_subject(change: TrafficChange, *, every_rule: bool = False) -> str:
         subject = f"{subject} of {change.owner}"
     elif change.selector and not every_rule:
         subject = f"{change.selector} at {llm_selectors.format_location(change)}"
+    if change.via:
+        subject += f" via the {change.via}"
     return subject + (" (in the cluster)" if change.host and not change.is_public else "")
 
 
@@ -142,6 +144,7 @@ def _change_to_json(change: TrafficChange, models: ServedModels) -> dict[str, An
         **common,
         "visibility": "public" if change.is_public else "cluster-local",
         **({"selector": change.selector} if change.selector else {}),
+        **({"via": change.via} if change.via else {}),
         "request": {
             "method": request.method,
             "url": f"{request.scheme}://{request.host}:{request.port}{request.path}",

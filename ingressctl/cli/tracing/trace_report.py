@@ -84,7 +84,11 @@ def _name_models(
     """Add the model of each final backend."""
     models = command_state.find_models(state.snapshot, context)
     attempts = tuple(add_models(attempt, models.find) for attempt in explanation.attempts)
-    return replace(explanation, attempts=attempts)
+    calls = tuple(
+        replace(item, attempt=item.attempt and add_models(item.attempt, models.find))
+        for item in explanation.calls
+    )
+    return replace(explanation, attempts=attempts, calls=calls)
 
 
 def _print(

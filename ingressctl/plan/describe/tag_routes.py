@@ -8,12 +8,14 @@ from datetime import datetime
 from itertools import groupby
 from urllib.parse import urlsplit
 
+from ingressctl.api.kserve import inferenceservices
 from ingressctl.api.kserve.inferenceservices import TAG_ANNOTATION
 from ingressctl.api.records import Record, replace
 from ingressctl.api.refs import Raw, Ref, annotations_of, kind_of, owner_of, ref_of
 from ingressctl.core.model import HostGroup, Route, Rule, Service, WeightedBackend
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.checks import get_spec
+from ingressctl.plan.routing import component_calls
 from ingressctl.plan.simulate import prediction
 from ingressctl.plan.simulate.engine import Simulation
 from ingressctl.reconcile import pipeline
@@ -40,6 +42,27 @@ class TagRoute(Record):
     scheme: str
     path: str
     grpc_method: str
+    call: component_calls.Call | None = None
+    """The call of the transformer or explainer that the tag selects instead of a predictor."""
+    bypasses_transformer: bool = False
+    models: tuple[tuple[str, float], ...] = ()
+    """The models that answer, each with its percentage, if they are known."""
+
+    @property
+    def effect(self) -> str:
+        """What the request reaches, or "" if the service has only a predictor to select."""
+        is_split = len(self.models) > 1
+        names = (f"{share:g}% {name}" if is_split else name for name, share in self.models)
+        models = ", ".join(names)
+        if self.bypasses_transformer:
+            target = f" and reaches {models}" if models else ""
+            return f"bypasses the transformer{target}; send the predictor's input"
+        if self.call is None:
+            return ""
+        caller = f"selects only the {self.call.component}, whose calls"
+        if is_split:
+            return f"{caller} are split by weight: {models}"
+        return f"{caller} go to {models or self.call.host}"
 
     @property
     def url(self) -> str:
@@ -134,7 +157,21 @@ def _list_tags(
             path=(url.path.rstrip("/") if host.name == url.netloc else "") + path,
             grpc_method=method,
         )
+        route = _add_component(route, obj, reader)
         yield _use_public_url(route, status or {}, reader) if is_local else route
+
+
+def _add_component(route: TagRoute, obj: Raw, reader: Reader) -> TagRoute:
+    """Record whether a tag selects a predictor, or the component in front of it."""
+    service = inferenceservices.parse_lenient(obj)
+    if service is None:
+        return route
+    if route.backend.role == "gateway":  # it passes the request to the service's first component
+        call = component_calls.find_for_component(service, service.entry, reader)
+    else:
+        call = component_calls.find(route.backend.target, reader)
+    has_transformer = service.spec.transformer is not None
+    return replace(route, call=call, bypasses_transformer=has_transformer and call is None)
 
 
 def _matches_headers(result: ReconcileResult, reader: Reader) -> bool:
@@ -206,11 +243,15 @@ def _select_rules(
 
 def format_lines(tags: Iterable[TagRoute]) -> Iterator[str]:
     """Yield each tag's name, followed by its commands on lines of their own."""
-    last = ""
+    last, last_effect = "", ""
     for item in tags:
         title = f"{item.tag}{' (in the cluster)' if item.is_local else ''}:"
         if title != last:
-            yield (last := title)
+            last, last_effect = title, ""
+            yield title
+        if item.effect != last_effect:
+            last_effect = item.effect
+            yield f"  # {item.effect or 'selects the predictor'}"
         yield f"  {item.format_command()}"
 
 

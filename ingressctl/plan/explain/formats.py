@@ -12,8 +12,9 @@ from ingressctl.core.results.outcome import Finding
 from ingressctl.core.table import Hop, NoRoute, Request, SkippedRule
 from ingressctl.extensions.second_hop.envoy_hop import ENVOY
 from ingressctl.plan.explain import hop_timeouts
-from ingressctl.plan.explain.model import Attempt, Branch, Explanation, iter_leaves
-from ingressctl.plan.routing import activator_path
+from ingressctl.plan.explain.model import Attempt, Branch, CallTrace, Explanation, iter_leaves
+from ingressctl.plan.routing import activator_path, cluster_dns
+from ingressctl.plan.routing.gateway_topology import MESH
 
 INDENT = "  "
 _ENVOY_GATEWAYS = {
@@ -33,9 +34,22 @@ def render_text(explanation: Explanation, *, trace: bool = False) -> str:
         lines += ["No route matches this host, so a gateway would respond with 404.", ""]
     for attempt in explanation.attempts:
         lines += [*_format_attempt(attempt, "", trace), *_format_effective_timeouts(attempt), ""]
+    for traced in explanation.calls:
+        lines += [*_format_call(traced, trace), ""]
     lines += [*explanation.hints, *([""] if explanation.hints else [])]
     lines += [line for finding in explanation.findings for line in _format_finding(finding)]
     return "\n".join(map(terminal_text.escape_line, lines)).rstrip() + "\n"
+
+
+def _format_call(traced: CallTrace, trace: bool) -> Iterator[str]:
+    call, attempt = traced.call, traced.attempt
+    title = f"The {call.component} then calls the predictor at {call.host}"
+    if attempt is None:
+        yield f"{title}. That is not checked, because the input has no route or Service for it."
+        return
+    needs_mesh = attempt.entry == MESH and attempt.provider != cluster_dns.PROVIDER
+    yield f"{title}. Assuming that the caller is in the mesh:" if needs_mesh else f"{title}:"
+    yield from _format_attempt(attempt, "", trace)
 
 
 def _format_gateway(entry: str, provider: str) -> str:
@@ -165,8 +179,18 @@ def as_json(explanation: Explanation) -> dict[str, Any]:
         },
         "private": explanation.private,
         "attempts": [_attempt_to_json(attempt) for attempt in explanation.attempts],
+        **({"calls": list(map(_call_to_json, explanation.calls))} if explanation.calls else {}),
         "hints": list(explanation.hints),
         "findings": [_finding_to_json(finding) for finding in explanation.findings],
+    }
+
+
+def _call_to_json(traced: CallTrace) -> dict[str, Any]:
+    return {
+        "object": str(traced.call.service),
+        "component": traced.call.component,
+        "host": traced.call.host,
+        "attempt": traced.attempt and _attempt_to_json(traced.attempt),
     }
 
 

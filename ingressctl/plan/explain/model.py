@@ -9,6 +9,7 @@ from ingressctl.core.model import Service, WeightedBackend
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.table import Hop, NoRoute, Request
 from ingressctl.plan.explain.authentication import Authentication
+from ingressctl.plan.routing.component_calls import Call
 
 
 class HopTimeout(Record):
@@ -96,6 +97,13 @@ class Leaf(Record):
         return tuple(limit for limit in (*found, self.branch and self.branch.limit) if limit)
 
 
+class CallTrace(Record):
+    """The call of a transformer or an explainer. `attempt` is None if it cannot be traced."""
+
+    call: Call
+    attempt: Attempt | None
+
+
 class Explanation(Record):
     """All attempts for one request.
 
@@ -108,6 +116,8 @@ class Explanation(Record):
     findings: tuple[Finding, ...] = ()
     private: bool = False
     hints: tuple[str, ...] = ()
+    calls: tuple[CallTrace, ...] = ()
+    """The calls with which the final backends pass the request on to a predictor."""
 
     @property
     def leaves(self) -> list[Leaf]:

@@ -37,9 +37,9 @@ from ingressctl.plan.explain.checks.outages import Outages
 from ingressctl.plan.explain.checks.pools import pool_checks
 from ingressctl.plan.explain.formats import as_json, render_text
 from ingressctl.plan.explain.gateway_selection import IsRelated, UnknownEntry
-from ingressctl.plan.explain.model import Attempt, Branch, Explanation
+from ingressctl.plan.explain.model import Attempt, Branch, CallTrace, Explanation
 from ingressctl.plan.explain.walker import Edge, Step, Walker
-from ingressctl.plan.routing import activator_path, cluster_dns, gateway_topology
+from ingressctl.plan.routing import activator_path, cluster_dns, component_calls, gateway_topology
 from ingressctl.plan.routing.host_tables import HostTables, relevant
 from ingressctl.reconcile import registry
 
@@ -64,7 +64,9 @@ def explain(
     installed = registry.load_providers() if providers is None else providers
     reader = Reader(world, settings, providers=installed)
     now = now or datetime.now(UTC)
-    return Tracer(HostTables(reader, carried), now).trace(request, via)
+    tracer = Tracer(HostTables(reader, carried), now)
+    explanation = tracer.trace(request, via)
+    return replace(explanation, calls=tracer.trace_calls(explanation))
 
 
 class Tracer:
@@ -114,12 +116,32 @@ class Tracer:
         trace.record(no_route_hints.check_internal_domain(request, topology.reader))
         return replace(answer, findings=tuple(trace.findings))
 
+    def trace_calls(self, explanation: Explanation) -> tuple[CallTrace, ...]:
+        """Trace the call of each transformer or explainer that a request reaches."""
+        paths: dict[component_calls.Call, str] = {}
+        for leaf in explanation.leaves:
+            is_reached = leaf.share and not leaf.status
+            call = leaf.service and component_calls.find(leaf.service, self.tables.reader)
+            if is_reached and call:
+                paths.setdefault(call, leaf.hops[-1].path)
+        return tuple(CallTrace(call, self._trace_call(call, path)) for call, path in paths.items())
+
+    def _trace_call(self, call: component_calls.Call, path: str) -> Attempt | None:
+        request = component_calls.build_request(call, path, self.topology)
+        is_mesh = request.entry == gateway_topology.MESH
+        no_routes = Table(cluster_dns.PROVIDER, ()) if is_mesh and not call.may_use_mesh else None
+        step = self._walker.walk(request, no_routes)
+        if isinstance(step.answer, NoRoute) and (is_mesh or not request.entry):
+            return None
+        return _Trace(self, is_call=True).describe(step)
+
 
 class _Trace:
     """Describes the steps of one request, and collects the findings along them."""
 
-    def __init__(self, tracer: Tracer) -> None:
+    def __init__(self, tracer: Tracer, *, is_call: bool = False) -> None:
         self._tracer, self._reader = tracer, tracer.tables.reader
+        self._is_call = is_call
         self.findings: dict[Finding, None] = {}
 
     def record(self, found: Iterable[Finding]) -> None:
@@ -177,7 +199,9 @@ class _Trace:
         if not edge.share:
             return branch
         branch = self._describe_backend(branch, source)
-        if outage := self._tracer.outages.find(step, edge):
+        outage = self._tracer.outages.find(step, edge)
+        # The policies for a component's own connections are evaluated where the request reaches it.
+        if outage and not (self._is_call and outage.is_any_client):
             self.record([outage.finding])
             if outage.is_certain:
                 return _mark_unavailable(branch, outage.reason)

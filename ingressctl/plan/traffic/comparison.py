@@ -29,6 +29,7 @@ from ingressctl.extensions.serving.resources import SERVERLESS_SERVICE
 from ingressctl.plan.routing import cluster_dns
 from ingressctl.plan.routing.gateway_topology import MESH
 from ingressctl.plan.traffic import llm_selectors, probes
+from ingressctl.plan.traffic.call_shifts import CallShifts
 from ingressctl.plan.traffic.exposure import Exposure
 from ingressctl.plan.traffic.host_gateways import HostGateways
 from ingressctl.plan.traffic.model import (
@@ -51,6 +52,7 @@ class Effect(NamedTuple):
     kind: ChangeKind
     detail: str = ""
     left_gateways: tuple[str, ...] = ()
+    via: str = ""
 
 
 class _Gateways(NamedTuple):
@@ -130,6 +132,7 @@ class _Comparison:
         self.hosts = before.hosts.keys() | after.hosts.keys()
         self.exposure = Exposure(before, after)
         self.gateways = HostGateways(before, after)
+        self.calls = CallShifts(before, after)
         self.namesakes = _find_namesakes(before, after)
 
     def list_hosts(self) -> list[str]:
@@ -192,7 +195,9 @@ class _Comparison:
 
     def _has_changed_backends(self, items: list[VirtualHost]) -> bool:
         backends = self.after.backend_changes
-        splits = (split for item in items for rule in item.rules for split in rule.splits)
+        splits = [split for item in items for rule in item.rules for split in rule.splits]
+        if self.calls.has_any(splits):
+            return True
         return backends is not None and (
             backends.affects_policies or any(map(backends.is_changed, splits))
         )
@@ -208,32 +213,43 @@ class _Comparison:
             after = self._resolve(self.after, request, gateways.new)
             if after:
                 still_served.update(destination.match for destination in before.values())
-            for old, new in _pair(before, after):
-                effects = list(self._iter_effects(request, old, new, gateways.is_public))
-                if old and new and old.address != new.address and old.address in after:
-                    # An additional gateway takes no requests from the one that still answers.
-                    effects = [effect for effect in effects if effect.kind == "public"]
-                    if gateways.is_public:
-                        effects += _find_bypass(after[old.address], new)
-                for effect in (*effects, *_compare_gateways(before, after)):
-                    key = _identify(effect, request, old, new)
-                    if key not in found:
-                        found[key] = TrafficChange(
-                            kind=effect.kind,
-                            owner=key.owner,
-                            subject=_format_url(host, request, key.old_match, key.new_match),
-                            detail=effect.detail,
-                            host=host,
-                            is_public=gateways.is_public,
-                            request=request,
-                            before=old,
-                            after=new,
-                            left_gateways=effect.left_gateways,
-                        )
+            for effect, old, new in self._compare_answers(request, before, after, gateways):
+                key = _identify(effect, request, old, new)
+                if key not in found:
+                    found[key] = TrafficChange(
+                        kind=effect.kind,
+                        owner=key.owner,
+                        subject=_format_url(host, request, key.old_match, key.new_match),
+                        detail=effect.detail,
+                        host=host,
+                        is_public=gateways.is_public,
+                        request=request,
+                        before=old,
+                        after=new,
+                        left_gateways=effect.left_gateways,
+                        via=effect.via,
+                    )
         # A rule is lost only in part if another of its requests is still answered.
         for key, change in found.items():
             is_partial = change.kind == "lost" and key.old_match in still_served
             yield replace(change, detail="some requests only") if is_partial else change
+
+    def _compare_answers(
+        self, request: Request, before: Answers, after: Answers, gateways: _Gateways
+    ) -> Iterator[tuple[Effect, Destination | None, Destination | None]]:
+        """Yield each effect on one request, with the destinations that show it."""
+        for old, new in _pair(before, after):
+            effects = list(self._iter_effects(request, old, new, gateways.is_public))
+            if old and new and old.address != new.address and old.address in after:
+                # An additional gateway takes no requests from the one that still answers.
+                effects = [effect for effect in effects if effect.kind == "public"]
+                if gateways.is_public:
+                    effects += _find_bypass(after[old.address], new)
+            elif old and new and (shift := self.calls.follow(old, new)):
+                effect = _compare_backends(shift.old.backends, shift.new.backends)
+                yield effect._replace(via=shift.component), shift.old, shift.new
+            for effect in (*effects, *_compare_gateways(before, after)):
+                yield effect, old, new
 
     def _is_newly_defined(self, gateway: str) -> bool:
         namespace, _, name = gateway.rpartition("/")

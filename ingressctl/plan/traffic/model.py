@@ -87,6 +87,8 @@ class TrafficChange(Value, frozen=True):
     """The workloads whose current pods answer a new URL until their new pods are ready."""
     left_gateways: tuple[str, ...] = ()
     """The gateways that stop answering a URL which others still answer."""
+    via: str = ""
+    """The transformer or explainer that the URL leads to, if the backends are those it calls."""
 
 
 def format_shares(shares: Shares) -> str:

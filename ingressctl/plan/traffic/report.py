@@ -179,9 +179,11 @@ def _is_unsure(change: TrafficChange, unreadable: Container[Ref]) -> bool:
 
 
 def group_changes(changes: Iterable[TrafficChange]) -> list[ChangeGroup]:
-    """Group equal changes, most serious kind first. Public URLs lead each group."""
+    """Group equal changes, most serious kind first. An owner's own public URL leads its others."""
     grouped: dict[tuple[ChangeKind, str], list[TrafficChange]] = {}
-    for change in sorted(changes, key=lambda item: not item.is_public):
+    for change in sorted(
+        changes, key=lambda item: (not item.is_public, item.owner, len(item.host))
+    ):
         grouped.setdefault((change.kind, _generalize(change)), []).append(change)
     groups = []
     for (kind, general_detail), members in grouped.items():

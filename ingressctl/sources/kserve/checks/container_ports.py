@@ -10,18 +10,22 @@ from collections.abc import Iterator
 from itertools import combinations
 from typing import NamedTuple
 
-from ingressctl.api.formats.mappings import get_text, list_items
+from ingressctl.api.formats.mappings import get_list, get_mapping, get_text, list_items
+from ingressctl.api.kserve import inferenceservices
 from ingressctl.api.kserve.inferenceservices import InferenceService
-from ingressctl.api.refs import Raw, Ref
+from ingressctl.api.refs import Raw, Ref, ref_of
+from ingressctl.core import finding_facts
 from ingressctl.core.results.outcome import Finding
 from ingressctl.finding_codes import codes
 from ingressctl.sources.kserve.checks.context import KServeContext
-from ingressctl.sources.kserve.common import servers
+from ingressctl.sources.kserve.common import default_runtimes, models, servers
 from ingressctl.sources.kserve.inferenceservice.podspec import pods
 from ingressctl.sources.kserve.inferenceservice.service_ports import is_grpc
 from ingressctl.sources.kserve.inferenceservice.workloads.services import AGENT_PORT, CONTAINER_PORT
 
 _LOCAL_HOST = re.compile(r"(?:http://)?(?:localhost|127\.0\.0\.1|0\.0\.0\.0):(\d+)")
+
+_REST_PROTOCOLS = ("v1", "v2")
 
 
 class _Pod(NamedTuple):
@@ -58,6 +62,8 @@ def check(context: KServeContext) -> Iterator[Finding]:
         if predictor := by_path.get("spec.predictor"):
             for caller in filter(None, map(by_path.get, ("spec.transformer", "spec.explainer"))):
                 yield from _check_call(caller, predictor)
+            if transformer := by_path.get("spec.transformer"):
+                yield from _check_call_version(transformer, _list_protocols(service, context))
 
 
 def _iter_pods(service: InferenceService, context: KServeContext) -> Iterator[_Pod]:
@@ -163,6 +169,36 @@ def _check_call(caller: _Pod, predictor: _Pod) -> Iterator[Finding]:
             "the predictor declares only a gRPC port, but this component is not told to use gRPC",
             "add --predictor_protocol=grpc-v2, or declare the predictor's HTTP port instead",
         ).lower_if(not protocol)  # its own code may choose gRPC
+
+
+def _list_protocols(service: InferenceService, context: KServeContext) -> list[str]:
+    """Return the protocols of the predictor's runtime, or none if its server is unknown."""
+    _, model = models.find_model_spec(get_mapping(service.raw, "spec", "predictor"))
+    if model is None or model.get("image"):
+        return []
+    runtime = inferenceservices.get_runtime_spec(service.raw, model, context.snapshot.get)
+    step = context.steps.get(service.ref)
+    assumed = set(map(finding_facts.ASSUMED_RUNTIME.read, step.outcome.findings if step else ()))
+    for stock in default_runtimes.list_runtimes():
+        if not runtime and ref_of(stock).name in assumed:
+            runtime = stock["spec"]
+    return list(map(str, get_list(runtime, "protocolVersions")))
+
+
+def _check_call_version(caller: _Pod, served: list[str]) -> Iterator[Finding]:
+    """KServe's SDK calls the predictor with v1, unless an argument selects another protocol."""
+    container = caller.containers[0]
+    written = _get_call_protocol(container)
+    protocol = written or "v1"
+    rest = [version for version in served if version in _REST_PROTOCOLS]
+    if servers.get_flag(container, "predictor_host") or protocol not in _REST_PROTOCOLS:
+        return
+    if rest and protocol not in rest:
+        source = "it calls" if written else "by default, a transformer calls"
+        yield caller.report(
+            f"{source} the predictor with protocol {protocol}, but the runtime has only {rest[0]}",
+            f"set --predictor_protocol={rest[0]}, unless the transformer's code makes the call",
+        ).lower_if(not written)
 
 
 def _check_agent(pod: _Pod) -> Iterator[Finding]:

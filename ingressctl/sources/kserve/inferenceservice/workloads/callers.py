@@ -68,7 +68,7 @@ def list_callers(service: InferenceService, name: str, reader: Reader) -> Iterat
     """Yield the clients whose specs lead to the named Service of an InferenceService."""
     full = naming.internal_host(name, service.namespace, reader.settings.cluster_domain)
     hosts = (name, *naming.with_short_forms(full, reader.settings.cluster_domain))
-    for caller in _list_components(service):
+    for caller in list_components(service):
         is_default = not caller.host and name == service.object_name("predictor")
         if is_default or caller.host in hosts:
             yield caller
@@ -102,7 +102,8 @@ def list_graphs(namespace: str, reader: Reader) -> tuple[Raw, ...]:
     return reader.list(inferencegraphs.KIND, namespace) if is_installed else ()
 
 
-def _list_components(service: InferenceService) -> Iterator[Caller]:
+def list_components(service: InferenceService) -> Iterator[Caller]:
+    """Yield the service's transformer and explainer."""
     kind: Kind
     for kind in ("transformer", "explainer"):
         if (component := getattr(service.spec, kind)) is not None:

@@ -1,0 +1,52 @@
+"""Print the requests that select a service's tags, and why a tag is missing."""
+
+from __future__ import annotations
+
+from ingressctl.api.kserve.inferenceservices import PREVIOUS_TAG, TAG_ANNOTATION
+from ingressctl.api.refs import annotations_of
+from ingressctl.cli.canary.target import Target
+from ingressctl.cli.output import describe_format
+from ingressctl.cli.output.console import Printer
+from ingressctl.plan.describe import tag_routes
+
+
+def show(service: Target, output_format: str, printer: Printer) -> None:
+    """Print a request for each way to reach a tag. Raises CommandError."""
+    tags = service.reconcile(printer).tags
+    if output_format != "text":
+        routes = list(map(describe_format.tag_to_json, tags))
+        printer.print_objects([{"object": service.ref._asdict(), "tags": routes}], output_format)
+        return
+    printer.print_lines(tag_routes.format_lines(tags))
+    if not tags:
+        printer.info(f"notice: {_explain_no_tags(service)}")
+    elif service.is_inference_service and _lacks_latest(tags):
+        printer.info(
+            f"notice: no request selects the new revision of {service.ref}; the tag latest needs "
+            f'the annotation {TAG_ANNOTATION}: "true"'
+        )
+
+
+def _lacks_latest(tags: tuple[tag_routes.TagRoute, ...]) -> bool:
+    """Return whether a component has only the tag that KServe adds without the annotation."""
+    by_component: dict[str, set[str]] = {}
+    for item in tags:
+        by_component.setdefault(item.call.component if item.call else "", set()).add(item.tag)
+    return {PREVIOUS_TAG} in by_component.values()
+
+
+def _explain_no_tags(service: Target) -> str:
+    ref = service.ref
+    if not service.is_inference_service:
+        return f"{ref} has no tags; they need a tag in spec.traffic"
+    if not service.context.settings.controller.routes.routes_standard_tags:
+        return (
+            f"{ref} has no tags; KServe alone routes them only in Knative mode, "
+            f'with {TAG_ANNOTATION}: "true"'
+        )
+    if annotations_of(service.obj).get(TAG_ANNOTATION) == "true":
+        return f"found no tags of {ref}; they need a ready predictor whose runtime can be read"
+    return (
+        f'{ref} has no tags; they need the annotation {TAG_ANNOTATION}: "true" '
+        "and a ready predictor"
+    )

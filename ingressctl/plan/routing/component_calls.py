@@ -1,0 +1,91 @@
+"""Find the call with which a transformer or an explainer passes a request on to the predictor.
+
+No route describes that call. The component makes a new request to its `--predictor_host`, without
+the client's headers, so a tag that selected the component does not select the predictor.
+"""
+
+from __future__ import annotations
+
+import re
+from contextlib import suppress
+
+from ingressctl.api.formats.mappings import get_list, get_mapping, get_text
+from ingressctl.api.kserve import inferenceservices
+from ingressctl.api.kserve.configmaps import ConfigError
+from ingressctl.api.kserve.inferenceservices import InferenceService
+from ingressctl.api.records import Record, replace
+from ingressctl.api.refs import Ref
+from ingressctl.core.kinds import KNATIVE_SERVICE
+from ingressctl.core.model import Service, Target
+from ingressctl.core.snapshot import Reader
+from ingressctl.core.table import Request
+from ingressctl.plan.routing import cluster_dns
+from ingressctl.plan.routing.gateway_topology import MESH, GatewayTopology
+from ingressctl.sources.kserve.common import servers
+from ingressctl.sources.kserve.inferenceservice import in_cluster
+from ingressctl.sources.kserve.inferenceservice.workloads import callers
+
+_CALLER_NAME = re.compile(r"(.+)-(transformer|explainer)(?:-default)?(?:-\d+)?")
+"""The name of a component's Service, or of one of its revisions."""
+
+
+class Call(Record):
+    """The call that a component of a service makes for each request."""
+
+    service: Ref
+    component: str
+    host: str
+    """The value of --predictor_host, which may have a port."""
+    may_use_mesh: bool
+
+
+def find(backend: Target, reader: Reader) -> Call | None:
+    """Return the call that a final backend makes, or None if it answers by itself."""
+    if not isinstance(backend, Service) or not (parts := _CALLER_NAME.fullmatch(backend.name)):
+        return None
+    obj = reader.get(Ref(*inferenceservices.KIND, backend.namespace, parts[1]))
+    service = inferenceservices.parse_lenient(obj) if obj else None
+    return find_for_component(service, parts[2], reader) if service else None
+
+
+def find_for_component(service: InferenceService, component: str, reader: Reader) -> Call | None:
+    """Return a component's call, or None if the service lacks it or ModelMesh has the model."""
+    caller = next(
+        (item for item in callers.list_components(service) if item.kind == component), None
+    )
+    if caller is None or get_text(service.status, "deploymentMode") == "ModelMesh":
+        return None
+    containers = get_list(get_mapping(service.raw, "spec", component), "containers")
+    written = servers.get_flag(get_mapping(containers[0]), "predictor_host") if containers else ""
+    host = written.strip("\"'").rpartition("://")[2].partition("/")[0].lower()
+    return Call(
+        service.ref,
+        component,
+        host or _get_default_host(service, component, reader),
+        may_use_mesh=component == "transformer" and not caller.refuses_sidecar,
+    )
+
+
+def _get_default_host(service: InferenceService, component: str, reader: Reader) -> str:
+    """Return the host that the writer of the workloads fills in."""
+    name = service.object_name("predictor")
+    is_knative = reader.exists(Ref(*KNATIVE_SERVICE, service.namespace, name))
+    if component == "transformer" and "workloads" in reader.settings.write and not is_knative:
+        with suppress(ConfigError):  # has its own finding
+            name = in_cluster.resolve_service_name(service, name, reader)
+    return f"{name}.{service.namespace}"
+
+
+def build_request(call: Call, path: str, topology: GatewayTopology) -> Request:
+    """Return the call as it arrives at the gateway that its host resolves to, or at the mesh."""
+    request = Request("POST", call.host, path)
+    name, colon, port = call.host.partition(":")
+    resolved = name if "." in name else f"{name}.{call.service.namespace}"
+    ref = cluster_dns.parse_service_host(resolved, topology.reader.settings.cluster_domain)
+    if ref is None:  # any gateway may serve it
+        return request
+    # The resolver completes a bare name, but a gateway still gets it in the Host header.
+    if gateway := topology.find_gateway(Service(ref.namespace, ref.name)):
+        return replace(request, entry=gateway)
+    number = int(port) if port.isdecimal() else cluster_dns.HTTP_PORT
+    return replace(request, host=resolved + colon + port, entry=MESH, port=number)

@@ -1,0 +1,82 @@
+"""Follow a shift between predictors back to the URLs of the components that call them.
+
+The routes of those URLs stay the same, although another model now answers their requests.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from typing import NamedTuple
+
+from ingressctl.api.records import replace
+from ingressctl.core.model import Target, WeightedBackend
+from ingressctl.plan.routing import component_calls
+from ingressctl.plan.routing.gateway_topology import MESH
+from ingressctl.plan.traffic.model import Destination
+from ingressctl.plan.traffic.routing_state import RoutingState
+
+
+class CallShift(NamedTuple):
+    """Where the requests that pass a component end, before and after a change."""
+
+    component: str
+    old: Destination
+    new: Destination
+
+
+class CallShifts:
+    """Compares the calls of components in two states, once for each backend."""
+
+    def __init__(self, before: RoutingState, after: RoutingState) -> None:
+        self._before, self._after = before, after
+        self._found: dict[Target, CallShift | None] = {}
+
+    def has_any(self, backends: Iterable[WeightedBackend]) -> bool:
+        """Return whether the calls of one of the backends end elsewhere after the change."""
+        return any(self._find(backend.target) for backend in backends)
+
+    def follow(self, old: Destination, new: Destination) -> CallShift | None:
+        """Return both destinations with predictors in place of their callers, if those shift."""
+        shifts = (self._find(backend.target) for _, backend in new.targets)
+        shift = next(filter(None, shifts), None)
+        if shift is None or old.match != new.match:
+            return None
+        old, new = _extend(old, self._before), _extend(new, self._after)
+        return CallShift(shift.component, old, new) if old.backends != new.backends else None
+
+    def _find(self, backend: Target) -> CallShift | None:
+        if backend not in self._found:
+            self._found[backend] = None
+            if call := component_calls.find(backend, self._after.reader):
+                old, new = _resolve(backend, self._before), _resolve(backend, self._after)
+                if old and new and old.backends != new.backends:
+                    self._found[backend] = CallShift(call.component, old, new)
+        return self._found[backend]
+
+
+def _resolve(backend: Target, state: RoutingState) -> Destination | None:
+    """Return where a backend's call ends, or None if it makes none or that is unknown."""
+    if (call := component_calls.find(backend, state.reader)) is None:
+        return None
+    request = component_calls.build_request(call, "/", state.topology)
+    return state.resolve(request) if call.may_use_mesh or request.entry != MESH else None
+
+
+def _extend(destination: Destination, state: RoutingState) -> Destination:
+    """Replace each backend that calls a predictor with the backends of that call."""
+    own = dict(destination.targets)
+    shares: dict[str, float] = {}
+    targets: dict[str, WeightedBackend] = {}
+    services = destination.services
+    for name, share in destination.backends:
+        called = _resolve(own[name].target, state) if name in own else None
+        for final, percent in called.backends if called else ((name, 100),):
+            shares[final] = round(shares.get(final, 0) + share * percent / 100, 4)
+        targets.update(called.targets if called else own)
+        services += called.services if called else ()
+    return replace(
+        destination,
+        backends=tuple(sorted(shares.items())),
+        targets=tuple(item for item in targets.items() if item[0] in shares),
+        services=services,
+    )

@@ -52,6 +52,7 @@ nav:
       - guides/gitops.md
       - guides/deployers.md
       - guides/explain.md
+      - guides/probe.md
       - guides/hosts.md
       - guides/choose-gateways.md
       - guides/move-gateways.md
@@ -94,6 +95,7 @@ nav:
           - reference/findings.md
           - reference/preview.md
           - reference/tracing.md
+          - reference/probes.md
           - reference/pull-request-gate.md
           - reference/repositories.md
           - reference/kserve-releases.md

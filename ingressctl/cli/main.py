@@ -27,6 +27,7 @@ COMMANDS: Mapping[str, str] = MappingProxyType(
         "preview": "Show what applying files would change.",
         "check": "Find problems in files, directories or a cluster.",
         "explain": "Show where a request would go and why, or what a finding means.",
+        "probe": "Send a harmless request to each URL, and check the response.",
         "describe": "Show why an object is not ready.",
         "get": "List routes or the objects of a kind.",
         "wait": "Wait until an object is ready.",
@@ -64,7 +65,7 @@ input or cluster error, or an object that is rejected or fails to reconcile
 (check reports that as a finding); 3 wait ended before the object was ready.
 """
 
-_OBJECT_COMMANDS = ("canary", "describe", "graph", "wait")
+_OBJECT_COMMANDS = ("canary", "describe", "graph", "probe", "wait")
 """The commands whose first argument names one object."""
 _UNQUOTED_HEADER = "Got unexpected extra arguments. Quote each header, as in -H 'NAME: VALUE'"
 """Does not repeat the arguments, which may include an API key."""

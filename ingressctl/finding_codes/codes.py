@@ -14,6 +14,7 @@ from ingressctl.finding_codes.llm_services import *
 from ingressctl.finding_codes.mesh import *
 from ingressctl.finding_codes.models import *
 from ingressctl.finding_codes.moves import *
+from ingressctl.finding_codes.probes import *
 from ingressctl.finding_codes.providers import *
 from ingressctl.finding_codes.requests import *
 from ingressctl.finding_codes.rollouts import *

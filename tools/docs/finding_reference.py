@@ -22,6 +22,7 @@ SECTIONS = {
     "IC8": "Authentication and rate limits",
     "IC81": "The model host",
     "IC82": "LLMInferenceServices and InferencePools",
+    "IC9": "Responses of the gateways",
 }
 """Headings by prefix. A code belongs to the longest prefix that it has."""
 

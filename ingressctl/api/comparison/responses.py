@@ -50,6 +50,10 @@ class Response(Record):
     is_timeout: bool = False
     is_from_proxy: bool = False
     """Whether the sender's own proxy returned this error, because it reached no pod."""
+    is_unreachable: bool = False
+    """Whether nothing accepted the connection."""
+    is_untrusted: bool = False
+    """Whether the server's certificate failed verification."""
 
     @property
     def has_success_status(self) -> bool:

@@ -123,7 +123,7 @@ def _check_each(
     )
     for loaded in contexts:
         context = loaded
-        _require_permission(context)
+        require_permission(context)
         if flags.input.has_files:
             namespace = flags.input.namespace
             context = pruning.handle_missing(context, namespace, printer, prune=flags.prune)
@@ -136,7 +136,13 @@ def _check_each(
         yield Report(context.environment, comparison, _should_compare(context)), facts
 
 
-def _require_permission(context: CommandContext) -> None:
+def list_findings(context: CommandContext) -> tuple[Finding, ...]:
+    """Return the findings for the objects once the inputs are applied, before any suppression."""
+    return _check_overlay(context, None)
+
+
+def require_permission(context: CommandContext) -> None:
+    """Raise CommandError if the cluster's services cannot be read."""
     if kinds.INFERENCE_SERVICE in context.forbidden:
         raise CommandError.of(
             "cannot check the cluster: no permission to list InferenceServices",

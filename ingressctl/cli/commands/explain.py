@@ -6,7 +6,7 @@ from typing import Annotated, Literal
 
 import typer
 
-from ingressctl.cli import diagnostics, finding_help, options
+from ingressctl.cli import diagnostics, finding_help, gateway_flags, options
 from ingressctl.cli.inputs import command_context
 from ingressctl.cli.tracing import graph_walks, request_flags, trace_report
 
@@ -34,6 +34,11 @@ def command(
     trace: Annotated[
         bool, typer.Option("--trace", help="Show why other rules were not chosen.")
     ] = False,
+    send: Annotated[
+        bool,
+        typer.Option("--send", help="Also send the request, and show the status."),
+    ] = False,
+    gateway: gateway_flags.GatewayFlags,
     output_format: Annotated[Literal["text", "json"], options.OUTPUT_FORMAT] = "text",
     input_flags: options.InputFlags,
     reconcile_flags: options.SimulationFlags,
@@ -44,8 +49,8 @@ def command(
 ) -> None:
     """Show where a request would go and why, or what a finding means.
 
-    The request is traced hop by hop to a Service or revision. No real request is sent. If it gets
-    a 404 or its tag is ignored, the output names the cause and the fix.
+    The request is traced hop by hop to a Service or revision. If it gets a 404 or its tag is
+    ignored, the output names the cause and the fix.
 
     Exits with 0 for any result, including a 404, with 1 if a finding reaches the --fail-on level,
     and with 2 if the URL or code is invalid, or if the URL's own object is rejected or fails to
@@ -65,6 +70,9 @@ def command(
     With -d, a request that reaches an InferenceGraph is run through the router with stub
     backends. The output shows each step's input and output, the skipped steps and the final
     status. At the model host, the body selects the model.
+
+    With --send, the request goes to one address of the gateway, with its headers and body. It may
+    run inference and wake a model. No redirect is followed, and no proxy is used.
     """
     with diagnostics.handle_errors(output_flags) as printer:
         printer.folds_assumptions = output_format == "text" and exit_flags.fail_on != "info"
@@ -78,6 +86,7 @@ def command(
             via=via,
             output_format=output_format,
             shows_skipped_rules=trace,
+            sending=gateway if send else None,
         )
         context = command_context.build_whole(
             input_flags, reconcile_flags, provider_flags, base, printer

@@ -3,10 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from typing import Literal
+from typing import TYPE_CHECKING, Literal
 
 from ingressctl.api.records import Record, replace
 from ingressctl.cli import command_state, diagnostics, options
+from ingressctl.cli.gateway_flags import GatewayFlags
 from ingressctl.cli.inputs.command_context import CommandContext
 from ingressctl.cli.output.console import Printer
 from ingressctl.cli.tracing import graph_walks, input_state, reached_graphs, request_trace
@@ -16,6 +17,9 @@ from ingressctl.dataplane.router.simulator import SimulationResult
 from ingressctl.plan.explain import tracer
 from ingressctl.plan.explain.model import add_models
 from ingressctl.plan.routing.effective_state import EffectiveState
+
+if TYPE_CHECKING:  # importing this loads the HTTP client
+    from ingressctl.cli.probing.single_request import Exchange
 
 
 class Question(Record):
@@ -27,6 +31,8 @@ class Question(Record):
     via: str
     output_format: Literal["text", "json"]
     shows_skipped_rules: bool
+    sending: GatewayFlags | None = None
+    """How to send the request, or None without --send."""
 
 
 def answer(
@@ -64,17 +70,37 @@ def answer(
     if state.is_incomplete and explanation.missed:
         printer.warn("warning: the request was not traced because some inputs have errors")
     else:
-        is_body_read = traced.is_body_read or bool(graph_runs)
+        is_body_read = traced.is_body_read or bool(graph_runs or question.sending)
         is_answered = not (explanation.missed or explanation.is_denied)
         if graph_input and is_answered and not is_body_read:
             printer.warn("warning: -d is ignored because no InferenceGraph or gateway reads it")
-        _print(_name_models(explanation, state, context), graph_runs, question, printer)
+        exchange = _send(question, explanation, state, context)
+        if exchange:
+            found = diagnostics.drop_ignored(exchange.findings, context, exit_flags)
+            explanation = replace(explanation, findings=(*explanation.findings, *found))
+        _print(_name_models(explanation, state, context), graph_runs, exchange, question, printer)
     diagnostics.exit_command(
         failed=failed or state.is_incomplete,
         findings=diagnostics.prepare_findings(
             (*input_findings, *explanation.findings), context, exit_flags
         ),
         exit_flags=exit_flags,
+    )
+
+
+def _send(
+    question: Question,
+    explanation: tracer.Explanation,
+    state: EffectiveState,
+    context: CommandContext,
+) -> Exchange | None:
+    if question.sending is None:
+        return None
+    from ingressctl.cli.probing import single_request
+
+    body = question.graph_input.body if question.graph_input else None
+    return single_request.send(
+        question.request, body, explanation, question.sending, state, context
     )
 
 
@@ -94,6 +120,7 @@ def _name_models(
 def _print(
     explanation: tracer.Explanation,
     graph_runs: Mapping[str, SimulationResult],
+    exchange: Exchange | None,
     question: Question,
     printer: Printer,
 ) -> None:
@@ -101,9 +128,13 @@ def _print(
         document = tracer.as_json(explanation)
         if graph_runs:
             document["walks"] = [graph_walks.to_json(*run) for run in graph_runs.items()]
+        if exchange:
+            document["sent"] = exchange.to_json()
         printer.print_json(document)
         return
     trace = question.shows_skipped_rules
     printer.print_prose(tracer.render_text(explanation, trace=trace).splitlines())
     for name, walk in graph_runs.items():
         printer.print_lines(("", *graph_walks.format_lines(name, walk, trace=trace)))
+    if exchange:
+        printer.print_lines(exchange.format_lines())

@@ -4,9 +4,11 @@ from __future__ import annotations
 
 import asyncio
 import io
+import os
 import ssl
 from collections.abc import Mapping, Sequence
 from typing import Self
+from urllib.parse import quote, urlsplit
 
 import aiohttp
 import msgspec
@@ -15,7 +17,7 @@ from yarl import URL
 from ingressctl.api.comparison.json_stream import format_size
 from ingressctl.api.comparison.requests import MAX_BODY_BYTES, Request
 from ingressctl.api.comparison.responses import HEADER_LENGTH, Response
-from ingressctl.api.records import Record
+from ingressctl.api.records import Record, replace
 
 KEEP_ALIVE_SECONDS = 1.0
 """Less than any model server's, or a connection that it closes as idle would fail a request."""
@@ -51,12 +53,18 @@ class Sender:
         endpoints: Sequence[Endpoint],
         response_seconds: float | None = 60,
         max_bytes: int = MAX_BODY_BYTES,
+        *,
+        reuses_connections: bool = True,
     ) -> None:
         self.endpoints = endpoints
         self._response_seconds, self._max_bytes = response_seconds, max_bytes
         # The caller limits the concurrency. A wait for a connection would count as latency.
+        if reuses_connections:
+            connector = aiohttp.TCPConnector(limit=0, keepalive_timeout=KEEP_ALIVE_SECONDS)
+        else:
+            connector = aiohttp.TCPConnector(limit=0, force_close=True)
         self._session = aiohttp.ClientSession(
-            connector=aiohttp.TCPConnector(limit=0, keepalive_timeout=KEEP_ALIVE_SECONDS),
+            connector=connector,
             cookie_jar=aiohttp.DummyCookieJar(),
             timeout=aiohttp.ClientTimeout(total=response_seconds),
         )
@@ -68,30 +76,40 @@ class Sender:
         await self._session.close()
 
     async def send(self, side: int, request: Request, *, host: str = "") -> Response:
+        """Post a request to one of the endpoints. `host` replaces its Host header."""
+        endpoint = self.endpoints[side]
+        headers = {**_describe_content(request), **endpoint.headers, "Host": host or endpoint.host}
+        path = endpoint.get_path(request)
+        return await self.fetch(replace(endpoint, headers=headers), "POST", path, request.content)
+
+    async def fetch(
+        self, endpoint: Endpoint, method: str, path: str, content: bytes | None = None
+    ) -> Response:
         """Send a request once, and return the response or the reason that there is none."""
         try:
-            return await self._post(self.endpoints[side], request, host)
+            return await self._exchange(endpoint, method, path, content)
         except TimeoutError:
             failure = f"no response within {self._response_seconds or 0:g}s"
             return Response(0, failure=failure, is_timeout=True)
         except aiohttp.ClientConnectorError as error:
-            return Response(0, failure=str(error.__cause__ or error))
-        except aiohttp.ClientError as error:  # its text may quote headers or the URL
+            return _describe_connection_error(error.__cause__ or error)
+        except (aiohttp.ClientError, ValueError) as error:  # its text may quote headers or the URL
             return Response(0, failure=type(error).__name__)
 
-    async def _post(self, endpoint: Endpoint, request: Request, host: str) -> Response:
+    async def _exchange(
+        self, endpoint: Endpoint, method: str, path: str, body: bytes | None
+    ) -> Response:
         clock = asyncio.get_running_loop().time
         started = clock()
-        async with self._session.post(
-            f"{endpoint.origin}/{endpoint.get_path(request).removeprefix('/')}",
-            data=io.BytesIO(request.content),
-            headers={
-                **_describe_content(request),
-                **endpoint.headers,
-                "Host": host or endpoint.host,
-            },
+        is_tls = endpoint.origin.scheme == "https"
+        target = quote(path.removeprefix("/"), safe="/?%:@!$&'()*+,;=")
+        async with self._session.request(
+            method,
+            URL(f"{endpoint.origin}/{target}", encoded=True),
+            data=None if body is None else io.BytesIO(body),
+            headers={"Host": endpoint.host, **endpoint.headers},
             ssl=endpoint.tls,
-            server_hostname=endpoint.host if endpoint.origin.scheme == "https" else None,
+            server_hostname=urlsplit(f"//{endpoint.host}").hostname if is_tls else None,
             allow_redirects=False,
         ) as response:
             headers = {name.lower(): value for name, value in response.headers.items()}
@@ -102,6 +120,18 @@ class Sender:
                     failure = f"the response is larger than {format_size(self._max_bytes)}"
                     return Response(response.status, b"", clock() - started, headers, failure)
         return Response(response.status, bytes(content), clock() - started, headers)
+
+
+def _describe_connection_error(error: BaseException) -> Response:
+    if isinstance(error, ssl.SSLCertVerificationError):
+        failure = f"certificate verify failed: {error.verify_message}"
+        return Response(0, failure=failure, is_untrusted=True)
+    if isinstance(error, ssl.SSLError | ConnectionResetError):
+        reason = getattr(error, "reason", None) or "connection reset"
+        return Response(0, failure=f"TLS handshake failed: {reason}")
+    number = getattr(error, "errno", None) or 0
+    failure = os.strerror(number).lower() if number > 0 else str(error)
+    return Response(0, failure=failure, is_unreachable=True)
 
 
 def _describe_content(request: Request) -> dict[str, str]:

@@ -35,7 +35,7 @@ def check(context: CheckContext, installation: Installation) -> Iterator[Finding
         if (step := context.steps.get(ref_of(obj))) and step.errors:
             continue  # its reconcile error is reported, and is the cause
         if ready_state.get_state(obj).is_unready and not _is_stopped(obj):
-            yield _report_unready(obj, context.base)
+            yield report_unready(obj, context.base)
 
 
 def check_predicted(context: CheckContext, known: Iterable[Finding]) -> Iterator[Finding]:
@@ -55,14 +55,15 @@ def check_predicted(context: CheckContext, known: Iterable[Finding]) -> Iterator
         is_assumed = context.reader.assumes_ready(ref)
         if ready.is_unready and (is_assumed or written.get("status")):
             has_failed = is_assumed and ready.status == "False"
-            yield _report_unready(obj, context.snapshot).lower_if(not has_failed)
+            yield report_unready(obj, context.snapshot).lower_if(not has_failed)
 
 
 def _is_stopped(obj: Raw) -> bool:
     return ready_state.get_condition(obj, "Stopped").status == "True"
 
 
-def _report_unready(obj: Raw, snapshot: Snapshot) -> Finding:
+def report_unready(obj: Raw, snapshot: Snapshot) -> Finding:
+    """Return the finding for an unready object, with its root cause."""
     node = owner_chain.build_tree(obj, snapshot)
     cause = owner_chain.find_root_cause(node) or node
     text = cause.state.text or "no reason is reported"

@@ -2,12 +2,10 @@
 
 from __future__ import annotations
 
-import ssl
 from urllib.parse import urlsplit
 
-from yarl import URL
-
 from ingressctl.api.formats.mappings import get_text
+from ingressctl.cli import gateway_flags
 from ingressctl.cli.canary.compare.flags import CompareFlags
 from ingressctl.cli.canary.compare.sides import Side
 from ingressctl.cli.canary.target import Target
@@ -42,30 +40,11 @@ def build(target: Target, side: Side, state: Description, flags: CompareFlags) -
     # Without a cluster the host is only a prediction, which must not receive credentials.
     address = flags.gateway or (route.host if on_cluster else LOCAL_GATEWAY)
     is_tls = bool(flags.cacert) or (on_cluster and route.scheme == "https")
-    origin = _parse_address(address, "https" if is_tls else "http")
-    return Endpoint(origin, route.host, paths, headers, _load_authorities(flags.cacert))
-
-
-def _parse_address(address: str, scheme: str) -> URL:
-    """Errors omit the address, which may contain a password."""
-    try:
-        url = URL(address if "://" in address else f"{scheme}://{address}")
-        if url.scheme in ("http", "https") and url == url.origin():
-            return url.origin()
-    except ValueError:
-        pass
-    raise CommandError.of(
-        "--gateway is not HOST:PORT, http://HOST:PORT or https://HOST:PORT",
-        "pass credentials with -H, and a path with --path",
+    remedy = "pass credentials with -H, and a path with --path"
+    origin = gateway_flags.parse_address(address, "https" if is_tls else "http", remedy)
+    return Endpoint(
+        origin, route.host, paths, headers, gateway_flags.load_authorities(flags.cacert)
     )
-
-
-def _load_authorities(path: str) -> ssl.SSLContext | bool:
-    try:
-        return ssl.create_default_context(cafile=path) if path else True
-    except OSError as error:
-        cause = f"cannot be read: {error.strerror}"
-        raise CommandError.of(cause, "pass a file of PEM certificates to --cacert", path) from None
 
 
 def _list_paths(

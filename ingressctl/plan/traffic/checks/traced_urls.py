@@ -13,6 +13,7 @@ from ingressctl.api.records import Record, replace
 from ingressctl.api.refs import Raw, Ref, controller_of, kind_of, labels_of, ref_of
 from ingressctl.core.kinds import KNATIVE_SERVICE
 from ingressctl.core.provider import list_route_kinds
+from ingressctl.core.snapshot import Reader
 from ingressctl.core.source import route_tables
 from ingressctl.core.source.checks import CheckContext
 from ingressctl.core.status import route_status
@@ -55,7 +56,7 @@ def list_published(context: CheckContext, include: Filter) -> Iterator[TracedUrl
         for ref, obj in context.list_objects(kind):
             if controller_of(obj) or not include(ref):
                 continue
-            if not (urls := dict.fromkeys(filter(None, _iter_urls(obj, context)))):
+            if not (urls := dict.fromkeys(filter(None, iter_urls(obj, context.reader)))):
                 continue
             get_sample = source.commands.get_sample_request
             path = (get_sample(obj, context.simulation)[0] if get_sample else "") or "/"
@@ -64,11 +65,12 @@ def list_published(context: CheckContext, include: Filter) -> Iterator[TracedUrl
                     yield TracedUrl(ref, _build_request(str(url), path))
 
 
-def _iter_urls(obj: Raw, context: CheckContext) -> Iterator[object]:
+def iter_urls(obj: Raw, reader: Reader) -> Iterator[object]:
+    """Yield the values of the URL fields in an object's status, some of which may be empty."""
     status = get_mapping(route_status.decode(obj), "status")
     if not status.get("url") and not obj["metadata"].get("uid"):
         if kind_of(obj) == KNATIVE_SERVICE:
-            yield ready_workloads.predict_url(obj, context.reader)
+            yield ready_workloads.predict_url(obj, reader)
         elif kind_of(obj) == DOMAIN_MAPPING.identity:
             yield f"http://{ref_of(obj).name}"
     yield get_mapping(status, "address").get("url")

@@ -1,0 +1,145 @@
+"""``ingressctl probe``: ask the gateways, and compare their responses with the routes."""
+
+from __future__ import annotations
+
+import asyncio
+import math
+from collections.abc import Sequence
+from functools import partial
+from typing import Annotated, Literal
+
+import typer
+
+from ingressctl.api.refs import Ref, ref_of
+from ingressctl.cli import (
+    command_state,
+    diagnostics,
+    gateway_flags,
+    name_completion,
+    options,
+    targets,
+)
+from ingressctl.cli.commands import check
+from ingressctl.cli.exit_status import CommandError
+from ingressctl.cli.inputs import command_context
+from ingressctl.cli.inputs.command_context import CommandContext
+from ingressctl.cli.output import progress
+from ingressctl.cli.probing import gateway_state, report
+from ingressctl.cluster import probing
+from ingressctl.core.results.outcome import Finding
+from ingressctl.core.snapshot import Reader
+from ingressctl.plan.probing import probes, urls, verdicts
+from ingressctl.plan.probing.causes import Causes
+from ingressctl.plan.probing.observations import Observation
+from ingressctl.plan.traffic import backend_owners
+
+
+@options.command
+def command(
+    *,
+    target: Annotated[
+        str,
+        typer.Argument(
+            metavar="[NAME]",
+            autocompletion=name_completion.complete_services,
+            help="A service, or KIND/NAME [default: those in the files, or else all].",
+            show_default=False,
+        ),
+    ] = "",
+    gateway: gateway_flags.GatewayFlags,
+    dns: Annotated[
+        bool, typer.Option("--dns", help="Also check that each host resolves to its gateways.")
+    ] = False,
+    wake: Annotated[
+        bool,
+        typer.Option("--wake", help="Let requests reach the model, even if it is scaled to zero."),
+    ] = False,
+    rate: Annotated[
+        float,
+        typer.Option("--rate", metavar="N", help="Most requests per second to a gateway's port."),
+    ] = 200,
+    output_format: Annotated[Literal["text", "json"], options.OUTPUT_FORMAT] = "text",
+    input_flags: options.InputFlags,
+    reconcile_flags: options.SimulationFlags,
+    provider_flags: options.ProviderFlags,
+    base: options.BaselineFlags,
+    exit_flags: options.ExitFlags,
+    output_flags: options.OutputFlags,
+) -> None:
+    """Send a harmless request to each URL, and check the response.
+
+    Published URLs must answer, private hosts must be closed, protected ones must refuse, and all
+    addresses of a host must agree. Each request is an anonymous GET that runs no inference and
+    wakes no model. Redirects are not followed, and no proxy is used.
+
+    Exits with 1 if a finding reaches the --fail-on level or a gateway cannot be reached, and with
+    2 if the input is missing or unreadable.
+
+    Examples:
+      ingressctl probe                           # needs a kubeconfig
+      ingressctl probe iris -n demo --dns --cacert ca.pem
+      ingressctl probe -f model.yaml --gateway 127.0.0.1:8080
+    """
+    with diagnostics.handle_errors(output_flags) as printer:
+        if not 0 < rate < math.inf:
+            raise CommandError.of("--rate is not a positive number", "use one such as 10 or 0.5")
+        diagnostics.parse_ignores(exit_flags)
+        given, tls = gateway.parse_origins(), gateway_flags.load_authorities(gateway.cacert)
+        sending = probing.Options(rate, gateway.parse_seconds(), tls, wake)
+        context = command_context.build_whole(
+            input_flags, reconcile_flags, provider_flags, base, printer
+        )
+        check.require_permission(context)
+        state = command_state.predict(context)
+        failed = diagnostics.report_failures(state, context, printer, exit_flags)
+
+        with progress.Progress("Planning the requests", quiet=printer.quiet) as display:
+            tables, routing = gateway_state.load(state, context, given)
+            selected = _select(target, input_flags.namespace, context, tables.reader)
+            plan = probes.build_plan(routing, selected, given, wakes=wake)
+            names = [name for address in plan.discovered for name in address.gateways]
+            gateway_state.check_names(given, names)
+            observed = _send(plan, sending)
+            display.step = "Looking for causes"
+            causes = Causes(tables, context.now, partial(check.list_findings, context))
+            results = verdicts.judge(plan, observed, causes, tables.reader)
+            found = [*plan.skipped, *verdicts.list_findings(results)]
+            if dns:
+                display.step = "Looking up the hosts"
+                found += _check_dns(plan, sending.response_seconds)
+
+        reported = diagnostics.prepare_findings(found, context, exit_flags)
+        if not selected:
+            printer.warn("warning: there is no service to probe")
+        if output_format == "json":
+            printer.print_json(report.to_json(results, reported))
+        else:
+            printer.print_lines(report.format_lines(results, reported, printer.paint))
+        diagnostics.exit_command(failed=failed, findings=reported, exit_flags=exit_flags)
+
+
+def _select(target: str, namespace: str, context: CommandContext, reader: Reader) -> set[Ref]:
+    """Return the named service, or those in the files, or those in the namespace, or all."""
+    services = set(map(ref_of, urls.list_services(reader)))
+    if target:
+        obj = targets.find_object(target, context, reader.snapshot, namespace=namespace)
+        root = backend_owners.find_root(ref_of(obj), reader)
+        if root not in services:
+            cause = f"{root} is stopped, or is not a kind that has a URL"
+            raise CommandError.of(cause, "name a running service, or omit the name")
+        return {root}
+    in_files = services.intersection(item.ref for item in context.overlay.inputs)
+    return in_files or {ref for ref in services if namespace in ("", ref.namespace)}
+
+
+def _send(plan: probes.Plan, sending: probing.Options) -> Sequence[Observation]:
+    total = sum(bool(probe.origin) for probe in plan.probes)
+    bar = progress.track("Probing", range(total), total)
+    return asyncio.run(probing.send_all(plan.probes, sending, partial(next, bar)))
+
+
+def _check_dns(plan: probes.Plan, seconds: float) -> list[Finding]:
+    hosts = {probe.url.host for probe in plan.probes if probe.is_required}
+    hosts.update(item.host for item in (*plan.discovered, *(p.address for p in plan.probes)))
+    resolved = asyncio.run(probing.resolve(hosts - {""}, seconds))
+    return list(verdicts.check_dns(plan, resolved))

@@ -1,0 +1,1 @@
+"""The parts of `probe` and `explain --send` that read flags and print results."""

@@ -1,0 +1,143 @@
+"""Send the request of `explain --send` once, and put its response beside the prediction."""
+
+from __future__ import annotations
+
+import asyncio
+from collections.abc import Iterator, Sequence
+from typing import Any
+
+from yarl import URL
+
+from ingressctl.api.comparison.responses import Response
+from ingressctl.api.records import Record
+from ingressctl.cli import gateway_flags
+from ingressctl.cli.exit_status import CommandError
+from ingressctl.cli.inputs.command_context import CommandContext
+from ingressctl.cli.probing import gateway_state
+from ingressctl.cluster import probing
+from ingressctl.cluster.comparison.sender import Endpoint
+from ingressctl.core.results.outcome import Finding
+from ingressctl.core.table import Request
+from ingressctl.finding_codes import codes
+from ingressctl.plan.explain.gateway_selection import DEFAULT_PORTS
+from ingressctl.plan.explain.model import Attempt, Explanation, Leaf, iter_leaves
+from ingressctl.plan.probing import addresses, observations, verdicts
+from ingressctl.plan.probing.addresses import Address, GivenOrigin
+from ingressctl.plan.probing.observations import Observation, Outcome
+from ingressctl.plan.routing.effective_state import EffectiveState
+from ingressctl.plan.traffic.routing_state import RoutingState
+
+_FORWARDED, _NO_RESPONSE, _UNKNOWN = "a backend's response", "no response", "unknown"
+
+
+class Exchange(Record):
+    """What was predicted for a request, and what happened. `origin` is "" if it was not sent."""
+
+    origin: str
+    predicted: str
+    observed: Observation
+    findings: tuple[Finding, ...]
+
+    def format_lines(self) -> Iterator[str]:
+        """Yield the lines that follow the trace."""
+        yield ""
+        yield f"sent to:   {self.origin or '<nowhere>'}"
+        yield f"predicted: {self.predicted}"
+        yield f"observed:  {self.observed}"
+
+    def to_json(self) -> dict[str, Any]:
+        """Return the value of the key `sent`."""
+        return {
+            "address": self.origin,
+            "predicted": self.predicted,
+            "outcome": self.observed.outcome.value,
+            "status": self.observed.status or None,
+            "observed": str(self.observed),
+        }
+
+
+def send(
+    request: Request,
+    body: bytes | None,
+    explanation: Explanation,
+    flags: gateway_flags.GatewayFlags,
+    state: EffectiveState,
+    context: CommandContext,
+) -> Exchange:
+    """Send the request as the user gave it, to one address. Raises CommandError."""
+    given = flags.parse_origins()
+    _, routing = gateway_state.load(state, context, given)
+    address = _choose_address(request, explanation, given, routing)
+    attempts = explanation.attempts
+    own = [item for item in attempts if {item.entry, *item.also} & {*address.gateways}] or attempts
+    predictions = _predict(own[0]) if own else ["404"]
+    predicted = " or ".join(predictions)
+
+    origin = address.get_origin(request.scheme, request.port or DEFAULT_PORTS[request.scheme])
+    if address.host and not origin:
+        scheme = request.scheme
+        raise CommandError.of(
+            f"--gateway gives no address for {scheme.upper()}", f"pass {scheme}://HOST:PORT"
+        )
+    response = asyncio.run(_fetch(origin, request, body, flags)) if origin else None
+    observed = observations.observe(request, response, ()) if response else observations.NOT_SENT
+
+    found: tuple[Finding, ...] = ()
+    url = f"{request.scheme}://{request.host}{request.bare_path}"
+    if response is None or (response.is_unreachable and _NO_RESPONSE not in predictions):
+        found = (verdicts.report_unreachable(address, str(observed), routing.reader),)
+    elif response.is_untrusted:
+        code = codes.CERTIFICATE_NOT_TRUSTED
+        found = (Finding.of(code, url=url, address=str(address), reason=response.failure),)
+    elif not _agrees(observed, predictions):
+        finding = Finding.of(codes.RESPONSE_CONTRADICTS_ROUTES, url=url, address=str(address))
+        found = (finding.with_args(expected=predicted, observed=str(observed)),)
+    return Exchange(origin, predicted, observed, found)
+
+
+def _choose_address(
+    request: Request, explanation: Explanation, given: Sequence[GivenOrigin], routing: RoutingState
+) -> Address:
+    """Return one address, since a request may have an effect. A given one goes first."""
+    traced = [name for item in explanation.attempts for name in (item.entry, *item.also)]
+    gateways = traced or list(filter(routing.is_public, routing.topology.configured))
+    # A local gateway may share its pods, but not its port, with a public one.
+    discovered = [
+        item if any(map(routing.is_public, item.gateways)) else Address("", item.gateways)
+        for item in addresses.discover(gateways, routing)
+    ]
+    gateway_state.check_names(given, gateways)
+    candidates = addresses.override(discovered, given, request.scheme)
+    return max(candidates, key=lambda item: bool(item.host), default=Address("", ()))
+
+
+async def _fetch(
+    origin: str, request: Request, body: bytes | None, flags: gateway_flags.GatewayFlags
+) -> Response:
+    headers = {**({} if body is None else {"content-type": "application/json"}), **request.headers}
+    tls = gateway_flags.load_authorities(flags.cacert)
+    endpoint = Endpoint(URL(origin), request.host, {}, headers, tls)
+    async with probing.create_sender(flags.parse_seconds()) as sender:
+        return await sender.fetch(endpoint, request.method, request.path, body)
+
+
+def _predict(attempt: Attempt) -> list[str]:
+    """Return the possible responses, of which a traffic split may have several."""
+    return list(dict.fromkeys(_describe(leaf) for leaf in iter_leaves(attempt) if leaf.share))
+
+
+def _describe(leaf: Leaf) -> str:
+    if any(attempt.unknown for attempt in leaf.attempts):
+        return _UNKNOWN
+    if leaf.attempts[0].connection_error:
+        return _NO_RESPONSE
+    return str(leaf.status) if leaf.status else _FORWARDED
+
+
+def _agrees(observed: Observation, predictions: Sequence[str]) -> bool:
+    if _UNKNOWN in predictions:
+        return True
+    if observed.outcome is Outcome.ANSWERED and _FORWARDED in predictions:
+        return True
+    is_backend_404 = observed.outcome is Outcome.ANSWERED and observed.status == 404
+    return not is_backend_404 and str(observed.status or _NO_RESPONSE) in predictions

@@ -1,0 +1,229 @@
+"""Compare what the probes observed with what was expected, and with each other."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from typing import Literal, NamedTuple
+
+from ingressctl.core import findings
+from ingressctl.core.results.outcome import Finding
+from ingressctl.core.snapshot import Reader
+from ingressctl.finding_codes import codes
+from ingressctl.plan.probing import addresses
+from ingressctl.plan.probing.addresses import Address
+from ingressctl.plan.probing.causes import Causes
+from ingressctl.plan.probing.observations import Observation, Outcome
+from ingressctl.plan.probing.probes import Plan, Probe
+from ingressctl.plan.probing.urls import Url
+
+_NOT_CHECKED = (codes.GATEWAY_NOT_CHECKED, codes.URL_NOT_CHECKED)
+_ROUTED = (Outcome.ANSWERED, Outcome.REFUSED, Outcome.REDIRECTED)
+_CLOSED = (Outcome.NO_ROUTE, Outcome.NO_RESPONSE, Outcome.REFUSED)
+
+
+class Result(NamedTuple):
+    """A probe, its observation, and what is wrong with it."""
+
+    probe: Probe
+    observed: Observation
+    findings: tuple[Finding, ...] = ()
+
+    @property
+    def verdict(self) -> Literal["ok", "warning", "failed", "not checked"]:
+        """One word for the worst of the findings."""
+        levels = {
+            findings.get_level(item) for item in self.findings if item.code not in _NOT_CHECKED
+        }
+        if levels:
+            return "failed" if "error" in levels else "warning"
+        return "not checked" if self.findings else "ok"
+
+
+def judge(
+    plan: Plan, observed: Sequence[Observation], causes: Causes, reader: Reader
+) -> list[Result]:
+    """Return a result for each probe that was sent, or that should have been."""
+    pairs = list(map(Result, plan.probes, observed))
+    by_address: dict[Address, list[Result]] = {}
+    for pair in pairs:
+        by_address.setdefault(pair.probe.address, []).append(pair)
+    judges = {
+        address: _AddressJudge(address, own, causes, reader) for address, own in by_address.items()
+    }
+    pairs = [pair for pair in pairs if not pair.probe.is_witness]
+    differences = _find_differences(
+        (pair for pair in pairs if judges[pair.probe.address].is_reachable),
+        is_moving=plan.is_moving,
+    )
+    results = []
+    for probe, observation, _ in pairs:
+        is_needed = probe.is_required or (probe.scheme == "http" and not probe.address.host)
+        if probe.origin or is_needed:
+            found = (*judges[probe.address].check(probe, observation), *differences.get(probe, ()))
+            results.append(Result(probe, observation, found))
+    return results
+
+
+def list_findings(results: Iterable[Result]) -> list[Finding]:
+    """Return one finding of each kind for a service and address. The table has its other URLs."""
+    first: dict[object, Finding] = {}
+    for result in results:
+        for finding in result.findings:
+            key = (finding.code, finding.refs, result.probe.address)
+            first.setdefault(finding if finding.code in _NOT_CHECKED else key, finding)
+    return list(dict.fromkeys(first.values()))
+
+
+def check_dns(plan: Plan, resolved: Mapping[str, frozenset[str]]) -> Iterator[Finding]:
+    """Report the hosts that lead to none of their gateways. `resolved` covers addresses too."""
+    by_host: dict[str, list[Probe]] = {}
+    for probe in plan.probes:
+        if probe.is_required and not probe.is_witness:
+            by_host.setdefault(probe.url.host, []).append(probe)
+    for host, probes in by_host.items():
+        gateways = {name for probe in probes for name in probe.address.gateways}
+        known = (item for item in plan.discovered if not gateways.isdisjoint(item.gateways))
+        targets = {
+            item.host for item in (*known, *(probe.address for probe in probes)) if item.host
+        }
+        if targets and all(resolved[host].isdisjoint({name, *resolved[name]}) for name in targets):
+            found = ", ".join(sorted(resolved[host])[:4])
+            yield Finding.of(
+                codes.DNS_LEADS_ELSEWHERE,
+                probes[0].url.service,
+                host=host,
+                observed=f"resolves to {found}" if found else "does not resolve",
+                addresses=", ".join(sorted(targets)),
+            )
+
+
+def report_unreachable(address: Address, reason: str, reader: Reader) -> Finding:
+    """Return the finding for a gateway that no request can reach."""
+    return Finding.of(
+        codes.GATEWAY_NOT_CHECKED,
+        *filter(None, [address.service]),
+        address=address.title,
+        reason=reason if address.host else "it has no external address",
+        remedy=addresses.suggest_port_forward(address, reader),
+    )
+
+
+class _AddressJudge:
+    """Judges the probes of one address."""
+
+    def __init__(
+        self, address: Address, pairs: Sequence[Result], causes: Causes, reader: Reader
+    ) -> None:
+        self._address, self._causes, self._reader = address, causes, reader
+        self.is_reachable = any(item.status or item.certificate_error for _, item, _ in pairs)
+        self._unreachable = report_unreachable(address, str(pairs[0].observed), reader)
+        self._serves_public_host = any(
+            probe.expected.is_served and item.outcome in _ROUTED and not item.is_generic
+            for probe, item, _ in pairs
+        )
+
+    def check(self, probe: Probe, observed: Observation) -> Iterator[Finding]:
+        """Yield what is wrong with one response."""
+        if self._address.host and not probe.origin:
+            reason = f"--gateway gives no address for {probe.scheme.upper()}"
+            remedy = f"add --gateway {probe.scheme}://HOST:PORT"
+            yield self._unreachable.with_args(reason=reason, remedy=remedy)
+        elif not self.is_reachable:
+            yield self._unreachable
+        elif observed.outcome is Outcome.THROTTLED:
+            yield self._skip(probe, "the response is 429", "try later, or with a lower --rate")
+        elif probe.expected.is_served:
+            yield from self._check_served(probe, observed)
+        else:
+            yield from self._check_closed(probe, observed)
+
+    def _check_served(self, probe: Probe, observed: Observation) -> Iterator[Finding]:
+        expected, outcome = probe.expected, observed.outcome
+        if probe.is_required and (reason := observed.certificate_error):
+            yield _report(codes.CERTIFICATE_NOT_TRUSTED, probe, observed, reason=reason)
+        if outcome is Outcome.ANSWERED:
+            if expected.guard:
+                yield self._report_admission(probe, observed)
+            elif expected.redirects and probe.is_required:
+                yield _report(codes.RESPONSE_CONTRADICTS_ROUTES, probe, observed, expected=expected)
+        elif not probe.is_required or (outcome is Outcome.REDIRECTED and expected.redirects):
+            return
+        elif outcome is Outcome.REFUSED:
+            if not (expected.guard or expected.redirects or self._causes.explains_refusal(probe)):
+                yield _report(codes.UNEXPLAINED_REFUSAL, probe, observed)
+            elif observed.is_generic and not self._serves_public_host:
+                reason = f"{self._address} refuses any host, so its routes cannot be seen"
+                yield self._skip(probe, reason, "pass credentials to explain --send")
+        elif outcome is Outcome.SERVER_ERROR and probe.url.is_grpc:
+            yield self._skip(probe, "a gRPC server may fail a GET", "call it with a gRPC client")
+        else:
+            cause = self._causes.explain_failure(probe)
+            yield _report(codes.URL_DOES_NOT_ANSWER, probe, observed, cause=cause)
+
+    def _check_closed(self, probe: Probe, observed: Observation) -> Iterator[Finding]:
+        url = probe.url
+        if _is_closed(probe, observed):
+            if url.is_private and not self._serves_public_host:
+                reason = f"no public host answers at {self._address}, so closed hosts prove nothing"
+                yield self._skip(probe, reason, "probe again while a public service answers there")
+        elif url.is_private:
+            cause = self._causes.explain_exposure(probe)
+            yield _report(codes.PRIVATE_HOST_ANSWERS, probe, observed, cause=cause)
+        elif probe.expected.guard and observed.outcome is Outcome.ANSWERED:
+            yield self._report_admission(probe, observed)
+        else:
+            yield _report(codes.RESPONSE_CONTRADICTS_ROUTES, probe, observed, expected="no route")
+
+    def _report_admission(self, probe: Probe, observed: Observation) -> Finding:
+        guard = probe.expected.guard
+        if not probe.expected.needs_credentials:
+            return _report(codes.RESTRICTED_HOST_ADMITS, probe, observed, guard=guard)
+        cause = self._causes.explain_exposure(probe)
+        return _report(codes.PROTECTED_HOST_ADMITS, probe, observed, guard=guard, cause=cause)
+
+    def _skip(self, probe: Probe, reason: str, remedy: str) -> Finding:
+        return Finding.of(codes.URL_NOT_CHECKED, probe.url.service, reason=reason, remedy=remedy)
+
+
+def _is_closed(probe: Probe, observed: Observation) -> bool:
+    """A server error or a redirect of its own shows that the gateway has a route for a host."""
+    if observed.outcome in _CLOSED:
+        return True
+    if probe.expected.has_catch_all:
+        return not observed.is_from_knative and observed.is_generic
+    if observed.outcome is Outcome.REDIRECTED:  # the probe over HTTPS shows where that leads
+        return observed.is_generic or observed.detail.startswith(f"https://{probe.url.host}")
+    return False
+
+
+def _report(code: str, probe: Probe, observed: Observation, **args: object) -> Finding:
+    texts = {name: str(value) for name, value in args.items()}
+    finding = Finding.of(code, probe.url.service, url=probe.text, address=str(probe.address))
+    return finding.with_args(observed=str(observed), **texts)
+
+
+def _find_differences(pairs: Iterable[Result], *, is_moving: bool) -> dict[Probe, tuple[Finding]]:
+    """Compare the addresses that should serve the same URL."""
+    groups: dict[tuple[Url, str], list[Result]] = {}
+    for pair in pairs:
+        probe = pair.probe
+        is_for_clients = probe.expected.is_served or (is_moving and not probe.url.is_private)
+        if is_for_clients and pair.observed.outcome not in (Outcome.NOT_SENT, Outcome.THROTTLED):
+            groups.setdefault((probe.url, probe.scheme), []).append(pair)
+    found: dict[Probe, tuple[Finding]] = {}
+    for (url, _), group in groups.items():
+        examples = {_summarize(pair.observed): pair for pair in group}
+        if len(examples) > 1:
+            text = "; ".join(f"at {probe.address}, {item}" for probe, item, _ in examples.values())
+            finding = Finding.of(
+                codes.ADDRESSES_DIFFER, url.service, url=group[0].probe.text, observed=text
+            )
+            found |= {pair.probe: (finding,) for pair in group}
+    return found
+
+
+def _summarize(observed: Observation) -> tuple[Outcome, str] | None:
+    """Return what a client notices. Products differ in their status codes and in how they fail."""
+    if observed.certificate_error or observed.outcome not in _ROUTED:
+        return None
+    return observed.outcome, observed.detail if observed.outcome is Outcome.REDIRECTED else ""

@@ -2,7 +2,7 @@
 
 import pytest
 
-from ingressctl.core.model import GatewayRef, Host, HostGroup
+from ingressctl.core.model import MESH, GatewayRef, Host, HostGroup
 from ingressctl.core.passes import visibility
 from tests.unit.providers import routes
 
@@ -37,3 +37,17 @@ def test_a_private_host_loses_its_public_gateways_and_is_reported(group, expecte
     groups, [finding] = enforce(group, correct)
     assert groups == [*expected, correct]
     assert finding.args == (("hosts", "iris.demo.svc"),)
+
+
+def test_every_host_gateway_group_and_route_is_checked():
+    short, other = Host("iris.demo", "short", "local"), Host("iris.example.org")
+    partners, rules = GatewayRef("class", "partners"), (routes.EXPLAIN, routes.PREDICT)
+    mixed = HostGroup((OPEN, PRIVATE, other, short), (LOCAL, PUBLIC, MESH, partners), rules, "x")
+    correct = routes.ROUTE.with_groups((HostGroup((OPEN,), (PUBLIC,), rules),))
+    wrong = routes.ROUTE.with_groups((*correct.groups, mixed, mixed))
+    kept, findings = visibility.apply((correct, wrong, wrong), routes.reads())
+    private = HostGroup((PRIVATE, short), (LOCAL, MESH), rules, "x")
+    public = HostGroup((OPEN, other), mixed.entries, rules, "x")
+    fixed = routes.ROUTE.with_groups((*correct.groups, private, public, private, public))
+    assert kept == (correct, fixed, fixed)
+    assert [item.args for item in findings] == [(("hosts", "iris.demo.svc, iris.demo"),)] * 4

@@ -3,9 +3,19 @@
 import pytest
 
 from ingressctl.api.records import replace
-from ingressctl.core.model import External, GatewayRef, Redirect, SetHeaders, WeightedBackend
+from ingressctl.core.model import (
+    External,
+    GatewayRef,
+    Match,
+    PathMatch,
+    Redirect,
+    Rule,
+    SetHeaders,
+    WeightedBackend,
+)
 from ingressctl.providers.gateway_api import emit
-from tests.unit.providers import routes
+from tests.unit.providers import crowded, routes
+from tests.unit.providers.crowded import LOCAL, A, B
 from tests.unit.specification import PATH_TEMPLATE, Cluster, parse
 
 CANARY = "spec: {canary: [{trafficPercent: 20, predictor: {name: blue}}]}"
@@ -169,3 +179,98 @@ def test_a_name_without_a_namespace_is_in_that_of_the_route():
     )
     assert emit.format_parent_name({"name": "web"}, "demo") == "demo/web"
     assert emit.format_parent_name({"name": "web", "namespace": "edge"}, "demo") == "edge/web"
+
+
+def build_spec(group, *, regex_paths=True, **fields):
+    route = crowded.build_route(group, **fields)
+    return emit.build_http_route(route, group, regex_paths=regex_paths)["spec"]
+
+
+def test_a_route_with_two_of_everything():
+    gateways = [replace(A, listener="web"), replace(B, port=8443)]
+    assert build_spec(crowded.build_group("b.test *.a.test", gateways, crowded.RULE)) == parse(r"""
+        parentRefs:
+        - {group: gateway.networking.k8s.io, kind: Gateway, namespace: edge, name: a,
+           sectionName: web}
+        - {group: gateway.networking.k8s.io, kind: Gateway, namespace: other, name: b, port: 8443}
+        hostnames: [b.test, "*.a.test"]
+        rules:
+        - matches:
+          - path: {type: Exact, value: /one}
+            headers:
+            - {type: Exact, name: a, value: "1"}
+            - {type: RegularExpression, name: b, value: '2\..*'}
+            method: GET
+          - path: {type: PathPrefix, value: /two}
+            headers:
+            - {type: RegularExpression, name: c, value: ^3$}
+            - {type: RegularExpression, name: d, value: .*}
+            method: PUT
+          filters:
+          - type: RequestHeaderModifier
+            requestHeaderModifier: {set: [{name: H, value: "1"}, {name: I, value: "2"}]}
+          - type: URLRewrite
+            urlRewrite: {hostname: inner.test, path: {type: ReplaceFullPath, replaceFullPath: /new}}
+          - type: RequestMirror
+            requestMirror:
+              backendRef: {group: "", kind: Service, name: m, namespace: ns-m, port: 85}
+              percent: 10
+          - type: RequestMirror
+            requestMirror:
+              backendRef: {group: "", kind: Service, name: "n", namespace: ns-n, port: 86}
+          backendRefs:
+          - {kind: Service, name: x, namespace: ns-x, port: 82, weight: 0, filters: [{
+              type: ResponseHeaderModifier,
+              responseHeaderModifier: {set: [{name: R, value: "1"}, {name: S, value: "2"}]}}]}
+          - {kind: Service, name: "y", namespace: ns-y, port: 83, weight: 30, filters: [{
+              type: ResponseHeaderModifier,
+              responseHeaderModifier: {add: [{name: Set-Cookie, value: v=y}]}}]}
+          - {kind: Service, name: z, namespace: ns-z, port: 84, weight: 70, filters: [{
+              type: ResponseHeaderModifier,
+              responseHeaderModifier: {
+                set: [{name: R, value: "3"}], add: [{name: Set-Cookie, value: v=z}]}}]}
+          timeouts: {request: 0s}
+    """)
+
+
+@pytest.mark.parametrize(
+    ("gateways", "expected"),
+    [([A, B], [True, False, True]), ([A, LOCAL], [False] * 3), ([LOCAL], [False] * 3)],
+)
+def test_cors_is_on_each_forwarding_rule_unless_a_gateway_is_local(gateways, expected):
+    redirect = Rule("redirect", (), filters=(Redirect("https"),))
+    group = crowded.build_group("a.test", gateways, crowded.RULE, redirect, crowded.PLAIN)
+    rules = build_spec(group, cors=crowded.CORS)["rules"]
+    types = [[item["type"] for item in rule["filters"]] for rule in rules]
+    assert ["CORS" in names for names in types] == expected
+    assert "URLRewrite" in types[0]
+
+
+@pytest.mark.parametrize(
+    ("kinds", "catch_all"),
+    [
+        (["exact"], "RegularExpression"),
+        (["exact", "prefix"], "PathPrefix"),
+        (["prefix", "regex"], "RegularExpression"),
+    ],
+)
+def test_the_catch_all_is_a_prefix_if_a_regex_would_outrank_another_prefix(kinds, catch_all):
+    matches = tuple(Match(PathMatch(kind, "/a")) for kind in kinds)
+    rules = (crowded.PLAIN, replace(crowded.PLAIN, matches=matches), crowded.PLAIN)
+    spec = build_spec(crowded.build_group("a.test", [A], *rules))
+    assert spec["rules"][-1]["matches"][0]["path"]["type"] == catch_all
+
+
+def test_a_redirect_keeps_its_status():
+    assert emit.build_redirect_filter(Redirect(status=302))["requestRedirect"] == {
+        "statusCode": 302
+    }
+
+
+@pytest.mark.parametrize("length", [63, 253])
+def test_long_names_stay_distinct_and_are_cut_only_if_they_must_be(length):
+    route = replace(routes.ROUTE, ref=routes.ROUTE.ref._replace(name="a" * length))
+    groups = [crowded.build_group("a.test", [A], suffix=suffix) for suffix in ("", "x", "y")]
+    names = {emit.get_object_name(route, group) for group in groups}
+    assert len(names) == 3
+    assert max(map(len, names)) == min(length + 2, 253)

@@ -2,7 +2,9 @@
 
 from ingressctl.api.records import replace
 from ingressctl.core import findings
+from ingressctl.core.model import External, GatewayRef, Match, PathMatch, Rule, Tls, WeightedBackend
 from ingressctl.providers.ingress import emit
+from tests.unit.providers import crowded, routes
 from tests.unit.specification import PATH_TEMPLATE, Cluster, parse
 
 
@@ -82,3 +84,45 @@ def test_the_metadata_comes_from_the_first_route():
     first, second = deploy().result.outcome.routes
     obj = emit.build_ingress((replace(first, labels=(("team", "a"),)), second))
     assert obj["metadata"]["labels"] == {"team": "a"}
+
+
+def test_an_ingress_with_two_of_everything():
+    matches = (Match(PathMatch("exact", "/one")), Match(PathMatch("prefix", "/two")))
+    external = WeightedBackend(External("local.edge.svc.cluster.local"), 82)
+    rules = (Rule("paths", (external,), matches), crowded.PLAIN)
+    unnamed, nginx = GatewayRef("class"), GatewayRef("class", "nginx")
+    first = crowded.build_route(
+        crowded.build_group("b.test a.test", [unnamed], *rules),
+        crowded.build_group("empty.test", [unnamed]),
+        crowded.build_group("c.test", [unnamed, nginx], crowded.PLAIN),
+        ref=routes.ROUTE.ref._replace(name="iris-predictor"),
+        tls=(Tls(("b.test", "a.test"), "one"), Tls(("c.test",), "two")),
+    )
+    second = crowded.build_route(
+        crowded.build_group("d.test", [unnamed], crowded.PLAIN), tls=(Tls(("d.test",), "three"),)
+    )
+    obj = emit.build_ingress((first, second))
+    assert obj["metadata"]["name"] == "iris"
+    assert obj["spec"] == parse("""
+        ingressClassName: nginx
+        rules:
+        - host: b.test
+          http: &both
+            paths:
+            - path: /one
+              pathType: Exact
+              backend: &local {service: {name: local, port: {number: 82}}}
+            - {path: /two, pathType: Prefix, backend: *local}
+            - &plain {path: /, pathType: Prefix, backend: {service: {name: p, port: {number: 81}}}}
+        - {host: a.test, http: *both}
+        - {host: c.test, http: {paths: [*plain]}}
+        - {host: d.test, http: {paths: [*plain]}}
+        tls:
+        - {hosts: [b.test, a.test], secretName: one}
+        - {hosts: [c.test], secretName: two}
+        - {hosts: [d.test], secretName: three}
+    """)
+
+
+def test_without_a_loss_there_is_no_finding():
+    assert emit.merge_findings(()) == ()

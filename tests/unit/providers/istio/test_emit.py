@@ -1,9 +1,13 @@
 """The VirtualServices of a manifest. CORS and redirects are in test_emit_policies.py."""
 
+import pytest
+
+from ingressctl.api import dns
 from ingressctl.api.records import replace
-from ingressctl.core.model import Match, PathMatch
+from ingressctl.core.model import Match, PathMatch, Rule, SetHeaders
 from ingressctl.providers.istio import provider
-from tests.unit.providers import routes
+from tests.unit.providers import crowded, routes
+from tests.unit.providers.crowded import LOCAL, A, B
 from tests.unit.specification import PATH_TEMPLATE, Cluster, parse
 
 CANARY = "spec: {canary: [{trafficPercent: 20, predictor: {name: blue}}]}"
@@ -141,3 +145,131 @@ def test_a_split_in_the_mesh_matches_the_port_whatever_name_the_caller_uses():
     [spec] = (spec for spec in specs if spec["gateways"] == ["mesh"])
     assert spec["hosts"] == ["iris-predictor.demo.svc.cluster.local"]
     assert spec["http"][-1]["match"] == [{"gateways": ["mesh"], "port": 80}]
+
+
+def emit_specs(*groups, **fields):
+    output = provider.emit((crowded.build_route(*groups, **fields),), reads=routes.reads())
+    return {obj["metadata"]["name"]: obj["spec"] for obj in output.objects}
+
+
+def test_a_rule_with_two_of_everything():
+    [http] = emit_specs(crowded.build_group("*", [A, B], crowded.RULE))["iris.wildcard"]["http"]
+    assert http == parse("""
+        match:
+        - gateways: [edge/a, other/b]
+          headers: {a: {exact: "1"}, b: {prefix: "2."}}
+          method: {exact: GET}
+          uri: {exact: /one}
+        - &second
+          gateways: [edge/a, other/b]
+          headers: {c: {regex: ^3$}, d: {}}
+          method: {exact: PUT}
+          uri: {prefix: /two/}
+        - {<<: *second, uri: {exact: /two}}
+        route:
+        - destination: {host: x.ns-x.svc.cluster.local, port: {number: 82}}
+          weight: 0
+          headers: {response: {set: {R: "1", S: "2"}}}
+        - destination: {host: y.ns-y.svc.cluster.local, port: {number: 83}}
+          weight: 30
+          headers: {response: {add: {Set-Cookie: v=y}}}
+        - destination: {host: z.ns-z.svc.cluster.local, port: {number: 84}}
+          weight: 70
+          headers: {response: {set: {R: "3"}, add: {Set-Cookie: v=z}}}
+        headers: {request: {set: {Host: inner.test, H: "1", I: "2"}}}
+        mirrors:
+        - destination: {host: m.ns-m.svc.cluster.local, port: {number: 85}}
+          percentage: {value: 10}
+        - destination: {host: n.ns-n.svc.cluster.local, port: {number: 86}}
+          percentage: {value: 100}
+        rewrite: {uri: /new}
+        timeout: 0s
+        retries: {attempts: 3}
+    """)
+
+
+def test_request_and_response_headers_do_not_replace_each_other():
+    split = crowded.build_backend("x", 80, headers=(("Q", "1"),), cookie="v=x")
+    filters = (SetHeaders((("H", "1"),)), SetHeaders((("I", "2"),)))
+    rules = (Rule("tag", (split,), filters=filters, pinned=True), Rule("rest", (split,)))
+    pinned, rest = emit_specs(crowded.build_group("a.test", [A], *rules))["iris"]["http"]
+    request, response = {"request": {"set": {"Q": "1"}}}, {"add": {"Set-Cookie": "v=x"}}
+    assert pinned["headers"] == {"request": {"set": {"H": "1", "I": "2"}}, "response": response}
+    assert pinned["route"][0]["headers"] == request
+    assert rest["route"][0]["headers"] == request | {"response": response}
+
+
+def list_targets(http):
+    """Return the first label of each match's host, with its gateways."""
+    return [(match["authority"]["regex"][5], *match["gateways"]) for match in http["match"]]
+
+
+def test_each_host_is_matched_only_at_the_gateways_of_its_group():
+    other = replace(crowded.PLAIN, splits=(crowded.build_backend("q", 80),))
+    spec = emit_specs(
+        crowded.build_group("b.test a.test", [B, A], crowded.PLAIN),
+        crowded.build_group("c.test", [LOCAL], other),
+        crowded.build_group("a.test", [LOCAL], crowded.PLAIN),
+    )["iris"]
+    assert spec["hosts"] == ["b.test", "a.test", "c.test"]
+    assert spec["gateways"] == ["other/b", "edge/a", "edge/local"]
+    assert [list_targets(http) for http in spec["http"]] == [
+        [("b", "other/b", "edge/a"), ("a", "other/b", "edge/a"), ("a", "edge/local")],
+        [("c", "edge/local")],
+    ]
+
+
+def test_a_dead_group_binds_no_gateway_even_for_a_wildcard():
+    specs = emit_specs(
+        crowded.build_group("a.test", [LOCAL], crowded.PLAIN),
+        crowded.build_group("b.test *.c.test", [A], crowded.PLAIN, dead=True),
+    )
+    assert {name: spec["gateways"] for name, spec in specs.items()} == {"iris": ["edge/local"]}
+
+
+def test_a_wildcard_of_two_groups_has_one_object_with_a_valid_name():
+    host = f"*.{'.'.join(['A' * 60] * 4)}.test"
+    groups = (crowded.build_group(host, [gateway], crowded.PLAIN) for gateway in (A, B))
+    output = provider.emit((crowded.build_route(*groups),), reads=routes.reads())
+    [obj] = output.objects
+    assert obj["metadata"]["name"].startswith(f"iris.wildcard.{'a' * 60}.")
+    assert not dns.subdomain_fault(obj["metadata"]["name"])
+    assert obj["spec"]["gateways"] == ["edge/a", "other/b"]
+
+
+def test_a_prefix_may_end_in_a_slash():
+    rule = replace(crowded.PLAIN, matches=(Match(PathMatch("prefix", "/a/")),))
+    [http] = emit_specs(crowded.build_group("a.test", [A], rule))["iris"]["http"]
+    assert [match["uri"] for match in http["match"]] == [{"prefix": "/a/"}, {"exact": "/a"}]
+
+
+def test_a_redirect_keeps_the_conditions_of_each_rule_at_each_public_host():
+    rules = [replace(crowded.PLAIN, matches=(match,)) for match in crowded.MATCHES]
+    groups = (
+        crowded.build_group("a.test b.test", [A, LOCAL], *rules),
+        crowded.build_group("c.test", [B], *rules, crowded.PLAIN),
+    )
+    redirect, *_ = emit_specs(*groups, https_redirect=True)["iris"]["http"]
+    assert list_targets(redirect) == [("a", "edge/a")] * 3 + [("b", "edge/a")] * 3 + [
+        ("c", "other/b")
+    ]
+    headers = [sorted(match["headers"]) for match in redirect["match"]]
+    first, second = ["a", "b", "x-forwarded-proto"], ["c", "d", "x-forwarded-proto"]
+    assert headers == [first, second, second] * 2 + [["x-forwarded-proto"]]
+
+
+@pytest.mark.parametrize("https_redirect", [False, True])
+def test_cors_is_on_every_public_rule_and_on_no_local_one(https_redirect):
+    group = crowded.build_group("a.test", [A, LOCAL], crowded.RULE, crowded.PLAIN)
+    rules = emit_specs(group, cors=crowded.CORS, https_redirect=https_redirect)["iris"]["http"]
+    policy = parse("""
+        allowOrigins: [exact: "https://a.test", exact: "https://b.test"]
+        allowMethods: [GET, PUT]
+        allowHeaders: [X, Y]
+        exposeHeaders: [Z, W]
+    """)
+    expected = [(["edge/local"], None)] * 2 + [(["edge/a"], policy)] * 2
+    assert [(http["match"][0]["gateways"], http.get("corsPolicy")) for http in rules] == [
+        *[(["edge/a"], None)] * https_redirect,
+        *expected,
+    ]

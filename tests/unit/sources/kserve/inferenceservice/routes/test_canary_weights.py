@@ -161,3 +161,42 @@ def test_a_tag_selects_its_canary_when_an_earlier_one_is_unready():
     cluster.store(cluster.get("Deployment", "iris-blue-predictor") | UNAVAILABLE)
     for tag, backend in (("green", GREEN), ("red", RED)):
         assert cluster.get_weights(SERVICE, {"knative-serving-tag": tag}) == {backend: 100}
+
+
+def test_a_removed_canary_named_stable_does_not_take_over_that_tag():
+    cluster = deploy_running(stable=40)
+    cluster.store(cluster.get("Deployment", "iris-predictor") | UNAVAILABLE)
+    tags = "metadata: {annotations: {serving.kserve.io/enable-tag-routing: 'true'}}"
+    cluster.edit(tags, passes=1)
+    assert cluster.get_weights(SERVICE) == {STABLE: 60, "iris-stable-predictor:80": 40}
+    assert cluster.get_weights(SERVICE, {"knative-serving-tag": "stable"}) == {STABLE: 100}
+
+
+def test_canaries_keep_the_order_of_the_spec_and_their_role():
+    routes = Cluster(with_canaries(red=5, blue=20, green=10)).result.outcome.routes
+    splits = routes[0].groups[0].rules[0].splits
+    assert [(split.role, split.weight) for split in splits] == [
+        ("stable", 65),
+        ("canary", 5),
+        ("canary", 20),
+        ("canary", 10),
+    ]
+
+
+def test_each_canary_has_its_own_port():
+    ports = {"iris-predictor": 80, "iris-blue-predictor": 81, "iris-green-predictor": 82}
+    services = [build_kubernetes_service(name, {"http": port}) for name, port in ports.items()]
+    cluster = Cluster(
+        with_canaries(blue=20, green=10), objects=services, write=frozenset({"routes"})
+    )
+    assert list(cluster.get_weights(SERVICE)) == [f"{name}:{port}" for name, port in ports.items()]
+
+
+@pytest.mark.parametrize(
+    ("component", "path"), [("transformer", ""), ("explainer", "v1/models/iris:explain")]
+)
+def test_a_tag_does_not_bypass_another_component(component, path):
+    tags = "metadata: {annotations: {serving.kserve.io/enable-tag-routing: 'true'}}\n"
+    cluster = Cluster(tags + with_canaries(f"{component}: {{}}", blue=20))
+    weights = cluster.get_weights(SERVICE + path, {"knative-serving-tag": "blue"})
+    assert weights == {f"iris-{component}:80": 100}

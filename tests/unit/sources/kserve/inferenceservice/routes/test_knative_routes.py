@@ -1,7 +1,10 @@
 """In Knative mode, each request goes to the local gateway with the Host of a component."""
 
+import itertools
+
 import pytest
 
+from ingressctl.api.kserve.inferenceservices import KNATIVE_VISIBILITY, KSERVE_VISIBILITY
 from tests.unit.specification import PATH_TEMPLATE, Cluster, parse
 
 URL, PATH_URL = "http://iris.demo.example.com", "http://example.com/demo/iris"
@@ -224,6 +227,8 @@ def test_the_rules_of_a_path_have_stable_names():
     assert [rule.name for rule in rules] == ["path-explain", "path-explain1", "path-predict"]
 
 
+MOVING = {"additionalProviders": {"Knative": ["istio"]}}
+"""Knative keeps Istio, so the routes of the new provider also serve the hosts of components."""
 CHOSEN = "metadata: {annotations: {serving.kserve.io/ingress-gateways: edge/partners}}\n"
 
 
@@ -253,17 +258,67 @@ def test_each_host_leads_to_its_own_component_in_every_protocol(content_type):
 def test_the_builder_drops_private_components_before_their_urls_change(private, public):
     """The desired routes are checked, because a later restriction would hide a mistake."""
     components = {"predictor": {}, "transformer": {}, "explainer": {}}
-    cluster = deploy(f"{CHOSEN}spec: {components}", ingress=GATEWAYS)
+    cluster = deploy(f"spec: {components}", provider="gateway_api", ingress=MOVING)
     components |= {name: parse(PRIVATE)["metadata"] for name in private}
-    routes = cluster.build_routes(f"{CHOSEN}spec: {components}")
+    routes = cluster.build_routes(f"spec: {components}")
     hosts = {host.name for route in routes for host in route.hosts() if host.reach == "public"}
     assert hosts == {f"{name}.demo.example.com" for name in public}
 
 
-def test_the_builder_drops_every_public_host_before_the_urls_change():
+@pytest.mark.parametrize("label", [KNATIVE_VISIBILITY, KSERVE_VISIBILITY])
+def test_the_builder_drops_every_public_host_before_the_urls_change(label):
     spec = "spec: {transformer: {}}"
-    ingress = GATEWAYS | PATH_TEMPLATE | {"additionalIngressDomains": ["a.test"]}
-    cluster = deploy(CHOSEN + spec, ingress=ingress)
-    metadata = parse(CHOSEN)["metadata"] | parse(PRIVATE)["metadata"]
+    ingress = MOVING | PATH_TEMPLATE | {"additionalIngressDomains": ["a.test"]}
+    cluster = deploy(spec, provider="gateway_api", ingress=ingress)
+    metadata = {"labels": {label: "cluster-local"}}
     [route] = cluster.build_routes(f"metadata: {metadata}\n{spec}")
     assert {host.reach for host in route.hosts()} == {"local"}
+
+
+def test_a_tag_host_serves_grpc_from_its_own_revision():
+    metadata = parse(CHOSEN)["metadata"]
+    metadata["annotations"]["serving.kserve.io/enable-tag-routing"] = "true"
+    cluster = deploy(f"metadata: {metadata}", provider="gateway_api", ingress=GATEWAYS)
+    headers = {"content-type": "application/grpc"}
+    hop = cluster.send("http://latest-iris-predictor.demo.example.com/", headers)
+    assert (hop.host, hop.rule.splits[0].port) == (f"latest-{PREDICTOR}", 81)
+
+
+def test_every_rule_has_the_headers_of_the_service_and_the_shared_host_only_its_own():
+    manifest = CHOSEN + "spec: {transformer: {}, explainer: {}}"
+    cluster = deploy(manifest, provider="gateway_api", ingress=GATEWAYS | PATH_TEMPLATE)
+    urls = [f"http://{host}" for host in cluster.list_hosts()] + [PATH_URL]
+    for url, path in itertools.product(urls, ("/", "/v1/models/iris:explain")):
+        headers = cluster.send(url + path, gateway="edge/partners").headers
+        assert (headers["kserve-isvc-name"], headers["kserve-isvc-namespace"]) == ("iris", "demo")
+        assert headers["x-forwarded-host"] == url.split("/")[2]
+    assert cluster.send("http://example.com/v1/models/iris:explain") is None
+
+
+def test_the_route_has_the_metadata_and_the_policies_of_the_service():
+    manifest = "metadata: {labels: {team: fraud}, annotations: {owner: anna}}"
+    ingress = NO_REGEX | {"httpsRedirect": True, "cors": {"allowOrigins": ["https://a.test"]}}
+    [route] = deploy(manifest, provider="gateway_api", ingress=ingress).result.outcome.routes
+    assert (("team", "fraud") in route.labels, ("owner", "anna") in route.annotations) == (
+        True,
+        True,
+    )
+    assert (route.https_redirect, route.cors.origins) == (True, ("https://a.test",))
+    assert not route.regex_paths
+
+
+def test_a_path_may_end_in_a_slash():
+    cluster = deploy(
+        "spec: {explainer: {}}",
+        provider="gateway_api",
+        ingress=NO_REGEX | {"pathTemplate": "/{{ .Namespace }}/{{ .Name }}/"},
+    )
+    for path, host in (("/v1/models/iris:explain", EXPLAINER), ("/v1", PREDICTOR)):
+        hop = cluster.send(PATH_URL + path)
+        assert (hop.host, hop.path) == (host, path)
+
+
+def test_grpc_uses_the_http2_port_with_any_provider_while_gateways_move():
+    cluster = deploy(ingress={"additionalProviders": {"Knative": ["gateway_api"]}})
+    hop = cluster.send(f"{URL}/", {"content-type": "application/grpc"})
+    assert hop.rule.splits[0].port == 81

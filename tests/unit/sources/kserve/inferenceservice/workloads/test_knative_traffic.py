@@ -124,3 +124,46 @@ def test_a_tag_is_kept_if_its_host_cannot_be_rendered():
     network = builders.configmap("config-network", "knative-serving", {"tag-template": "{{.Nope}}"})
     manifest = "metadata: {annotations: {serving.kserve.io/enable-tag-routing: 'true'}}"
     assert get_traffic(Cluster(manifest, mode="Knative", objects=[network]))[0]["tag"] == "latest"
+
+
+TAGS = "metadata: {annotations: {serving.kserve.io/enable-tag-routing: 'true'}}\n"
+
+
+def test_a_hold_changes_nothing_but_the_percentages():
+    desired = build_knative_service("new", None, "", "", is_ready=False)
+    desired["spec"]["traffic"] = knative_traffic.build_targets(10, "r1", {TAG_ANNOTATION: "true"})
+    stored = build_knative_service("bad", 10, "r2", "r2", is_ready=True)
+    held = knative_traffic.hold_until_ready(desired, stored, "r1")
+    latest, previous = desired["spec"]["traffic"]
+    traffic = [latest | {"percent": 0, "tag": "latest"}, previous | {"percent": 100}]
+    assert held == desired | {"spec": desired["spec"] | {"traffic": traffic}}
+
+
+def test_a_template_whose_revision_failed_is_replaced_without_a_hold():
+    stored = build_knative_service("old", None, "r1", "r1", is_ready=True)
+    stored["status"]["conditions"][0]["status"] = "False"
+    desired = build_knative_service("new", None, "", "", is_ready=False)
+    assert not knative_traffic.can_reach_unwanted_revision(desired, stored, "r1")
+    stored["status"]["latestCreatedRevisionName"] = "r2"
+    assert knative_traffic.can_reach_unwanted_revision(desired, stored, "r1")
+
+
+def test_a_split_names_both_revisions():
+    cluster = Cluster(TAGS, mode="Knative").edit(TAGS + with_new_model(10))
+    assert get_traffic(cluster) == [
+        LATEST | {"percent": 10, "tag": "latest"},
+        PREVIOUS | {"percent": 90},
+    ]
+
+
+@pytest.mark.parametrize(
+    ("padding", "tags"), [(42, ["latest", "prev"]), (43, [None, "prev"]), (45, [None, None])]
+)
+def test_each_tag_is_checked_in_any_label_of_its_host_and_keeps_its_traffic(padding, tags):
+    template = "{{.Namespace}}.{{.Name}}" + "x" * padding + ".{{.Domain}}"
+    network = builders.configmap("config-network", "knative-serving", {"domain-template": template})
+    cluster = Cluster(TAGS, mode="Knative", objects=[network]).edit(TAGS + with_new_model(10))
+    traffic = get_traffic(cluster)
+    assert [target.get("tag") for target in traffic] == tags
+    assert [target["percent"] for target in traffic] == [10, 90]
+    assert cluster.codes.count(codes.TAG_HOST_TOO_LONG) == tags.count(None)

@@ -33,6 +33,11 @@ class Measurement(Value, frozen=True):
     is_certain: bool = True
     """False if the problem may only be that the gateway is unknown."""
 
+    @property
+    def is_pending(self) -> bool:
+        """Whether the result depends on a route that is not stored yet."""
+        return not (self.series or self.problem)
+
 
 SHARED = Measurement(
     problem="the gateway counts all backends of the route together",

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
+from ingressctl.api.formats import request_metrics
 from ingressctl.api.knative import ingresses, keys
 from ingressctl.api.kserve.configmaps import ConfigError
 from ingressctl.api.refs import Raw, Ref, owner_of, ref_of
@@ -15,6 +16,13 @@ from ingressctl.core.snapshot import Reader
 from ingressctl.core.status import stored_routes
 from ingressctl.extensions.kingress import adapter_registry, classes
 from ingressctl.extensions.second_hop import envoy_hop, hop_usage
+
+_SERIES_BY_CLASS = {
+    ingresses.expand_class("istio"): request_metrics.select_istio_service,
+    ingresses.expand_class("kourier"): request_metrics.select_kourier_service,
+    ingresses.expand_class("contour"): request_metrics.select_contour_service,
+}
+"""The network layers whose series depend only on a revision's name, and so need no provider."""
 
 
 def locate_service(owner: Raw, name: str, provider: str, reader: Reader) -> Measurement:
@@ -34,9 +42,13 @@ def locate_revision(owner: Raw, service: Raw, name: str, reader: Reader) -> Meas
     provider = adapter_registry.find_class_translator(ingress_class, reader)
     if is_offline and not reader.exists(Ref(*ingresses.KIND, ref.namespace, ref.name)):
         provider = reader.settings.provider or provider
-    if provider not in reader.providers:
-        problem = f"no enabled provider knows the metrics of the ingress class {ingress_class}"
-        return Measurement(problem=problem, remedy=f"enable its provider, or {USE_QUERY}")
+    controller = reader.settings.controller
+    lacks_providers = controller.drives_revisions and not controller.routes.has_providers
+    if provider not in reader.providers or lacks_providers:
+        if select := _SERIES_BY_CLASS.get(ingress_class):
+            return Measurement((select(ref.namespace, name),))
+        problem = f"the controller does not know the metrics of the ingress class {ingress_class}"
+        return Measurement(problem=problem, remedy=USE_QUERY)
     kinds = (kind for kind in reader.providers[provider].kinds if kind != SERVICE)
     labels = {keys.ROUTE: ref.name}
     routes = [obj for kind in kinds for obj in reader.list(kind, ref.namespace, labels)]

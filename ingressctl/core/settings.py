@@ -71,6 +71,8 @@ class Settings(Record, dict=True):
     """The version of KServe's controller, such as ``0.15.2``. "" acts like its master branch."""
     forbidden: frozenset[tuple[str, str]] = frozenset()
     """The kinds that the user of a command may not read."""
+    lacks_prometheus: bool = False
+    """Whether this process is a controller that has no server to query for rollout gates."""
 
     @property
     def setup(self) -> Setup:

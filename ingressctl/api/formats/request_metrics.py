@@ -44,7 +44,7 @@ class Attempts(msgspec.Struct, frozen=True):
 
 
 class Series(msgspec.Struct, frozen=True):
-    """Selectors for a backend's responses, the failed ones and their durations in ms.
+    """Selectors for a backend's responses, the failed ones and their durations.
 
     `attempts` is set if those leave out the requests that ended without a response.
     """
@@ -58,6 +58,8 @@ class Series(msgspec.Struct, frozen=True):
     """The requests that the route's timeout ended, which `durations` leaves out."""
     counts_mirrors: bool = False
     """Whether the gateway also reports the copies that it sends as shadow traffic."""
+    units_per_second: int = 1000
+    """The unit of `durations`. The series of one query must share it."""
 
 
 def escape(text: str) -> str:
@@ -86,6 +88,16 @@ def select_envoy_cluster(name: str) -> Series:
     """
     label, _, rest = name.partition(".")
     return select_envoy_clusters(escape(label), rest and re.sub(r"\W", "_", rest) + "_")
+
+
+def select_kourier_service(namespace: str, name: str) -> Series:
+    """Return the series of Kourier, or of the built-in gateway, which appends a port."""
+    return select_envoy_clusters(escape(f"{namespace}/{name}") + "([:_].*)?")
+
+
+def select_contour_service(namespace: str, name: str) -> Series:
+    """Return the series of Contour, which names a cluster ``NAMESPACE_SERVICE_PORT``."""
+    return select_envoy_clusters(escape(f"{namespace}_{name}_") + "[0-9]+")
 
 
 def select_istio_service(namespace: str, name: str) -> Series:
@@ -149,7 +161,8 @@ def build_open_requests(series: Sequence[Series]) -> str:
 def build_latency(series: Sequence[Series], seconds: float, percentile: float) -> str:
     """Return a query for a percentile of the response time, in seconds."""
     buckets = _build_terms(series, "durations", seconds)
-    return f"histogram_quantile({percentile / 100:g}, sum by (le) ({buckets})) / 1000"
+    units = series[0].units_per_second if series else 1000
+    return f"histogram_quantile({percentile / 100:g}, sum by (le) ({buckets})) / {units}"
 
 
 def _build_terms(series: Sequence[Series], part: _Part, seconds: float) -> str:

@@ -91,6 +91,7 @@ def _build_config(
     selector = label_selector.parse(scope.selector)
     settings = replace(settings, ingress_classes=frozenset(classes), selector=selector)
     settings = replace(settings, has_llm_services=scope.llm_services)
+    settings = replace(settings, lacks_prometheus=not process.prometheus_url)
     settings = serving_options.apply_flags(settings, serving, knative=scope.knative)
     providers = controller_selection.select_providers(
         installed, scope.providers, settings.provider, classes.values()

@@ -35,12 +35,6 @@ from ingressctl.providers.contour import emit, forwarding, lowering, read, statu
 from ingressctl.providers.contour.route_format import EndpointProbeFormat, HttpProxyFormat
 
 
-def _select_series(namespace: str, name: str) -> request_metrics.Series:
-    """Contour names a cluster's statistics ``NAMESPACE_SERVICE_PORT``."""
-    pattern = request_metrics.escape(f"{namespace}_{name}_")
-    return request_metrics.select_envoy_clusters(f"{pattern}[0-9]+")
-
-
 def _build_alias(route: Route) -> Raw:
     """A DomainMapping routes to the alias, and Contour rejects a port that a Service lacks."""
     alias = alias_service.build(route)
@@ -77,7 +71,7 @@ class Contour(Extensions):
         "mesh",
     }
 
-    meter = NamedMeter(_select_series)
+    meter = NamedMeter(request_metrics.select_contour_service)
 
     _limits = Limits(name, capabilities)
 

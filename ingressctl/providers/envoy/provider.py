@@ -43,18 +43,12 @@ else:
     table_reader = DeferredModule("ingressctl.providers.envoy.routing.table_reader")
 
 
-def _select_series(namespace: str, name: str) -> request_metrics.Series:
-    """Match `names.Upstream.name`, whose colon Envoy may replace, and Kourier's bare name."""
-    pattern = request_metrics.escape(f"{namespace}/{name}")
-    return request_metrics.select_envoy_clusters(f"{pattern}([:_].*)?")
-
-
 class Envoy(Extensions):
     """A provider that serves routes over xDS and writes only alias Services."""
 
     name = "envoy"
     kinds: tuple[Kind, ...] = ()
-    meter = NamedMeter(_select_series)
+    meter = NamedMeter(request_metrics.select_kourier_service)
     traits = Traits(
         has_local_gateway=True,
         extra_reads=(ENDPOINT_SLICE,),

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ingressctl.api.formats.mappings import get_mapping, list_items
-from ingressctl.api.kserve.rollouts import PLAN_PATH, read_plan
+from ingressctl.api.kserve.rollouts import read_plan
 from ingressctl.api.model_host import lists_models
 from ingressctl.api.refs import Raw, Ref, controller_of, labels_of, ref_of
 from ingressctl.core.kinds import DEPLOYMENT, KNATIVE_INGRESS, LLM_INFERENCE_SERVICE, SERVICE
@@ -25,6 +25,7 @@ from ingressctl.finding_codes import codes
 from ingressctl.plan.installation import controllers, knative_leases
 from ingressctl.reconcile.resources import kind_names, kinds, rbac
 from ingressctl.sources import registry
+from ingressctl.sources.kserve.inferenceservice.rollout import gate_metrics
 
 CRD: Kind = ("apiextensions.k8s.io", "CustomResourceDefinition")
 SERVICE_CRD = "inferenceservices.serving.kserve.io"
@@ -150,17 +151,8 @@ def _check_prometheus(installation: Installation, context: CheckContext) -> Iter
             or any(item.code == codes.ROLLOUT_PLAN_IGNORED for item in step.outcome.findings)
         ):
             continue
-        plan = read_plan(context.base.get(ref) or {})
-        for gate in plan.gates if plan else ():
-            yield Finding.of(
-                codes.GATE_WITHOUT_METRICS,
-                ref,
-                path=PLAN_PATH,
-                gate=gate.title,
-                problem="the controller has no --prometheus-url, so every check is inconclusive "
-                "and a healthy canary is rolled back",
-                remedy="set the chart value prometheusUrl, or remove the gate",
-            )
+        if plan := read_plan(context.base.get(ref) or {}):
+            yield from gate_metrics.report_missing_prometheus(ref, plan)
 
 
 def _check_available(ref: Ref, context: CheckContext) -> Iterator[Finding]:

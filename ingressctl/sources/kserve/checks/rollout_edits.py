@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 
 from ingressctl.api.formats.mappings import omit_keys
 from ingressctl.api.kserve import rollouts
@@ -21,6 +21,7 @@ from ingressctl.sources.kserve.inferenceservice import validation, views
 from ingressctl.sources.kserve.inferenceservice.reconcile_state import StatusDraft
 from ingressctl.sources.kserve.inferenceservice.rollout import (
     acceptance,
+    gate_metrics,
     model_identity,
     obstacles,
     target,
@@ -35,7 +36,10 @@ def review(obj: Raw, old: Raw | None, reader: Reader) -> Iterator[Finding]:
     scope, plan = _build_scope(obj, reader), rollouts.read_plan(obj)
     if scope and plan:
         blocked = obstacles.check_transformer(scope) if scope.service.canaries else None
-        yield from filter(None, (obstacles.check_controller(scope) or blocked,))
+        ignored = obstacles.check_controller(scope)
+        yield from filter(None, (ignored or blocked,))
+        if not ignored:
+            yield from _check_gates(scope, plan)
         yield from acceptance.check(scope, acceptance.load_history(scope, plan), None)
     if old:
         yield from check(obj, old, reader)
@@ -66,6 +70,13 @@ def check(obj: Raw, old: Raw, reader: Reader) -> Iterator[Finding]:
         yield from _check_release(after, progress)
     elif plan:
         yield from _check_rejected(before, after, plan, progress)
+
+
+def _check_gates(scope: ServiceScope, plan: Plan) -> Iterable[Finding]:
+    if scope.reader.settings.lacks_prometheus:
+        return gate_metrics.report_missing_prometheus(scope.service.ref, plan)
+    found, obstacle = gate_metrics.check(scope, plan, plan.canary or "predictor")
+    return found if obstacle else ()  # the routes of this edit may remove a mere doubt
 
 
 def _build_scope(obj: Raw, reader: Reader) -> ServiceScope | None:

@@ -12,15 +12,17 @@ from ingressctl.api.kserve.rollout_plans import MAX_DURATION, Gate, Plan
 from ingressctl.api.kserve.rollouts import PLAN_PATH, RolloutState
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Ref
-from ingressctl.core import backend_metrics, backend_series
+from ingressctl.core import backend_metrics, backend_series, queue_proxy_series
 from ingressctl.core.backend_metrics import Measurement
 from ingressctl.core.kinds import KNATIVE_REVISION, KNATIVE_SERVICE
 from ingressctl.core.model import Rule, Service
 from ingressctl.core.results.outcome import Finding, Outcome
+from ingressctl.core.snapshot import Reader
 from ingressctl.extensions.second_hop import envoy_hop
 from ingressctl.finding_codes import codes
 from ingressctl.sources.kserve.common import deployment_modes
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
+from ingressctl.sources.kserve.inferenceservice.status import restored_revisions
 from ingressctl.sources.kserve.inferenceservice.workloads.grace_periods import DEFAULT_TIMEOUT
 
 _DEFAULT_CLIENT_ERRORS = 0.5
@@ -40,16 +42,45 @@ def mark_routes(outcome: Outcome, plan: Plan) -> Outcome:
     return replace(outcome, routes=tuple(routes))
 
 
-def _locate(scope: ServiceScope, component: str, backend: str) -> Measurement:
+def _locate(scope: ServiceScope, plan: Plan, component: str, backend: str) -> Measurement:
     """Return the series of a Service, or in Knative mode of a component's revision."""
     service, reader = scope.service, scope.reader
     if scope.is_standard:
         provider = deployment_modes.select_provider(scope.mode, scope.load_ingress(), reader)
-        return backend_series.locate_service(service.raw, backend, provider, reader)
-    stored = reader.get(Ref(*KNATIVE_SERVICE, service.namespace, service.object_name(component)))
-    if stored is None:
-        return Measurement()
-    return backend_series.locate_revision(service.raw, stored, backend, reader)
+        found = backend_series.locate_service(service.raw, backend, provider, reader)
+        is_about_to_separate = found == backend_metrics.SHARED and plan.has_built_in_gates
+        return Measurement() if is_about_to_separate else found  # see `mark_routes`
+    ref = scope.build_ref(KNATIVE_SERVICE, service.object_name(component))
+    # Admission must know the answer before the Knative Service exists.
+    planned = {"kind": ref.kind, "metadata": {"namespace": ref.namespace, "name": ref.name}}
+    stored = reader.get(ref) or planned
+    found = backend_series.locate_revision(service.raw, stored, backend, reader)
+    if found.problem and plan.has_built_in_gates:
+        return _fall_back_to_queue_proxy(found, plan, Service(ref.namespace, backend), reader)
+    return found
+
+
+def _fall_back_to_queue_proxy(
+    gateway: Measurement, plan: Plan, revision: Service, reader: Reader
+) -> Measurement:
+    """Use the queue-proxy's series, but only with a gate that a hanging model fails."""
+    metrics = queue_proxy_series.locate(revision, reader)
+    if metrics is None:
+        remedy = (
+            f"{gateway.remedy}; or set request-metrics-protocol: prometheus in Knative's "
+            "config-observability, which restarts the model pods, and use a latency gate"
+        )
+        return replace(gateway, remedy=remedy)
+    limits = [gate.max for gate in plan.gates if gate.metric == "latency"]
+    if limits and max(limits) < metrics.max_latency:
+        return Measurement((metrics.series,))
+    return replace(
+        gateway,
+        problem=f"{gateway.problem}, and the queue-proxy's metrics show a hanging model only "
+        f"as a latency of up to {metrics.max_latency:g}s",
+        remedy=f"use a latency gate with a max below {metrics.max_latency:g}s and below "
+        f"the clients' timeout, or {backend_metrics.USE_QUERY}",
+    )
 
 
 def check(scope: ServiceScope, plan: Plan, component: str) -> tuple[tuple[Finding, ...], str]:
@@ -58,18 +89,43 @@ def check(scope: ServiceScope, plan: Plan, component: str) -> tuple[tuple[Findin
     Return the findings, and the reason that blocks the rollout, or "" if there is none.
     The stable version stands for the canary, so that a plan is checked before it has one.
     """
-    if not any(gate.metric or _OWN_CLUSTER.search(gate.query) for gate in plan.gates):
+    if not _depends_on_gateway(plan):
         return (), ""
-    stable = scope.service.object_name("predictor")
-    if not scope.is_standard:
-        stable = str(scope.get_component_status(component).get("latestRolledoutRevision") or stable)
-    found = _locate(scope, component, stable)
-    if found == Measurement() and scope.assumes_ready:
-        scope.reader.requeue_after(1)  # a simulation has yet to store the routes
-    if found == backend_metrics.SHARED and plan.has_built_in_gates:
-        found = Measurement()  # `mark_routes` is about to separate the backends
+    stable = _get_stable(scope, component)
+    found = _locate(scope, plan, component, stable)
     obstacle = found.problem if plan.has_built_in_gates and found.is_certain else ""
     return tuple(_check_gates(scope, plan, found, _list_own_series(scope, stable))), obstacle
+
+
+def requeue_until_routed(scope: ServiceScope, plan: Plan, component: str) -> None:
+    """Make a simulation check the gates again once it has stored the routes that they depend on."""
+    if not (scope.assumes_ready and _depends_on_gateway(plan)):
+        return
+    if _locate(scope, plan, component, _get_stable(scope, component)).is_pending:
+        scope.reader.requeue_after(1)
+
+
+def report_missing_prometheus(service: Ref, plan: Plan) -> Iterator[Finding]:
+    """Yield a finding for each gate, because the controller has no server to query."""
+    for gate in plan.gates:
+        yield Finding.of(
+            codes.GATE_WITHOUT_METRICS,
+            service,
+            path=PLAN_PATH,
+            gate=gate.title,
+            problem="the controller has no --prometheus-url, so every check is inconclusive "
+            "and a healthy canary is rolled back",
+            remedy="set the chart value prometheusUrl, or remove the gate",
+        )
+
+
+def _depends_on_gateway(plan: Plan) -> bool:
+    return any(gate.metric or _OWN_CLUSTER.search(gate.query) for gate in plan.gates)
+
+
+def _get_stable(scope: ServiceScope, component: str) -> str:
+    revision = "" if scope.is_standard else restored_revisions.get_stable(scope, component)
+    return revision or scope.service.object_name("predictor")
 
 
 def add_series(
@@ -86,7 +142,7 @@ def add_series(
     component = state.progress.canary
     backend = Service(scope.service.namespace, state.names["canary"])
     rules = [rule for route in outcome.routes for group in route.groups for rule in group.rules]
-    series = _locate(scope, component, backend.name).series
+    series = _locate(scope, state.plan, component, backend.name).series
     if not state.progress.weight and not _is_mirror_counted(backend, rules, series):
         gates = tuple(gate for gate in state.plan.gates if not gate.metric)
         return replace(state, plan=replace(state.plan, gates=gates))
@@ -98,7 +154,7 @@ def add_series(
         state,
         plan=_add_default_gate(state.plan),
         series=series,
-        stable_series=_locate(scope, component, state.names["stable"]).series,
+        stable_series=_locate(scope, state.plan, component, state.names["stable"]).series,
         request_timeout=min(timeout, MAX_DURATION.total_seconds()),
         waiting_for="" if series else "a route whose metrics count the canary",
     )
@@ -141,7 +197,7 @@ def _list_own_series(scope: ServiceScope, name: str) -> tuple[Series, ...]:
 def _check_gates(
     scope: ServiceScope, plan: Plan, found: Measurement, own: tuple[Series, ...]
 ) -> Iterator[Finding]:
-    is_elsewhere = bool(found.series or found.problem) and set(own).isdisjoint(found.series)
+    is_elsewhere = not found.is_pending and set(own).isdisjoint(found.series)
     for gate in plan.gates:
         if gate.metric and found.problem:
             effect = "the rollout does not start" if found.is_certain else "it may find no data"

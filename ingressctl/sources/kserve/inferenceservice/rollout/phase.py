@@ -54,6 +54,7 @@ def reconcile(scope: ServiceScope, build: Build) -> Outcome:
     canary = target.select_canary(service, scope.mode, plan)
     history = acceptance.load_history(scope, plan)
     found, obstacle = gate_metrics.check(scope, plan, canary)
+    gate_metrics.requeue_until_routed(scope, plan, canary)
     outcome = _roll_out(scope, plan, canary, history, build, obstacle) if canary else build(scope)
     progress = outcome.rollout.progress if outcome.rollout else None
     outcome = _add_findings(outcome, *found, *acceptance.check(scope, history, progress))

@@ -1,0 +1,91 @@
+"""Gates on an installation with only rollouts, which has no provider."""
+
+import pytest
+
+from ingressctl.api.kserve import rollout_plans
+from ingressctl.api.kserve.rollouts import RolloutState, start_step
+from ingressctl.core import findings
+from ingressctl.core.results.outcome import Outcome
+from ingressctl.core.settings import Settings
+from ingressctl.core.snapshot import Reader, Snapshot
+from ingressctl.reconcile.admission import decisions
+from ingressctl.reconcile.writes import rollout_steps
+from ingressctl.sources.kserve.inferenceservice.rollout import gate_metrics
+from ingressctl.sources.kserve.inferenceservice.rollout.beside_kserve import scopes
+from tests.unit.plan.simulate.rollout_states import PLAN
+from tests.unit.plan.simulate.simulation import NOW, service
+
+ERRORS, LATENCY = "{metric: error-rate, max: 0.01}", "{metric: latency, max: 1s}"
+QUERY = """{name: own, max: 1, query: 'up{revision="${canary}"}'}"""
+ENABLED = {"data": {"request-metrics-protocol": "prometheus"}}
+
+
+def build_reader(ingress_class, version="1.21.0", data=None, **settings):
+    def build_config(name, data):
+        labels = {"app.kubernetes.io/version": version}
+        metadata = {"namespace": "knative-serving", "name": name, "labels": labels}
+        return {"apiVersion": "v1", "kind": "ConfigMap", "metadata": metadata, "data": data}
+
+    network = {"ingress-class": f"{ingress_class}.ingress.networking.knative.dev"}
+    configs = [build_config("config-network", network), build_config("config-observability", data)]
+    settings = Settings(write=frozenset({"rollouts"}), beside_kserve=True, **settings)
+    return Reader(Snapshot.of(configs), settings, providers={})
+
+
+def build_service(*gates):
+    obj = service("Knative")
+    obj["metadata"]["annotations"]["ingressctl.dev/rollout"] = f"{PLAN}gates: [{', '.join(gates)}]"
+    return obj
+
+
+def list_warnings(obj, reader):
+    decision = decisions.review_rollout(obj, None, reader)
+    assert not decision.errors
+    return [findings.format_message(item) for item in decision.warnings if item.code == "IC7203"]
+
+
+def build_last_query(obj, reader):
+    plan = rollout_plans.parse(obj["metadata"]["annotations"]["ingressctl.dev/rollout"])
+    names = {"namespace": "team-a", "name": "iris", "canary": "iris-2", "stable": "iris-1"}
+    state = RolloutState(plan, start_step(plan, 1, "predictor", ""), names, True, "")
+    state = gate_metrics.add_series(scopes.build(obj, reader), state, Outcome(), "")
+    assert not state.waiting_for
+    return rollout_steps.build_query(plan.gates[-1], state, NOW)
+
+
+@pytest.mark.parametrize(
+    ("ingress_class", "config", "gates", "selector"),
+    [
+        ("istio", {}, [ERRORS], r'destination_service=~"iris-2\\.team-a\\.svc'),
+        ("kourier", {}, [ERRORS], '"team-a/iris-2([:_].*)?"'),
+        ("contour", {}, [ERRORS], '"team-a_iris-2_[0-9]+"'),
+        ("gateway-api", ENABLED, [LATENCY, ERRORS], 'pod=~"iris-2-deployment-.*"'),
+        ("other", {"version": "1.18.1"}, [LATENCY, ERRORS], 'revision_name="iris-2"'),
+        ("other", {}, [QUERY], 'up{revision="iris-2"}'),
+    ],
+)
+def test_a_gate_finds_the_revision(ingress_class, config, gates, selector):
+    obj, reader = build_service(*gates), build_reader(ingress_class, **config)
+    assert list_warnings(obj, reader) == []
+    assert selector in build_last_query(obj, reader)
+
+
+@pytest.mark.parametrize(("config", "ending"), [(ENABLED, "/ 1"), ({"version": "1.17"}, "/ 1000")])
+def test_the_latency_of_the_queue_proxy_is_in_seconds(config, ending):
+    assert build_last_query(build_service(LATENCY), build_reader("other", **config)).endswith(
+        ending
+    )
+
+
+@pytest.mark.parametrize(
+    ("config", "gate", "problem"),
+    [
+        ({}, LATENCY, "does not know the metrics of the ingress class"),
+        (ENABLED, ERRORS, "show a hanging model only as a latency"),
+        (ENABLED, "{metric: latency, max: 10s}", "a latency of up to 10s"),
+        ({"lacks_prometheus": True}, QUERY, "no --prometheus-url"),
+    ],
+)
+def test_admission_warns_of_a_gate_without_metrics(config, gate, problem):
+    (warning,) = list_warnings(build_service(gate), build_reader("other", **config))
+    assert problem in warning

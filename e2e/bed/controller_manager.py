@@ -11,6 +11,7 @@ from e2e.bed.processes import Process
 CONTROLLERS = (
     "deployment-controller",
     "replicaset-controller",
+    "job-controller",  # for the chart's hooks
     "endpointslice-controller",
     "endpoints-controller",
     "endpointslice-mirroring-controller",  # Knative writes Endpoints for its own Services

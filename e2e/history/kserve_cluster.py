@@ -21,7 +21,14 @@ INSTALLATION = Installation(
     "kserve", terminal.ROOT / "docs" / "install" / "from-kserve.md", "", has_paths=False
 )
 
+INSTALL_ROLLOUTS = """
+helm upgrade --install ingressctl templates/chart -n rollouts --create-namespace --wait \
+    -f templates/chart/values/rollouts.yaml --set replicas=1
+"""
+"""Installs the rollouts-only chart, apart from the release that stands in for net-istio."""
+
 _KNATIVE_CONFIG = {
+    "config-features": {"kubernetes.podspec-fieldref": "enabled"},
     "config-network": {"domain-template": "{{.Name}}-{{.Namespace}}.{{.Domain}}"},
     "config-deployment": {"registries-skipping-tag-resolving": "index.docker.io"},
     # A busy machine must not cost Knative's only replicas their leases.
@@ -56,17 +63,20 @@ def _install_beside(bed: Bed) -> None:
 
 
 def main() -> int:
-    """Open a shell on a cluster with KServe `alone`, or with ingressctl `beside` it."""
-    selected = {"alone": install, "beside": _install_beside}.get(" ".join(sys.argv[1:]))
+    """Open a shell on a cluster with KServe `alone`, ingressctl `beside` it, or only `rollouts`."""
+    variants = {"alone": install, "beside": _install_beside, "rollouts": install}
+    name = " ".join(sys.argv[1:])
+    selected = variants.get(name)
     if selected is None:
-        print("usage: python -m e2e.history.kserve_cluster alone|beside", file=sys.stderr)
+        print("usage: python -m e2e.history.kserve_cluster alone|beside|rollouts", file=sys.stderr)
         return 2
     try:
         images = kserve.list_images()
     except prerequisites.UnavailableError as error:
         return prerequisites.report(error)
     hint = "$GATEWAY is Istio's ingress gateway. The model format `echo` has a runtime."
-    return shell.run("kserve-shell", selected, hint, images)
+    script = INSTALL_ROLLOUTS if name == "rollouts" else ""
+    return shell.run("kserve-shell", selected, hint, images, script)
 
 
 if __name__ == "__main__":

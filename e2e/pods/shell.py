@@ -24,8 +24,9 @@ def run(
     install: Callable[[Bed], object],
     hint: str,
     images: Mapping[str, Sequence[str]] | None = None,
+    script: str = "",
 ) -> int:
-    """Run a cluster with what `install` adds until the shell exits, and return the exit code."""
+    """Run a cluster with what `install` and `script` add, and return the shell's exit code."""
     logs = ROOT / "build" / "e2e" / name
     try:
         with Bed.start((CONTROLLERS,), logs=logs) as bed:
@@ -33,7 +34,9 @@ def run(
             pods.start()
             bed.processes.append(pods)
             install(bed)
-            variables = {**Terminal(bed).environment, "GATEWAY": manifests.LOAD_BALANCER}
+            commands = Terminal(bed)
+            commands.run(script)
+            variables = {**commands.environment, "GATEWAY": manifests.LOAD_BALANCER}
             (logs / "pid").write_text(f"{os.getpid()}\n")
             _write_entry_script(logs / "enter", variables)
             shell.run_shell(bed, f"{hint}\n{_HINT.format(logs=logs)}", **variables)

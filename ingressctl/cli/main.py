@@ -38,6 +38,7 @@ COMMANDS: Mapping[str, str] = MappingProxyType(
         "run": "Run the controller against a cluster.",
         "router": "Route requests through an InferenceGraph.",
         "activator": "Hold requests for Knative revisions that lack capacity.",
+        "release-rollouts": "Hand services with a rollout plan back to KServe.",
         "options": "List the flags that commands share.",
         "version": "Print the version, or the differences from KServe.",
         "completion": "Print a shell completion script.",
@@ -45,7 +46,7 @@ COMMANDS: Mapping[str, str] = MappingProxyType(
 )
 """Each command's summary, in help order. Its module is `commands/NAME.py`."""
 
-SERVER_COMMANDS = ("run", "router", "activator")
+SERVER_COMMANDS = ("run", "router", "activator", "release-rollouts")
 """The commands that run in pods. The help lists them apart."""
 
 HELP = """Traffic routing for model serving on Kubernetes.
@@ -170,7 +171,7 @@ class Command(TyperCommand):
 @functools.cache
 def load(name: str) -> Any:
     """Import a command's module and return its click command."""
-    module = importlib.import_module(f"ingressctl.cli.commands.{name}")
+    module = importlib.import_module(f"ingressctl.cli.commands.{name.replace('-', '_')}")
     wrapper = typer.Typer(add_completion=False, rich_markup_mode=None)
     wrapper.command(name=name, cls=Command)(module.command)
     command: Any = get_command(wrapper)

@@ -84,7 +84,12 @@ def test_an_action_may_precede_the_name(words, name_first):
 def test_server_commands_are_listed_apart():
     sections = list_sections()
     assert sections["Server commands (run in a cluster)"] == ["run", "router", "activator"]
-    assert set(sections["Commands"]) == main.COMMANDS.keys() - {"run", "router", "activator"}
+    assert set(sections["Commands"]) == main.COMMANDS.keys() - {
+        "run",
+        "router",
+        "activator",
+        "release-rollouts",
+    }
 
 
 @pytest.mark.parametrize(("word", "meant"), [("diff", "preview"), ("lint", "check")])

@@ -13,6 +13,8 @@ PERCENT_FIELD = "canaryTrafficPercent"
 STAMP_ANNOTATION = "ingressctl.dev/rollout-stamp"
 STABLE_FIELD, PREVIOUS_FIELD = "latestRolledoutRevision", "previousRolledoutRevision"
 
+_COMPONENTS = ("predictor", "transformer", "explainer")
+
 
 def get_percent(obj: Raw, component: str) -> int | None:
     """Return the share of the component's latest revision, or None if the field is absent."""
@@ -72,6 +74,36 @@ def is_releasable(obj: Raw, component: str) -> bool:
     revision = progress.kserve.revision
     is_latest = revision == status.get("latestCreatedRevision") == status.get("latestReadyRevision")
     return is_latest and (progress.is_complete or progress.next_stable == revision)
+
+
+def find_held_component(obj: Raw) -> str:
+    """Return the component whose field a plan has set, or "". The plan may have been removed."""
+    plan, progress = rollouts.read_plan(obj), rollouts.read_progress(obj)
+    for component in _COMPONENTS:
+        is_planned = plan is not None and component == (plan.canary or "predictor")
+        is_marked = bool(get_stamp(obj, component))
+        is_marked |= bool(progress and progress.kserve and progress.canary == component)
+        if get_percent(obj, component) == 0 and (is_planned or is_marked):
+            return component
+        if is_held(obj, component) and is_planned and is_marked:
+            return component
+    return ""
+
+
+def release(obj: Raw, component: str, stable: Raw) -> Raw:
+    """Return the service without the field, or at 0 if its latest revision is not accepted.
+
+    `stable` is its stable Revision, which decides if 0.7.0 has erased the progress. The stamp
+    stays, because removing it would restart the pods.
+    """
+    stamp, status = get_stamp(obj, component), get_mapping(obj, "status", "components", component)
+    is_latest = get_text(stable, "metadata", "name") == status.get("latestCreatedRevision")
+    is_at_rest = (
+        is_latest and get_text(stable, "metadata", "annotations", STAMP_ANNOTATION) == stamp
+    )
+    return with_hold(
+        obj, component, None if is_at_rest or is_releasable(obj, component) else 0, stamp
+    )
 
 
 def abort(progress: Progress, reason: str) -> Progress:

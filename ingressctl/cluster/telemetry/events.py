@@ -60,12 +60,17 @@ class EventRecorder:
         """Write queued Events until cancelled."""
         while True:
             body = await self._queue.get()
-            if not self._may_write():
-                continue
-            namespace = body["metadata"]["namespace"]
-            path = f"/apis/events.k8s.io/v1/namespaces/{namespace}/events"
-            with contextlib.suppress(ApiStatusError, TransportError):  # Events are best effort
-                await self._client.send("POST", path, None, body)
+            if self._may_write():
+                await self._send(body)
+
+    async def write(self, obj: Raw, event: Event) -> None:
+        """Write an Event now, for a process that is about to exit."""
+        await self._send(self._build_event(obj, event, "Reconcile"))
+
+    async def _send(self, body: Raw) -> None:
+        path = f"/apis/events.k8s.io/v1/namespaces/{body['metadata']['namespace']}/events"
+        with contextlib.suppress(ApiStatusError, TransportError):  # Events are best effort
+            await self._client.send("POST", path, None, body)
 
     def _build_event(self, obj: Raw, event: Event, action: str) -> dict[str, Any]:
         meta = obj.get("metadata") or {}

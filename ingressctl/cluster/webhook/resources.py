@@ -4,7 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Collection, Mapping, Sequence
 
+from ingressctl import __version__
 from ingressctl.api.formats import field_paths
+from ingressctl.api.kserve import inferenceservices, rollout_holds
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, is_terminating, kind_of, labels_of, ref_of
 from ingressctl.cluster.cache.cluster_cache import ClusterCache
@@ -12,7 +14,7 @@ from ingressctl.cluster.webhook import json_patch
 from ingressctl.cluster.webhook.messages import AdmissionRequest, AdmissionResponse
 from ingressctl.cluster.webhook.references import ReferenceFetcher
 from ingressctl.core import findings
-from ingressctl.core.kinds import CONFIG_MAP
+from ingressctl.core.kinds import CONFIG_MAP, DEPLOYMENT
 from ingressctl.core.provider import Provider
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader
@@ -76,9 +78,20 @@ class ResourceWebhooks:
     async def validate_rollout(self, request: AdmissionRequest) -> AdmissionResponse:
         """Deny an edit that escapes a rollout plan, and warn of those that it cannot hold back."""
         obj, old = request.obj, request.old
+        if kind_of(obj) == DEPLOYMENT:  # the chart sends only the update that ends rollouts
+            return AdmissionResponse(warnings=self._warn_of_held_services())
         if not self._was_or_is_managed(obj, old):
             return AdmissionResponse()
         return _to_response(decisions.review_rollout(obj, old, self._read_cache()))
+
+    def _warn_of_held_services(self) -> tuple[str, ...]:
+        services = self._read_cache().list(inferenceservices.KIND)
+        count = sum(bool(rollout_holds.find_held_component(obj)) for obj in services)
+        warning = (
+            f"without rollouts, {count} InferenceService(s) keep every new model at 0%; unless "
+            f"a Helm hook does so, run release-rollouts of ingressctl {__version__} afterwards"
+        )
+        return (warning,) if count else ()
 
     def _was_or_is_managed(self, obj: Raw, old: Raw | None) -> bool:
         """A service that leaves the selector loses its plan."""

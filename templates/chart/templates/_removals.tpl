@@ -6,6 +6,7 @@
 {{- if .Values.gateway.secondHop.enabled }}{{ $found = append $found "secondHop" }}{{ end -}}
 {{- if .Values.gatewayResource.create }}{{ $found = append $found "gatewayResource" }}{{ end -}}
 {{- if and .Values.webhook.enabled (has "workloads" .Values.write) }}{{ $found = append $found "webhook" }}{{ end -}}
+{{- if and (has "rollouts" .Values.write) (not .Values.dryRun) }}{{ $found = append $found "rollouts" }}{{ end -}}
 {{- join " " $found -}}
 {{- end -}}
 
@@ -33,7 +34,8 @@
 {{- if eq .Values.provider "ingress" }}{{ $kept = append $kept "gatewayResource" }}{{ end -}}
 {{- $settings := dict "activator" "knativeServing.enabled" "gateway" "gateway.enabled" "gatewayResource" "gatewayResource.create" "webhook" "webhook.enabled" -}}
 {{- if has "secondHop" $installed }}{{ $_ := set $settings "gateway" "gateway.secondHop.enabled" }}{{ end -}}
-{{- range $component := without $installed "secondHop" -}}
+{{- /* A hook releases the services that had rollouts; see rollouts/release-job.yaml. */ -}}
+{{- range $component := without $installed "secondHop" "rollouts" -}}
 {{- if not (has $component $kept) -}}
 {{- $isHop := and (eq $component "gateway") (has "secondHop" $installed) -}}
 {{- $users := include "ingressctl.users" (dict "root" $ "component" ($isHop | ternary "secondHop" $component)) | splitList " " | compact -}}

@@ -14,6 +14,18 @@ webhooks:
 {{ include "ingressctl.webhook.entry" (dict "root" . "name" "rollout-runtimes" "path" "/validate-rollouts" "optional" true) }}
   rules:
   - {apiGroups: [serving.kserve.io], apiVersions: [v1alpha1], resources: [servingruntimes, clusterservingruntimes], operations: [CREATE, UPDATE]}
+# Helm runs no hook of this chart in a rollback, so this warns of the services that stay held.
+{{ include "ingressctl.webhook.entry" (dict "root" . "name" "rollout-controller" "path" "/validate-rollouts" "optional" true "namespaces" (list .Release.Namespace)) }}
+  rules:
+  - {apiGroups: [apps], apiVersions: [v1], resources: [deployments], operations: [UPDATE]}
+  objectSelector:
+    matchLabels:
+      {{- include "ingressctl.selector" (dict "root" . "component" "controller") | nindent 6 }}
+  matchConditions:
+  - name: stops-running-rollouts
+    expression: >-
+      !object.spec.template.spec.containers.exists(container, has(container.args) &&
+      container.args.exists(arg, arg.startsWith('--write=') && arg.contains('rollouts')))
 {{- end }}
 {{- if without .Values.write "rollouts" }}
 # Optional, because no replica is ready until this ConfigMap exists.

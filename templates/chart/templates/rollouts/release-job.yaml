@@ -1,0 +1,96 @@
+{{- /*
+Hand the services back to KServe once the controller is gone, or no longer runs rollouts. The Job has
+its own account, because Helm has deleted the controller's permissions by then.
+*/}}
+{{- include "ingressctl.applyDefaults" . }}
+{{- $hook := "" }}
+{{- if has "rollouts" (include "ingressctl.components" . | splitList " ") }}
+{{- $hook = "post-delete" }}
+{{- else if has "rollouts" (include "ingressctl.installedComponents" . | splitList " ") }}
+{{- $hook = "post-upgrade" }}
+{{- end }}
+{{- if $hook }}
+{{- $mine := dict "root" . "component" "release-rollouts" }}
+{{- $name := printf "%s-release-rollouts" (include "ingressctl.fullname" .) }}
+{{- $configuration := include "ingressctl.outsideName" . }}
+{{- $annotations := dict "helm.sh/hook" $hook "helm.sh/hook-delete-policy" "before-hook-creation,hook-succeeded" }}
+{{- $role := merge (dict "account" $name "annotations" $annotations) $mine }}
+apiVersion: v1
+kind: ServiceAccount
+metadata:
+  name: {{ $name }}
+  namespace: {{ .Release.Namespace }}
+  labels:
+    {{- include "ingressctl.labels" $mine | nindent 4 }}
+  annotations:
+    {{- toYaml $annotations | nindent 4 }}
+{{- $rules := list
+  (dict "apiGroups" (list "serving.kserve.io") "resources" (list "inferenceservices") "verbs" (list "get" "list" "patch"))
+  (dict "apiGroups" (list "serving.knative.dev") "resources" (list "revisions") "verbs" (list "get"))
+  (dict "apiGroups" (list "events.k8s.io") "resources" (list "events") "verbs" (list "create")) }}
+{{- range .Values.namespaces | default (list "") }}
+{{ include "ingressctl.role" (merge (dict "name" (printf "%s-release-rollouts" $configuration) "namespace" . "rules" (toYaml $rules)) $role) }}
+{{- end }}
+{{- $rule := dict
+  "apiGroups" (list "admissionregistration.k8s.io")
+  "resources" (list "mutatingwebhookconfigurations")
+  "resourceNames" (list $configuration)
+  "verbs" (list "get") }}
+{{ include "ingressctl.role" (merge (dict "name" (printf "%s-release-webhook" $configuration) "namespace" "" "rules" (toYaml (list $rule))) $role) }}
+---
+apiVersion: batch/v1
+kind: Job
+metadata:
+  name: {{ $name }}
+  namespace: {{ .Release.Namespace }}
+  labels:
+    {{- include "ingressctl.labels" $mine | nindent 4 }}
+  annotations:
+    {{- toYaml $annotations | nindent 4 }}
+    helm.sh/hook-weight: "1"
+spec:
+  backoffLimit: 3
+  template:
+    metadata:
+      labels:
+        {{- include "ingressctl.labels" $mine | nindent 8 }}
+        sidecar.istio.io/inject: "false" # a sidecar could keep the Job from completing
+    spec:
+      restartPolicy: Never
+      serviceAccountName: {{ $name }}
+      enableServiceLinks: false
+      {{- with .Values.imagePullSecrets }}
+      imagePullSecrets:
+        {{- range . }}
+        - name: {{ . }}
+        {{- end }}
+      {{- end }}
+      securityContext:
+        {{- include "ingressctl.podSecurity" . | nindent 8 }}
+      containers:
+      - name: release
+        image: {{ include "ingressctl.image" . | quote }}
+        imagePullPolicy: {{ .Values.image.pullPolicy }}
+        args:
+        - release-rollouts
+        # Whoever applies the output of `helm template` starts this Job with the release.
+        - --webhook-configuration={{ $configuration }}
+        {{- range .Values.namespaces }}
+        - --namespace={{ . }}
+        {{- end }}
+        {{- with .Values.selector }}
+        - {{ printf "--selector=%s" . | quote }}
+        {{- end }}
+        resources:
+          {{- toYaml .Values.resources | nindent 10 }}
+        securityContext:
+          {{- include "ingressctl.containerSecurity" . | nindent 10 }}
+      {{- with .Values.controller.nodeSelector | default .Values.nodeSelector }}
+      nodeSelector:
+        {{- toYaml . | nindent 8 }}
+      {{- end }}
+      {{- with .Values.controller.tolerations | default .Values.tolerations }}
+      tolerations:
+        {{- toYaml . | nindent 8 }}
+      {{- end }}
+{{- end }}

@@ -443,6 +443,15 @@ BENCHMARKS = (
         goals=("create_added_p99_ms", "update_added_p99_ms", "busy_added_p99_ms"),
     ),
     Benchmark(
+        "kserve-rollouts",
+        ("-m", "benchmarks.kserve_rollouts", "1000"),
+        (
+            ("peak_mib", "only rollouts, 1,000 services with plans: peak memory", "MiB", "< 200"),
+            ("writes_at_rest", "only rollouts: writes at rest", "", "0"),
+            ("update_added_p50_ms", "only rollouts: added to an update, p50", "ms", "< 20"),
+        ),
+    ),
+    Benchmark(
         "oversized",
         ("-m", "benchmarks.oversized"),
         tuple(

@@ -25,6 +25,8 @@ SETS: Mapping[str, Mapping[str, Any]] = {
     "shipped": {},
     **{name: helm.load_values(name) for name in ("standalone", "knative", "scale-to-zero")},
     **{name: helm.load_values(name) for name in ("istio-scale-to-zero", "kubeflow")},
+    "rollouts": helm.load_values("rollouts"),
+    "routes and rollouts": {**helm.load_values("beside-kserve"), "write": ["routes", "rollouts"]},
     "second hop": {
         **helm.load_values("istio-scale-to-zero"),
         "gateway": {"secondHop": {"enabled": True}},

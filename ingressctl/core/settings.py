@@ -13,7 +13,7 @@ from ingressctl.core.compat.differences import BETTER, KSERVE, Compat
 from ingressctl.core.controller import Controller, Setup, describe
 
 Assume = Literal["ready", "observed"]
-Part = Literal["routes", "workloads", "serving", "rollouts"]
+Part = Literal["routes", "workloads", "rollouts", "serving"]
 """What a controller can manage. "serving" is the objects of Knative Serving, and "rollouts" the
 split between the revisions of a service that KServe runs."""
 

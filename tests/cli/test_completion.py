@@ -52,7 +52,7 @@ def test_an_unknown_shell_is_a_usage_mistake() -> None:
         (["preview", "--against", ""], ["cluster", "none"]),
         (["preview", "--assume", "o"], ["observed"]),
         (["preview", "--compat", "k"], ["kserve"]),
-        (["preview", "--write", "routes"], ["routes", "routes,workloads"]),
+        (["preview", "--write", "routes"], ["routes", "routes,workloads", "routes,rollouts"]),
         (["preview", "--beside", ""], ["kserve"]),
         (["render", "--compare", "gate"], ["gateway_api,"]),
         (["render", "--compare", "istio,gate"], ["istio,gateway_api"]),

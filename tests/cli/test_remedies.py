@@ -100,7 +100,7 @@ def test_every_remedy_is_tried():
 def test_a_plan_on_an_old_release_is_not_sent_to_a_field_that_it_rejects():
     plan = {"ingressctl.dev/rollout": "steps: [{weight: 10}]"}
     found = check("beside", "0.18.1", annotations=plan, mode="Serverless")
-    assert found["IC7201"].startswith("upgrade KServe to 0.20 and use spec.canary")
+    assert found["IC7201"].startswith("install ingressctl with rollouts")
 
 
 LIMITED_SETTINGS = {

@@ -83,7 +83,9 @@ def test_an_action_may_precede_the_name(words, name_first):
 
 def test_server_commands_are_listed_apart():
     sections = list_sections()
-    assert sections["Server commands (run in a cluster)"] == ["run", "router", "activator"]
+    assert sections["Server commands (run in a cluster)"] == [
+        *("run", "router", "activator", "release-rollouts")
+    ]
     assert set(sections["Commands"]) == main.COMMANDS.keys() - {
         "run",
         "router",

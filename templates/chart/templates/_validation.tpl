@@ -129,9 +129,6 @@
 
 {{- define "ingressctl.check.rollouts" -}}
 {{- $hasObjects := without .Values.write "rollouts" -}}
-{{- if and $hasObjects (not .Values.providers) -}}
-{{- fail "providers is empty: list at least one, unless write has only rollouts" -}}
-{{- end -}}
 {{- if has "rollouts" .Values.write -}}
 {{- if ne .Values.beside "kserve" -}}
 {{- fail "rollouts in the write list steers the revisions that KServe creates: set beside to kserve, or leave it out, since plans also run with workloads" -}}

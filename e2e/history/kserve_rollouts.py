@@ -1,0 +1,132 @@
+"""A team's commits under one rollout plan on the real KServe, with requests throughout."""
+
+from __future__ import annotations
+
+import json
+import shlex
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
+from typing import Any
+
+import pytest
+
+from e2e.addons import manifests
+from e2e.bed import poll
+from e2e.load.loop import BackgroundLoop
+from e2e.load.traffic import ANY_HOST, Traffic
+from e2e.terminal import Terminal
+from ingressctl.api.kserve import rollout_holds, rollouts
+
+RATE = 15
+SAMPLE = 45
+PLAN = {
+    "compare": {
+        "configMap": "requests",
+        "ignoreFields": ["pod", "host", "peer", "headers", "in_flight", "version"],
+    },
+    "steps": [{"weight": 10, "pause": "2s"}, {"weight": 50, "pause": "5s"}, {"weight": 100}],
+    "interval": "2s",
+}
+CONTROLLER = "-n rollouts deployment/ingressctl"
+
+
+class Team:
+    """Edits one service. A version whose name starts with "bad" gives other answers."""
+
+    def __init__(self, commands: Terminal, namespace: str) -> None:
+        self._commands, self._namespace = commands, namespace
+        self.serving = "v1"
+        host = f"iris-{namespace}.example.com"
+        self.traffic = Traffic(
+            manifests.LOAD_BALANCER, host, [self.serving], rate=RATE, backend_host=ANY_HOST
+        )
+
+    @contextmanager
+    def serve(self) -> Iterator[None]:
+        """Create the service, and send requests of which none may fail or reach another version."""
+        rows = "\n".join(json.dumps({"instances": [row]}) for row in range(20))
+        self._commands.run(f"kubectl create namespace {self._namespace}")
+        self._kubectl(f"create configmap requests --from-literal=rows.jsonl={shlex.quote(rows)}")
+        self.commit(self.serving)
+        self._kubectl("wait isvc/iris --for=condition=Ready --timeout=5m")
+        with BackgroundLoop() as loop:
+            loop.run(self.traffic.start())
+            try:
+                yield
+            finally:
+                loop.run(self.traffic.stop())
+        print(f"{self.traffic.sent} requests, {len(self.traffic.failures)} failed")
+        assert not self.traffic.failures
+
+    def read(self) -> dict[str, Any]:
+        """Return the stored service."""
+        return dict(json.loads(self._kubectl("get isvc iris -o=json")))
+
+    def commit(self, version: str) -> None:
+        """Apply a manifest, which has neither the percentage nor the stamp."""
+        env = [{"name": "VERSION", "value": version}]
+        if version.startswith("bad"):
+            env.append({"name": "NAMESPACE", "value": "wrong"})
+        manifest = {
+            "apiVersion": "serving.kserve.io/v1beta1",
+            "kind": "InferenceService",
+            "metadata": {
+                "name": "iris",
+                "annotations": {rollouts.PLAN_ANNOTATION: json.dumps(PLAN)},
+            },
+            "spec": {"predictor": {"model": {"modelFormat": {"name": "echo"}, "env": env}}},
+        }
+        self._kubectl(f"apply -f - <<< {shlex.quote(json.dumps(manifest))}")
+
+    def ship(self, version: str, midway: Callable[[], object] | None = None) -> None:
+        """Commit a good model, and call `midway` while it has half of the traffic."""
+        self.traffic.versions |= {version}
+        self.commit(version)
+        if midway:
+            self._wait("the step", lambda obj: rollout_holds.get_percent(obj, "predictor") == 50)
+            midway()
+        self._wait_for_phase("Succeeded")
+        self.expect_only(version)
+
+    def ship_bad(self, version: str) -> None:
+        """Commit a model that must be rolled back without any request."""
+        self.commit(version)
+        self._wait_for_phase("RolledBack")
+        self.expect_only(self.serving)
+
+    def restart_controller(self) -> None:
+        """Stop the controller, and start another."""
+        self._commands.run(f"""
+            kubectl scale {CONTROLLER} --replicas=0
+            kubectl delete pods -n rollouts --all
+            kubectl scale {CONTROLLER} --replicas=1
+            kubectl rollout status {CONTROLLER} --timeout=5m
+        """)
+
+    def expect_only(self, version: str) -> None:
+        """Wait until only this version answers. From then on, any other one is a failure."""
+        self.serving = version
+
+        def is_only_version() -> bool:
+            numbers = self.traffic.list_next(SAMPLE)
+            poll.until("responses", lambda: self.traffic.have_ended(numbers), seconds=120)
+            return set(self.traffic.count_versions(numbers)) == {version}
+
+        poll.until(f"only {version} answers", is_only_version, seconds=180)
+        self.traffic.versions = frozenset({version})
+
+    def _wait_for_phase(self, phase: str) -> None:
+        def has_phase(obj: dict[str, Any]) -> bool:
+            progress = rollout_holds.read_current_progress(obj, "predictor")
+            return progress is not None and progress.phase == phase
+
+        self._wait(phase, has_phase)
+
+    def _wait(self, what: str, condition: Callable[[dict[str, Any]], bool]) -> None:
+        try:
+            poll.until(what, lambda: condition(self.read()), seconds=300, interval=1)
+        except poll.WaitTimeoutError:
+            pytest.fail(f"timed out waiting for {what}: {rollouts.read_progress(self.read())}")
+
+    def _kubectl(self, arguments: str) -> str:
+        return self._commands.run(f"kubectl -n {self._namespace} {arguments}")

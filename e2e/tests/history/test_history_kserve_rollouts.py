@@ -1,0 +1,67 @@
+"""The rollouts-only chart steers the revisions of the real KServe, and leaves safely.
+
+These tests need KServe's programs and manifests; see `e2e.addons.kserve`.
+"""
+
+import os
+
+import pytest
+
+from e2e.addons import kserve
+from e2e.bed import bed as beds
+from e2e.history import kserve_cluster
+from e2e.history.kserve_rollouts import Team
+from e2e.terminal import Terminal
+from ingressctl.api.kserve import rollout_holds
+
+pytestmark = [
+    pytest.mark.full,
+    pytest.mark.skipif(not os.environ.get(kserve.VARIABLE), reason=f"{kserve.VARIABLE} is not set"),
+]
+
+PARTS = (beds.CONTROLLERS,)
+
+
+@pytest.fixture(scope="module")
+def images():
+    return kserve.list_images()
+
+
+@pytest.fixture(scope="module")
+def cluster(bed, pods):
+    kserve_cluster.install(bed)
+    return Terminal(bed)
+
+
+@pytest.fixture
+def shell(cluster):
+    cluster.run(kserve_cluster.INSTALL_ROLLOUTS)
+    return cluster
+
+
+def test_a_series_of_six_models_serves_only_accepted_ones(shell):
+    team = Team(shell, "series")
+    with team.serve():
+        team.ship("v2")
+        team.ship_bad("bad3")
+        team.ship("v4", midway=team.restart_controller)
+        team.ship("v2")
+        team.ship_bad("bad5")
+        team.ship("v6")
+
+
+def test_an_uninstall_releases_only_accepted_models(shell):
+    rested, rejected = Team(shell, "rested"), Team(shell, "rejected")
+    with rested.serve(), rejected.serve():
+        rejected.ship_bad("bad2")
+        revisions = shell.run("kubectl get revisions -n rested -o=name")
+        shell.run("helm uninstall ingressctl -n rollouts")
+        assert rollout_holds.get_percent(rested.read(), "predictor") is None
+        assert rollout_holds.get_percent(rejected.read(), "predictor") == 0
+        assert "RolloutStranded" in shell.run("kubectl get events -n rejected")
+        rejected.expect_only("v1")
+        assert shell.run("kubectl get revisions -n rested -o=name") == revisions
+
+        rested.traffic.versions |= {"v2"}
+        rested.commit("v2")
+        rested.expect_only("v2")

@@ -104,6 +104,7 @@ nav:
       - Models:
           - reference/canaries.md
           - reference/rollouts.md
+          - reference/rollouts-beside-kserve.md
           - reference/authentication.md
           - reference/model-host.md
           - reference/llm-services.md

@@ -2,8 +2,18 @@
 
 import pytest
 
+from ingressctl.api.kserve import rollout_holds
+from ingressctl.api.kserve.inferenceservices import STOP_ANNOTATION
+from ingressctl.api.kserve.rollout_holds import PREVIOUS_FIELD, STABLE_FIELD
+from ingressctl.api.kserve.rollouts import with_progress
+from ingressctl.api.refs import ref_of
+from ingressctl.core.kinds import KNATIVE_REVISION
 from tests import tiers
+from tests.simulator.comparisons import WRONG
+from tests.simulator.invariants import ViolationError
 from tests.simulator.kserve import rollouts
+from tests.simulator.kserve.rollouts import RefusedError
+from tests.simulator.manifests import PREREQUISITES, SERVICE
 
 
 @pytest.mark.parametrize("seed", tiers.sample(range(8)))
@@ -15,3 +25,163 @@ def test_a_series_serves_only_accepted_models(seed):
 @pytest.mark.parametrize("seed", range(8, 200))
 def test_many_series_serve_only_accepted_models(seed):
     rollouts.run(seed)
+
+
+@pytest.fixture
+def team():
+    with rollouts.start() as team:
+        team.load_seconds = lambda: 3
+        yield team
+
+
+def count_revisions(team):
+    return len(team.cluster.api.list_kind(KNATIVE_REVISION))
+
+
+def replace_progress(team, edit):
+    """Write the status as `canary abort` and `promote` do."""
+    status = with_progress(team.stored["status"], edit(team.progress))
+    team.cluster.api.set_status(team.stored, status, "ingressctl-canary")
+
+
+@pytest.mark.slow
+def test_a_rejected_model_cannot_escape(team):
+    team.ship_wrong()
+    plan, team.annotations[STOP_ANNOTATION] = team.plan, "true"
+    with pytest.raises(RefusedError, match="a stop deletes the stable revision"):
+        team.commit()
+    team.annotations, team.plan = {}, {}
+    with pytest.raises(RefusedError, match="removing the plan"):
+        team.commit()
+    team.plan = plan
+    team.revert()
+
+    team.plan = {}
+    team.commit()
+    team.cluster.settle()
+    assert team.stored["spec"] == team.build()["spec"]
+    assert "annotations" not in team.stored["status"]
+    team.predictor, team.allowed = "v9", {"v1", "v9"}
+    team.commit()
+    team.run_until(lambda: team.reached == {"v9"}, "a later model is stranded")
+
+
+@pytest.mark.slow
+def test_a_plan_is_added_to_a_service_that_has_a_previous_revision(team):
+    plan, team.plan = team.plan, {}
+    team.commit()
+    team.predictor, team.allowed = "v2", {"v1", "v2"}
+    team.commit()
+    team.cluster.settle()
+    team.models, team.accepted, team.allowed = ["v1", "v2"], ["v2"], {"v2"}
+    assert PREVIOUS_FIELD in team.revisions
+
+    team.plan = plan
+    with pytest.raises(RefusedError, match="add the plan in a commit of its own"):
+        team.ship_wrong()
+    team.predictor = "v2"
+    team.delay_knative()
+    team.commit()
+    team.ship_wrong()
+
+
+@pytest.mark.slow
+def test_the_stand_in_returns_to_the_previous_revision_if_only_the_field_is_set(team):
+    """That fallback is why a promotion goes through the status."""
+    team.ship_good()
+    team.cluster.crash()
+    first, second = sorted(ref_of(obj).name for obj in team.cluster.api.list_kind(KNATIVE_REVISION))
+    components = {"predictor": {**team.revisions, PREVIOUS_FIELD: first}}
+    team.cluster.api.set_status(
+        team.stored, {**team.stored["status"], "components": components}, "x"
+    )
+    assert team.revisions[STABLE_FIELD] == second
+    with pytest.raises(ViolationError, match="the retired model v1"):
+        team.cluster.run(30)
+
+
+@pytest.mark.slow
+def test_edits_that_leave_the_pods_alone_create_no_revision_and_no_write(team):
+    team.ship_good()
+    before, writes = count_revisions(team), len(team.cluster.api.writes)
+    team.annotations["serving.knative.dev/rollout-duration"] = "0s"
+    team.container["runtime"] = PREREQUISITES[1]["metadata"]["name"]
+    team.fields["minReplicas"] = 1
+    team.commit()
+    team.cluster.run(600)
+    assert count_revisions(team) == before
+    assert SERVICE not in {write.ref for write in team.cluster.api.writes[writes:]}
+
+
+@pytest.mark.slow
+def test_a_last_step_with_a_pause_can_be_aborted_and_then_promoted(team):
+    team.plan["steps"] = [{"weight": 100, "pause": "10m"}]
+    team.start_good()
+    assert (team.progress.weight, team.percent_field) == (100, 99)
+    replace_progress(team, lambda progress: rollout_holds.abort(progress, "aborted"))
+    team.run_until(lambda: team.reached == {"v1"}, "the abort has no effect")
+    replace_progress(team, rollout_holds.promote)
+    team.run_until(lambda: team.progress.is_complete, "the promotion has no effect")
+    assert (team.reached, team.percent_field, count_revisions(team)) == ({"v2"}, 0, 2)
+
+
+@pytest.mark.slow
+def test_the_webhook_warns_of_a_runtime_edit_only_during_a_step(team):
+    team.break_runtime()
+    assert not team.cluster.warnings
+    team.start_good()
+    team.edit_runtime(WRONG)
+    assert team.cluster.warnings == {"IC7217"}
+    team.run_until(lambda: team.progress.phase == "RolledBack", "there is no rollback")
+
+
+def _fix_percent(obj):
+    return rollout_holds.with_hold(obj, "predictor", 0, rollout_holds.get_stamp(obj, "predictor"))
+
+
+def _drop_stamp(obj):
+    return rollout_holds.with_hold(obj, "predictor", 0, "constant")
+
+
+def _forget_promotion(obj):
+    predictor = {**obj["status"]["components"]["predictor"], STABLE_FIELD: "m-predictor-00001"}
+    return {**obj, "status": {**obj["status"], "components": {"predictor": predictor}}}
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("edit", [_fix_percent, _drop_stamp, _forget_promotion])
+def test_a_rollout_halts_while_kserve_ignores_a_write(team, edit):
+    team.plan["readyTimeout"] = "90s"
+    team.cluster.kserve.edit = edit
+    team.predictor, team.allowed = "v2", {"v1", "v2"}
+    team.commit()
+    team.run_until(lambda: "IC7218" in team.progress.message, "the rollout does not halt")
+    writes = len(team.cluster.api.writes)
+    team.cluster.run(300)
+    assert team.progress.phase == "Progressing"
+    assert len(team.cluster.api.writes) - writes < 10
+    assert "RolloutHalted" in {event.reason for event in team.cluster.events}
+
+    team.cluster.kserve.edit = lambda obj: obj
+    team.fields["maxReplicas"] = 2
+    team.commit()
+    team.run_until(lambda: team.progress.is_complete, "the rollout does not resume")
+    assert team.reached == {"v2"}
+
+
+@pytest.mark.slow
+def test_a_stopped_service_gets_no_new_model(team):
+    team.annotations[STOP_ANNOTATION] = "true"
+    team.commit()
+    team.cluster.settle()
+    team.predictor = "v2"
+    with pytest.raises(RefusedError, match="resume the service first"):
+        team.commit()
+
+
+@pytest.mark.slow
+def test_a_deleted_knative_service_comes_back(team):
+    team.ship_good()
+    team.cluster.api.remove(rollouts.PREDICTOR)
+    team.cluster.run(10)
+    team.run_until(lambda: team.reached == {"v2"}, "the stable revision stays missing")

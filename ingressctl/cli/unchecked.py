@@ -18,6 +18,7 @@ from ingressctl.plan.checks import finding_report
 from ingressctl.plan.coverage import gaps, objects, unrendered
 from ingressctl.plan.coverage.gaps import Gap
 from ingressctl.plan.coverage.objects import Accounting, ObjectChange
+from ingressctl.plan.installation import unused_providers
 from ingressctl.plan.manifests import overlay, ownership
 from ingressctl.plan.manifests.loader import Document
 from ingressctl.plan.repository.unrendered import Unrendered
@@ -67,20 +68,25 @@ def find(
     found += _iter_unpruned(context, accounting)
     found += _iter_unrendered(context, accounting)
     # Report them at the files that the change touches.
-    found = [_name_changed_files(gap, context) for gap in _drop_followed(found, context)]
+    found = [_name_changed_files(gap, context) for gap in _drop_followed(found, context, result)]
     suppressions = diagnostics.parse_ignores(flags)
     if found:
         suppressions += finding_report.read_suppressions(context.overlay.snapshot)
     return tuple(gaps.to_findings(found, suppressions))
 
 
-def _drop_followed(found: Iterable[Gap], context: CommandContext) -> Iterator[Gap]:
+def _drop_followed(
+    found: Iterable[Gap], context: CommandContext, result: Snapshot
+) -> Iterator[Gap]:
     platform = context.overlay.base_platform
     followed = {name for name, setting in _FOLLOWED_SETTINGS.items() if setting in platform}
     for gap in found:
         if gap.cause != objects.CONTROLLER_SETTINGS:
             yield gap
-        elif details := tuple(name for name in gap.details if name not in followed):
+            continue
+        states = context.read(context.overlay.base), context.read(result)
+        evaluated = followed.union(unused_providers.iter_cleaned_flags(gap.ref, *states))
+        if details := tuple(name for name in gap.details if name not in evaluated):
             yield replace(gap, details=details)
 
 

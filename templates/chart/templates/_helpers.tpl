@@ -5,6 +5,7 @@
 {{- $_ := mergeOverwrite .Values (mergeOverwrite (.Files.Get "files/defaults.yaml" | fromYaml) (deepCopy .Values)) -}}
 {{- if .Values.knativeServing.enabled }}{{ include "ingressctl.serving.applyDefaults" . }}{{ end -}}
 {{- if .Values.gateway.secondHop.enabled }}{{ include "ingressctl.gateway.applySecondHop" . }}{{ end -}}
+{{- if and .Values.gatewayResource.providers .Values.knative.ingressClasses }}{{ include "ingressctl.dropPreviousClasses" . }}{{ end -}}
 {{- end -}}
 
 {{- define "ingressctl.fullname" -}}

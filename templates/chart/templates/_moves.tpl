@@ -17,8 +17,8 @@
 {{- fail "configuration.ingress.additionalProviders needs configuration.create; with KServe's ConfigMap, set ingress.additionalProviders there" -}}
 {{- end -}}
 {{- range $used -}}
-{{- if not (has . (list "ingress" "istio" "gateway_api")) -}}
-{{- fail (printf "configuration.ingress.additionalProviders: provider %s cannot serve beside another; only ingress, istio and gateway_api keep their routes apart" .) -}}
+{{- if eq . "envoy" -}}
+{{- fail "configuration.ingress.additionalProviders: provider envoy cannot serve beside another, because it writes no route objects" -}}
 {{- else if not (has . $.Values.providers) -}}
 {{- fail (printf "additional provider %s is not among providers: add it to that list to grant its RBAC permissions" .) -}}
 {{- end -}}
@@ -33,20 +33,82 @@
 {{- end -}}
 {{- end -}}
 
-{{/* Space-separated list of the routes that the controller wrote for a `provider`, at any or one `gateway`. */}}
+{{/*
+Leave out the previous ingress class once a move has removed its provider. The first class is the
+one in use, and `ingressctl.check.providerRemovals` refuses the step while the provider has routes.
+*/}}
+{{- define "ingressctl.dropPreviousClasses" -}}
+{{- $providerByClass := include "ingressctl.providerByClass" . | fromYaml -}}
+{{- range rest .Values.knative.ingressClasses -}}
+{{- if not (has (get $providerByClass .) $.Values.providers) -}}
+{{- $_ := set $.Values.knative "ingressClasses" (without $.Values.knative.ingressClasses .) -}}
+{{- end -}}
+{{- end -}}
+{{- end -}}
+
+{{/* "true" if `labels` satisfy the label `selector`, such as "team=a,stage in (live,test),!old". */}}
+{{- define "ingressctl.selects" -}}
+{{- $isSelected := true -}}
+{{- range regexFindAll `[^,(]+(\([^)]*\))?` .selector -1 -}}
+{{- $key := regexFind `[^\s!=(]+` . -}}
+{{- $values := regexReplaceAll `^[^=(]*(=+|\()|[\s)]` . "" | splitList "," -}}
+{{- $hasMatch := and (hasKey $.labels $key) (or (not (regexMatch `[=(]` .)) (has (get $.labels $key) $values)) -}}
+{{- if eq $hasMatch (regexMatch `!|\snotin\s*\(` .) }}{{ $isSelected = false }}{{ end -}}
+{{- end -}}
+{{- if $isSelected }}true{{ end -}}
+{{- end -}}
+
+{{/*
+"true" if the installed controller, whose flags are `args`, reconciles the owner of a `route`.
+All releases use the same field managers, so only their kinds, classes and selectors tell them apart.
+*/}}
+{{- define "ingressctl.ownsRoute" -}}
+{{- $flags := dict -}}
+{{- range .args }}{{ $flag := splitn "=" 2 . }}{{ $_ := set $flags $flag._0 ($flag._1 | default "") }}{{ end -}}
+{{- $reference := first (.route.metadata.ownerReferences | default list) | default dict -}}
+{{- $kind := lower ($reference.kind | default "") | replace "ingress" "kingress" -}}
+{{- $controllers := get $flags "--controllers" | lower | splitList "," | compact -}}
+{{- $isListed := or (has $kind $controllers) (not (regexMatch `(^|,)[^-]` (join "," $controllers))) -}}
+{{- $isOwn := and $isListed (not (has (print "-" $kind) $controllers)) (contains "routes" (get $flags "--write")) -}}
+{{- $selector := get $flags "--selector" -}}
+{{- if and $isOwn $reference (or $selector (eq $kind "kingress")) -}}
+{{- with lookup $reference.apiVersion $reference.kind $.route.metadata.namespace $reference.name -}}
+{{- $isOwn = include "ingressctl.selects" (dict "selector" $selector "labels" (.metadata.labels | default dict)) -}}
+{{- end -}}
+{{- if and (eq $kind "kingress") (not (get $flags "--knative-ingress-class")) }}{{ $isOwn = false }}{{ end -}}
+{{- end -}}
+{{- if $isOwn }}true{{ end -}}
+{{- end -}}
+
+{{/* The flags of the installed controller, as a JSON list. */}}
+{{- define "ingressctl.installedArgs" -}}
+{{- $args := list -}}
+{{- range lookup "apps/v1" "Deployment" .Release.Namespace (include "ingressctl.fullname" .) | dig "spec" "template" "spec" "containers" list -}}
+{{- if eq .name "controller" }}{{ $args = .args }}{{ end -}}
+{{- end -}}
+{{- toJson $args -}}
+{{- end -}}
+
+{{/* Space-separated list of a `provider`'s generated routes: those at a `gateway`, or else this release's. */}}
 {{- define "ingressctl.storedRoutes" -}}
 {{- $kinds := dict "ingress" "networking.k8s.io/v1/Ingress" "istio" "networking.istio.io/v1/VirtualService" "gateway_api" "gateway.networking.k8s.io/v1/HTTPRoute" -}}
+{{- $kinds = merge $kinds (dict "contour" "projectcontour.io/v1/HTTPProxy" "openshift" "route.openshift.io/v1/Route" "traefik" "traefik.io/v1alpha1/IngressRoute") -}}
 {{- $kind := get $kinds .provider -}}
+{{- $args := include "ingressctl.installedArgs" .root | fromJsonArray -}}
+{{- $namespaces := list -}}
+{{- range $args }}{{ if hasPrefix "--namespace=" . }}{{ $namespaces = append $namespaces (trimPrefix "--namespace=" .) }}{{ end }}{{ end -}}
 {{- if and $kind (.root.Capabilities.APIVersions.Has $kind) -}}
-{{- range $namespace := .root.Values.namespaces | default (list "") -}}
+{{- range $namespace := $namespaces | default (list "") -}}
 {{- range $route := (lookup (dir $kind) (base $kind) $namespace "").items -}}
 {{- $gateways := $route.spec.gateways | default list -}}
 {{- range $route.spec.parentRefs -}}
 {{- $gateways = append $gateways (printf "%s/%s" (.namespace | default $route.metadata.namespace) .name) -}}
 {{- end -}}
-{{- $isGenerated := contains `"manager":"ingressctl` (toJson $route.metadata.managedFields) -}}
-{{- if and $isGenerated (or (not $.gateway) (has $.gateway $gateways)) -}}
+{{- if contains `"manager":"ingressctl` (toJson $route.metadata.managedFields) -}}
+{{- /* The deletion of a Gateway breaks its routes, whichever release wrote them. */ -}}
+{{- if or (has $.gateway $gateways) (and (not $.gateway) (include "ingressctl.ownsRoute" (dict "args" $args "route" $route))) -}}
 {{- printf "%s/%s/%s " (base $kind) $route.metadata.namespace $route.metadata.name -}}
+{{- end -}}
 {{- end -}}
 {{- end -}}
 {{- end -}}
@@ -76,10 +138,9 @@
 
 {{/* Refuse to disable a provider that has routes, which would then follow no edit and never close. */}}
 {{- define "ingressctl.check.providerRemovals" -}}
-{{- $spec := lookup "apps/v1" "Deployment" .Release.Namespace (include "ingressctl.fullname" .) | dig "spec" dict | toJson -}}
-{{- range $provider := regexFind `--providers=[^"]*` $spec | trimPrefix "--providers=" | splitList "," | compact -}}
+{{- range $provider := include "ingressctl.installedArgs" . | regexFind `--providers=[^"]*` | trimPrefix "--providers=" | splitList "," | compact -}}
 {{- if not (has $provider $.Values.providers) -}}
-{{- with include "ingressctl.storedRoutes" (dict "root" $ "provider" $provider) | splitList " " | compact -}}
+{{- with include "ingressctl.storedRoutes" (dict "root" $ "provider" $provider "gateway" "") | splitList " " | compact -}}
 {{- $problem := printf "this upgrade would disable provider %s, which still has %d route(s), such as %s" $provider (len .) (first .) -}}
 {{- fail (printf "%s. Keep it in providers until the controller has deleted them. To leave them behind, add --set 'allowRemoval={provider}'" $problem) -}}
 {{- end -}}

@@ -87,6 +87,12 @@
 {{- if and .Values.tls.enabled (not (or .Values.gateway.enabled .Values.gatewayResource.create)) -}}
 {{- fail "tls.enabled needs a gateway of this release: set gateway.enabled or gatewayResource.create, or disable it and configure HTTPS on your own gateway" -}}
 {{- end -}}
+{{- if and .Values.tls.secretName (not .Values.tls.enabled) -}}
+{{- fail "tls.secretName has no effect without tls.enabled, so no gateway would serve HTTPS: set tls.enabled to true, or remove tls.secretName" -}}
+{{- end -}}
+{{- if and .Values.gatewayResource.create .Values.configuration.ingress.gatewayCertificates (not (has "envoy" .Values.providers)) -}}
+{{- fail "only the built-in gateway serves configuration.ingress.gatewayCertificates: give the chart's Gateway its certificate with tls.enabled and tls.secretName" -}}
+{{- end -}}
 {{- if and .Values.tls.enabled (not (or .Values.tls.secretName .Values.configuration.create)) -}}
 {{- fail "tls.secretName is required without configuration.create, because the chart does not know your domains" -}}
 {{- end -}}

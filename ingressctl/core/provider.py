@@ -116,6 +116,8 @@ class Traits(Value, frozen=True):
 
     extra_reads: tuple[Kind, ...] = ()
     """Kinds that the provider reads in addition to those it writes."""
+    policy_kinds: tuple[Kind, ...] = ()
+    """The kinds of the gateway's own access policies that the controller reads."""
     unset_timeout: str = "not set"
     """The text that `explain` shows for a rule without a timeout."""
     check_routes: bool = False

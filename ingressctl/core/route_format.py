@@ -140,6 +140,11 @@ class RouteFormat:
         """Return the gateways at which the object serves a host, if the kind names any."""
         return set()
 
+    def serves_https(self, obj: Raw, host: str, reader: Reader) -> bool | None:
+        """Return whether the object's gateway has a certificate for a host, or None if unknown."""
+        spec = get_mapping(obj, "spec")
+        return True if "tls" in spec else None
+
     def remove_tags(self, spec: Raw, tags: Set[str], hosts: Set[str] | None) -> Raw | None:
         """Return a spec in which no header selects these tags at `hosts`, or at any host if None.
 

@@ -12,6 +12,7 @@ time, which the client measures, so the clock of the controller's own node does 
 | KServe has finished acting on an edit | The last write to the service | The settle time |
 | The second hop knows new pods | The Deployment's status | `WARMUP_SECONDS` |
 | No gateway forwards to the second hop | The last write of a route | `LINGER_SECONDS` |
+| Envoy Gateway enforces a SecurityPolicy | The creation of its first route | `DRAIN_SECONDS` |
 | DNS caches drop a previous ingress class | The KIngress's Ready condition | `DNS_SECONDS` |
 | A handover gives up on missing pods | The condition TrafficSettled | `HANDOVER_SECONDS` |
 """
@@ -39,6 +40,8 @@ REPORT_SETTLE_TIMES = 6
 WARMUP_SECONDS = 1.0 + TRUNCATION_SECONDS
 LINGER_SECONDS = 60.0
 DNS_SECONDS = 60.0
+DRAIN_SECONDS = 75.0
+"""Envoy Gateway's default drain time of 60 seconds, and a margin for loading the listener."""
 HANDOVER_SECONDS = 300.0
 """Old pods may occupy the GPUs that their successors need, so they cannot wait forever."""
 

@@ -366,14 +366,16 @@ Fix: Publish the service from its own namespace, or give the rule one host and a
 UNPROTECTED_ROUTE_WITHHELD = define(
     "IC8013",
     "warning",
-    "no route without the Ingress's protection",
+    "no route without the previous gateway's protection",
     "{gateway} gets no public route, because it would not enforce {annotations}",
     "require API keys or JWTs; or protect the service with the gateway's own policy, and then "
-    "annotate it with ingressctl.dev/waive-ingress-protection=true",
+    "annotate it with {waiver}=true",
 )
 """Cause: An Ingress annotation demands credentials or a client certificate, or limits client
 addresses. Only one ingress controller enforces it, so the service gets no new route at any other
 gateway. If it has an Ingress, that keeps serving in its current class. Otherwise it is not Ready.
+In a move, the same applies to every annotation that is not known to be harmless, and to a
+SecurityPolicy of Envoy Gateway.
 
 Example: No Gateway reads the annotations of ingress-nginx.
 
@@ -395,8 +397,8 @@ ingressctl check -f example.yaml --against none --provider gateway_api
 ```
 
 Fix: Add `ingressctl.dev/api-keys` or `ingressctl.dev/jwt`, which also closes the Ingress. Or create
-a policy at the new gateway, and set `ingressctl.dev/waive-ingress-protection: "true"`, because the
-controller does not read such policies. `preview` does, and reports IC8010 if a URL would be open.
+a policy at the new gateway, and set the annotation that the message names, because the controller
+cannot tell whether two protections are equal. `preview` reports IC8010 if a URL would be open.
 """
 
 PROTECTION_NOT_ENFORCED = define(
@@ -408,6 +410,7 @@ PROTECTION_NOT_ENFORCED = define(
 )
 """Cause: A service has a protective Ingress annotation, and a public route at a gateway that
 ignores it. The route stays, because it exists already, or because KServe or Knative publishes it.
+A new service also gets its route if ingressctl merely does not know the annotation.
 
 Example: A service in Knative mode has no Ingress.
 

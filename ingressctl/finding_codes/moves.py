@@ -74,3 +74,56 @@ Example: `gateway_api` is the primary provider, DNS has moved, and `istio` is re
 
 Fix: Change the ingress class first. See docs/guides/move-gateways.md.
 """
+
+MOVE_LOSES_HTTPS = define(
+    "IC4905",
+    "warning",
+    "new gateway lacks HTTPS or its redirect",
+    "{gateway} would serve {hosts} without {what}",
+    "before you change DNS, {remedy}",
+)
+"""Cause: Another gateway begins to serve a host that has HTTPS, or whose plain HTTP is redirected.
+The new gateway has no certificate for the host, or does not redirect.
+
+Example: ingress-nginx redirects every host with a certificate. The HTTPRoute that replaces its
+Ingress also answers plain HTTP.
+
+Fix: Give the Gateway an HTTPS listener, which the chart does with `tls.enabled`. For the redirect,
+set `ingress.httpsRedirect`. If a load balancer in front of the gateway does both, confirm that with
+`ingressctl probe`. See docs/guides/move-gateways.md.
+"""
+
+CONTROLLER_PROTECTION_LOST = define(
+    "IC4906",
+    "warning",
+    "ingress controller's own settings may protect the hosts",
+    "{config_map} sets {settings}, which may keep clients from every Ingress, but {gateway} would "
+    "admit anyone to {hosts}",
+    "create an equivalent policy at that gateway before you apply this change",
+)
+"""Cause: The ConfigMap of an ingress controller has a setting that is not known to be harmless, and
+another gateway without a policy begins to serve its hosts. ingressctl's controller cannot read that
+ConfigMap, and so does not hold back the routes.
+
+Example: ingress-nginx has `global-auth-url`, and `gateway_api` becomes an additional provider.
+
+Fix: Protect the new gateway first, for example with a SecurityPolicy that targets the Gateway. If
+the settings restrict no client, accept the change with the token that `check` prints.
+"""
+
+MOVE_NOT_CHECKED = define(
+    "IC4907",
+    "info",
+    "protections outside the cluster's objects are not checked",
+    "another gateway begins to serve {hosts}; protections that no object shows are not checked, "
+    "such as an internal load balancer, a firewall or the old gateway's flags",
+    "run `ingressctl probe` now, and again before you change DNS, to see whom each address refuses",
+)
+"""Cause: A host gets another address. Whatever protects the old address from outside the objects
+that ingressctl reads does not apply there.
+
+Example: ingress-nginx has an internal load balancer, and the new Gateway gets a public one.
+
+Fix: Run `ingressctl probe` from a network that should have no access, and compare the two load
+balancers. See docs/guides/move-gateways.md.
+"""

@@ -39,10 +39,21 @@ from ingressctl.core.source.write_policy import ROUTED, WritePolicy
 from ingressctl.core.status import conditions, route_record, route_status
 from ingressctl.core.values import Value
 from ingressctl.reconcile import adoption, leftovers, provider_passes, registry
-from ingressctl.reconcile.diff import exact_updates, external_weights, shared_sync, staging
+from ingressctl.reconcile.diff import (
+    exact_updates,
+    external_weights,
+    shared_sync,
+    staging,
+)
 from ingressctl.reconcile.diff.sync_and_prune import SyncResult, compute_changes
 from ingressctl.reconcile.provider_passes import ProviderPass
-from ingressctl.reconcile.served import decision, exposure, ingress_protections, retention
+from ingressctl.reconcile.served import (
+    decision,
+    exposure,
+    ingress_protections,
+    policy_attachment,
+    retention,
+)
 from ingressctl.reconcile.served.state import NOTHING, Served
 from ingressctl.sources import registry as source_registry
 
@@ -178,9 +189,9 @@ def reconcile_one(
     obj = route_status.decode(obj, is_shared=settings.controller.shares_status)
     primary = _run_pass(obj, reconcile, reader, now)
     if refusal := primary.served.refused_move:
-        reader.pinned_provider = ingress_protections.PROVIDER
+        reader.pinned_provider = refusal.provider
         primary = _run_pass(obj, reconcile, reader, now)
-        primary = replace(primary, served=ingress_protections.warn(primary.served, refusal))
+        primary = replace(primary, served=ingress_protections.warn(primary.served, refusal.finding))
     additional = tuple(
         _run_pass(obj, reconcile, reader.for_additional_provider(name), now)
         for name in source_registry.list_additional_providers(obj, reader)
@@ -232,6 +243,8 @@ def _run_pass(obj: Raw, reconcile: Reconcile, reader: Reader, now: datetime) -> 
         served = decision.decide(obj, _mark_provider_failed(outcome, output), reader, policy, now)
     elif not output.shared.is_empty:
         served = served.with_outcome(shared=served.outcome.shared.merge(output.shared))
+    if not policy.translates_routes:
+        served, output = policy_attachment.defer_routes(served, output, reader, now)
     served = exposure.close(served, output.objects, reader)
     withdrawals = served.outcome.withdrawals
     output, has_more_stages = staging.select_stages(obj, output, reader, now, withdrawals)

@@ -7,10 +7,11 @@ close another's. The primary pass alone decides the workloads, the URL and Ready
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, kind_of, owner_of, ref_of
+from ingressctl.core.extensions import get_format
 from ingressctl.core.installed import find_traits
 from ingressctl.core.provider import ProviderOutput
 from ingressctl.core.results.gateway_waits import GatewayWait
@@ -147,7 +148,28 @@ def _find_state(other: ProviderPass, primary: ProviderPass, reader: Reader) -> C
     is_shared_cause = state.reason == _get_route_state(primary.served.outcome).reason
     if not state.ready and (is_shared_cause or outcome.gateway_wait in _ROUTINE_WAITS):
         return ConditionState("Unknown", state.reason, state.message)
+    if state.ready and _loses_https(other, primary, reader):
+        message = (
+            f"its gateway does not serve HTTPS, as that of provider {primary.provider} does; "
+            "give it a certificate for the same hosts"
+        )
+        return ConditionState("False", "HTTPSNotServed", message)
     return state
+
+
+def _loses_https(other: ProviderPass, primary: ProviderPass, reader: Reader) -> bool:
+    """Return whether a host has HTTPS at the primary gateway, but evidently not at the other."""
+    lacking = {host for host, is_served in _iter_https(other, reader) if is_served is False}
+    return bool(lacking) and any(
+        is_served and host in lacking for host, is_served in _iter_https(primary, reader)
+    )
+
+
+def _iter_https(item: ProviderPass, reader: Reader) -> Iterator[tuple[str, bool | None]]:
+    for route in item.output.objects:
+        route_format = get_format(route, reader.providers)
+        for host in route_format.list_public_hosts(route, reader.settings.cluster_domain):
+            yield host, route_format.serves_https(route, host, reader)
 
 
 def _get_route_state(outcome: Outcome) -> ConditionState:

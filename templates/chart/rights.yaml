@@ -464,6 +464,15 @@ roles:
     - apiGroups: [gateway.networking.k8s.io]
       resources: [referencegrants]
       verbs: [get, list, watch]
+    - apiGroups: [gateway.envoyproxy.io]
+      resources: [securitypolicies]
+      verbs: [get, list, watch]
+  - when: [moves]
+    namespaced: true
+    rules:
+    - apiGroups: [gateway.networking.k8s.io]
+      resources: [gateways]
+      verbs: [get, list, watch]
   - when: [writes, routes]
     namespaced: true
     rules:

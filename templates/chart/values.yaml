@@ -102,8 +102,8 @@ webhook:
 tls:
   # -- Serve HTTPS in addition to HTTP, and report https URLs in the status.
   enabled: false
-  # -- A kubernetes.io/tls Secret in the gateway's namespace. If empty, the controller issues a
-  # self-signed certificate for the domains in configuration.ingress.
+  # -- A kubernetes.io/tls Secret in the gateway's namespace. Requires `enabled`. If empty, the
+  # controller issues a self-signed certificate for the domains in configuration.ingress.
   secretName: ""
   # -- Further namespaces whose TLS Secrets the built-in gateway may serve. The controller can read
   # every Secret in them and in the release namespace.

@@ -6,7 +6,7 @@ import re
 import pytest
 import yaml
 
-from ingressctl.api.annotations.keys import WAIVE_INGRESS_PROTECTION
+from ingressctl.api.annotations.keys import WAIVE_GATEWAY_PROTECTION, WAIVE_INGRESS_PROTECTION
 from tests.cli import cli_runner
 from tests.repros.folders import REPROS
 
@@ -15,6 +15,7 @@ LOGIN, WAIVER = {f"{NGINX}auth-url": "https://login"}, {WAIVE_INGRESS_PROTECTION
 BOTH, MOVED = {"additionalProviders": ["gateway_api"]}, {"enableGatewayApi": True}
 OPENS, WITHHELD, UNENFORCED, PARTIAL = "IC8010", "IC8013", "IC8014", "IC8041"
 IGNORED, LEAVES = "IC1165", "IC3510"
+UNSERVED, NO_HTTPS, SETTINGS, NOT_CHECKED = "IC4901", "IC4905", "IC4906", "IC4907"
 POLICY = {
     "apiVersion": "gateway.envoyproxy.io/v1alpha1",
     "kind": "SecurityPolicy",
@@ -169,3 +170,118 @@ def test_istios_policy_does_not_cover_a_gateway_of_the_same_name(run):
     }
     before, after = build_with_istio("istio"), build_with_istio("istio", "gateway_api")
     assert list_warnings(run("check", [*before, policy], [*after, policy])) >= {OPENS, PARTIAL}
+
+
+@pytest.mark.parametrize(
+    ("controller", "key", "is_held"),
+    [
+        ("k8s.io/ingress-nginx", f"{NGINX}future-feature", True),
+        ("k8s.io/ingress-nginx", "example.org/require-sso", True),
+        ("k8s.io/ingress-nginx", "example.org/tier", False),
+        ("k8s.io/ingress-nginx", "vault.hashicorp.com/auth-path", False),
+        ("zalando.org/skipper", "zalando.org/skipper-filter", True),
+        ("acme.example/edge", "acme.example/shield", True),
+        ("acme.example/edge", "acme.example/read-timeout", False),
+        ("acme.example/edge", "example.org/owner", False),
+    ],
+)
+def test_an_unknown_annotation_holds_back_a_move(run, controller, key, is_held):
+    before, after = (build({key: "x"}, controller, **stage) for stage in ({}, BOTH))
+    assert (WITHHELD in run("check", before, after)) == is_held
+    waived = build({key: "x"} | WAIVER, controller, **BOTH)
+    assert WITHHELD not in run("check", before, waived)
+
+
+def test_a_new_service_with_an_unknown_annotation_gets_its_route(run):
+    *platform, service = build({f"{NGINX}future-feature": "x"}, **MOVED)
+    output = run("render", platform, [service])
+    assert "kind: HTTPRoute" in output
+    assert list_warnings(output) == {UNENFORCED}
+
+
+@pytest.mark.parametrize(
+    ("implementation", "expected"), [("kong", set()), ("envoy-gateway", {WITHHELD})]
+)
+def test_only_kongs_gateway_enforces_its_plugins(run, implementation, expected):
+    annotations = {"konghq.com/plugins": "key-auth"}
+    *platform, service = build(annotations, **MOVED, gatewayImplementation=implementation)
+    assert list_warnings(run("render", platform, [service])) & {WITHHELD, UNENFORCED} == expected
+
+
+def test_every_move_says_once_what_is_not_checked(run):
+    output = run("preview -o human", build(), build(**BOTH))
+    assert output.count(f"[{NOT_CHECKED}]") == 1
+    assert "ingressctl probe" in output
+    assert NOT_CHECKED not in run("preview -o human", build(**BOTH), build(**BOTH))
+
+
+def test_the_controllers_config_map_counts_unless_the_new_gateway_has_a_policy(run):
+    def check(data, *objects):
+        metadata = {"name": "ingress-nginx-controller", "namespace": "ingress-nginx"}
+        config_map = {"apiVersion": "v1", "kind": "ConfigMap", "metadata": metadata, "data": data}
+        return run("check", [*build(), config_map, *objects], build(**BOTH))
+
+    assert SETTINGS in check({"whitelist-source-range": "10.0.0.0/8"})
+    assert SETTINGS in check({"future-setting": "on"})
+    assert SETTINGS not in check({"proxy-body-size": "0", "allow-snippet-annotations": "true"})
+    assert SETTINGS not in check({"global-auth-url": "https://login"}, POLICY)
+
+
+@pytest.mark.parametrize("stage", [MOVED | {"additionalProviders": ["ingress"]}, {}])
+def test_a_security_policy_holds_back_the_ingress(run, stage):
+    def check(annotations):
+        return run("check", [*build(**MOVED), POLICY], build(annotations, **stage))
+
+    assert WITHHELD in check({})
+    assert OPENS not in check({})
+    assert WITHHELD in check(WAIVER), "the waiver of the way there is often left behind"
+    assert WITHHELD not in check(LOGIN | WAIVER)
+    assert OPENS in check({WAIVE_GATEWAY_PROTECTION: "true"})
+
+
+def test_a_policy_for_some_paths_is_compared(run):
+    operation = {"methods": ["POST"], "paths": ["/metrics", "/v2/repository/*"]}
+    policy = {
+        "apiVersion": "security.istio.io/v1",
+        "kind": "AuthorizationPolicy",
+        "metadata": {"name": "deny", "namespace": "istio-system"},
+        "spec": {
+            "selector": {"matchLabels": {"istio": "ingressgateway"}},
+            "action": "DENY",
+            "rules": [{"to": [{"operation": operation}]}],
+        },
+    }
+    before, after = build_with_istio("istio"), build_with_istio("istio", "gateway_api")
+    output = run("preview -o human", [*before, policy], after)
+    assert re.search(
+        rf"\[{OPENS}\].* not behind AuthorizationPolicy istio-system/deny", output.replace("(", " ")
+    )
+
+
+def build_with_https(*, has_listener, is_resolved=True, **ingress):
+    objects = build(ingressTLSSecretName="site", **ingress)
+    gateway = objects[2]
+    if has_listener:
+        tls = {"certificateRefs": [{"name": "site"}]}
+        https = {"name": "https", "port": 443, "protocol": "HTTPS", "tls": tls}
+        gateway["spec"]["listeners"].append(gateway["spec"]["listeners"][0] | https)
+        condition = {"type": "ResolvedRefs", "status": str(is_resolved)}
+        gateway["status"] = {"listeners": [{"name": "https", "conditions": [condition]}]}
+    return objects
+
+
+@pytest.mark.parametrize(
+    ("gateway", "settings", "lost", "is_ready"),
+    [
+        ({"has_listener": False}, {}, "HTTPS", False),
+        ({"has_listener": True, "is_resolved": False}, {}, "HTTPS", False),
+        ({"has_listener": True}, {}, "the redirect to HTTPS", True),
+        ({"has_listener": True}, {"httpsRedirect": True}, "", True),
+    ],
+)
+def test_a_move_keeps_https_and_its_redirect(run, gateway, settings, lost, is_ready):
+    before, after = build_with_https(**gateway), build_with_https(**gateway, **settings, **BOTH)
+    output = run("preview -o human", before, after)
+    assert re.findall(rf"\[{NO_HTTPS}\].*? without (.*?HTTPS)", output) == [lost] * bool(lost)
+    assert (UNSERVED not in output) == is_ready
+    assert "IC4001" not in output, "the Ingress redirects too"

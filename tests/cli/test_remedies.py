@@ -119,6 +119,7 @@ GIVEN_ONLY_WHERE_READ = {
     "IC8006",
     "extensions/model_host/membership.py",
     "providers/contour/lowering.py",
+    "sources/kserve/common/provider_moves.py",
     # These are about the weights of existing canaries.
     "providers/contour/provider.py",
     "reconcile/served/forwarding.py",

@@ -13,6 +13,7 @@ from tests.access import builders
 from tests.simulator.final_state import LONGEST_WAIT_SECONDS
 from tests.simulator.guarded_cluster import HOST, start
 from tests.simulator.installations import ADDED_GATEWAY, PUBLIC_GATEWAY
+from tests.simulator.manifests import SERVICE, Desired, Model
 from tests.simulator.moves import ADDED, BEFORE, DROPPED, NEW_CLASS, PRIMARY
 
 LOGIN = {"nginx.ingress.kubernetes.io/auth-url": "https://login.example.com"}
@@ -142,6 +143,34 @@ def test_a_protected_ingress_keeps_its_class(name):
         cluster.configure(DROPPED, ingressAnnotations=LOGIN, ingressClassName=name)
         cluster.deploy(version="v2")
         assert cluster.call(ADDED_GATEWAY) == "v2"
+
+
+@pytest.mark.parametrize("stage", tiers.sample([BEFORE, PRIMARY]))
+def test_a_waived_route_opens_once_old_connections_have_closed(stage):
+    policy = {
+        "apiVersion": "gateway.envoyproxy.io/v1alpha1",
+        "kind": "SecurityPolicy",
+        "metadata": {"name": "login", "namespace": "team-a"},
+        "spec": {"targetSelectors": [{"kind": "HTTPRoute"}], "basicAuth": {}},
+    }
+    with start("gateway_api", "ingress", DROPPED, is_guarded=False) as cluster:
+        cluster.deploy(LOGIN)
+        cluster.configure(stage)
+        cluster.apply(policy)
+        cluster.run(300)
+        service = Desired("Standard", "Standard", Model("v1", "v1")).build()[SERVICE]
+        service["metadata"]["annotations"] |= LOGIN | {WAIVE_INGRESS_PROTECTION: "true"}
+        cluster.apply(service)
+        cluster.run(30)
+        cluster.crash()
+        cluster.start()
+        cluster.run(35)
+        assert cluster.api.list_kind(HTTP_ROUTE), "the policy needs a route to attach to"
+        assert (cluster.call(PUBLIC_GATEWAY), cluster.call(ADDED_GATEWAY)) == (404, "v1")
+        kind = "Ready" if stage == BEFORE else conditions.ADDITIONAL_ROUTES_READY
+        assert cluster.get_condition(kind) == "Unknown"
+        cluster.run(60)
+        assert (cluster.call(PUBLIC_GATEWAY), cluster.get_condition(kind)) == ("v1", "True")
 
 
 def test_an_existing_route_is_reported_but_not_withdrawn():

@@ -137,6 +137,9 @@
 # ingressctl's annotations
 - {settings: "annotation:ingressctl.dev/approve-change", cells: "*", reported: true}
 - {settings: "annotation:ingressctl.dev/waive-ingress-protection", cells: Knative, reported: true}
+- settings: "annotation:ingressctl.dev/waive-gateway-protection"
+  cells: "*"
+  inert: It applies when a service with a SecurityPolicy moves to another provider.
 - {settings: "annotation:ingressctl.dev/https-redirect", cells: ingress contour, reported: true}
 - {settings: "annotation:*/cors */tag-header", cells: ingress, reported: true}
 - settings: "annotation:ingressctl.dev/rate-limit */mirror */sticky-cookie"

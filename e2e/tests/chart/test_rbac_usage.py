@@ -15,12 +15,13 @@ import pytest
 import yaml
 
 from e2e import charts, controllers
-from e2e.bed import apiserver, poll
+from e2e.bed import apiserver, crds, poll
 from e2e.bed import bed as beds
 from e2e.bed.bed import Bed
 from e2e.controllers import Controller
 from e2e.scale.cluster import build_accepted_status
 from ingressctl.api.kserve import rollouts
+from ingressctl.providers.gateway_api.envoy_gateway.policies import SECURITY
 from ingressctl.reconcile.resources import rbac
 from tests.unit.sources.kserve.inferencegraph import builders
 
@@ -118,7 +119,8 @@ def audited(
     # No controllers beside: statuses of Deployments stay as they are put here.
     bed = make_bed((beds.CRDS,), api=apiserver.Settings(extra=extra))
     charts.make_namespaces(bed)
-    apply(bed, config(STANDARD[0]))
+    policies = crds.Schemaless(*SECURITY, "securitypolicies", "v1alpha1")
+    apply(bed, config(STANDARD[0]), crds.build_schemaless(policies))
     return bed, log
 
 

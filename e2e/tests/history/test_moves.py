@@ -65,7 +65,7 @@ def is_handover(failure):
 
 
 def move_from_ingress(bed, move, installed):
-    added = add_documented(installed, "1. Add the new gateway")
+    added = add_documented(installed, "1. Add the new gateway") | {"tls": installed["tls"]}
     primary = add_documented(added, "3. Make it the primary provider")
     dropped = add_documented(primary, "4. Drop the old provider")
     assert codes.HOST_LEAVES_GATEWAY not in move.upgrade("add", added)

@@ -118,6 +118,15 @@ ANNOTATIONS = (
         is_lenient=True,
     ),
     Annotation(
+        key=keys.WAIVE_GATEWAY_PROTECTION,
+        kinds=KSERVE,
+        parse=values.parse_boolean,
+        example="true",
+        description="Allow routes at gateways that ignore its SecurityPolicy",
+        page="reference/moves.md#securitypolicies",
+        is_lenient=True,
+    ),
+    Annotation(
         key=keys.HTTPS_REDIRECT,
         kinds=KSERVE,
         parse=values.parse_boolean,

@@ -9,13 +9,13 @@ from typing import TYPE_CHECKING, get_args
 from ingressctl.api.formats import durations
 from ingressctl.api.knative import keys
 from ingressctl.api.records import Record, replace
-from ingressctl.api.refs import Raw
+from ingressctl.api.refs import Raw, kind_of
 from ingressctl.api.schemas import shapes, statuses
 from ingressctl.cli import options
 from ingressctl.cli.exit_status import CommandError
 from ingressctl.cli.inputs import denials
 from ingressctl.cli.output.console import Printer
-from ingressctl.core.kinds import CONFIG_MAP, DEPLOYMENT, ENDPOINT_SLICE, SECRET, Resource
+from ingressctl.core.kinds import CONFIG_MAP, DEPLOYMENT, ENDPOINT_SLICE, INGRESS, SECRET, Resource
 from ingressctl.core.results.outcome import Origin
 from ingressctl.core.settings import Part, Settings
 from ingressctl.core.snapshot import Kind, Snapshot
@@ -24,6 +24,7 @@ from ingressctl.extensions.serving import resources as serving
 from ingressctl.plan.installation import controllers
 from ingressctl.plan.manifests.loader import Diagnostic
 from ingressctl.plan.manifests.overlay import Overlay
+from ingressctl.providers.ingress import controller_settings
 from ingressctl.reconcile.resources import kind_names, kinds
 from ingressctl.sources import registry
 
@@ -96,6 +97,7 @@ def read(
     result = list_objects(queries, base, namespace)
     if any(item.resource.identity == DEPLOYMENT for item in result.refused):
         result = _add_installation(result, base, settings)
+    result = _add_controller_settings(result, base)
     denials.report(result.refused, printer, are_required=settings.replaces_serving)
     snapshot = Snapshot.of(skip_malformed(zip(result.objects, repeat(Origin("cluster"))), printer))
     return BaseSnapshot(
@@ -129,6 +131,16 @@ def _add_installation(
             if item.resource.identity != CONFIG_MAP or item.namespace in used
         )
     return replace(result, objects=(*result.objects, *deployments), refused=refused)
+
+
+def _add_controller_settings(result: ListResult, base: options.BaselineFlags) -> ListResult:
+    """Add the ConfigMaps of ingress controllers. Few users may list them, so that is no denial."""
+    from ingressctl.cluster.client.lister import ListRequest
+
+    if not any(kind_of(obj) == INGRESS for obj in result.objects):
+        return result
+    query = ListRequest(kinds.BY_IDENTITY[CONFIG_MAP], label_selector=controller_settings.SELECTOR)
+    return replace(result, objects=(*result.objects, *list_objects((query,), base).objects))
 
 
 def read_more(

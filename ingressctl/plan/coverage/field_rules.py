@@ -17,6 +17,7 @@ from collections.abc import Iterable, Mapping
 from functools import lru_cache
 from typing import Literal
 
+from ingressctl.api.annotations import descriptive
 from ingressctl.api.records import Record
 from ingressctl.api.refs import Kind
 from ingressctl.core.kinds import (
@@ -264,14 +265,6 @@ _READ_KEYS = re.compile(
     rf"|istio\.io/dry-run|{_MESH_KEYS}"
 )
 """The labels and annotations that are evaluated, such as ``serving.kserve.io/stop``."""
-_INERT_KEYS = re.compile(
-    r"[^/]*"  # Kubernetes reserves keys without a prefix for users
-    r"|(?:[a-z.]+\.)?(?:argoproj\.io|backstage\.io|fluxcd\.io|helm\.sh|k14s\.io|prometheus\.io"
-    r"|(?:app|config|deployment|kubectl)\.kubernetes\.io|gethomepage\.dev)/.*"
-    r"|[^/]*/(?:.*[-_.])?(?:comment|contact|cost-?center|description|display-name|docs"
-    r"|documentation|maintainer|notes?|owners?|runbook|team|ticket)"
-)
-"""Those that only describe an object, such as ``helm.sh/chart`` or ``example.com/owner``."""
 _TRAFFIC_WORDS = re.compile(
     r"auth(?!or\b)|cilium|contour|dns|envoy|gateway|ingress|istio|knative|kong|linkerd"
     r"|load-?balancer|mesh|metallb|network|proxy|rout(?:e|ing)|tailscale|timeout|tls|traefik"
@@ -345,7 +338,7 @@ def _classify_key(key: str, value: str, *, is_route_annotation: bool) -> Treatme
         return "evaluated"
     if is_route_annotation and key in nginx_annotations.READ_ANNOTATIONS:
         return "evaluated"
-    if _INERT_KEYS.fullmatch(key):
+    if descriptive.KEYS.fullmatch(key):
         return "inert"
     # A gateway may read any annotation of a route. Elsewhere, the key must suggest traffic.
     if is_route_annotation or _may_configure_traffic(key, value):

@@ -97,7 +97,7 @@ def _iter_moved_from_guards(changes: list[TrafficChange]) -> Iterator[TrafficCha
     for change in changes:
         if change.kind != "new" or not change.is_public or change.owner not in guards:
             continue
-        if change.after and not change.after.rule.status and not _is_closed(change.after):
+        if change.after and not change.after.rule.status and not change.after.is_closed:
             detail = f"not behind {guards[change.owner]}"
             yield replace(change, kind="unprotected", detail=detail)
 
@@ -108,12 +108,6 @@ def _describe_credentials(destination: Destination) -> str:
     if access and (access.api_keys or access.jwt):
         return f"{policy.describe(replace(access, limit=None, client_limit=None))} required"
     return f"behind {destination.guard}" if destination.guard else ""
-
-
-def _is_closed(destination: Destination) -> bool:
-    """Return whether anonymous clients are kept out, by the route or by a gateway's policy."""
-    access = destination.rule.access
-    return bool(destination.guard or (access and access.requires_credentials))
 
 
 def _find_namesakes(before: RoutingState, after: RoutingState) -> set[str]:
@@ -174,12 +168,29 @@ class _Comparison:
                 *_iter_with_ports(self.before, old_hosts),
                 *_iter_with_ports(self.after, new_hosts),
             ]
+            guarded = self._list_guarded_requests(gateways, samples) if is_public else []
             for scheme, port in probes.list_listeners(listening, matches):
                 requests = [
                     Request(probe.method, name, probe.path, probe.headers, "", scheme, port)
-                    for probe in samples
+                    for probe in (*samples, *guarded)
                 ]
                 yield from self._compare_requests(host, requests, gateways)
+
+    def _list_guarded_requests(
+        self, gateways: _Gateways, samples: tuple[Request, ...]
+    ) -> list[Request]:
+        """Return further requests for the paths and methods that the gateways' policies name."""
+        operations = [
+            operation
+            for state, names in ((self.before, gateways.old), (self.after, gateways.new))
+            for name in names
+            for operation in state.list_guarded_operations(name)
+        ]
+        return [
+            Request(method or "GET", "", path)
+            for method, named in dict.fromkeys(operations)
+            for path in ([named] if named else dict.fromkeys(sample.path for sample in samples))
+        ]
 
     def _select_gateways(self, host: str, found: _Gateways) -> _Gateways:
         """Leave out the gateways whose responses for a host are no URL of anyone."""
@@ -485,7 +496,7 @@ def _compare_access(old: TableRule, new: TableRule) -> Effect:
 
 
 def _compare_guards(old: Destination, new: Destination) -> Effect:
-    if _is_closed(new):
+    if new.is_closed:
         return Effect("access", f"{old.guard or 'none'} -> {new.guard or 'none'}")
     return Effect("unprotected", f"not behind {old.guard}")
 
@@ -512,7 +523,7 @@ def _describe_added(before: Answers, after: Answers) -> Iterator[str]:
 
 def _find_bypass(kept: Destination, added: Destination) -> Iterator[Effect]:
     """Report an added gateway that admits the clients which a remaining one keeps out."""
-    if _is_closed(kept) and not _is_closed(added) and not added.rule.status:
+    if kept.is_closed and not added.is_closed and not added.rule.status:
         guard = f"not behind {kept.guard} " if kept.guard else ""
         yield Effect("unprotected", f"{guard}at {added.address}")
 

@@ -59,6 +59,11 @@ class Destination(Value, frozen=True):
     """Set if Istio and Gateway API each have a Gateway named `gateway`, as with the chart."""
 
     @property
+    def is_closed(self) -> bool:
+        """Whether anonymous clients are kept out, by the route or by a gateway's policy."""
+        return bool(self.guard or (self.rule.access and self.rule.access.requires_credentials))
+
+    @property
     def address(self) -> str:
         """The name that tells the first gateway from all others."""
         return f"{self.gateway} ({self.provider})" if self.provider else self.gateway

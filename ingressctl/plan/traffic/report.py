@@ -30,7 +30,12 @@ from ingressctl.plan.traffic import (
     unready_canaries,
 )
 from ingressctl.plan.traffic.backend_changes import BackendChanges
-from ingressctl.plan.traffic.checks import kserve_shifts, started_rollouts, unknown_changes
+from ingressctl.plan.traffic.checks import (
+    gateway_moves,
+    kserve_shifts,
+    started_rollouts,
+    unknown_changes,
+)
 from ingressctl.plan.traffic.model import ChangeKind, TrafficChange
 from ingressctl.plan.traffic.routing_state import RoutingState
 from ingressctl.plan.traffic.served_models import ServedModels
@@ -118,6 +123,7 @@ def build_report(
         unready=tuple(unready_canaries.find(preview.changed | routed_owners, after.snapshot)),
         risks=(
             *kserve_shifts.check(certain, models, new.reader),
+            *gateway_moves.check(certain, old, new),
             *started_rollouts.check(base, preview.simulation),
         ),
     )

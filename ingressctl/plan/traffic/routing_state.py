@@ -18,7 +18,7 @@ from ingressctl.core.snapshot import Reader
 from ingressctl.core.table import Hop, NoRoute, Request, Table, TableRule, VirtualHost
 from ingressctl.plan.describe import route_rows
 from ingressctl.plan.explain import uncertainty
-from ingressctl.plan.explain.checks import authorization
+from ingressctl.plan.explain.checks import authorization, policy_rules
 from ingressctl.plan.explain.checks.outages import Outage, Outages
 from ingressctl.plan.explain.walker import Edge, Step, Walker
 from ingressctl.plan.manifests import ownership
@@ -79,6 +79,7 @@ class RoutingState:
         self._active = [table for table in self.tables if table.hosts]
         self._undecided = list(filter(_has_undecided_rules, self._active))
         self._indexes: dict[int, PathIndex] = {}
+        self._operations: dict[str, list[tuple[str, str]]] = {}
         self._owners: dict[Ref, Ref] = {}
         self._walker = Walker(self.topology, lambda _: self._active, evaluate=self._evaluate)
         self._outages = Outages(self.topology)
@@ -209,6 +210,18 @@ class RoutingState:
             return None
         pods = self._gateway_pods(gateway, is_http_route=rule.source.group_kind == HTTP_ROUTE)
         return authorization.find_restriction(pods, request, reader, gateway)
+
+    def list_guarded_operations(self, gateway: str) -> list[tuple[str, str]]:
+        """Return the methods and paths that a gateway's AuthorizationPolicies single out."""
+        if gateway not in self._operations and self.reader.has_any(AUTHORIZATION_POLICY):
+            pods = [self._gateway_pods(gateway, is_http_route=kind) for kind in (False, True)]
+            self._operations[gateway] = [
+                operation
+                for policy in self.reader.list(AUTHORIZATION_POLICY)
+                if any(authorization.match_workload(policy, item, gateway) for item in pods)
+                for operation in policy_rules.iter_operations(policy)
+            ]
+        return self._operations.get(gateway, [])
 
     def _is_cut_off(self, step: Step, edge: Edge) -> bool:
         """Return whether a backend is certain to fail. An uncertain outage is only recorded."""

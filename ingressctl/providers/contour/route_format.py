@@ -27,6 +27,10 @@ class HttpProxyFormat(RouteFormat):
         host = get_mapping(obj.get("spec"), "virtualhost").get("fqdn")
         return (str(host),) if host else ()
 
+    def serves_https(self, obj: Raw, host: str, reader: Reader) -> bool:
+        """Return whether the virtual host has a certificate."""
+        return "tls" in get_mapping(obj.get("spec"), "virtualhost")
+
     def list_public_hosts(self, obj: Raw, cluster_domain: str) -> set[str]:
         """Each short form of an in-cluster name has an object of its own."""
         namespace, hosts = ref_of(obj).namespace, self.list_hosts(obj)

@@ -7,18 +7,19 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from ingressctl.api.formats.mappings import get_mapping
+from ingressctl.api.formats.mappings import get_mapping, list_items
 from ingressctl.api.kserve import configmaps
 from ingressctl.api.refs import Ref
 from ingressctl.api.switches import Switch
 from ingressctl.core.kinds import GATEWAY
-from ingressctl.core.model import Route
+from ingressctl.core.model import GatewayRef, Route
 from ingressctl.core.provider import Readiness
 from ingressctl.core.results.gateway_waits import GatewayWait
 from ingressctl.core.snapshot import Reader
+from ingressctl.core.status import conditions
 from ingressctl.core.status.conditions import HOST_NOT_ON_GATEWAY
 from ingressctl.core.table import host_matches
-from ingressctl.providers.gateway_api import listeners
+from ingressctl.providers.gateway_api import https_redirect, listeners
 
 REASON = HOST_NOT_ON_GATEWAY
 _PUBLISHED = ("url", "template", "shared")
@@ -38,6 +39,24 @@ def check_readiness(route: Route, reader: Reader) -> Readiness:
             if problem := describe_unserved(entry.name, hosts, reader):
                 return Readiness(False, REASON, problem, 1.0, wait=GatewayWait.LISTENER)
     return Readiness(True)
+
+
+def has_listener(entry: str, host: str, namespace: str, reader: Reader) -> bool | None:
+    """Return whether a Gateway serves a host with HTTPS, or None if its listeners are unknown.
+
+    A listener whose certificate is missing reports that only in the Gateway's status.
+    """
+    gateway = reader.get(Ref(*GATEWAY, *entry.partition("/")[::2]))
+    if gateway is None:
+        return None
+    ports = https_redirect.find_ports(GatewayRef("gateway", entry), [host], namespace, reader)
+    names = {name for port, name in ports.listeners if port in ports.https}
+    for status in list_items(gateway.get("status"), "listeners"):
+        if conditions.get_status(status, "ResolvedRefs") == "False":
+            names.discard(str(status.get("name")))
+    if not names and get_mapping(gateway, "spec").get("allowedListeners"):
+        return None
+    return bool(names)
 
 
 def describe_unserved(entry: str, hosts: Iterable[str], reader: Reader) -> str:

@@ -7,6 +7,7 @@ from fnmatch import fnmatchcase
 from typing import NamedTuple
 
 from ingressctl.api import gateway_features
+from ingressctl.api.formats.mappings import get_text
 from ingressctl.api.gateway_features import Feature, Implementation
 from ingressctl.api.kserve import configmaps
 from ingressctl.api.refs import Raw, Ref
@@ -86,11 +87,23 @@ def identify(entry: str, route: Ref, reader: Reader) -> Implementation:
 
     The controller reads no GatewayClasses, but a route's status names each parent's controller.
     """
+    if reported := _find_reported_controller(entry, route, reader):
+        return _BY_CONTROLLER.get(reported, gateway_features.GENERIC)
+    return load_class(entry, reader).implementation
+
+
+def find_controller(entry: str, route: Ref, reader: Reader) -> str:
+    """Return the controllerName behind a route's Gateway, or "" if it is unknown."""
+    declared = get_text(_find_class(entry, reader)[1], "spec", "controllerName")
+    return _find_reported_controller(entry, route, reader) or declared
+
+
+def _find_reported_controller(entry: str, route: Ref, reader: Reader) -> str:
     for parent in ((reader.get(route) or {}).get("status") or {}).get("parents") or ():
         ref = parent.get("parentRef") or {}
         if f"{ref.get('namespace') or route.namespace}/{ref.get('name')}" == entry:
-            return _BY_CONTROLLER.get(parent.get("controllerName"), gateway_features.GENERIC)
-    return load_class(entry, reader).implementation
+            return str(parent.get("controllerName") or "")
+    return ""
 
 
 def is_istio(entry: str, reader: Reader) -> bool:

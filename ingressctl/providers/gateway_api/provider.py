@@ -43,7 +43,11 @@ from ingressctl.providers.gateway_api import (
     read,
     status,
 )
-from ingressctl.providers.gateway_api.envoy_gateway import cluster_metrics, stable_clusters
+from ingressctl.providers.gateway_api.envoy_gateway import (
+    cluster_metrics,
+    policies,
+    stable_clusters,
+)
 from ingressctl.providers.gateway_api.knative import route_grants
 from ingressctl.providers.gateway_api.route_format import HttpRouteFormat
 
@@ -60,6 +64,7 @@ class GatewayAPI(Extensions):
         access_resources="the policy resources of your Gateway's controller, such as Envoy "
         "Gateway's SecurityPolicy, kgateway's TrafficPolicy or Istio's AuthorizationPolicy",
         extra_reads=(REFERENCE_GRANT,),
+        policy_kinds=(policies.SECURITY,),
         unset_timeout="not set; the gateway's default applies",
         check_routes=True,
         gateway_kinds=(GATEWAY,),

@@ -20,7 +20,7 @@ from ingressctl.core.route_format import (
 )
 from ingressctl.core.routing.stages import Stage
 from ingressctl.core.snapshot import Reader
-from ingressctl.providers.gateway_api import emit
+from ingressctl.providers.gateway_api import emit, https_hosts
 from ingressctl.providers.gateway_api.envoy_gateway import rule_positions
 from ingressctl.providers.gateway_api.inactive_rules import (
     deactivate,
@@ -96,6 +96,13 @@ class HttpRouteFormat(RouteFormat):
         """Return the parents, which all hosts share."""
         parents = list_items(obj.get("spec"), "parentRefs")
         return {emit.format_parent_name(parent, ref_of(obj).namespace) for parent in parents}
+
+    def serves_https(self, obj: Raw, host: str, reader: Reader) -> bool | None:
+        """Return whether a parent has a working HTTPS listener that admits the route."""
+        namespace = ref_of(obj).namespace
+        gateways = self.list_gateways(obj, host)
+        found = {https_hosts.has_listener(name, host, namespace, reader) for name in gateways}
+        return True if True in found else (False if found == {False} else None)
 
     def move_to_gateways(self, obj: Raw, names: Sequence[str], local: str) -> Raw:
         """Replace the parents. A redirect names a listener, so it can only lose parents."""

@@ -20,10 +20,7 @@ def build_ingress(routes: tuple[Route, ...]) -> dict[str, Any]:
     first = routes[0]
     obj = emitting.frame(API_VERSION, "Ingress", first, name=first.owner.ref.name)
     spec: dict[str, Any] = {}
-    class_name = next(
-        (entry.name for group in first.groups for entry in group.entries if entry.name), ""
-    )
-    if class_name:
+    if class_name := _get_class(first):
         spec["ingressClassName"] = class_name
     spec["rules"] = [
         rule for route in routes for group in route.groups for rule in _build_host_rules(group)
@@ -37,6 +34,16 @@ def build_ingress(routes: tuple[Route, ...]) -> dict[str, Any]:
         spec["tls"] = tls
     obj["spec"] = spec
     return obj
+
+
+def build_outline(route: Route) -> dict[str, Any]:
+    """Return the annotations and the class of a route's Ingress. The route need not be lowered."""
+    frame = emitting.frame(API_VERSION, "Ingress", route, name=route.owner.ref.name)
+    return {**frame, "spec": {"ingressClassName": _get_class(route)}}
+
+
+def _get_class(route: Route) -> str:
+    return next((entry.name for group in route.groups for entry in group.entries if entry.name), "")
 
 
 def _build_host_rules(group: HostGroup) -> list[dict[str, Any]]:

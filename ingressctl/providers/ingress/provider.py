@@ -52,7 +52,7 @@ class Ingress(Extensions):
                 reads.settings.controller, remedies.ENABLE_GATEWAY_API, otherwise="use Knative mode"
             )
             limits = replace(limits, remedy=remedy)
-        lowered, losses = lowering.lower(routes, limits)
+        lowered, losses = lowering.lower(_omit_implied_redirect(routes, reads), limits)
         findings = emit.merge_findings(losses)
         if not any(route.groups for route in lowered):
             return replace(empty_output(), findings=findings)
@@ -80,3 +80,13 @@ class Ingress(Extensions):
             return Readiness(True)
         message = f"IngressClass {absent[0]} does not exist, so no controller serves the Ingress"
         return Readiness(False, "IngressClassNotFound", message, REQUEUE_SECONDS)
+
+
+def _omit_implied_redirect(routes: tuple[Route, ...], reader: Reader) -> tuple[Route, ...]:
+    """ingress-nginx redirects every host with a certificate, so that feature is not lost."""
+    if not any(route.https_redirect and route.tls for route in routes):
+        return routes
+    nginx = read.read_nginx_annotations(emit.build_outline(routes[0]), reader)
+    if nginx is None or nginx.is_off("ssl-redirect"):
+        return routes
+    return tuple(replace(route, https_redirect=False) for route in routes)

@@ -5,9 +5,12 @@ from __future__ import annotations
 from collections.abc import Iterator, Set
 
 from ingressctl.api.formats.mappings import get_mapping, list_items
-from ingressctl.api.refs import Raw, Ref, ref_of
+from ingressctl.api.refs import Raw, Ref, annotations_of, ref_of
 from ingressctl.core.kinds import SERVICE
 from ingressctl.core.route_format import Backend, RouteFormat, omit_hosts
+from ingressctl.core.snapshot import Reader
+from ingressctl.core.table import host_matches
+from ingressctl.providers.ingress import controller_annotations
 
 
 class IngressFormat(RouteFormat):
@@ -29,6 +32,13 @@ class IngressFormat(RouteFormat):
         for backend in (spec.get("defaultBackend"), *(path.get("backend") for path in paths)):
             if name := get_mapping(backend, "service").get("name"):
                 yield Backend(Ref(*SERVICE, ref_of(obj).namespace, str(name)), hosts=hosts)
+
+    def serves_https(self, obj: Raw, host: str, reader: Reader) -> bool:
+        """Return whether `spec.tls` covers the host, or an annotation names a certificate."""
+        entries = list_items(obj.get("spec"), "tls")
+        patterns = (pattern for entry in entries for pattern in entry.get("hosts") or ("*",))
+        is_covered = any(host_matches(str(pattern), host) for pattern in patterns)
+        return is_covered or controller_annotations.has_certificate(annotations_of(obj))
 
     def remove_hosts(self, spec: Raw, removed: Set[str], remaining: str) -> Raw:
         """Remove the hosts' rules, and the hosts from the TLS entries."""

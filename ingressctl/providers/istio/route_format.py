@@ -15,6 +15,8 @@ from ingressctl.core.route_format import (
     omit_hosts,
     parse_service,
 )
+from ingressctl.core.snapshot import Reader
+from ingressctl.providers.istio import gateways
 
 
 class VirtualServiceFormat(RouteFormat):
@@ -77,6 +79,17 @@ class VirtualServiceFormat(RouteFormat):
         every = get_mapping(obj, "spec").get("gateways") or ()
         matches = (match for match in _iter_matches(obj) if _is_for_any_host(match, {host}))
         return {str(name) for match in matches for name in match.get("gateways") or every}
+
+    def serves_https(self, obj: Raw, host: str, reader: Reader) -> bool | None:
+        """Return whether an HTTPS server of the host's Gateways admits it."""
+        namespace = ref_of(obj).namespace
+        names = self.list_gateways(obj, host) or get_mapping(obj, "spec").get("gateways") or ()
+        public = (gateways.qualify_name(name, namespace) for name in names if name != gateways.MESH)
+        stored = [gateways.find(name, reader) for name in public]
+        servers = (server for item in stored if item for server in gateways.list_servers(item))
+        if any(server.scheme == "https" and server.can_bind(host, namespace) for server in servers):
+            return True
+        return False if stored and all(stored) else None
 
     def move_to_gateways(self, obj: Raw, names: Sequence[str], local: str) -> Raw:
         """Replace the public gateways of the VirtualService and of each match."""

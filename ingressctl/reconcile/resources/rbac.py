@@ -69,6 +69,8 @@ LEADER: Feature = "leader"
 ISSUES_WEBHOOK_CERTIFICATES: Feature = "webhook-certificates"
 GATEWAY_TLS: Feature = "gateway-tls"
 SECOND_HOP: Feature = "second-hop"
+MOVES: Feature = "moves"
+"""Several providers that write route objects, and so can serve at the same time."""
 XDS = "provider:envoy"
 
 
@@ -253,8 +255,10 @@ def build_provider_role(provider: ProviderInfo) -> Role:
         for kind in alias_service.list_written_kinds(provider.kinds)
         for rule in _list_route_write_rules(kind)
     ]
-    read_kinds = (*provider.kinds, *get_traits(provider).extra_reads)
+    traits = get_traits(provider)
+    read_kinds = (*provider.kinds, *traits.extra_reads, *traits.policy_kinds)
     read = [_allow_read(kind) for kind in read_kinds if kind != SERVICE]  # BASE covers these
+    read += (_allow_read(kind, MOVES) for kind in traits.gateway_kinds if kind not in read_kinds)
     return Role(
         f"provider-{provider.name.replace('_', '-')}",
         "everywhere",
@@ -340,8 +344,10 @@ def select_features(
     chosen[OBJECTS] = write != {ROLLOUTS}
     chosen[permissions.LLM_SERVICES] = llm_services
     chosen |= dict.fromkeys(map(get_class_feature, ingress_classes), True)
+    provided = set(map(get_provider_feature, providers))
+    chosen[MOVES] = len(provided - {XDS}) > 1
     enabled = (feature for feature, is_on in chosen.items() if is_on)
-    return frozenset((*enabled, *write, *map(get_provider_feature, providers)))
+    return frozenset((*enabled, *write, *provided))
 
 
 def filter_roles(all_roles: Iterable[Role], features: Iterable[Feature]) -> tuple[Role, ...]:

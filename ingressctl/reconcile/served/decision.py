@@ -20,6 +20,7 @@ from ingressctl.reconcile.served import (
     access,
     domains,
     forwarding,
+    gateway_protections,
     gateways,
     ingress_protections,
     model_host,
@@ -40,8 +41,9 @@ RESTRICTIONS: tuple[Restriction, ...] = (
     access.restrict,
     # It adds to what a policy has withdrawn.
     gateways.restrict,
-    # Keys replace the annotations, so it needs the policy.
+    # Keys replace a gateway's own protections, so these two need the policy.
     ingress_protections.restrict,
+    gateway_protections.restrict,
     # Only a service that still has a public host can publish models.
     model_host.restrict,
     # Last, because the others read the real rules of the provider's routes.

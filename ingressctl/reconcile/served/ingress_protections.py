@@ -1,14 +1,16 @@
 """Give a service that Ingress annotations protect no new route where they would be ignored.
 
 The service keeps its Ingress and that Ingress's class until it has keys, or its owner waives the
-annotations. A route that already exists is only reported, so that an upgrade withdraws none.
+annotations. A route that already exists is only reported, so that an upgrade withdraws none. An
+annotation that is merely not known to be harmless holds back a move, but no new service.
 """
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Collection, Mapping
 from contextlib import suppress
 
+from ingressctl.api import gateway_features
 from ingressctl.api.annotations import keys
 from ingressctl.api.annotations.registry import KSERVE
 from ingressctl.api.kserve import configmaps
@@ -24,16 +26,17 @@ from ingressctl.api.refs import (
 )
 from ingressctl.core import findings
 from ingressctl.core.extensions import get_format
-from ingressctl.core.kinds import INGRESS
+from ingressctl.core.kinds import HTTP_ROUTE, INGRESS
 from ingressctl.core.model import GatewayRef, Route
 from ingressctl.core.passes import tenancy
 from ingressctl.core.results.outcome import Event, Finding
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.status import route_record, stored_routes
 from ingressctl.finding_codes import codes
-from ingressctl.providers.ingress import controller_annotations, read
+from ingressctl.providers.gateway_api import implementations
+from ingressctl.providers.ingress import controller_annotations, emit, read
 from ingressctl.reconcile.served import access
-from ingressctl.reconcile.served.state import Served
+from ingressctl.reconcile.served.state import RefusedMove, Served
 from ingressctl.sources import registry
 
 PROVIDER = "ingress"
@@ -46,28 +49,48 @@ def restrict(served: Served, reader: Reader) -> Served:
         return served
     ingress = _find_ingress(obj, reader)
     present = (*annotations_of(obj), *annotations_of(ingress or {}), *_load_shared(reader))
-    if not any(map(controller_annotations.is_controller_key, present)):  # the common case
+    if not any(map(controller_annotations.is_foreign_key, map(str, present))):  # the common case
         return served
     is_affected = kind_of(obj) in KSERVE and served.is_exposed
-    return _withhold(served, ingress, reader) if is_affected else served
+    return _enforce(served, ingress, reader) if is_affected else served
 
 
-def _withhold(served: Served, ingress: Raw | None, reader: Reader) -> Served:
-    ignored = _list_ignored(served, ingress, reader)
-    if not ignored:
+def _enforce(served: Served, ingress: Raw | None, reader: Reader) -> Served:
+    protective, doubtful = _list_ignored(served, ingress, reader)
+    if not (protective or doubtful):
         return served
-    is_behind_ingress = ingress is not None and _may_enforce(ingress, ignored, reader)
-    if not _can_withhold(served, reader, is_behind_ingress=is_behind_ingress):
-        return warn(served, _report(codes.PROTECTION_NOT_ENFORCED, served, ignored))
+    names = [*protective, *(f"{key} (which may restrict access)" for key in doubtful)]
+    exposed = list_exposed(served.obj, reader)
+    if ingress is not None and _may_enforce(ingress, [*protective, *doubtful], reader):
+        must_withhold = all(kind_of(route) == INGRESS for route in exposed)
+    else:
+        must_withhold = bool(protective) and not exposed
+    if not (must_withhold and can_withhold(served.obj, reader)):
+        return warn(served, _report(codes.PROTECTION_NOT_ENFORCED, served, names))
 
-    finding = _report(codes.UNPROTECTED_ROUTE_WITHHELD, served, ignored)
+    waiver = keys.WAIVE_INGRESS_PROTECTION
     if ingress is not None and _writes_ingress(served, reader):
+        finding = _report(codes.UNPROTECTED_ROUTE_WITHHELD, served, names, waiver=waiver)
         name = read.resolve_class(ingress, reader)
         return warn(served.map_routes(lambda route: _set_class(route, name)), finding)
+    can_stay = ingress is not None and PROVIDER in reader.providers
+    return withhold(served, names, waiver, stays_with=PROVIDER if can_stay else "")
+
+
+def withhold(served: Served, protections: list[str], waiver: str, *, stays_with: str) -> Served:
+    """Drop the public routes. `stays_with` is the provider that still serves the owner, if any."""
+    finding = _report(codes.UNPROTECTED_ROUTE_WITHHELD, served, protections, waiver=waiver)
     served = served.map_routes(Route.drop_public_groups)
     outcome = access.add_findings(served.outcome, [finding], has_url=False)
-    can_stay = ingress is not None and PROVIDER in reader.providers
-    return replace(served, outcome=outcome, refused_move=finding if can_stay else None)
+    refusal = RefusedMove(stays_with, finding) if stays_with else None
+    return replace(served, outcome=outcome, refused_move=refusal)
+
+
+def is_protected_by_ingress(served: Served, reader: Reader) -> bool:
+    """Return whether the desired route is an Ingress whose controller keeps clients out."""
+    if not _writes_ingress(served, reader):
+        return False
+    return bool(read.list_protections(emit.build_outline(served.outcome.routes[0]), reader))
 
 
 def collect_annotations(obj: Raw, reader: Reader) -> dict[str, str]:
@@ -75,7 +98,7 @@ def collect_annotations(obj: Raw, reader: Reader) -> dict[str, str]:
     shared = _load_shared(reader)
     if shared and not _is_published_here(obj, reader):
         shared = {}
-    return {**shared, **_filter_by_tenant(obj, dict(annotations_of(obj)), reader)}
+    return {**shared, **filter_by_tenant(obj, dict(annotations_of(obj)), reader)}
 
 
 def _load_shared(reader: Reader) -> Mapping[str, str]:
@@ -83,35 +106,67 @@ def _load_shared(reader: Reader) -> Mapping[str, str]:
     return configmaps.find_ingress_annotations(text)
 
 
-def _list_ignored(served: Served, ingress: Raw | None, reader: Reader) -> list[str]:
-    """Return the protective annotations that the desired gateway ignores, unless waived."""
-    obj = served.obj
-    annotations = collect_annotations(obj, reader)
+def _list_ignored(
+    served: Served, ingress: Raw | None, reader: Reader
+) -> tuple[list[str], list[str]]:
+    """Return the protective and the doubtful annotations that the desired gateway ignores."""
     # The Ingress may have more: from an admission policy, or from before the same edit.
-    annotations = {**annotations_of(ingress or {}), **annotations}
+    annotations = {**annotations_of(ingress or {}), **collect_annotations(served.obj, reader)}
+    controller = read.find_controller(ingress, reader) if ingress else None
     protective = controller_annotations.list_protective(annotations)
-    ignored = [key for key in protective if not _is_enforced(key, served, ingress, reader)]
-    if ignored and annotations_of(obj).get(keys.WAIVE_INGRESS_PROTECTION, "").lower() == "true":
-        # A tenant cannot waive an annotation that it may not override.
-        waived = _filter_by_tenant(obj, dict.fromkeys(ignored, ""), reader)
-        return [key for key in ignored if key not in waived]
-    return ignored
+    doubtful = controller_annotations.list_doubtful(annotations, controller)
+    waived = _list_waived(served.obj, [*protective, *doubtful], reader)
+    verdicts = {
+        key: _is_enforced(key, served, ingress, reader)
+        for key in (*protective, *doubtful)
+        if key not in waived
+    }
+    certain = [key for key in verdicts if key in protective and verdicts[key] is False]
+    return certain, [key for key in verdicts if not verdicts[key] and key not in certain]
 
 
-def _is_enforced(key: str, served: Served, ingress: Raw | None, reader: Reader) -> bool:
+def _list_waived(obj: Raw, candidates: list[str], reader: Reader) -> Collection[str]:
+    """A tenant cannot waive an annotation that it may not override."""
+    if annotations_of(obj).get(keys.WAIVE_INGRESS_PROTECTION, "").lower() != "true":
+        return ()
+    return filter_by_tenant(obj, dict.fromkeys(candidates, ""), reader)
+
+
+def _is_enforced(key: str, served: Served, ingress: Raw | None, reader: Reader) -> bool | None:
     """A gateway of an unknown product gets the benefit of the doubt, except in a move."""
     if not _writes_ingress(served, reader):
         kinds = reader.providers[served.outcome.provider].kinds
-        return ingress is None and controller_annotations.may_apply_to(key, kinds)
-    desired = {
-        "metadata": {"annotations": dict(served.outcome.routes[0].annotations)},
-        "spec": {"ingressClassName": _get_class(served)},
-    }
-    controller = read.find_controller(desired, reader)
+        if not controller_annotations.may_apply_to(key, kinds):
+            return False
+        is_moving = ingress is not None or bool(
+            registry.list_additional_providers(served.obj, reader)
+        )
+        if HTTP_ROUTE not in kinds:
+            return not is_moving
+        return _is_read_at_gateway(key, served, reader, is_moving=is_moving)
+    controller = read.find_controller(emit.build_outline(served.outcome.routes[0]), reader)
     is_read = controller_annotations.is_read_by(key, controller)
     if is_read is None:
         return ingress is None or controller == read.find_controller(ingress, reader)
     return is_read
+
+
+def _is_read_at_gateway(
+    key: str, served: Served, reader: Reader, *, is_moving: bool
+) -> bool | None:
+    """Return None if only the GatewayClass shows another product.
+
+    The controller learns that from the status of the route, which is too late to withhold it.
+    """
+    gateway, owner = _get_entry(served, "gateway"), ref_of(served.obj)
+    if configured := implementations.find_configured_name(gateway, reader):
+        controller = gateway_features.BY_NAME[configured].controller
+        return bool(controller_annotations.is_read_by(key, controller))
+    if is_moving:
+        return False
+    route = Ref(*HTTP_ROUTE, owner.namespace, owner.name)
+    controller = implementations.find_controller(gateway, route, reader)
+    return None if controller and not controller_annotations.is_read_by(key, controller) else True
 
 
 def _may_enforce(ingress: Raw, ignored: list[str], reader: Reader) -> bool:
@@ -119,18 +174,19 @@ def _may_enforce(ingress: Raw, ignored: list[str], reader: Reader) -> bool:
     return any(controller_annotations.is_read_by(key, controller) is not False for key in ignored)
 
 
-def _can_withhold(served: Served, reader: Reader, *, is_behind_ingress: bool) -> bool:
-    """Return whether ingressctl decides on the route, and the owner is not open already."""
-    if not _is_published_here(served.obj, reader):
-        return False
-    if any(route.is_exposed for route in route_record.read(served.obj) or ()):
-        return False
+def can_withhold(obj: Raw, reader: Reader) -> bool:
+    """Return whether ingressctl decides on the routes, and the built-in gateway has none yet."""
+    is_proxied = any(route.is_exposed for route in route_record.read(obj) or ())
+    return _is_published_here(obj, reader) and not is_proxied
+
+
+def list_exposed(obj: Raw, reader: Reader) -> list[Raw]:
+    """Return the owner's stored public route objects, of any provider."""
     domain = reader.settings.cluster_domain
-    return not any(
-        get_format(route, reader.providers).is_exposed(route, domain)
-        for route in stored_routes.list_objects(owner_of(served.obj), reader)
-        if not (is_behind_ingress and kind_of(route) == INGRESS)
-    )
+    stored = stored_routes.list_objects(owner_of(obj), reader)
+    return [
+        route for route in stored if get_format(route, reader.providers).is_exposed(route, domain)
+    ]
 
 
 def _is_published_here(obj: Raw, reader: Reader) -> bool:
@@ -142,7 +198,8 @@ def _is_published_here(obj: Raw, reader: Reader) -> bool:
     return not find_gateways(obj, reader).has_ingress_class
 
 
-def _filter_by_tenant(obj: Raw, annotations: dict[str, str], reader: Reader) -> dict[str, str]:
+def filter_by_tenant(obj: Raw, annotations: dict[str, str], reader: Reader) -> dict[str, str]:
+    """Return the annotations that the tenant policy lets the object set."""
     with suppress(configmaps.ConfigError):  # no route is written then
         return dict(tenancy.filter_annotations(annotations, ref_of(obj).namespace, reader))
     return annotations
@@ -160,10 +217,10 @@ def _writes_ingress(served: Served, reader: Reader) -> bool:
     return INGRESS in reader.providers[served.outcome.provider].kinds
 
 
-def _get_class(served: Served) -> str:
+def _get_entry(served: Served, kind: str) -> str:
     groups = (group for route in served.outcome.routes for group in route.groups)
     entries = (entry for group in groups for entry in group.entries)
-    return next((entry.name for entry in entries if entry.kind == "class"), "")
+    return next((entry.name for entry in entries if entry.kind == kind), "")
 
 
 def _set_class(route: Route, name: str) -> Route:
@@ -173,10 +230,12 @@ def _set_class(route: Route, name: str) -> Route:
     return replace(route, groups=groups, annotations=annotations)
 
 
-def _report(code: str, served: Served, ignored: list[str]) -> Finding:
-    name = _get_class(served)
+def _report(code: str, served: Served, ignored: list[str], **arguments: str) -> Finding:
+    name = _get_entry(served, "class")
     gateway = f"ingress class {name}" if name else f"provider {served.outcome.provider}"
-    return Finding.of(code, ref_of(served.obj), gateway=gateway, annotations=", ".join(ignored))
+    return Finding.of(
+        code, ref_of(served.obj), gateway=gateway, annotations=", ".join(ignored), **arguments
+    )
 
 
 def warn(served: Served, finding: Finding) -> Served:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Mapping
-from typing import Any
+from typing import Any, NamedTuple
 
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Kind, Raw, Ref, owner_of, ref_of
@@ -19,6 +19,13 @@ from ingressctl.extensions.second_hop.envoy_hop import EnvoyHop
 from ingressctl.reconcile.diff import sync_and_prune
 
 Routes = tuple[Route, ...]
+
+
+class RefusedMove(NamedTuple):
+    """The provider that an owner stays with, and why."""
+
+    provider: str
+    finding: Finding
 
 
 class Served(Value, frozen=True):
@@ -58,8 +65,8 @@ class Served(Value, frozen=True):
     """Features that the provider lacks. They are reported with the provider's own findings."""
     hop: EnvoyHop | None = None
     """The second hop, if the public hosts of `outcome.routes` are forwarded to it."""
-    refused_move: Finding | None = None
-    """Why the owner stays on its Ingress, which the pipeline then keeps up to date."""
+    refused_move: RefusedMove | None = None
+    """Set if the owner stays with its previous provider, whose routes the pipeline then updates."""
 
     @property
     def is_exposed(self) -> bool:

@@ -98,6 +98,7 @@ helm.sh/chart: {{ printf "%s-%s" .root.Chart.Name .root.Chart.Version | replace 
 {{- $on := .Values.write -}}
 {{- if without .Values.write "rollouts" }}{{ $on = append $on "objects" }}{{ end -}}
 {{- range .Values.providers }}{{ $on = append $on (printf "provider:%s" .) }}{{ end -}}
+{{- if gt (len (without (uniq .Values.providers) "envoy")) 1 }}{{ $on = append $on "moves" }}{{ end -}}
 {{- if not .Values.dryRun }}{{ $on = append $on "writes" }}{{ end -}}
 {{- if .Values.knative.enabled }}{{ $on = append $on "knative" }}{{ end -}}
 {{- if .Values.knativeServing.enabled }}{{ $on = append $on "serving" }}{{ end -}}

@@ -20,7 +20,7 @@ from ingressctl.finding_codes import codes
 from ingressctl.providers.ingress import controller_annotations, read
 from ingressctl.reconcile.served import ingress_protections
 
-_DNS_TARGET = "external-dns.alpha.kubernetes.io/target"
+_DNS_TARGETS = ("external-dns.kubernetes.io/target", "external-dns.alpha.kubernetes.io/target")
 _ISSUERS = ("cert-manager.io/cluster-issuer", "cert-manager.io/issuer", "kubernetes.io/tls-acme")
 _EQUIVALENTS = {
     r"(read|send)-timeout|timeout-server|/timeout$": "spec.predictor.timeout",
@@ -59,12 +59,13 @@ def _list_candidates(obj: Raw, reader: Reader) -> list[str]:
     keys = sorted(
         key
         for key in map(str, annotations)
-        if controller_annotations.is_controller_key(key) or key in (*_ISSUERS, _DNS_TARGET)
+        if controller_annotations.is_controller_key(key) or key in (*_ISSUERS, *_DNS_TARGETS)
     )
     protective = controller_annotations.list_protective(annotations)
-    if not protective or policy.requires_credentials(obj):
+    reported = {*protective, *controller_annotations.list_doubtful(annotations)}
+    if policy.requires_credentials(obj):
         return keys
-    return [key for key in keys if key not in protective and "/auth-" not in key]
+    return [key for key in keys if key not in reported and not (protective and "/auth-" in key)]
 
 
 def _iter_gateways(step: ResultView, reader: Reader) -> Iterator[tuple[str, Raw]]:
@@ -80,7 +81,7 @@ def _iter_gateways(step: ResultView, reader: Reader) -> Iterator[tuple[str, Raw]
 
 def _is_ignored(key: str, route: Raw, reader: Reader) -> bool:
     kind = kind_of(route)
-    if key == _DNS_TARGET:
+    if key in _DNS_TARGETS:
         return kind == HTTP_ROUTE
     if key in _ISSUERS:
         return kind != INGRESS

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator, Mapping
+from itertools import product
 from typing import Any
 
 import msgspec
@@ -119,11 +120,15 @@ def _is_http_field(key: str) -> bool:
 def list_operations(reader: Reader) -> Iterator[tuple[str, str]]:
     """Yield a method and path for each operation that a policy names. Either may be ""."""
     for policy in reader.list(AUTHORIZATION_POLICY):
-        for rule in filter(None, (policy.get("spec") or {}).get("rules") or ()):
-            for operation in (item.get("operation") or {} for item in rule.get("to") or ()):
-                method, path = (
-                    next(iter(operation.get(key) or ()), "") for key in ("methods", "paths")
-                )
+        yield from iter_operations(policy)
+
+
+def iter_operations(policy: Raw) -> Iterator[tuple[str, str]]:
+    """Yield each method of a policy with a path for each of its patterns. Either may be ""."""
+    for rule in filter(None, (policy.get("spec") or {}).get("rules") or ()):
+        for operation in (item.get("operation") or {} for item in rule.get("to") or ()):
+            methods, paths = (operation.get(key) or ("",) for key in ("methods", "paths"))
+            for method, path in product(methods, paths):
                 yield str(method), re.sub(r"\{?\*+\}?", "x", re.sub(r"^\*", "/x", str(path)))
 
 

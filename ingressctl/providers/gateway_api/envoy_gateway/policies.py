@@ -12,7 +12,7 @@ from typing import NamedTuple
 
 import msgspec
 
-from ingressctl.api.formats.mappings import get_mapping
+from ingressctl.api.formats.mappings import get_mapping, list_items
 from ingressctl.api.formats.selectors import LabelSelector, Selector
 from ingressctl.api.kinds import ENVOY_GATEWAY_GROUP, ENVOY_GATEWAY_POLICIES
 from ingressctl.api.refs import Kind, Raw, Ref, labels_of, ref_of
@@ -81,6 +81,35 @@ def is_access_control(policy: Raw) -> bool:
     return not _ACCESS_FIELDS.isdisjoint(get_spec(policy))
 
 
+def list_access_controls(route: Raw, reader: Reader) -> list[Raw]:
+    """Return the SecurityPolicies that may refuse clients at any rule or listener of a route.
+
+    Unlike `find`, this needs no Gateway, which the controller may not be allowed to read.
+    """
+    own = ref_of(route)
+    parents = list_items(get_spec(route), "parentRefs")
+    gateways = (
+        Ref(*GATEWAY, parent.get("namespace") or own.namespace, str(parent.get("name")))
+        for parent in parents
+        if parent.get("kind", "Gateway") == "Gateway"
+    )
+    wide = reader.derived((SECURITY, "cross-namespace"), lambda inner: _list_wide(SECURITY, inner))
+    found: dict[Ref, Raw] = {}
+    for ref in (own, *gateways):
+        for policy in filter(is_access_control, (*reader.list(SECURITY, ref.namespace), *wide)):
+            target = route if ref == own else reader.get(ref)
+            names = {(item.get("kind"), item.get("name")) for item in _list_target_refs(policy)}
+            is_named = (ref.kind, ref.name) in names and ref_of(policy).namespace == ref.namespace
+            if is_named or (target and is_selected(policy, Target(target), reader)):
+                found[ref_of(policy)] = policy
+    return list(found.values())
+
+
+def _list_target_refs(policy: Raw) -> tuple[Raw, ...]:
+    spec = get_spec(policy)
+    return (spec.get("targetRef") or {}, *(spec.get("targetRefs") or ()))
+
+
 def _list_candidates(kind: Kind, target: Target, reader: Reader) -> Iterator[Raw]:
     ref = ref_of(target.obj)
     for policy in reader.list(kind, ref.namespace):
@@ -103,11 +132,10 @@ def _list_wide(kind: Kind, reader: Reader) -> tuple[Raw, ...]:
 
 
 def _is_named(policy: Raw, ref: Ref, section: str) -> bool:
-    spec = get_spec(policy)
     return any(
         (target.get("kind"), target.get("name"), target.get("sectionName") or "")
         == (ref.kind, ref.name, section)
-        for target in (spec.get("targetRef") or {}, *(spec.get("targetRefs") or ()))
+        for target in _list_target_refs(policy)
     )
 
 

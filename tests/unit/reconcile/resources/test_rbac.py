@@ -10,6 +10,7 @@ import pytest
 
 from ingressctl.api.refs import Ref, ref_of
 from ingressctl.cli import plugins
+from ingressctl.core.provider import get_traits
 from ingressctl.core.settings import Part, Settings
 from ingressctl.core.snapshot import Kind
 from ingressctl.core.source.permissions import READ
@@ -88,6 +89,7 @@ def steps(provider: str, write: frozenset[Part]) -> tuple[pipeline.ReconcileResu
 def looked_at(provider: str, write: frozenset[Part]) -> Iterator[Kind]:
     """Return the kinds that the reconcilers or the envoy provider looked up."""
     yield from (kind for kind, source in registry.BY_KIND.items() if not source.feature)
+    yield from get_traits(PROVIDERS[provider]).policy_kinds  # only a live controller waits for them
     if provider == "envoy":
         yield service_discovery.ENDPOINT_SLICE
     for step in steps(provider, write):

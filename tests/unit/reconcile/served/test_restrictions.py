@@ -11,6 +11,7 @@ from ingressctl.reconcile.served import (
     decision,
     domains,
     forwarding,
+    gateway_protections,
     gateways,
     ingress_protections,
     model_host,
@@ -95,7 +96,18 @@ def ask_istio_for_a_password_of_nginx(monkeypatch):
     return list_open_hosts(cluster)
 
 
+def leave_a_gateway_that_has_a_policy(monkeypatch):
+    cluster = Cluster("gateway_api", monkeypatch)
+    spec = {"targetRefs": [{"kind": "HTTPRoute", "name": "iris"}], "basicAuth": {}}
+    metadata = {"name": "login", "namespace": "team-a"}
+    kind = {"apiVersion": "gateway.envoyproxy.io/v1alpha1", "kind": "SecurityPolicy"}
+    cluster.apply(OPEN, {**kind, "metadata": metadata, "spec": spec})
+    cluster.switch("istio")
+    return {obj["kind"] for obj in cluster.snapshot} & {"HTTPRoute", "VirtualService"}
+
+
 SITUATIONS = {
+    gateway_protections.restrict: (leave_a_gateway_that_has_a_policy, {"HTTPRoute"}),
     visibility.restrict: (make_a_failing_service_private, set()),
     tenancy.restrict: (deny_a_host_of_an_unready_service, {PREDICTOR_HOST}),
     domains.restrict: (remove_a_domain_of_an_unready_service, {HOST, PREDICTOR_HOST}),

@@ -219,7 +219,8 @@ def test_values_become_controller_flags() -> None:
 
 
 @pytest.mark.parametrize(
-    "name", ["shipped", "forced", "everything", "within namespaces only", "dry run", "alone"]
+    "name",
+    ["shipped", "forced", "everything", "within namespaces only", "dry run", "alone", "rollouts"],
 )
 def test_the_program_takes_the_arguments(name: str) -> None:
     """The program reports the missing cluster only after it has parsed all its arguments."""

@@ -92,6 +92,8 @@ def table(values: Mapping[str, Any], namespace: str) -> Held:
         ("namespaced serving", charts.NAMESPACE),
         ("workloads", "team-a"),
         ("workloads without knative", "knative-serving"),
+        ("rollouts", "team-a"),
+        ("routes and rollouts", "team-a"),
         ("dry run", "team-a"),
         ("alone", charts.NAMESPACE),
         ("namespaced", "team-b"),

@@ -72,8 +72,11 @@ def is_releasable(obj: Raw, component: str) -> bool:
     if progress is None or progress.kserve is None:
         return False
     revision = progress.kserve.revision
-    is_latest = revision == status.get("latestCreatedRevision") == status.get("latestReadyRevision")
-    return is_latest and (progress.is_complete or progress.next_stable == revision)
+    if revision != status.get("latestCreatedRevision"):
+        return False
+    if status.get("latestReadyRevision") not in (revision, status[STABLE_FIELD]):
+        return False  # until that revision is ready, Knative would route to an abandoned one
+    return progress.is_complete or progress.next_stable == revision
 
 
 def find_held_component(obj: Raw) -> str:
@@ -98,12 +101,9 @@ def release(obj: Raw, component: str, stable: Raw) -> Raw:
     """
     stamp, status = get_stamp(obj, component), get_mapping(obj, "status", "components", component)
     is_latest = get_text(stable, "metadata", "name") == status.get("latestCreatedRevision")
-    is_at_rest = (
-        is_latest and get_text(stable, "metadata", "annotations", STAMP_ANNOTATION) == stamp
-    )
-    return with_hold(
-        obj, component, None if is_at_rest or is_releasable(obj, component) else 0, stamp
-    )
+    has_stamp = get_text(stable, "metadata", "annotations", STAMP_ANNOTATION) == stamp
+    is_safe = (is_latest and has_stamp) or is_releasable(obj, component)
+    return with_hold(obj, component, None if is_safe else 0, stamp)
 
 
 def abort(progress: Progress, reason: str) -> Progress:

@@ -19,8 +19,10 @@ from ingressctl.finding_codes import codes
 from ingressctl.sources.kserve.inferenceservice.rollout import model_identity, target
 from ingressctl.sources.kserve.inferenceservice.rollout.beside_kserve import scopes
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
+from ingressctl.sources.kserve.inferenceservice.views import DISABLE_AUTO_UPDATE
 from ingressctl.sources.kserve.inferenceservice.workloads import knative_services
 
+_FIRST_STAMP = "created"
 _SKIP_REMEDY = "add skip: REASON to the plan to accept the model unchecked"
 
 
@@ -35,7 +37,10 @@ def mutate(obj: Raw, old: Raw | None, reader: Reader) -> tuple[Raw, tuple[Findin
     if not component:
         return obj, ()
     percent, stamp = _select_hold(before, after, component)
-    warnings = tuple(_check_given_percent(obj, old, component, percent))
+    warnings = (
+        *_check_given_percent(obj, old, component, percent),
+        *_check_effect(after, component, is_copy=old is None and stamp != _FIRST_STAMP),
+    )
     return rollout_holds.with_hold(obj, component, percent, stamp), warnings
 
 
@@ -77,10 +82,9 @@ def _select_hold(
     before: ServiceScope | None, after: ServiceScope, component: str
 ) -> tuple[int | None, str]:
     """Return the component's percentage and stamp after an edit."""
-    spec, metadata = _describe_spec(after, component), _describe_metadata(after)
     if before is None:
-        stamp = rollout_holds.get_stamp(after.service.raw, component)  # that of a backup
-        return 0, stamp or scopes.compute_stamp("", [spec, metadata])
+        return 0, rollout_holds.get_stamp(after.service.raw, component) or _FIRST_STAMP
+    spec, metadata = _describe_spec(after, component), _describe_metadata(after)
     old = before.service.raw
     percent = rollout_holds.get_percent(old, component)
     stamp = rollout_holds.get_stamp(old, component)
@@ -157,6 +161,27 @@ def _check_given_percent(
     if given not in (None, stored, percent) and not (old and is_second_call):
         path = f"spec.{component}.{PERCENT_FIELD}"
         yield Finding.of(codes.PERCENT_OVERRIDDEN, ref_of(obj), path=path, given=given)
+
+
+def _check_effect(scope: ServiceScope, component: str, *, is_copy: bool) -> Iterator[Finding]:
+    """Warn of a service on which the hold has no effect."""
+    ref = scope.service.ref
+    if is_copy:
+        yield Finding.of(
+            codes.MODEL_BYPASSES_PLAN,
+            ref,
+            path=f"spec.{component}",
+            problem="a service that is created from a backup has no stable revision",
+            remedy="if its model was rolled back, apply the accepted one",
+        )
+    if scope.service.annotations.get(DISABLE_AUTO_UPDATE) == "true":
+        yield Finding.of(
+            codes.ROLLOUT_PLAN_IGNORED,
+            ref,
+            path=format_annotation_path(DISABLE_AUTO_UPDATE),
+            reason="KServe 0.16 and later apply no edit to a ready service with this annotation",
+            remedy="remove the annotation; the plan also holds back the edits of a runtime",
+        )
 
 
 def _check_exit(

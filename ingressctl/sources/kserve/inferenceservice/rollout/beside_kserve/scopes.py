@@ -8,8 +8,9 @@ import msgspec
 
 from ingressctl.api.kserve import rollouts
 from ingressctl.api.kserve.configmaps import ConfigError
-from ingressctl.api.kserve.inferenceservices import FieldTypeError
-from ingressctl.api.refs import Raw, labels_of
+from ingressctl.api.kserve.inferenceservices import LEGACY_SUFFIX, FieldTypeError, InferenceService
+from ingressctl.api.refs import Raw, Ref, labels_of
+from ingressctl.core.kinds import KNATIVE_SERVICE
 from ingressctl.core.snapshot import Reader
 from ingressctl.sources.kserve.common import configuration, deployment_modes
 from ingressctl.sources.kserve.inferenceservice import views
@@ -24,7 +25,17 @@ def build(obj: Raw, reader: Reader) -> ServiceScope | None:
         mode = deployment_modes.resolve(service, config, reader)
     except (FieldTypeError, ConfigError):
         return None
+    # A controller is not told KServe's release, and those before 0.16 still use the old names.
+    if legacy := [
+        name for name, _ in service.components if _has_legacy_name(service, name, reader)
+    ]:
+        service = InferenceService(service.raw, legacy=legacy)
     return ServiceScope(service, config, mode, StatusDraft.of(service, reader), reader)
+
+
+def _has_legacy_name(service: InferenceService, component: str, reader: Reader) -> bool:
+    ref = Ref(*KNATIVE_SERVICE, service.namespace, service.object_name(component))
+    return not reader.exists(ref) and reader.exists(ref._replace(name=ref.name + LEGACY_SUFFIX))
 
 
 def find_component(scope: ServiceScope) -> str:

@@ -285,3 +285,19 @@ def test_a_move_keeps_https_and_its_redirect(run, gateway, settings, lost, is_re
     assert re.findall(rf"\[{NO_HTTPS}\].*? without (.*?HTTPS)", output) == [lost] * bool(lost)
     assert (UNSERVED not in output) == is_ready
     assert "IC4001" not in output, "the Ingress redirects too"
+
+
+@pytest.mark.parametrize(
+    ("key", "settings"),
+    [
+        ("haproxy.router.openshift.io/ip_allowlist", {"provider": {"Standard": "openshift"}}),
+        ("konghq.com/plugins", MOVED | {"gatewayImplementation": "kong"}),
+    ],
+)
+def test_an_annotation_also_protects_other_kinds_of_route(run, key, settings):
+    before = build({key: "office"}, **settings)
+    after = build({key: "office"}, **settings, additionalProviders=["istio"])
+    assert WITHHELD not in run("check", before, before)
+    output = run("check", before, after)
+    assert re.findall(r"(provider \w+) gets no public route", output)[0] == "provider istio"
+    assert "provider openshift gets" not in output

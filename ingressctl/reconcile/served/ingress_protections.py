@@ -39,8 +39,6 @@ from ingressctl.reconcile.served import access
 from ingressctl.reconcile.served.state import RefusedMove, Served
 from ingressctl.sources import registry
 
-PROVIDER = "ingress"
-
 
 def restrict(served: Served, reader: Reader) -> Served:
     """Keep the owner away from a gateway that would not enforce its annotations."""
@@ -61,10 +59,10 @@ def _enforce(served: Served, ingress: Raw | None, reader: Reader) -> Served:
         return served
     names = [*protective, *(f"{key} (which may restrict access)" for key in doubtful)]
     exposed = list_exposed(served.obj, reader)
-    if ingress is not None and _may_enforce(ingress, [*protective, *doubtful], reader):
-        must_withhold = all(kind_of(route) == INGRESS for route in exposed)
-    else:
-        must_withhold = bool(protective) and not exposed
+    enforcing = [
+        route for route in exposed if _may_enforce(route, [*protective, *doubtful], served, reader)
+    ]
+    must_withhold = enforcing == exposed if exposed else bool(protective)
     if not (must_withhold and can_withhold(served.obj, reader)):
         return warn(served, _report(codes.PROTECTION_NOT_ENFORCED, served, names))
 
@@ -73,8 +71,9 @@ def _enforce(served: Served, ingress: Raw | None, reader: Reader) -> Served:
         finding = _report(codes.UNPROTECTED_ROUTE_WITHHELD, served, names, waiver=waiver)
         name = read.resolve_class(ingress, reader)
         return warn(served.map_routes(lambda route: _set_class(route, name)), finding)
-    can_stay = ingress is not None and PROVIDER in reader.providers
-    return withhold(served, names, waiver, stays_with=PROVIDER if can_stay else "")
+    kinds = set(map(kind_of, enforcing))
+    previous = (name for name, other in reader.providers.items() if kinds.intersection(other.kinds))
+    return withhold(served, names, waiver, stays_with=next(previous, ""))
 
 
 def withhold(served: Served, protections: list[str], waiver: str, *, stays_with: str) -> Served:
@@ -138,12 +137,10 @@ def _is_enforced(key: str, served: Served, ingress: Raw | None, reader: Reader) 
         kinds = reader.providers[served.outcome.provider].kinds
         if not controller_annotations.may_apply_to(key, kinds):
             return False
-        is_moving = ingress is not None or bool(
-            registry.list_additional_providers(served.obj, reader)
-        )
         if HTTP_ROUTE not in kinds:
-            return not is_moving
-        return _is_read_at_gateway(key, served, reader, is_moving=is_moving)
+            return True
+        has_several = bool(registry.list_additional_providers(served.obj, reader))
+        return _is_read_at_gateway(key, served, reader, is_moving=has_several or bool(ingress))
     controller = read.find_controller(emit.build_outline(served.outcome.routes[0]), reader)
     is_read = controller_annotations.is_read_by(key, controller)
     if is_read is None:
@@ -169,9 +166,17 @@ def _is_read_at_gateway(
     return None if controller and not controller_annotations.is_read_by(key, controller) else True
 
 
-def _may_enforce(ingress: Raw, ignored: list[str], reader: Reader) -> bool:
-    controller = read.find_controller(ingress, reader)
-    return any(controller_annotations.is_read_by(key, controller) is not False for key in ignored)
+def _may_enforce(route: Raw, ignored: list[str], served: Served, reader: Reader) -> bool:
+    """Return whether the gateway of a stored route may read what the desired gateway ignores."""
+    kind = kind_of(route)
+    if kind == INGRESS:
+        controller = read.find_controller(route, reader)
+        return any(
+            controller_annotations.is_read_by(key, controller) is not False for key in ignored
+        )
+    if kind in reader.providers[served.outcome.provider].kinds:
+        return False
+    return any(controller_annotations.may_apply_to(key, (kind,)) for key in ignored)
 
 
 def can_withhold(obj: Raw, reader: Reader) -> bool:

@@ -53,7 +53,7 @@ class _Listener(NamedTuple):
 def check(
     changes: Iterable[TrafficChange], before: RoutingState, after: RoutingState
 ) -> Iterator[Finding]:
-    """Yield one finding for each loss at each added gateway, and one for the whole move."""
+    """Yield the findings for each added gateway, and one for the whole move."""
     moves = {item.host: item for item in changes if item.kind == "gateway" and item.is_public}
     moved: _Hosts = {}
     losses: dict[tuple[_Address, str], _Hosts] = defaultdict(dict)
@@ -70,11 +70,14 @@ def check(
                 opened[address, ingress_class][host] = change.owner
     for (address, loss), hosts in sorted(losses.items()):
         remedy = _suggest(loss, after)
-        yield _report(codes.MOVE_LOSES_HTTPS, hosts, gateway=str(address), what=loss, remedy=remedy)
+        yield from _report(
+            codes.MOVE_LOSES_HTTPS, hosts, gateway=str(address), what=loss, remedy=remedy
+        )
     for (address, ingress_class), hosts in sorted(opened.items()):
         yield from _report_settings(address, ingress_class, hosts, before)
     if moved:
-        yield _report(codes.MOVE_NOT_CHECKED, moved)
+        hosts_text = format_list(list(moved), MAX_LISTED)
+        yield Finding.of(codes.MOVE_NOT_CHECKED, *dict.fromkeys(moved.values()), hosts=hosts_text)
 
 
 def _find_loss(old: list[_Listener], new: _Listener, before: RoutingState) -> str:
@@ -145,7 +148,7 @@ def _report_settings(
         kept = list(controller_settings.iter_protections(address.gateway, before.reader))
         found = [item for item in found if item not in kept]
     for config_map, keys in found:
-        yield _report(
+        yield from _report(
             codes.CONTROLLER_PROTECTION_LOST,
             hosts,
             config_map=str(config_map),
@@ -154,6 +157,8 @@ def _report_settings(
         )
 
 
-def _report(code: str, hosts: _Hosts, **arguments: str) -> Finding:
-    owners = dict.fromkeys(hosts.values())
-    return Finding.of(code, *owners, hosts=format_list(list(hosts), MAX_LISTED), **arguments)
+def _report(code: str, hosts: _Hosts, **arguments: str) -> Iterator[Finding]:
+    """Each owner gets a finding, so that it can ignore only its own. They are printed as one."""
+    listed = format_list(list(hosts), MAX_LISTED)
+    for owner in dict.fromkeys(hosts.values()):
+        yield Finding.of(code, owner, hosts=listed, **arguments)

@@ -200,3 +200,11 @@ def test_a_tag_does_not_bypass_another_component(component, path):
     cluster = Cluster(tags + with_canaries(f"{component}: {{}}", blue=20))
     weights = cluster.get_weights(SERVICE + path, {"knative-serving-tag": "blue"})
     assert weights == {f"iris-{component}:80": 100}
+
+
+def test_a_weight_is_written_while_the_only_canary_is_unready_but_not_without_one():
+    cluster = Cluster(with_canaries(blue=25), provider="gateway_api")
+    cluster.store(cluster.get("Deployment", "iris-blue-predictor") | UNAVAILABLE)
+    assert [split.weight for split in cluster.send(SERVICE).rule.splits] == [100]
+    [rule] = Cluster(provider="gateway_api").get("HTTPRoute")["spec"]["rules"]
+    assert "weight" not in rule["backendRefs"][0]

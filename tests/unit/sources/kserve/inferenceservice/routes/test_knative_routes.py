@@ -322,3 +322,22 @@ def test_grpc_uses_the_http2_port_with_any_provider_while_gateways_move():
     cluster = deploy(ingress={"additionalProviders": {"Knative": ["gateway_api"]}})
     hop = cluster.send(f"{URL}/", {"content-type": "application/grpc"})
     assert hop.rule.splits[0].port == 81
+
+
+@pytest.mark.parametrize(
+    ("provider", "ingress"), [("istio", {}), ("gateway_api", {}), ("gateway_api", NO_REGEX)]
+)
+@pytest.mark.parametrize(
+    "path", ["/v2/models/iris/explain/a", "/v1/models/iris:explain2", "/a/v2/models/iris/explain"]
+)
+def test_a_path_that_only_resembles_an_explanation_goes_to_the_predictor(provider, ingress, path):
+    cluster = deploy("spec: {explainer: {}}", provider=provider, ingress=PATH_TEMPLATE | ingress)
+    for url in (URL, PATH_URL):
+        hop = cluster.send(url + path)
+        assert (hop.host, hop.path) == (PREDICTOR, path)
+
+
+def test_a_service_with_a_private_entry_routes_no_other_component():
+    manifest = f"spec: {{transformer: {parse(PRIVATE)['metadata']}}}"
+    [route] = deploy(manifest, provider="gateway_api", ingress=MOVING).build_routes(manifest)
+    assert {host.reach for host in route.hosts()} == {"local"}

@@ -67,6 +67,7 @@ class Team:
         env = [{"name": "VERSION", "value": version}]
         if version.startswith("bad"):
             env.append({"name": "NAMESPACE", "value": "wrong"})
+        model = {"modelFormat": {"name": "echo"}, "storageUri": f"gs://iris/{version}", "env": env}
         manifest = {
             "apiVersion": "serving.kserve.io/v1beta1",
             "kind": "InferenceService",
@@ -74,7 +75,7 @@ class Team:
                 "name": "iris",
                 "annotations": {rollouts.PLAN_ANNOTATION: json.dumps(PLAN)},
             },
-            "spec": {"predictor": {"model": {"modelFormat": {"name": "echo"}, "env": env}}},
+            "spec": {"predictor": {"model": model}},
         }
         self._kubectl(f"apply -f - <<< {shlex.quote(json.dumps(manifest))}")
 

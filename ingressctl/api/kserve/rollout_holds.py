@@ -116,5 +116,8 @@ def abort(progress: Progress, reason: str) -> Progress:
 def promote(progress: Progress) -> Progress:
     """Return the progress that makes the controller accept and promote the canary."""
     revision = progress.kserve.revision if progress.kserve else ""
-    accepted = replace(progress, shortcut="Accepted", next_stable=revision, held=False)
+    comparison = None if progress.needs_comparison else progress.comparison
+    accepted = replace(
+        progress, shortcut="Accepted", next_stable=revision, held=False, comparison=comparison
+    )
     return replace(accepted, phase="Progressing", step=1, steps=1, weight=FULL_PERCENT, message="")

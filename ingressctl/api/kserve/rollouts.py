@@ -42,7 +42,7 @@ class Observed(msgspec.Struct, frozen=True, omit_defaults=True, rename="camel"):
     revision: str = ""
     """The Revision that has the stamp, or "" until it exists."""
     source: str = ""
-    """The identity of the model in the spec and its runtime, when that Revision was first seen."""
+    """The identity of the model in the spec and its runtime."""
     is_skipping: bool = False
     """Whether the plan's `skip` accepts that Revision's model once it exists."""
 

@@ -40,6 +40,8 @@ class KServe:
         """The number of status updates that failed because the object had changed meanwhile."""
         self.delay = 0
         """The seconds for which each reconcile stays in the queue."""
+        self.watches_runtimes = True
+        """KServe before 0.16 does not."""
         self.edit = lambda obj: obj
         """Changes a service before it is read, as a release would that ignores some fields."""
         self._cluster, self._api = cluster, cluster.api
@@ -51,7 +53,7 @@ class KServe:
         return not self._tasks
 
     def _watch(self, ref, obj, is_deleted):
-        if ref.kind.endswith("ServingRuntime"):
+        if ref.kind.endswith("ServingRuntime") and self.watches_runtimes:
             for service in self._api.list_kind(inferenceservices.KIND):
                 self._enqueue(ref_of(service))
         owner = controller_ref(obj) if ref.group_kind in _WATCHED_CHILDREN else ref

@@ -197,6 +197,7 @@ def run(seed):
     gateway = random.choice(("istio", "gateway_api", "envoy"))
     with start(gateway, seed, has_routes=seed % 3 == 2) as team:
         team.load_seconds = lambda: random.choice((0, 15, 40))
+        team.cluster.kserve.watches_runtimes = seed % 2 == 0
         while len(team.models) <= model_series.MIN_MODELS:
             (step,) = random.choices(list(WEIGHTS), list(WEIGHTS.values()))
             print(gateway, step.__name__)

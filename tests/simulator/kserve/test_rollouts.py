@@ -126,7 +126,18 @@ def test_a_last_step_with_a_pause_can_be_aborted_and_then_promoted(team):
 
 
 @pytest.mark.slow
-def test_the_webhook_warns_of_a_runtime_edit_only_during_a_step(team):
+def test_a_model_that_failed_its_comparison_can_be_promoted(team):
+    team.ship_wrong()
+    team.allowed.add(team.predictor)
+    replace_progress(team, rollout_holds.promote)
+    team.run_until(lambda: team.progress.is_complete, "the promotion has no effect")
+    assert team.reached == {team.predictor}
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("watches_runtimes", [True, False])
+def test_a_runtime_edit_is_checked_and_draws_a_warning_during_a_step(team, watches_runtimes):
+    team.cluster.kserve.watches_runtimes = watches_runtimes
     team.break_runtime()
     assert not team.cluster.warnings
     team.start_good()

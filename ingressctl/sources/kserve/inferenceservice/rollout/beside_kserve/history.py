@@ -46,9 +46,8 @@ def load(
 def _update(
     scope: ServiceScope, component: str, stored: Observed | None, seen: Revisions
 ) -> Observed:
+    """Storing the `source` of an edited runtime also makes KServe before 0.16 apply that edit."""
     stamp = rollout_holds.get_stamp(scope.service.raw, component)
-    if stored and (stored.stamp, stored.revision) == (stamp, seen.latest):
-        return stored
     source = model_identity.identify_component(scope, component)
     is_skipping = bool(stored and stored.is_skipping and stored.stamp == stamp)
     return Observed(stamp, seen.latest, source, is_skipping)

@@ -23,7 +23,6 @@ from ingressctl.sources.kserve.inferenceservice.rollout import (
     comparison,
     decision,
     gate_metrics,
-    model_identity,
     next_stable,
     observation,
     obstacles,
@@ -68,7 +67,7 @@ def _roll_out(
 ) -> Outcome:
     seen = revisions.observe(scope, component)
     past, observed = history.load(scope, plan, component, seen)
-    stamp = _renew_stamp(scope, past.progress, observed)
+    stamp = _renew_stamp(past.progress, observed)
     if stamp:
         seen = replace(seen, is_ready=False, is_routed=False)
 
@@ -94,17 +93,20 @@ def _roll_out(
     return storage.write(scope, outcome, progress, past.record.add_result(progress))
 
 
-def _renew_stamp(scope: ServiceScope, stored: Progress | None, observed: Observed) -> str:
+def _renew_stamp(stored: Progress | None, observed: Observed) -> str:
     """Return a new stamp if the runtime of a canary that may get traffic was edited, else "".
 
     KServe may apply that edit much later, together with the next weight.
     """
-    if stored is None or stored.kserve != observed or not observed.revision:
+    if stored is None or stored.kserve is None or not observed.revision:
         return ""
     if stored.is_complete or stored.phase == "RolledBack" or stored.next_stable:
         return ""
-    source = model_identity.identify_component(scope, stored.canary)
-    return "" if source == observed.source else scopes.compute_stamp(observed.stamp, source)
+    before = stored.kserve
+    has_same_revision = (before.stamp, before.revision) == (observed.stamp, observed.revision)
+    if has_same_revision and before.source != observed.source:
+        return scopes.compute_stamp(observed.stamp, observed.source)
+    return ""
 
 
 def _decide(

@@ -77,7 +77,7 @@ class Terminal:
     def __init__(self, bed: Bed) -> None:
         self.folder = bed.folder / "terminal"
         (self.folder / "bin").mkdir(parents=True)
-        for name in ("crds", "templates"):
+        for name in ("crds", "examples", "templates"):
             (self.folder / name).symlink_to(ROOT / name)
         self._add_command("kubectl", go_build.ensure_built(programs.KUBECTL))
         prelude = "" if isinstance(bed, Node) else HELM

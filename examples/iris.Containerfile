@@ -4,6 +4,5 @@ ARG VERSION=1
 ENV VERSION=$VERSION LISTEN_ADDRESS=0.0.0.0 PORT=8080
 COPY iris_server.py /
 USER 65532
-STOPSIGNAL SIGINT
 # The arguments of the sklearn runtime, whose image this replaces, are ignored.
 ENTRYPOINT ["sh", "-c", "exec python /iris_server.py $VERSION"]

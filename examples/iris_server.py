@@ -2,6 +2,7 @@
 
 import json
 import os
+import signal
 import sys
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
@@ -28,5 +29,6 @@ class Handler(BaseHTTPRequestHandler):
         self.wfile.write(json.dumps(body).encode())
 
 
+signal.signal(signal.SIGTERM, lambda *_: sys.exit())  # a container's first process ignores it
 ADDRESS = (os.environ.get("LISTEN_ADDRESS", "127.0.0.1"), int(os.environ["PORT"]))
 ThreadingHTTPServer(ADDRESS, Handler).serve_forever()

@@ -10,16 +10,16 @@ from typing import Any
 
 from e2e import charts, controllers
 from e2e.addons import manifests
-from e2e.bed import poll
+from e2e.bed import helm, poll
 from e2e.bed.bed import Bed
 
 
-def install(bed: Bed, values: Mapping[str, Any]) -> None:
+def install(bed: Bed, values: Mapping[str, Any], namespace: str = charts.NAMESPACE) -> None:
     """Apply a release and wait for its pods. Call `charts.make_namespaces` first."""
-    text = json.dumps(charts.render(values), default=str)
+    text = json.dumps(helm.template(values, namespace=namespace), default=str)
     # Pods share the host's files, so a volume at /tmp could hide this checkout.
     manifests.apply(bed, json.loads(text.replace("/tmp", "/var/tmp")))
-    manifests.wait_for_deployments(bed, charts.NAMESPACE)
+    manifests.wait_for_deployments(bed, namespace)
 
 
 def check_controllers(bed: Bed) -> None:

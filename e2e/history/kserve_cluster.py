@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import sys
 
-from e2e import gateway_config, terminal
+from e2e import charts, gateway_config, terminal
 from e2e.addons import chart, istio, knative, kserve, manifests
 from e2e.bed import gateways, helm, prerequisites
 from e2e.bed.bed import Bed
@@ -36,17 +36,22 @@ _KNATIVE_CONFIG = {
 }
 
 
-def install(bed: Bed) -> None:
+def install(bed: Bed, layer_namespace: str = charts.NAMESPACE) -> None:
     """Install KServe so that it writes its own routes, in an empty cluster that runs pods."""
     layer = network_layers.ISTIO
     network_layers.GATEWAY_API.add_crds(bed)
     knative.install(bed, layer.knative_config, _KNATIVE_CONFIG)
-    layer.install(bed, {"replicas": 1})
+    layer.install(bed, {"replicas": 1}, layer_namespace)
     service = f"{istio.PUBLIC_SERVICE}.{istio.NAMESPACE}.svc.cluster.local"
     gateway = gateway_config.build_gateway_api_gateway(GATEWAY, gateways.PLAIN, service)
     manifests.apply(bed, [gateway])
     kserve.install(bed, enableGatewayApi=True, kserveIngressGateway=GATEWAY)
     bed.apply(scenarios.RUNTIME)
+
+
+def install_for_tutorial(bed: Bed) -> None:
+    """Install KServe alone, and leave the namespace `ingressctl` to the reader's release."""
+    install(bed, knative.NAMESPACE)
 
 
 def take_over(bed: Bed) -> None:
@@ -64,7 +69,7 @@ def _install_beside(bed: Bed) -> None:
 
 def main() -> int:
     """Open a shell on a cluster with KServe `alone`, ingressctl `beside` it, or only `rollouts`."""
-    variants = {"alone": install, "beside": _install_beside, "rollouts": install}
+    variants = {"alone": install_for_tutorial, "beside": _install_beside, "rollouts": install}
     name = " ".join(sys.argv[1:])
     selected = variants.get(name)
     if selected is None:

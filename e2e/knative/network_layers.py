@@ -67,7 +67,9 @@ class NetworkLayer:
         """Create this layer's CRDs, and no others, in a cluster that started without any."""
         bed.add_crds(list(crds.load_vendor_crds(self.crd_modules)))
 
-    def install(self, bed: Bed, values: Mapping[str, Any] | None = None) -> str:
+    def install(
+        self, bed: Bed, values: Mapping[str, Any] | None = None, namespace: str = charts.NAMESPACE
+    ) -> str:
         """Install after Knative, and return the public gateway's IP.
 
         `values` replace top-level keys of the chart's values for Knative.
@@ -75,7 +77,7 @@ class NetworkLayer:
         charts.make_namespaces(bed)
         if self.install_gateways:
             self.install_gateways(bed)
-        chart.install(bed, {**self._build_values(), **(values or {})})
+        chart.install(bed, {**self._build_values(), **(values or {})}, namespace)
         return manifests.expose(bed, *self.public_service)
 
     def _build_values(self) -> dict[str, Any]:

@@ -97,6 +97,7 @@ _BUILT_IN: tuple[tuple[str, Callable[[], Program]], ...] = (
     ("echo", lambda: _build_module_program("e2e.pods.images.echo")),
     ("stub", lambda: _build_module_program("e2e.pods.images.stub")),
     ("kserve", _build_kserve_program),
+    ("python", lambda: _build_binary_program(sys.executable)),
     ("shell", lambda: Program(("/bin/sh",))),
     ("storage-initializer", lambda: Program(("/bin/true",))),
     # KServe's runtime images all map to the stub, which reports the pod that was reached.

@@ -28,11 +28,13 @@ hooks: [tools/docs/site_hooks.py]
 nav:
   - Overview: index.md
   - Getting started:
-      - getting-started/local.md
-      - getting-started/istio-canary.md
-      - getting-started/cluster.md
-      - getting-started/production.md
-      - getting-started/local-models.md
+      - getting-started/tutorial.md
+      - Other ways to start:
+          - getting-started/istio-canary.md
+          - getting-started/local.md
+          - getting-started/cluster.md
+          - getting-started/production.md
+          - getting-started/local-models.md
   - concepts.md
   - guarantees.md
   - Install:
@@ -62,7 +64,6 @@ nav:
       - guides/language-models.md
       - guides/llm-services.md
       - guides/inferencegraph.md
-      - guides/model-pods.md
   - Gateways:
       - gateways/index.md
       - gateways/istio.md
@@ -77,9 +78,7 @@ nav:
       - knative/network-layer.md
       - knative/scale-to-zero.md
       - knative/services.md
-      - knative/revision-pods.md
       - knative/autoscaling.md
-      - knative/activator.md
       - knative/commands.md
   - Operations:
       - operations/troubleshooting.md

@@ -22,6 +22,7 @@ FOREIGN_FLAGS = {
     "--connect-to",
     "--exclude-resources",
     "--field-manager",
+    "--force",
     "--from-backup",
     "--include-namespaces",
     "--kube-version",

@@ -103,7 +103,7 @@ def test_prometheus_scrapes_every_pod_and_has_no_alert(node, shell):
 
 
 def test_the_gate_passes_until_the_keys_are_removed(shell):
-    script, _ = terminal.read_commands("7. The pull request gate", PAGE)
+    script, _ = terminal.read_commands("7. The pull request check", PAGE)
     shell.run(script)
     shell.run("sed -i '/ingressctl.dev/d' ~/serving/iris.yaml")
     gate = f"KUBECONFIG=/nonexistent {script.splitlines()[-1]}"

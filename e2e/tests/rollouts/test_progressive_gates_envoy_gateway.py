@@ -9,7 +9,7 @@ from e2e.mesh import scenarios
 
 PARTS = (beds.CONTROLLERS,)
 PAGE = terminal.ROOT / "docs" / "gateways" / "envoy-gateway.md"
-ROLLOUTS = terminal.ROOT / "docs" / "guides" / "rollouts.md"
+METRICS = terminal.ROOT / "docs" / "reference" / "metrics.md"
 FLAGS = (
     f"{monitoring.FLAGS} --set gateway.secondHop.enabled=true,gateway.replicas=1,gateway.workers=1"
     " --set 'gateway.secretNamespaces={*}'"
@@ -24,7 +24,7 @@ def shell(bed, pods):
     shell = scenarios.install(bed, PAGE, FLAGS)
     envoy_gateway.expose(bed, "ingressctl")
     chart.wait_for_release(bed)
-    bed.apply(terminal.read_block("Scrape Envoy Gateway", "yaml", ROLLOUTS))
+    bed.apply(terminal.read_block("Scrape Envoy Gateway", "yaml", METRICS))
     with monitoring.run(bed):
         yield shell
 

@@ -202,7 +202,7 @@ ANNOTATIONS = (
         parse=values.parse_header_name,
         example="X-Model-Tag",
         description="Rename the tag header",
-        page="guides/tag-routing.md#standard-mode",
+        page="guides/tag-routing.md#tags-in-standard-mode",
     ),
     Annotation(
         key=keys.MIRROR,

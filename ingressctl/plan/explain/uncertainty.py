@@ -12,6 +12,7 @@ from ingressctl.core.installed import find_traits
 from ingressctl.core.kinds import (
     ENVOY_FILTER,
     GATEWAY,
+    INGRESS,
     KNATIVE_INGRESS,
     KNATIVE_ROUTE,
     LLM_INFERENCE_SERVICE,
@@ -20,6 +21,7 @@ from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.checks import get_spec
 from ingressctl.core.table import Hop, NoRoute, Request, Table, TableRule, host_matches, mismatch
 from ingressctl.providers.gateway_api import emit, route_conditions
+from ingressctl.providers.ingress import read as ingresses
 from ingressctl.providers.istio import gateways
 
 _SERVICE_ENTRY = ("networking.istio.io", "ServiceEntry")
@@ -40,7 +42,17 @@ def describe(table: Table, request: Request, answer: Hop | NoRoute, reader: Read
             reasons.append(f"port {request.port} forwards connections without reading HTTP")
     elif answer.rule.source.group == GATEWAY[0]:
         reasons += _iter_reported_failures(answer.rule, request.entry, reader)
+    elif request.entry and _lacks_class(answer.rule.source, reader):
+        reasons.append(
+            f"{answer.rule.source} has no ingressClassName, and the default class is set only on "
+            "creation; ingress-nginx ignores it without --watch-ingress-without-class"
+        )
     return "; ".join(dict.fromkeys(reasons))
+
+
+def _lacks_class(route: Ref, reader: Reader) -> bool:
+    stored = reader.get(route) if route.group_kind == INGRESS else None
+    return stored is not None and ingresses.is_stored_without_class(stored)
 
 
 def _iter_reported_failures(rule: TableRule, entry: str, reader: Reader) -> Iterator[str]:

@@ -37,13 +37,21 @@ def get_gateway_ref(listener_set: Raw) -> Ref:
 
 
 def merge(gateway: Raw, listener_sets: Iterable[Raw]) -> list[Listener]:
-    """Return all listeners. In a conflict the Gateway wins, then the oldest ListenerSet."""
-    merged = _read(gateway)
+    """Return all listeners. In a conflict the Gateway wins, then the oldest ListenerSet.
+
+    If the Gateway's own listeners conflict with each other, none of them is served.
+    """
+    own = _read(gateway)
+    merged = [_mark_conflict(item, (other for other in own if other is not item)) for item in own]
     for obj in sorted(listener_sets, key=get_age_key):
         for listener in _read(obj):
-            winner = next((other for other in merged if _is_conflict(listener, other)), None)
-            merged.append(listener._replace(conflict=f"conflicts with {winner}" if winner else ""))
+            merged.append(_mark_conflict(listener, merged))
     return merged
+
+
+def _mark_conflict(listener: Listener, others: Iterable[Listener]) -> Listener:
+    rival = next((other for other in others if _is_conflict(listener, other)), None)
+    return listener._replace(conflict=f"conflicts with {rival}") if rival else listener
 
 
 def _read(obj: Raw) -> list[Listener]:

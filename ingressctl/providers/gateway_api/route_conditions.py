@@ -122,7 +122,7 @@ def _list_entries(route: Raw, parent: Raw) -> list[Raw]:
     exact, similar = [], []
     for entry in list_items(route.get("status"), "parents"):
         reported = get_mapping(entry, "parentRef")
-        if _is_same(reported, parent, route):
+        if not reported or _is_same(reported, parent, route):
             exact.append(entry)
         elif _may_be_same(reported, parent, route) and not any(
             _is_same(reported, sibling, route) for sibling in siblings

@@ -71,13 +71,21 @@ def build_table(objects: Iterable[Raw], *, reader: Reader) -> Table:
 
 def resolve_class(obj: Raw, reader: Reader) -> str:
     """Return the class from the spec, the legacy annotation or the default, or ""."""
-    named = (obj.get("spec") or {}).get("ingressClassName")
-    named = named or annotations_of(obj).get(INGRESS_CLASS_ANNOTATION)
-    if named:
-        return str(named)
+    if named := _get_named_class(obj):
+        return named
     classes = reader.list(INGRESS_CLASS)
     default = (item for item in classes if annotations_of(item).get(DEFAULT_CLASS) == "true")
     return next((ref_of(item).name for item in default), "")
+
+
+def is_stored_without_class(obj: Raw) -> bool:
+    """Return whether an Ingress is older than the default class, which admission would have set."""
+    return bool(uid_of(obj)) and not _get_named_class(obj)
+
+
+def _get_named_class(obj: Raw) -> str:
+    named = get_spec(obj).get("ingressClassName")
+    return str(named or annotations_of(obj).get(INGRESS_CLASS_ANNOTATION) or "")
 
 
 def read_nginx_annotations(obj: Raw, reader: Reader) -> Annotations | None:
@@ -114,7 +122,10 @@ def _add_ingress(obj: Raw, builder: _ClassBuilder, reader: Reader) -> None:
         if nginx and nginx.is_on("canary"):
             builder.canaries += ((host, path) for path in found if path.splits)
             continue
-        builder.by_host.setdefault(host, []).extend(found)
+        # ingress-nginx takes a host's default backend only from the first Ingress with that host.
+        has_default = not nginx or host == "*" or host not in builder.by_host
+        served = (path for path in found if has_default or not path.is_default)
+        builder.by_host.setdefault(host, []).extend(served)
         for alias in nginx.get("server-alias").split(",") if nginx and found else ():
             builder.aliases.setdefault(alias.strip().lower(), found[0])
 

@@ -31,13 +31,20 @@ class Pods(Record):
     labels: Mapping[str, str] = msgspec.field(default_factory=dict)
     annotations: Mapping[str, str] = msgspec.field(default_factory=dict)
     has_all_labels: bool = False
+    uses_host_network: bool = False
 
     @staticmethod
     def of(deployment: Raw) -> Pods:
         """Return the pods of a Deployment."""
         template = get_spec(deployment).get("template") or {}
         namespace = ref_of(deployment).namespace
-        return Pods(namespace, labels_of(template), annotations_of(template), has_all_labels=True)
+        return Pods(
+            namespace,
+            labels_of(template),
+            annotations_of(template),
+            has_all_labels=True,
+            uses_host_network=bool(get_spec(template).get("hostNetwork")),
+        )
 
     @property
     def workload(self) -> Workload:
@@ -47,10 +54,12 @@ class Pods(Record):
 
 def get_mode(pods: Pods, reader: Reader) -> Mode:
     """Apply Istio's default rules for sidecar injection, and then those for ambient mode."""
+    if pods.uses_host_network:
+        return "outside"
     namespace = reader.get(Ref("", "Namespace", "", pods.namespace))
     labels = labels_of(namespace or {})
     inject = pods.labels.get(_INJECT) or pods.annotations.get(_INJECT)
-    is_refused = inject == "false" or labels.get("istio-injection") == "disabled"
+    is_refused = inject == "false" or labels.get("istio-injection", "enabled") != "enabled"
     if not is_refused and (
         labels.get("istio-injection") == "enabled"
         or pods.labels.get(_INJECT) == "true"
@@ -174,6 +183,10 @@ def get_tls(rule: Raw, port: int, subset: str = "") -> Raw | None:
         matching = (
             setting for setting in ports if (setting.get("port") or {}).get("number") == port
         )
-        if (tls := next(matching, policy).get("tls")) is not None:
+        setting = next(matching, None)
+        tls = (setting or policy).get("tls")
+        if tls is not None:
             return get_mapping(tls)
+        if setting:  # a port's settings replace all that it would inherit
+            return None
     return None

@@ -138,6 +138,14 @@ def test_default_backend_gets_other_hosts(class_name, paths) -> None:
     assert get_destination(route_request(table, class_name, "other.org/")) == "rest"
 
 
+@pytest.mark.parametrize(("class_name", "expected"), [("nginx", 404), ("other", "rest")])
+def test_nginx_ignores_the_default_backend_of_a_later_ingress(class_name, expected) -> None:
+    first = ingress(path("a", "/a"), name="a", class_name=class_name, created="2026-01-01")
+    later = ingress(path("b", "/b"), class_name=class_name, created="2026-01-02", default="rest")
+    table = read(provider, first, later)
+    assert get_destination(route_request(table, class_name, "shop.example.com/x")) == expected
+
+
 def test_several_ingresses_of_one_host_are_joined_and_ties_go_to_the_older() -> None:
     table = read(
         provider,

@@ -101,7 +101,7 @@ def test_only_a_growing_share_of_errors_is_lost(tmp_path):
 
 
 def test_comment_counts_omitted_services(review):
-    assert "left out 1 service" in review([service()], [], "preview -o github -q").out
+    assert "kept 1 service" in review([service()], [], "preview -o github -q").out
 
 
 def test_a_comment_names_owners_and_separates_help(review):

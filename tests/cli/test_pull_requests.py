@@ -48,7 +48,7 @@ def test_unchanged_manifests_show_nothing(against, parts):
 def test_prune_removes_a_service_and_its_routes():
     shutil.rmtree("models/more")
     status = git("status", "--porcelain")
-    assert "left out 1 service that the input lacks (see --prune)" in run("preview", *ARGS).err
+    assert "kept 1 service that the input lacks (see --prune)" in run("preview", *ARGS).err
     for path in ("models", "models/more", "models/more/oak.yaml", "."):
         done = run("preview", "-f", path, *ARGS[2:], "--prune")
         assert "removed InferenceService lab/oak" in done.out

@@ -10,6 +10,7 @@ from ingressctl.api.kserve import kserve_controller
 from tests.apiserver.threaded import ThreadedApiServer
 from tests.cli import recorded_cluster
 from tests.cli.cli_runner import run
+from tests.predictions import releases
 from tests.unit.plan.installation.objects import deployment
 
 SERVICE = "iris"
@@ -136,3 +137,19 @@ def test_the_configuration_is_read_from_kserves_own_namespace(cluster, api):
     kubeconfig = api.kubeconfig(cluster.folder / "config", namespace="default")
     result = run("preview", "-f", cluster.folder / "new.yaml", "--kubeconfig", kubeconfig)
     assert "new-default.ml.example.org" in result.out
+
+
+def test_assumed_defaults_copy_no_model_format_to_the_routes():
+    service = releases.service(mode="")
+    rendered = run(
+        "render",
+        "-f",
+        "-",
+        "--against",
+        "none",
+        "--setup",
+        "kserve",
+        stdin=json.dumps(service).encode(),
+    )
+    assert "kind: VirtualService" in rendered.out
+    assert "modelFormat: sklearn" not in rendered.out

@@ -69,6 +69,7 @@ KSERVE_DEFAULTS: Mapping[str, Mapping[str, Any]] = {
         "disableIngressCreation": False,
         "disableHTTPRouteTimeout": False,
     },
+    "inferenceService": {},  # without this key, KServe would copy all annotations to its routes
     "deploy": {"defaultDeploymentMode": "Serverless"},
     "router": {
         "image": "kserve/router:latest",

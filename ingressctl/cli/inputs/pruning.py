@@ -25,7 +25,7 @@ SERVICE_KINDS = frozenset((*pipeline.SOURCES, KNATIVE_SERVICE, *kinds.ROUTELESS)
 def handle_missing(
     context: CommandContext, namespace: str, printer: Printer, *, prune: bool
 ) -> CommandContext:
-    """Delete the missing objects from the snapshot, or report how many were left out."""
+    """Delete the missing objects from the snapshot, or report how many are kept."""
     missing = tuple(_list_missing(context, namespace))
     if prune:
         overlaid = overlay.delete(context.overlay, missing)
@@ -33,9 +33,9 @@ def handle_missing(
         return replace(context, overlay=overlaid, settings=settings, prunes=True)
     if missing := tuple(ref for ref in missing if ref not in context.overlay.generated):
         noun = "service" if all(ref.group_kind in SERVICE_KINDS for ref in missing) else "object"
-        left_out = f"left out {pluralize(len(missing), noun)} that the input lacks"
-        printer.setup_line.add(f"{left_out} (see --prune)")
-        notice = f"{left_out}; pass --prune to preview the deletion"
+        kept = f"kept {pluralize(len(missing), noun)} that the input lacks"
+        printer.setup_line.add(f"{kept} (see --prune)")
+        notice = f"{kept}; pass --prune to preview the deletion"
         return replace(context, prune_notice=notice)
     return context
 

@@ -41,7 +41,7 @@ MAX_OWNERS = 3
 
 def get_title(change: TrafficChange) -> str:
     """Return the title of a change. A new revision starts its pods beside the existing ones."""
-    if change.kind == "restart" and change.detail == restarts.NEW_REVISION:
+    if change.kind == "restart" and change.detail.startswith(restarts.NEW_REVISION):
         return _NEW_PODS
     return TITLES[change.kind]
 

@@ -5,7 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterator
 from datetime import datetime
 
-from ingressctl.api.formats.mappings import get_text
+from ingressctl.api.formats.mappings import get_text, list_items
+from ingressctl.api.knative import names
 from ingressctl.api.refs import Raw, Ref, controller_ref, ref_of, uid_of
 from ingressctl.core.drift import workloads
 from ingressctl.core.kinds import DEPLOYMENT, KNATIVE_SERVICE, LLM_INFERENCE_SERVICE
@@ -41,10 +42,31 @@ def iter_restarts(
     for ref, owner in found.items():
         subject = owner or ref
         if not kserve_controller.is_left_stale(subject, before.snapshot, after.start, settings):
-            yield TrafficChange(
-                "restart", subject, str(ref), _DETAILS[ref.group_kind], workload=ref
-            )
+            detail = _DETAILS[ref.group_kind]
+            if owner is None and _is_pinned(after.snapshot.get(ref) or {}, before.snapshot):
+                detail += ", which gets no traffic because spec.traffic names only older ones"
+            yield TrafficChange("restart", subject, str(ref), detail, workload=ref)
     yield from _iter_replaced_language_models(before.snapshot, after.snapshot)
+
+
+def _is_pinned(service: Raw, before: Snapshot) -> bool:
+    """Return whether a Knative Service gives no share to the revision of its new template."""
+    ref, targets = ref_of(service), list_items(service.get("spec"), "traffic")
+    pinned = {get_text(target, "revisionName") for target in targets if target.get("percent")}
+    if not pinned or "" in pinned:
+        return False
+    if name := get_text(service, "spec", "template", "metadata", "name"):
+        return name not in pinned
+    # A target may name the revision that is about to be generated.
+    old = before.get(ref) or {}
+    known = [get_text(item, "revisionName") for item in list_items(old.get("spec"), "traffic")]
+    known += (
+        get_text(old, "status", "latestCreatedRevisionName"),
+        names.build_revision_name(ref.name),
+    )
+    return names.find_last_generation(ref.name, pinned) <= names.find_last_generation(
+        ref.name, known
+    )
 
 
 def _iter_replaced_language_models(before: Snapshot, after: Snapshot) -> Iterator[TrafficChange]:

@@ -34,7 +34,7 @@ def deployed():
 def test_an_automatic_claim_is_removed_only_with_its_mapping(deployed):
     done = run("preview", *CHANGE, "--prune")
     assert done.code == 0, done.out
-    assert "left out" not in run("preview", *CHANGE).err
+    assert "that the input lacks" not in run("preview", *CHANGE).err
     Path("mapping.yaml").unlink()
     assert "removed ClusterDomainClaim shop.test" in run("preview", *CHANGE, "--prune").out
 

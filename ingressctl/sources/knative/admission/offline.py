@@ -93,7 +93,8 @@ def _admit(obj: Raw, old: Raw | None, config: validation.Config) -> Admitted:
         features=config.features,
     )
     refusals = validation.validate(stored, old=old, config=config)
-    if obj["kind"] == "Service" and "template" not in get_spec(obj):
+    has_template = any("template" in get_spec(version) for version in (obj, old or {}))
+    if obj["kind"] == "Service" and not has_template:
         # Such a manifest describes only the routing of a Service that is defined elsewhere.
         return Admitted(
             obj, tuple(refusal for refusal in refusals if "spec.template" not in refusal.path)

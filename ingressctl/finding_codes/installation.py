@@ -382,9 +382,9 @@ SERVICE_NOT_READY = define(
     "{subject} is not ready: {cause}",
     "run ingressctl describe {target}",
 )
-"""Cause: A service is not Ready, and is not stopped on purpose. It is either on the cluster, or a
-manifest that the simulation cannot make ready. The message names the deepest object below it that
-is not ready.
+"""Cause: A service is not Ready, and is not stopped on purpose. It is either on the cluster or in
+a dump, or a manifest that the simulation cannot make ready. The message names the deepest object
+below it that is not ready. A failed canary or update is reported even if its service stays Ready.
 
 Example: The predictor's pod is in `CrashLoopBackOff`, because `storageUri` points at an empty
 folder.

@@ -18,6 +18,7 @@ from ingressctl.core import control_annotations, findings
 from ingressctl.core.results.outcome import Origin
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.canary_edits import CanaryError, Edit, Request, format_split
+from ingressctl.plan.describe import traffic_splits
 from ingressctl.plan.installation import setup_detection
 from ingressctl.plan.manifests import overlay
 from ingressctl.plan.manifests.loader import Document
@@ -61,6 +62,25 @@ def _iter_predicted_warnings(
     has_canary_traffic = any(_get_weights(edit.obj).values())
     if has_canary_traffic:
         yield from after.warnings
+    if request.action == "set" and not _get_weights(edit.obj):
+        yield from _explain_revisions(target, edit)
+
+
+def _explain_revisions(target: Target, edit: Edit) -> Iterator[str]:
+    """Yield what `canary status` will say about a split between a revision and itself."""
+    context = replace(target.context, overlay=_overlay_edit(target, edit))
+    state = command_state.predict(context)
+    if obj := state.snapshot.get(target.ref):
+        splits = command_state.describe(obj, state, context).splits
+        yield from traffic_splits.explain_single_revision(splits)
+
+
+def _overlay_edit(target: Target, edit: Edit) -> overlay.Overlay:
+    """Apply the edit to the reconciled state, so that it is the only change."""
+    context = target.context
+    document = Document(edit.obj, context.overlay.origins.get(target.ref, Origin("cluster")))
+    before = command_state.predict(context)
+    return overlay.build(before.snapshot, (document,), namespace=context.namespace)
 
 
 def _summarize_rollout(edit: Edit, after: validation.Prediction) -> Edit:
@@ -183,11 +203,7 @@ def check_effective(target: Target, edit: Edit) -> None:
 
 def preview(target: Target, edit: Edit, output_format: str, printer: Printer) -> None:
     """Print what the edit would change, compared with the service as it is now."""
-    context = target.context
-    # Apply the edit to the reconciled state, so that the diff shows no other change.
-    document = Document(edit.obj, context.overlay.origins.get(target.ref, Origin("cluster")))
-    before = command_state.predict(context)
-    overlaid = overlay.build(before.snapshot, (document,), namespace=context.namespace)
+    context, overlaid = target.context, _overlay_edit(target, edit)
     result = builder.build_preview(
         overlaid, context.settings, now=context.now, providers=context.providers, switches="never"
     )

@@ -13,7 +13,7 @@ from ingressctl.cli.canary import comparison_status, validation
 from ingressctl.cli.canary.metrics import Observation
 from ingressctl.cli.output import describe_format, split_table
 from ingressctl.core import control_annotations
-from ingressctl.plan.describe import rollout_state, tag_routes
+from ingressctl.plan.describe import rollout_state, tag_routes, traffic_splits
 from ingressctl.plan.describe.inspector import Description
 from ingressctl.plan.describe.traffic_splits import Share, TrafficSplit
 
@@ -87,13 +87,7 @@ def _explain_split(description: Description) -> Iterator[str]:
     yield from validation.explain_unsupported_weights(description.findings)
     for name in validation.find_broken_canaries(description.obj, description.findings):
         yield f"canary {name} cannot be built; stable gets its share while it has no ready pod"
-    for split in description.splits:
-        backends = {share.backend for share in split.shares}
-        if len(split.shares) > 1 and len(backends) == 1 and all(backends):
-            yield (
-                f"every variant is the same revision, {split.shares[0].backend}, so the "
-                "percentages have no effect until a new revision is ready"
-            )
+    yield from traffic_splits.explain_single_revision(description.splits)
     unsplit = {
         split.owner.name
         for split in description.splits

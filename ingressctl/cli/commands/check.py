@@ -270,6 +270,8 @@ def _run_checks(
             found, simulation, base=raw, settings=settings, forbidden=installed.forbidden
         )
         found += cluster_state.check(context, installed)
+    else:
+        found += cluster_state.check_dump(context)
     return tuple(sorted(dict.fromkeys(found), key=runner.get_sort_key))
 
 

@@ -70,6 +70,10 @@ def format_headline(description: Description) -> str:
         but = f", but its latest model is not: {failure.text}" if failure else ""
         if not but and (cause := next(description.list_update_failures(), None)):
             but = f", but its update is failing: {cause.text}"
+        if not but and (cause := description.find_spec_error()):
+            but = f", but its latest spec cannot be applied: {cause.detail}"
+        if not but and (failed := description.find_failed_workload()):
+            but = f", but a component has failed: {failed.text}"
         return f"{description.ref} is ready{but}"
     return f"{description.ref} does not report readiness; no problems found"
 

@@ -76,7 +76,7 @@ def build_route_table(
         "BACKEND": lambda row: row.backend,
         "WEIGHT": lambda row: row.percent,
         "PROVIDER": lambda row: row.provider,
-        "READY": lambda row: row.ready,
+        "READY": lambda row: "False" if row.is_backend_down else row.ready,
     }
     if wide or with_gateways:
         columns["ENTRY"] = lambda row: ",".join(row.gateways) or NONE

@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 
 from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.kserve import inferenceservices
-from ingressctl.api.refs import Raw, Ref, controller_ref, ref_of
+from ingressctl.api.refs import Raw, Ref, controller_ref, kind_of, owner_of, ref_of, uid_of
+from ingressctl.core import findings
 from ingressctl.core.kinds import KNATIVE_SERVICE
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader
@@ -25,6 +26,17 @@ def check(context: CheckContext) -> Iterator[Finding]:
         for child in step.outcome.children:
             if child.ref.group_kind == KNATIVE_SERVICE:
                 yield from check_service(child.body, context.reader)
+
+
+def mark_unready(owners: Iterable[Ref], reader: Reader) -> Iterator[Raw]:
+    """Yield the owners that were assumed to become ready, although a component is rejected."""
+    for owner in filter(None, map(reader.get, owners)):
+        services = (obj for obj in reader.owned(owner_of(owner)) if kind_of(obj) == KNATIVE_SERVICE)
+        rejection = next((item for obj in services for item in check_service(obj, reader)), None)
+        if rejection and not uid_of(owner):
+            message = findings.format_message(rejection)
+            ready = {"type": "Ready", "status": "False", "reason": "Rejected", "message": message}
+            yield {**owner, "status": {**get_mapping(owner, "status"), "conditions": [ready]}}
 
 
 def check_service(obj: Raw, reader: Reader) -> tuple[Finding, ...]:

@@ -4,7 +4,15 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 
-from ingressctl.api.refs import Raw, controller_of, is_terminating, ref_of, uid_of
+from ingressctl.api.refs import (
+    Raw,
+    Ref,
+    controller_of,
+    is_terminating,
+    owner_of,
+    ref_of,
+    uid_of,
+)
 from ingressctl.core import findings
 from ingressctl.core.kinds import DEPLOYMENT
 from ingressctl.core.results.outcome import Finding
@@ -19,23 +27,56 @@ from ingressctl.sources import registry
 
 def check(context: CheckContext, installation: Installation) -> Iterator[Finding]:
     """Report a missing controller and the unready objects."""
-    stored = [
+    stored = _list_stored(context)
+    is_abandoned = False
+    if not installation.controllers and DEPLOYMENT in context.settings.listed:
+        # KServe, or a controller outside the cluster, may be doing the work.
+        is_abandoned = bool(stored) and not any(obj.get("status") for obj in stored)
+        yield Finding.of(codes.NO_CONTROLLER_INSTALLED).lower_if(not is_abandoned)
+    if not is_abandoned:
+        yield from _check_stored(stored, context)
+
+
+def check_dump(context: CheckContext) -> Iterator[Finding]:
+    """Report the objects of a dump that are unready by their own status."""
+    return _check_stored((obj for obj in _list_stored(context) if obj.get("status")), context)
+
+
+def _list_stored(context: CheckContext) -> list[Raw]:
+    return [
         obj
         for kind, source in registry.BY_KIND.items()
         if "READY" in source.commands.columns
         for obj in context.base.list(kind)
         if uid_of(obj) and not (controller_of(obj) or is_terminating(obj))
     ]
-    is_abandoned = False
-    if not installation.controllers and DEPLOYMENT in context.settings.listed:
-        # KServe, or a controller outside the cluster, may be doing the work.
-        is_abandoned = bool(stored) and not any(obj.get("status") for obj in stored)
-        yield Finding.of(codes.NO_CONTROLLER_INSTALLED).lower_if(not is_abandoned)
-    for obj in () if is_abandoned else stored:
+
+
+def _check_stored(stored: Iterable[Raw], context: CheckContext) -> Iterator[Finding]:
+    for obj in stored:
         if (step := context.steps.get(ref_of(obj))) and step.errors:
             continue  # its reconcile error is reported, and is the cause
-        if ready_state.get_state(obj).is_unready and not _is_stopped(obj):
+        if _is_stopped(obj) or _is_fixed_by_input(obj, context):
+            continue
+        if ready_state.get_state(obj).is_unready:
             yield report_unready(obj, context.base)
+        else:
+            yield from _check_components(obj, context.base)
+
+
+def _is_fixed_by_input(obj: Raw, context: CheckContext) -> bool:
+    """Return whether the status describes an earlier spec, and the new one is predicted to work."""
+    ref, previous = ref_of(obj), context.base.previous
+    is_edited = previous is not None and (previous.get(ref) or obj).get("spec") != obj.get("spec")
+    predicted = ready_state.get_condition(context.snapshot.get(ref) or {}, "Ready")
+    return is_edited and predicted.status == "True"
+
+
+def _check_components(obj: Raw, snapshot: Snapshot) -> Iterator[Finding]:
+    """Report the canaries, updates and explainers that have failed while their service is Ready."""
+    for child in snapshot.owned(owner_of(obj)):
+        if ready_state.has_failed(child):
+            yield report_unready(child, snapshot, owner=ref_of(obj))
 
 
 def check_predicted(context: CheckContext, known: Iterable[Finding]) -> Iterator[Finding]:
@@ -62,16 +103,16 @@ def _is_stopped(obj: Raw) -> bool:
     return ready_state.get_condition(obj, "Stopped").status == "True"
 
 
-def report_unready(obj: Raw, snapshot: Snapshot) -> Finding:
-    """Return the finding for an unready object, with its root cause."""
+def report_unready(obj: Raw, snapshot: Snapshot, owner: Ref | None = None) -> Finding:
+    """Return the finding for an unready object, or for the `owner` of one, with the root cause."""
     node = owner_chain.build_tree(obj, snapshot)
     cause = owner_chain.find_root_cause(node) or node
     text = cause.state.text or "no reason is reported"
     ref = ref_of(obj)
     return Finding.of(
         codes.SERVICE_NOT_READY,
-        ref,
+        owner or ref,
         subject=str(ref),
         cause=text if cause is node else f"{cause.ref}: {text}",
-        target=kind_names.format_arguments(ref),
+        target=kind_names.format_arguments(owner or ref),
     )

@@ -62,7 +62,7 @@ from ingressctl.plan.describe.traffic_splits import TrafficSplit
 from ingressctl.plan.manifests import overlay, ownership
 from ingressctl.plan.routing import predicted_routes, proxy_routes
 from ingressctl.plan.routing.host_tables import HostTables
-from ingressctl.plan.simulate import engine
+from ingressctl.plan.simulate import engine, unreadable_inputs
 from ingressctl.reconcile import registry
 from ingressctl.reconcile.admission import admission_review
 from ingressctl.reconcile.guard import approval
@@ -72,6 +72,7 @@ from ingressctl.reconcile.resources import kind_names
 STATUS = "status"
 DOMAIN_NOT_CLAIMED = "DomainAlreadyClaimed"
 """Knative gives this reason, and blames another DomainMapping, even if there is no claim at all."""
+_SPEC_ERRORS = (codes.KNATIVE_REJECTS_COMPONENT, codes.NO_USABLE_RUNTIME)
 
 
 class RootCause(Record):
@@ -157,6 +158,24 @@ class Description(Record):
     def is_outdated(self, child: Ref) -> bool:
         """Return whether the controller has yet to apply the current spec to a child."""
         return self.step is not None and child in map(ref_of, self.step.changes.changed)
+
+    def find_spec_error(self) -> RootCause | None:
+        """Return why the latest spec cannot be applied. The status may describe an earlier one."""
+        for finding in self.findings:
+            is_error = table.get_level(finding) == "error" and finding.refs[:1] == (self.ref,)
+            if is_error and finding.code in _SPEC_ERRORS and self._is_certain(finding):
+                return RootCause.from_finding(finding, self.ref)
+        return None
+
+    def find_failed_workload(self) -> RootCause | None:
+        """Return the failure of a canary, an update or an explainer, which Ready ignores."""
+        failed = (child for child in self.node.children if ready_state.has_failed(child.obj or {}))
+        return next((_to_cause(owner_chain.find_root_cause(item) or item) for item in failed), None)
+
+    def _is_certain(self, finding: Finding) -> bool:
+        """A dump may have been taken without the runtimes."""
+        has_runtimes = any(map(self.snapshot.has_any, unreadable_inputs.RUNTIME_KINDS))
+        return has_runtimes or finding.code != codes.NO_USABLE_RUNTIME
 
     def list_update_failures(self) -> Iterator[RootCause]:
         """Yield why the pods of the current spec fail while older pods remain."""

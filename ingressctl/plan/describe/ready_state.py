@@ -11,7 +11,7 @@ from collections.abc import Callable, Iterable, Iterator, Mapping
 from itertools import dropwhile
 from typing import Any, Literal, NamedTuple
 
-from ingressctl.api.refs import Raw, is_terminating, ref_of
+from ingressctl.api.refs import Raw, is_terminating, kind_of, ref_of
 from ingressctl.core.drift import managed_fields
 from ingressctl.core.kinds import (
     DEPLOYMENT,
@@ -19,6 +19,7 @@ from ingressctl.core.kinds import (
     GRPC_ROUTE,
     HTTP_PROXY,
     HTTP_ROUTE,
+    KNATIVE_SERVICE,
     POD,
     REPLICA_SET,
 )
@@ -66,6 +67,15 @@ def get_state(obj: Raw) -> ReadyState:
     if is_terminating(obj):
         return ReadyState("False", "Terminating", "the object is being deleted")
     return _READERS.get((ref.group, ref.kind), _read_summary)(obj)
+
+
+def has_failed(obj: Raw) -> bool:
+    """Return whether an object is a workload that is unready, and not just starting or ending."""
+    if not obj or kind_of(obj) not in (DEPLOYMENT, KNATIVE_SERVICE):
+        return False
+    state = get_state(obj)
+    is_passing = state.reason in ("MinimumReplicasUnavailable", "Terminating")
+    return state.status == "False" and not is_passing
 
 
 def get_conditions(obj: Raw) -> tuple[Mapping[str, Any], ...]:

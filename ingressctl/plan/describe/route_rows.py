@@ -26,7 +26,7 @@ from ingressctl.core.table import (
     sources,
 )
 from ingressctl.extensions.second_hop.envoy_hop import ENVOY
-from ingressctl.plan.describe import ready_state
+from ingressctl.plan.describe import backend_failures, ready_state
 from ingressctl.plan.describe.tag_routes import TagRoute
 from ingressctl.plan.routing import host_tables
 from ingressctl.plan.routing.gateway_topology import MESH
@@ -63,6 +63,8 @@ class RouteRow(Record):
     """The reason the gateway rejected the route or cannot reach the backend."""
     model: str = ""
     """The backend's model or image, if it was looked up and is known."""
+    is_backend_down: bool = False
+    """Whether the route is served, but the backend's component answers no request."""
 
     @property
     def percent(self) -> str:
@@ -192,6 +194,7 @@ def _expand_rule(
                 entries,
                 rejection.reason if rejection else "",
                 find_model(split) if find_model else "",
+                backend_failures.find(split.target, reader) is not None,
             )
         if not rule.shares():
             yield RouteRow(*prefix, _format_direct_response(rule), None, provider, ready, entries)

@@ -21,9 +21,10 @@ from ingressctl.api.records import Record, replace
 from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.api.traffic import FULL_PERCENT
 from ingressctl.core.kinds import DEPLOYMENT, POD
+from ingressctl.core.model import Service
 from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.core.status import conditions
-from ingressctl.plan.describe import owner_chain, ready_state
+from ingressctl.plan.describe import backend_failures, owner_chain, ready_state
 from ingressctl.plan.describe.owner_chain import OwnerNode
 from ingressctl.plan.describe.ready_state import ReadyState
 from ingressctl.plan.describe.route_rows import RouteRow
@@ -94,7 +95,7 @@ def find(
         shares = tuple(_list_ingress_shares(node.obj, snapshot))
         return (TrafficSplit(node.ref, shares),) if shares else ()
     knative_splits = tuple(
-        TrafficSplit(item.ref, list_revision_shares(item.obj, snapshot))
+        TrafficSplit(item.ref, tuple(_mark_absent_revisions(item.obj, reader)))
         for item in node.walk()
         if item.obj is not None
         and (
@@ -114,6 +115,25 @@ def find(
         or tuple(_list_standard_shares(service, tuple(rows), snapshot, progress))
     )
     return (TrafficSplit(node.ref, shares),)
+
+
+def explain_single_revision(splits: Iterable[TrafficSplit]) -> Iterator[str]:
+    """Yield a sentence for each split whose variants are all one revision."""
+    for split in splits:
+        backends = {share.backend for share in split.shares}
+        if len(split.shares) > 1 and len(backends) == 1 and all(backends):
+            yield (
+                f"every variant is the same revision, {split.shares[0].backend}, so the "
+                "percentages have no effect until a new revision is ready"
+            )
+
+
+def _mark_absent_revisions(obj: Raw, reader: Reader) -> Iterator[Share]:
+    """Yield a Knative object's shares. A deleted or rejected revision has no status to read."""
+    for share in list_revision_shares(obj, reader.snapshot):
+        backend = Service(ref_of(obj).namespace, share.backend)
+        failure = None if share.state.status else backend_failures.find(backend, reader)
+        yield replace(share, state=failure) if failure else share
 
 
 def _list_ingress_shares(obj: Raw, snapshot: Snapshot) -> Iterator[Share]:

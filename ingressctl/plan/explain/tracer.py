@@ -22,6 +22,7 @@ from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.core.table import Hop, NoRoute, Request, Table
 from ingressctl.finding_codes import codes
 from ingressctl.plan.checks import missing_services
+from ingressctl.plan.describe import backend_failures
 from ingressctl.plan.explain import (
     authentication,
     backend_roles,
@@ -198,6 +199,8 @@ class _Trace:
             return self._describe_next_hop(branch, edge.then)
         if not edge.share:
             return branch
+        if failure := backend_failures.find(split.target, reader):
+            return _mark_unavailable(branch, failure.message)
         branch = self._describe_backend(branch, source)
         outage = self._tracer.outages.find(step, edge)
         # The policies for a component's own connections are evaluated where the request reaches it.

@@ -14,9 +14,9 @@ from ingressctl.api.refs import Ref
 from ingressctl.core.provider import Provider
 from ingressctl.core.results.outcome import Finding, ReconcileFailure
 from ingressctl.core.settings import Settings
-from ingressctl.core.snapshot import Snapshot
+from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.core.table import Table
-from ingressctl.plan.checks import finding_report
+from ingressctl.plan.checks import finding_report, knative_rejections
 from ingressctl.plan.manifests.overlay import Overlay
 from ingressctl.plan.routing import proxy_routes
 from ingressctl.plan.simulate import engine, kserve_routes, prediction
@@ -57,6 +57,9 @@ def compute(
     inputs = {item.ref for item in predicted.overlay.inputs}
     simulation = _add_base_results(predicted.simulation, predicted.overlay)
     own = prediction.list_own_steps(simulation, inputs)
+    reader = Reader(simulation.snapshot, settings, providers=providers)
+    if unready := list(knative_rejections.mark_unready((step.ref for step in own), reader)):
+        simulation = replace(simulation, snapshot=simulation.snapshot.overlay(unready))
     recorded = proxy_routes.read_recorded(predicted.overlay)
     overwrites = kserve_routes.list_overwrites(simulation)
     return EffectiveState(

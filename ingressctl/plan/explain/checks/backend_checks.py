@@ -41,8 +41,8 @@ def check(attempt: Attempt, topology: GatewayTopology) -> Iterator[Finding]:
 def check_admission(attempt: Attempt, reader: Reader) -> Iterator[Finding]:
     """Report the revisions on a request's path whose Knative Service the webhook would reject."""
     for hop in walk(attempt):
-        for branch in _list_forwarding_branches(hop):
-            ref = _find_service(branch, reader)
+        for branch in hop.branches:
+            ref = _find_service(branch, reader) if branch.share else None
             if ref is None:
                 continue
             owner = knative_services.find_revision_owner(ref, reader.snapshot)

@@ -14,7 +14,8 @@ from ingressctl.core.status import conditions
 from ingressctl.finding_codes import codes
 from ingressctl.sources.knative.common import resolution
 
-_FIX_TARGET = "point the target at a ready Revision, or remove it"
+_FIX_TARGET = "point the target at a ready Revision, or give its share to the other targets"
+_FIX_MODEL = "put the model that should serve in the spec, and remove canaryTrafficPercent"
 _FIX_TEMPLATE = "fix the cause and apply the corrected template, which creates a new Revision"
 
 
@@ -25,11 +26,20 @@ def check(context: CheckContext) -> Iterator[Finding]:
         ref_of(obj).namespace for obj in snapshot.list(resolution.REVISION) if uid_of(obj)
     }
     for ref, route in context.list_objects(KNATIVE_ROUTE):
-        if context.settings.replaces_serving and ref in context.steps:
+        is_simulated = context.settings.replaces_serving and ref in context.steps
+        has_configurations = snapshot.has_any(KNATIVE_CONFIGURATION, ref.namespace)
+        is_exported = ref.namespace in namespaces and has_configurations
+        if is_simulated or (is_exported and not _is_outdated(route, snapshot)):
+            # Knative would undo an edit of a Service's Route.
             yield from _check_route(route, controller_ref(route) or ref, snapshot)
-        elif ref.namespace in namespaces and snapshot.has_any(KNATIVE_CONFIGURATION, ref.namespace):
-            yield from _check_route(route, ref, snapshot)
     yield from _check_names(context)
+
+
+def _is_outdated(route: Raw, snapshot: Snapshot) -> bool:
+    """Return whether a change edits the Service from which Knative has generated a stored Route."""
+    service = controller_ref(route)
+    old = snapshot.previous.get(service) if service and snapshot.previous else None
+    return old is not None and get_spec(old) != get_spec(snapshot.get(ref_of(old)) or {})
 
 
 def _check_names(context: CheckContext) -> Iterator[Finding]:
@@ -48,6 +58,8 @@ def _check_route(route: Raw, subject: Ref, snapshot: Snapshot) -> Iterator[Findi
     find = partial(_find, snapshot, subject.namespace)
     is_served = bool((route.get("status") or {}).get("traffic"))
     service = labels_of(route).get(resolution.SERVICE_LABEL)
+    is_component = controller_ref(snapshot.get(subject) or {}) is not None
+    fix_target = _FIX_MODEL if is_component else _FIX_TARGET
     for target in get_spec(route).get("traffic") or ():
         error = resolution.resolve((target,), find, service=service).error
         if error is None or not error.is_failure:
@@ -60,7 +72,7 @@ def _check_route(route: Raw, subject: Ref, snapshot: Snapshot) -> Iterator[Findi
             effect="the previous traffic split is kept" if is_served else "no traffic is served",
             reason=error.reason,
             problem=": ".join(filter(None, (str(error).removesuffix("."), failure))),
-            remedy=_FIX_TEMPLATE if failure and not target.get("revisionName") else _FIX_TARGET,
+            remedy=_FIX_TEMPLATE if failure and not target.get("revisionName") else fix_target,
         )
 
 

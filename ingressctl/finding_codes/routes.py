@@ -206,15 +206,16 @@ IMPLICIT_RETRIES = define(
     "implicit retries",
     "{entry} retries a failed {method} up to {attempts} times, so the model may process a "
     "request more than once",
-    "set {setting}: 0 in {rule}",
+    "{remedy}",
 )
 """Cause: Istio retries a failed request twice unless the route says otherwise. That includes POST
 requests, so an expensive or stateful inference may run more than once.
 
 Example: A VirtualService rule in front of a model has no `retries` field.
 
-Fix: In a VirtualService, set `retries: {attempts: 0}`. An HTTPRoute cannot turn retries off, so set
-`defaultHttpRetryPolicy.attempts` to 0 in Istio's `meshConfig`.
+Fix: In your own VirtualService, set `retries: {attempts: 0}`. An HTTPRoute cannot turn retries off,
+and KServe would undo an edit of its route, so for those set `defaultHttpRetryPolicy.attempts` to 0
+in Istio's `meshConfig`.
 """
 
 SUBSET_NOT_DEFINED = define(

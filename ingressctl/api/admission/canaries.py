@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ingressctl.api.admission import containers, implementations, names
+from ingressctl.api.kserve.configmaps import LEGACY_MODES
 from ingressctl.api.kserve.inferenceservices import MODE_ANNOTATION
 from ingressctl.api.kserve.models.inferenceservices import Canary, InferenceService, Predictor
 from ingressctl.api.refusals import Differs, FieldError
@@ -39,8 +40,19 @@ def _validate_mode(service: InferenceService) -> Iterator[FieldError]:
         yield FieldError(
             "canary is only supported in Standard deployment mode",
             "spec.canary",
-            f"set the annotation {MODE_ANNOTATION} to Standard, or use canaryTrafficPercent",
+            _suggest_mode(service),
         )
+
+
+def _suggest_mode(service: InferenceService) -> str:
+    """A deployed service cannot change its mode, so only one of the two fixes works for it."""
+    recorded = (service.status.deploymentMode if service.status else None) or ""
+    annotate = f"set the annotation {MODE_ANNOTATION} to Standard"
+    if not recorded:
+        return f"{annotate}, or use canaryTrafficPercent"
+    if LEGACY_MODES.get(recorded, recorded) == "Standard":
+        return annotate
+    return "remove spec.canary, and use canaryTrafficPercent with the new model in spec.predictor"
 
 
 def _validate_stable_predictor(stable: Predictor) -> Iterator[FieldError]:

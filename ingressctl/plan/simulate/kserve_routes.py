@@ -10,6 +10,8 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from datetime import datetime
 
+from ingressctl.api.formats import urls
+from ingressctl.api.formats.mappings import get_mapping, get_text
 from ingressctl.api.kserve import inferencegraphs
 from ingressctl.api.kserve.releases import Feature
 from ingressctl.api.records import replace
@@ -206,21 +208,39 @@ def _report_abandoned(
 
     Those of a private service or of a removed component have findings of their own. While a
     component is unready, KServe generates only some routes and leaves the others as they are. They
-    still carry the requests to the previous revision, so none is reported then.
+    still carry the requests to the previous revision. Since Ready may lag behind, a route that
+    alone serves a host of the status is never reported.
     """
     generated = {ref_of(obj) for obj in unchanged.output.objects}
     is_known = bool(generated) or kind_of(service) == inferencegraphs.KIND
     if not is_known or not _is_ready(service) or is_marked_private(service):
         return
     removed = {ref_of(obj).name for obj in kserve_behavior.list_leftovers(service, base)}
-    for route in map(ref_of, stored):
-        if route not in generated and route.name not in removed:
-            yield Finding.of(
-                codes.ROUTE_NOT_UPDATED,
-                unchanged.ref,
-                route,
-                route=f"{route.kind} {route.name}",
-                reason="it generates no route of that name",
-                remedy=f"once no client depends on it, run kubectl delete {route.kind.lower()} "
-                f"{route.name} -n {route.namespace}",
-            )
+    replaced = {host for obj in unchanged.output.objects for host in _list_hosts(obj, base)}
+    needed = _list_published_hosts(service) - replaced
+    for obj in stored:
+        route = ref_of(obj)
+        if route in generated or route.name in removed or needed & _list_hosts(obj, base):
+            continue
+        yield Finding.of(
+            codes.ROUTE_NOT_UPDATED,
+            unchanged.ref,
+            route,
+            route=f"{route.kind} {route.name}",
+            reason="it generates no route of that name",
+            remedy=f"once no client depends on it, run kubectl delete {route.kind.lower()} "
+            f"{route.name} -n {route.namespace}",
+        )
+
+
+def _list_hosts(route: Raw, reader: Reader) -> set[str]:
+    return set(get_format(route, reader.providers).list_hosts(route))
+
+
+def _list_published_hosts(service: Raw) -> set[str]:
+    """Return the hosts of the service and of its current components. KServe routes no graph."""
+    if kind_of(service) == inferencegraphs.KIND:
+        return set()
+    components = get_mapping(service, "status", "components")
+    statuses = (service["status"], *map(components.get, get_mapping(service, "spec")))
+    return {urls.get_host(get_text(status, "url")) for status in statuses} - {""}

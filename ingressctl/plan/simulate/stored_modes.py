@@ -57,9 +57,11 @@ def _list_affected(overlaid: Overlay, base: BaseSimulation, *, is_complete: bool
     new = "" if is_deleted else get_text(overlaid.snapshot.get(config), "data", "deploy")
     if old != new or overlaid.base_platform:
         return deployed
-    return [ref for ref in deployed if ref in inputs and _has_new_annotation(inputs[ref])]
+    return [ref for ref in deployed if ref in inputs and _needs_mode(inputs[ref], base)]
 
 
-def _has_new_annotation(item: InputObject) -> bool:
+def _needs_mode(item: InputObject, base: BaseSimulation) -> bool:
+    """Return whether an edit asks for another mode, with the annotation or with spec.canary."""
     old, new = (annotations_of(obj).get(MODE_ANNOTATION) for obj in (item.before or {}, item.obj))
-    return old != new
+    is_knative = get_text(base.end.get(item.ref), "status", "deploymentMode") == "Knative"
+    return old != new or (is_knative and bool(get_mapping(item.obj, "spec").get("canary")))

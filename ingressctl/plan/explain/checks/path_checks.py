@@ -5,13 +5,16 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ingressctl.api.records import replace
-from ingressctl.api.refs import Ref, labels_of, ref_of
+from ingressctl.api.refs import Ref, controller_of, labels_of, ref_of
+from ingressctl.api.switches import Switch
+from ingressctl.core import remedies
+from ingressctl.core.compat import differences
 from ingressctl.core.installed import find_traits
 from ingressctl.core.model import Service
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.checks import get_spec
-from ingressctl.core.table import Hop, NoRoute, Table
+from ingressctl.core.table import Hop, NoRoute, Table, TableRule
 from ingressctl.extensions.second_hop.envoy_hop import ENVOY
 from ingressctl.finding_codes import codes
 from ingressctl.plan.checks import knative_services
@@ -78,17 +81,31 @@ def _has_mesh_policies(reader: Reader) -> bool:
 def _check_retries(hop: Attempt, reader: Reader) -> Iterator[Finding]:
     if isinstance(hop.answer, Hop) and hop.answer.rule.retries and hop.branches:
         rule = hop.answer.rule
-        # An HTTPRoute cannot disable retries.
-        is_mesh_wide = find_traits(hop.provider, reader).route_api == "HTTPRoute"
         yield Finding.of(
             codes.IMPLICIT_RETRIES,
             rule.source,
             entry=hop.entry,
             method=hop.request.method,
             attempts=rule.retries,
-            setting="defaultHttpRetryPolicy.attempts" if is_mesh_wide else "retries.attempts",
-            rule="Istio's meshConfig" if is_mesh_wide else rule.name,
+            remedy=_suggest_no_retries(hop.provider, rule, reader),
         )
+
+
+def _suggest_no_retries(provider: str, rule: TableRule, reader: Reader) -> str:
+    """An HTTPRoute cannot disable retries, and a controller would undo an edit of its route."""
+    route_api, route = find_traits(provider, reader).route_api, reader.get(rule.source)
+    is_generated = route is None or controller_of(route) is not None
+    name = rule.name.partition(".match[")[0]
+    if route_api == "VirtualService" and not is_generated:
+        return f"set retries.attempts: 0 in {name}"
+    if route_api in ("VirtualService", "HTTPRoute"):
+        return "set defaultHttpRetryPolicy.attempts: 0 in Istio's meshConfig"
+    if not is_generated:
+        return f"remove the retry policy of {name}"
+    switch = remedies.TURN_ON_SWITCH.fill(name=differences.get_name(Switch.CONTOUR_SAFE_RETRIES))
+    return remedies.offer(
+        reader.settings.controller, switch, "make the model's requests idempotent"
+    )
 
 
 def _check_backend_policies(leaf: Leaf, topology: GatewayTopology) -> Iterator[Finding]:

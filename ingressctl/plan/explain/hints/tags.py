@@ -25,6 +25,8 @@ from ingressctl.sources.kserve.inferenceservice.routes import variant_options
 
 LATEST_TAG = "latest"
 
+_NEEDS_FEATURE = "Knative reads the header only with the feature tag-header-based-routing"
+_ENABLE_FEATURE = "enable that feature in the ConfigMap config-features"
 _BASELINE_FIX = (
     "pass --against with the deployed version (cluster, git:HEAD or a folder); if there is none, "
     "roll out one model first"
@@ -52,7 +54,7 @@ def explain_for_inference_service(
         return _explain_missing_annotation(service.ref, selector.tag, declared)
     if not is_knative_host and not reader.is_enabled(Switch.TAG_ROUTING):
         if not controller.routes.has_providers:
-            return Hint("KServe's own routes do not select a tag", "use the tag's host")
+            return _explain_unread_header(service, selector, routes, declared)
         cause = f"--compat turns off tag routing, so {service.ref} has no tag {selector.tag!r}"
         return Hint(cause, "add +tag-routing to --compat")
     if selector.tag not in declared:
@@ -60,6 +62,27 @@ def explain_for_inference_service(
     if is_standard:
         return _explain_standard_tag(service, selector, routes, reader)
     return _explain_revision_tag(service, selector, routes)
+
+
+def _explain_unread_header(
+    service: InferenceService,
+    selector: TagSelector,
+    routes: Sequence[TagRoute],
+    declared: Sequence[str],
+) -> Hint | None:
+    """KServe passes the header on to Knative, which reads it only behind a feature flag."""
+    if selector.tag not in declared:
+        return _explain_unknown(service.ref, selector.tag, declared)
+    tagged = tag_components.list_tagged(service, selector.tag, routes)
+    if not tagged and selector.tag == PREVIOUS_TAG:
+        return _explain_missing_previous(service)
+    component = selector.component or "predictor"
+    if tagged and component not in tagged:  # the feature would not help
+        return tag_components.explain_revisions(service, selector, tagged[0], routes)
+    redirect = "use the tag's own host"
+    if route := tag_components.find_host_route(service, component, selector.tag, routes):
+        redirect = tag_components.format_redirect(service, component, route)
+    return Hint(_NEEDS_FEATURE, f"{_ENABLE_FEATURE}, or {redirect}")
 
 
 def _explain_standard_tag(
@@ -111,10 +134,7 @@ def explain_for_knative_service(
     if selector.tag not in declared:
         return _explain_unknown(ref_of(obj), selector.tag, declared)
     if selector.header and not any(route.header for route in routes):
-        return Hint(
-            "Knative reads the header only with the feature tag-header-based-routing",
-            "enable that feature in the ConfigMap config-features, or use the tag's own host",
-        )
+        return Hint(_NEEDS_FEATURE, f"{_ENABLE_FEATURE}, or use the tag's own host")
     return _explain_selector(ref_of(obj), selector, routes)
 
 

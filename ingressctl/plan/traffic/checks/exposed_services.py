@@ -28,6 +28,10 @@ from ingressctl.plan.traffic.entry_points import EntryPoint
 
 _GUARD_CODES = (codes.GATEWAY_REQUIRES_LOGIN, codes.POLICY_DENIES_REQUEST)
 _INTERNAL_WORDS = ("internal", "private", "local")
+_STALLED_GRAPH = (
+    "KServe updates a graph only while all its services are ready, so delete the graph, or make "
+    "them ready with the graph labeled cluster-local"
+)
 
 
 def list_restricted(context: CheckContext, changed: Collection[Ref] | None) -> set[Ref]:
@@ -109,7 +113,7 @@ def _suggest_closing(service: Ref, reader: Reader) -> str:
     obj = reader.get(service) or {}
     if get_text(obj, "status", "deploymentMode") not in ("Standard", "RawDeployment"):
         if has_knative_local_label(obj):
-            return "delete the Knative Services of its removed or renamed components"
+            return _suggest_for_labeled(obj, reader)
         return f"label it {inferenceservices.KNATIVE_VISIBILITY}=cluster-local"
     routes = [
         f"{ref.kind.lower()}/{ref.name}"
@@ -123,6 +127,32 @@ def _suggest_closing(service: Ref, reader: Reader) -> str:
     if labels_of(obj).get(inferenceservices.KSERVE_VISIBILITY) == "cluster-local":
         return f"KServe does not delete existing routes; after the label is applied, run {deletion}"
     return f"label it {label}, and then run {deletion}"
+
+
+def _suggest_for_labeled(obj: Raw, reader: Reader) -> str:
+    """In Knative mode, KServe leaves public only what it no longer manages, or cannot update."""
+    service = inferenceservices.parse_lenient(obj)
+    if service is None:
+        return _STALLED_GRAPH
+    current = {service.object_name(name) for name, _ in service.components}
+    owned = map(ref_of, reader.owned(owner_of(obj)))
+    former = [
+        ref.name for ref in owned if ref.group_kind == KNATIVE_SERVICE and ref.name not in current
+    ]
+    if not former:
+        return "make every component ready, because KServe updates its routes only then"
+    deletion = f"kubectl delete -n {service.namespace} ksvc/{' ksvc/'.join(former)}"
+    return f"KServe keeps former components; once nothing in the cluster calls them, run {deletion}"
+
+
+def _is_stalled(graph: Ref, reader: Reader) -> bool:
+    """Return whether KServe cannot update a graph, because a step's service has no address."""
+    spec = inferencegraphs.parse_lenient(reader.get(graph) or {})
+    if spec is None or reader.settings.controller.workloads.obeys_flags:
+        return False
+    names = filter(None, (target.serviceName for target in inferencegraphs.iter_targets(spec)))
+    services = (reader.get(Ref(*inferenceservices.KIND, graph.namespace, name)) for name in names)
+    return any(obj and not get_text(obj, "status", "address", "url") for obj in services)
 
 
 def _find_private_part(point: EntryPoint, reader: Reader) -> Ref | None:
@@ -174,6 +204,8 @@ def _is_guarded(point: EntryPoint, tracer: Tracer) -> bool:
 
 def _suggest_fix(publisher: Ref, reader: Reader) -> str:
     if publisher.group_kind == inferencegraphs.KIND:
+        if _is_stalled(publisher, reader):
+            return _STALLED_GRAPH
         return remedies.offer(
             reader.settings.controller,
             "label the graph cluster-local",

@@ -10,7 +10,7 @@ from ingressctl.api.formats.mappings import list_items
 from ingressctl.api.knative import autoscaler_config, autoscaling, autoscaling_hints
 from ingressctl.api.kserve import configmaps, inferencegraphs
 from ingressctl.api.kserve.inferenceservices import MODE_ANNOTATION, InferenceService
-from ingressctl.api.refs import Raw, Ref, annotations_of
+from ingressctl.api.refs import Raw, Ref, annotations_of, uid_of
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.source.checks import get_spec
 from ingressctl.finding_codes import codes
@@ -82,8 +82,11 @@ def _check(
     step = context.steps.get(ref)
     mode = (step.outcome.status or {}).get("deploymentMode") if step else None
     if mode == "Standard":
-        yield from _check_knative_annotations(ref, scaled)
-        errors = _check_standard(scaled)
+        earlier = context.base.previous
+        is_deployed = bool(uid_of(context.base.get(ref) or {}) or (earlier and earlier.get(ref)))
+        or_knative = "" if is_deployed else f", or {_USE_KNATIVE}"  # the mode cannot be changed
+        yield from _check_knative_annotations(ref, scaled, or_knative)
+        errors = _check_standard(scaled, or_knative)
     elif mode == "Knative" and not scaled.path.startswith("spec.canary"):
         errors = _check_knative(scaled, dropped, ref.group_kind == inferencegraphs.KIND, context)
     else:
@@ -95,20 +98,20 @@ def _to_finding(ref: Ref, error: FieldError) -> Finding:
     return Finding.of_error(codes.WORKLOAD_SETTING_HAS_NO_EFFECT, ref, error)
 
 
-def _check_knative_annotations(ref: Ref, scaled: _Scaled) -> Iterator[Finding]:
+def _check_knative_annotations(ref: Ref, scaled: _Scaled, or_knative: str) -> Iterator[Finding]:
     """Many manifests keep Knative's tuning in Standard mode, so only lost bounds are warnings."""
     for key in scaled.annotations:
         if key.startswith(autoscaling.PREFIX):
             field = _FIELDS.get(autoscaling_hints.find_name(key))
-            remedy = f"set {field} instead" if field else f"remove it, or {_USE_KNATIVE}"
+            remedy = f"set {field} instead" if field else f"remove it{or_knative}"
             message = f"annotation {key} has no effect in Standard mode"
             finding = _to_finding(ref, FieldError(message, scaled.locate(key), remedy))
             yield finding.lower_if(field not in ("minReplicas", "maxReplicas"))
 
 
-def _check_standard(scaled: _Scaled) -> Iterator[FieldError]:
+def _check_standard(scaled: _Scaled, or_knative: str) -> Iterator[FieldError]:
     yield from scaled.report_fields(
-        "containerConcurrency", "in Standard mode", f"remove it, or {_USE_KNATIVE}"
+        "containerConcurrency", "in Standard mode", f"remove it{or_knative}"
     )
     name = scaled.annotations.get(CLASS_ANNOTATION, "hpa")
     metrics = list_items(scaled.spec.get("autoScaling"), "metrics")
@@ -127,7 +130,7 @@ def _check_standard(scaled: _Scaled) -> Iterator[FieldError]:
     has_own_metric = any(metric.get("external") or metric.get("podmetric") for metric in metrics)
     if name == "hpa":
         why = "the HorizontalPodAutoscaler of Standard mode keeps one replica"
-        yield from scaled.report_zero(why, f"use 1, or {_USE_KNATIVE}")
+        yield from scaled.report_zero(why, f"use 1{or_knative}")
         if has_own_metric:
             message = "the autoscaler class hpa ignores External and PodMetric metrics"
             remedy = f"set the annotation {CLASS_ANNOTATION} to keda"

@@ -1,0 +1,1 @@
+"""Advice is tested by following it."""

@@ -6,6 +6,8 @@ import re
 from pathlib import Path
 from typing import Any
 
+from tools.docs import long_commands
+
 DOCS = Path(__file__).resolve().parents[2] / "docs"
 PARENT_LINK = re.compile(r"\[(?P<text>[^\]]+)\]\((?P<path>\.\./[\w./-]+)(?:#[\w-]+)?\)")
 LIST_CONTINUATION = re.compile(r"^\d\. .*\n(?:(?:   .*)?\n)*", re.MULTILINE)
@@ -17,7 +19,7 @@ def on_page_markdown(markdown: str, *, page: Any, **_: Any) -> str:
     folder = Path(page.file.abs_src_path).parent
     markdown = PARENT_LINK.sub(lambda link: _unlink_repository_file(link, folder), markdown)
     # Python-Markdown needs a blank line around a table, and four spaces inside a list item.
-    markdown = MARKER.sub("", markdown)
+    markdown = long_commands.wrap(MARKER.sub("", markdown))
     return LIST_CONTINUATION.sub(lambda item: item[0].replace("\n   ", "\n    "), markdown)
 
 

@@ -1,8 +1,28 @@
 """Decide which controllers run before a change, and which run after it.
 
-The baseline has the controllers that the flags, the project file, the cluster or its own files
-describe, in that order. If the input installs other ones, those run after the change. Only a flag
-overrules them, because it applies to both sides.
+A *platform* is a release of KServe, together with the set-up and the settings of ingressctl. The
+baseline's platform is in the first of these states that applies (`_find_baseline`):
+
+    State       Evidence                                     Set-up
+    detected    The objects of a cluster, or of its dump     The one that they show
+    declared    The baseline's files install ingressctl      That of its flags or chart values
+    KServe      The files of either side install KServe      KServe alone
+    unknown     None                                         The default
+
+Its release is the first known one of: the running controller's, the one that the baseline installs,
+the one that the input installs, and the one that the stored objects suggest. So a first
+installation of KServe is no upgrade.
+
+The input changes that platform by one or both of two transitions:
+
+    Transition            The input installs                     Effect
+    _replace_ingressctl   ingressctl with other settings         They replace the former ones
+    _upgrade_kserve       A release that acts differently        It replaces the installed one
+
+States and transitions are layers of flag values, which `controller_setup.resolve` combines. The
+command line comes first, because it applies to both sides. The transitions follow, then the project
+file, which describes the baseline, and last the baseline's own evidence. `list_differences` gives
+the simulation of the baseline the settings that the transitions have changed.
 """
 
 from __future__ import annotations
@@ -31,6 +51,18 @@ _PLATFORM_FIELDS = (
 """The fields of `Settings` that can differ between the two sides."""
 
 
+class _Platform(Record):
+    """What is known about the controllers on one side of a change."""
+
+    layers: tuple[Layer, ...]
+    """The flag values below those of the command line, in order of precedence."""
+    release: FoundRelease | None
+    evidence: tuple[Evidence, ...] = ()
+    """What shows who runs the services, the baseline's first."""
+    kserve_installer: str = ""
+    """What installs KServe in the files, if nothing else shows a set-up."""
+
+
 class Resolver(Record):
     """Resolves both set-ups. `stated` is the set-up of the flags and the project file alone."""
 
@@ -48,53 +80,53 @@ class Resolver(Record):
 
         `old` is what the baseline's files install, and `new` is what the input installs.
         """
+        before = self._find_baseline(base, old, new)
+        after = _upgrade_kserve(self._replace_ingressctl(before, new.ingressctl), new.kserve)
+        setup = self._apply(before)
+        return setup, setup if after is before else self._apply(after)
+
+    def _find_baseline(
+        self, base: Snapshot, old: DeclaredControllers, new: DeclaredControllers
+    ) -> _Platform:
+        """Return the platform before the change, and warn if the project file contradicts it."""
         running = kserve_release.read_running(base)
         controller_setup.warn_of_other_release(self.project, running, self.printer)
-        installed = running or _get_if_known(old.kserve)
-        release = installed or _get_if_known(new.kserve) or kserve_release.infer(base)
+        known = running or _get_if_known(old.kserve) or _get_if_known(new.kserve)
+        platform = _Platform((self.project,), known or kserve_release.infer(base))
+
         detected = setup_detection.detect(base)
-        evidence = detected or old.ingressctl
-        layers = [self.project, *self._to_layers(evidence)]
-        if detected:
-            controller_setup.warn_of_contradictions(self.project, layers[-1], self.printer)
-        kserve = None if evidence else old.kserve or new.kserve
-        before = self._apply(layers, release, kserve, (evidence,))
+        if evidence := detected or old.ingressctl:
+            layer = self._to_layer(evidence)
+            if detected:
+                controller_setup.warn_of_contradictions(self.project, layer, self.printer)
+            return replace(platform, layers=(self.project, layer), evidence=(evidence,))
+        kserve = old.kserve or new.kserve
+        return replace(platform, kserve_installer=kserve.source) if kserve else platform
 
-        edits = []
-        upgrade = _get_if_known(new.kserve)
-        if upgrade and installed and not _act_alike(upgrade, installed):
-            edits.append(Layer(upgrade.source, {"kserve_release": upgrade.version}))
-        is_replaced = _identify(new.ingressctl) not in ((), _identify(evidence))
-        replacement = new.ingressctl if is_replaced else None
-        for layer in self._to_layers(replacement):
-            defaults = {"setup": "routes", "provider": ""}
-            edits.append(replace(layer, values={**defaults, **layer.values}))
-        if not edits:
-            return before, before
-        return before, self._apply([*edits, *layers], release, kserve, (evidence, replacement))
+    def _replace_ingressctl(self, platform: _Platform, new: Evidence | None) -> _Platform:
+        if new is None or _identify(new) in ((), *map(_identify, platform.evidence)):
+            return platform
+        # What the new controller leaves unset must not be inherited from the former one.
+        layer = self._to_layer(new)
+        layer = replace(layer, values={"setup": "routes", "provider": "", **layer.values})
+        return replace(
+            platform, layers=(layer, *platform.layers), evidence=(*platform.evidence, new)
+        )
 
-    def _to_layers(self, evidence: Evidence | None) -> list[Layer]:
-        if evidence is None:
-            return []
-        return [controller_setup.read_cluster(evidence, self.stated.providers, self.printer)]
+    def _to_layer(self, evidence: Evidence) -> Layer:
+        return controller_setup.read_cluster(evidence, self.stated.providers, self.printer)
 
-    def _apply(
-        self,
-        layers: list[Layer],
-        release: FoundRelease | None,
-        kserve: FoundRelease | None,
-        evidence: tuple[Evidence | None, ...],
-    ) -> ResolvedSetup:
+    def _apply(self, platform: _Platform) -> ResolvedSetup:
         """Resolve the layers, and add the controller's settings that the CLI has no flags for."""
         setup = controller_setup.resolve(
             self.stated.reconcile_flags,
             self.flags,
-            *layers,
-            release=release,
-            kserve_installer=kserve.source if kserve else "",
+            *platform.layers,
+            release=platform.release,
+            kserve_installer=platform.kserve_installer,
         )
         settings = setup.settings
-        for controller in (item.controller for item in evidence if item and item.controller):
+        for controller in (item.controller for item in platform.evidence if item.controller):
             if settings.controller.routes.has_providers:
                 settings = controllers.adopt_gateway(settings, controller)
             if not self._previews_network_layer(setup, controller):
@@ -123,13 +155,17 @@ def _get_if_known(release: FoundRelease | None) -> FoundRelease | None:
     return release if release and not release.is_assumed else None
 
 
-def _act_alike(first: FoundRelease, second: FoundRelease) -> bool:
-    return releases.find(first.version) == releases.find(second.version)
+def _upgrade_kserve(platform: _Platform, declared: FoundRelease | None) -> _Platform:
+    old, new = platform.release, _get_if_known(declared)
+    if not (old and new) or releases.find(old.version) == releases.find(new.version):
+        return platform
+    layer = Layer(new.source, {"kserve_release": new.version})
+    return replace(platform, layers=(layer, *platform.layers))
 
 
-def _identify(evidence: Evidence | None) -> tuple[object, ...]:
+def _identify(evidence: Evidence) -> tuple[object, ...]:
     """Return the settings of an ingressctl controller that a prediction follows, if known."""
-    if evidence is None or evidence.controller is None:
+    if evidence.controller is None:
         return ()
     controller = evidence.controller
     return (

@@ -350,6 +350,24 @@ Fix: Let ingressctl write the workloads, with `--write routes,workloads`. Otherw
 gateway for those services with a `labelSelector` in `config-istio`.
 """
 
+PROBED_SERVICE_SELECTS_NO_PODS = define(
+    "IC5072",
+    "warning",
+    "Knative probes a Service without pods",
+    "config-gateway names {service} for Gateway {gateway}, but it selects no pods in the input, so "
+    "no Knative route becomes ready",
+    "in config-gateway, name the Service that selects the pods of {pods}",
+)
+"""Cause: With Gateway API as its network layer, Knative probes each route at the pods of the
+Service that `config-gateway` names. That Service selects none of the workloads in the input,
+although the input has the Gateway's own pods.
+
+Example: `config-gateway` still names `istio-ingressgateway`, but Istio deploys the Gateway `edge`
+with the Service `edge-istio`.
+
+Fix: Set `service` to the Gateway's own Service.
+"""
+
 OBJECT_NOT_OWNED = define(
     "IC5101",
     "error",

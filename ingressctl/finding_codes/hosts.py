@@ -427,6 +427,38 @@ Fix: In a VirtualService, put the more specific rule first. In an HTTPRoute, cha
 host, or delete the rule.
 """
 
+RULE_ORDER_UNKNOWN = define(
+    "IC2205",
+    "warning",
+    "rule order depends on the gateway",
+    "rule {rule} gets no requests if the gateway ranks the regular expression of {winner} above "
+    "it; that order is not checked",
+    "send a request to see which rule answers, or use an Exact path or a host of its own",
+)
+"""Cause: Gateway API leaves the rank of a regular expression to each implementation. ingressctl
+knows it for Istio and Envoy Gateway. For any other gateway, it assumes that regular expressions
+come before prefixes.
+
+Example: The gateway's class is not in the input.
+
+```yaml
+apiVersion: gateway.networking.k8s.io/v1
+kind: HTTPRoute
+metadata: {name: api}
+spec:
+  parentRefs: [{name: edge}]
+  hostnames: [models.example.com]
+  rules:
+    - matches: [{path: {type: RegularExpression, value: ^/.*$}}]
+      backendRefs: [{name: stable, port: 80}]
+    - matches: [{path: {type: PathPrefix, value: /beta}}]
+      backendRefs: [{name: beta, port: 80}]
+```
+
+Fix: Add the Gateway and its GatewayClass to the input. If the order is still unknown, test it with
+a request, or avoid the overlap.
+"""
+
 LOCAL_HOST_ON_PUBLIC_GATEWAY = define(
     "IC2301",
     "error",

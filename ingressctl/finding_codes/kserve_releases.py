@@ -122,3 +122,21 @@ to 0.16.
 
 Fix: After the upgrade, patch the status as the `help` line says. Or upgrade directly to 0.19.
 """
+
+RUNNING_SERVICE_CHANGES_MODE = define(
+    "IC7459",
+    "warning",
+    "a running service changes its mode",
+    "this release of KServe records no mode, so the running service moves from {old} to {new} "
+    "mode and gets other URLs; whether its old objects keep serving is not checked",
+    "annotate the service with serving.kserve.io/deploymentMode: {old}, or delete and recreate it",
+)
+"""Cause: Before 0.15.1, KServe resolves the deployment mode at every reconcile. A new default or
+annotation therefore also moves the running services. KServe deletes none of their old objects,
+some of which have the names that the new mode needs.
+
+Example: On KServe 0.14, `defaultDeploymentMode` changes from `Serverless` to `RawDeployment` while
+a service without the annotation is running.
+
+Fix: Annotate the running services with their mode before you change the default.
+"""

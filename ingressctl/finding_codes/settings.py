@@ -502,3 +502,18 @@ spec:
 Fix: Check with `kubectl explain` that the cluster's CRD has the field. If so, upgrade ingressctl.
 If not, remove the field.
 """
+
+CONFIG_IN_UNREAD_NAMESPACE = define(
+    "IC1171",
+    "warning",
+    "KServe does not read this ConfigMap",
+    "KServe reads its configuration only in its own namespace, {read}, so this copy has no effect",
+    "make the change in the ConfigMap of namespace {read}",
+)
+"""Cause: KServe's controller reads `inferenceservice-config` in the namespace of its Deployment.
+A ConfigMap with that name in another namespace is valid, and changes nothing.
+
+Example: Kubeflow runs KServe in `kubeflow`, and a manifest from KServe's guides names `kserve`.
+
+Fix: Put the settings in the ConfigMap beside KServe's Deployment, and delete the copy.
+"""

@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
+
 from ingressctl.api.formats.mappings import get_mapping, get_text, list_items
 from ingressctl.api.kserve import releases
-from ingressctl.api.refs import Raw, labels_of
+from ingressctl.api.refs import Raw, labels_of, ref_of
 
 NAME = "kserve-controller-manager"
 """The name of its Deployment."""
@@ -18,6 +20,12 @@ def is_running(deployment: Raw) -> bool:
     """Return whether a Deployment is that of KServe's controller, and is not scaled to zero."""
     has_labels = LABELS.items() <= labels_of(deployment).items()
     return has_labels and get_mapping(deployment, "spec").get("replicas") != 0
+
+
+def find_namespace(deployments: Iterable[Raw]) -> str:
+    """Return the namespace of the only running controller, whose ConfigMap it reads, or ""."""
+    namespaces = {ref_of(obj).namespace for obj in deployments if is_running(obj)}
+    return namespaces.pop() if len(namespaces) == 1 else ""
 
 
 def may_change_release(before: Raw, after: Raw) -> bool:

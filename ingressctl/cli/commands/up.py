@@ -16,7 +16,7 @@ from ingressctl.api.kserve import configmaps
 from ingressctl.api.records import replace
 from ingressctl.cli import diagnostics, options, up_options
 from ingressctl.cli.exit_status import CommandError, Problem
-from ingressctl.cli.inputs import command_context, manifest_files
+from ingressctl.cli.inputs import assumptions, command_context, manifest_files
 from ingressctl.cli.output import console
 from ingressctl.cli.output.console import Printer
 from ingressctl.core import deferred
@@ -89,6 +89,11 @@ def command(
         reconcile_flags = _set_model_host(reconcile_flags, model_host)
         if against == "cluster":
             raise CommandError.of("up does not read a cluster", "pass --against DIR or git:REF")
+        if reconcile_flags.setup in assumptions.KSERVE_ROUTE_SETUPS:
+            raise CommandError.of(
+                "up always serves ingressctl's routes, which differ from those of KServe alone",
+                "omit --setup; explain --setup kserve shows where KServe sends a request",
+            )
         deferred.load_all()
         loader = _Loader(input_flags, reconcile_flags, output_flags)
         run = UpRunner(
@@ -134,7 +139,7 @@ class _Loader:
         self.output_flags = replace(self.output_flags, quiet=True)
         try:
             context = command_context.build(
-                self.input_flags, self.reconcile_flags, ENVOY, base, printer
+                self.input_flags, self.reconcile_flags, ENVOY, base, printer, command="up"
             )
         except CommandError as error:
             reasons = (InputProblem(item.cause, item.remedy, item.where) for item in error.problems)

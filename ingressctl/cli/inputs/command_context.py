@@ -24,6 +24,7 @@ from ingressctl.api.refs import Raw, Ref, controller_ref, kind_of, ref_of, uid_o
 from ingressctl.cli import options, templates
 from ingressctl.cli.exit_status import CommandError
 from ingressctl.cli.inputs import (
+    assumptions,
     borrowed_inputs,
     change_notices,
     cluster_domain,
@@ -116,13 +117,15 @@ def build(
     with_descendants: bool = False,
     reconciles_base: bool = False,
     as_written: bool = False,
+    command: str = "",
 ) -> CommandContext:
     """Load the inputs and the base snapshot. Raises CommandError.
 
     Set `whole` if the command covers the entire base, not only the inputs. `with_descendants` also
     reads Pods, Revisions and similar kinds in the selected namespace. `reconciles_base` means that
     the command simulates a cluster's objects even if there are no inputs. A command that edits
-    files needs them `as_written`, with no kustomization applied.
+    files needs them `as_written`, with no kustomization applied. `command` is the name of one that
+    sets `provider_flags` itself, and so uses ingressctl's routes in any set-up.
     """
     directory = project_lookup.find_directory(input_flags, base.against)
     project_lookup.report_unused(input_flags, directory, printer)
@@ -146,6 +149,7 @@ def build(
         as_written=as_written,
         use_all=False,
         compares=False,
+        command=command,
     )
     with closing(contexts):
         return next(contexts)
@@ -171,6 +175,7 @@ def build_each(
     use_all: bool = True,
     may_skip: bool = False,
     compares: bool = True,
+    command: str = "",
 ) -> Generator[CommandContext, None, None]:
     """Like `build`, but yield a context for each environment, or for each release of a cluster.
 
@@ -179,6 +184,7 @@ def build_each(
     `compares` means that the command reports the change, and not only the state after it.
     """
     from_flags = controller_setup.read_flags(reconcile_flags, provider_flags)
+    from_flags = replace(from_flags, source=command or from_flags.source)
     from_project = project_lookup.to_layer(project)
     setup = controller_setup.resolve(reconcile_flags, from_flags, from_project)
     cluster_reader.parse_duration(base.request_timeout)  # validate it even when offline
@@ -214,6 +220,13 @@ def build_each(
                 context = part.build_context(whole=whole, compares=compares)
                 context = replace(context, environment=label if is_one_of_several else "")
                 _report_context(context, part.setup, printer)
+                reader, overlaid = context.read(context.overlay.snapshot), context.overlay
+                if command:
+                    assumptions.report_served_routes(
+                        command, reader, overlaid, from_project, printer
+                    )
+                elif not part.setup.sources:
+                    assumptions.report_default_setup(reader, overlaid, printer)
                 yield context
                 printer.print_setup()
     finally:  # before an error, it shows which cluster was read
@@ -349,10 +362,33 @@ class _Loader:
             domain = configured or cluster_domain.detect_in_objects(self.baseline.snapshot)
             self.settings = replace(self.settings, cluster_domain=domain)
         has_config = config_location.has_config(self.sources.documents)
+        has_config = has_config and not self._find_kserve_namespace()
         if not (self.reconcile_flags.config_namespace or has_config):
             self.baseline, self.settings = installation_reader.use_controller_config(
                 self.baseline, self.settings, self.base, self.printer
             )
+
+    def _find_kserve_namespace(self) -> str:
+        """Return where KServe runs after the change, or "" if it does not write the routes."""
+        if self.reconcile_flags.config_namespace or not self.settings.kserve_alone:
+            return ""
+        inputs = (item.obj for item in self.sources.documents if kind_of(item.obj) == DEPLOYMENT)
+        stored = self.baseline.snapshot.list(DEPLOYMENT, None, kserve_controller.LABELS)
+        return kserve_controller.find_namespace(inputs) or kserve_controller.find_namespace(stored)
+
+    def _select_config(self, base_settings: Settings) -> Settings:
+        """Use the ConfigMap beside KServe. If KServe is unknown, the input's is the one in use."""
+        located, namespace = self._locate_input_config(base_settings), self._find_kserve_namespace()
+        ref = Ref(*CONFIG_MAP, namespace, config_location.CONFIG_MAP)
+        if namespace and self.baseline.snapshot.get(ref):
+            return replace(located, config_namespace=namespace)
+        former = ref._replace(namespace=base_settings.config_namespace)
+        if located.config_namespace != former.namespace and self.baseline.snapshot.get(former):
+            self.printer.setup_line.assume(
+                f"that the controller reads namespace {located.config_namespace} "
+                f"(the baseline has {former}; see --config-namespace)"
+            )
+        return located
 
     def _detect_serving(self, *, reconciles_base: bool) -> None:
         if not self.on_cluster:
@@ -391,7 +427,7 @@ class _Loader:
             ),
             flag=self.reconcile_flags.config_namespace,
         )
-        self.settings = self._locate_input_config(base_settings)
+        self.settings = self._select_config(base_settings)
         platform = dict(self.base_platform)
         if self._has_moved_config(base_settings):
             platform["config_namespace"] = base_settings.config_namespace
@@ -534,6 +570,10 @@ def _report_context(context: CommandContext, setup: ResolvedSetup, printer: Prin
     report_unused_templates(overlaid, settings, provider_flags, printer)
     if context.uses_defaults:  # offline, a missing ConfigMap is normal
         printer.setup_line.assume("KServe's defaults")
+    elif not _is_config_missing(overlaid, settings):
+        assumptions.report_domain(context.read(overlaid.snapshot), printer)
+    if not context.on_cluster:
+        assumptions.report_writers(overlaid, printer)
     if any(ref.group_kind == kinds.INFERENCE_SERVICE for ref in settings.fresh):
         printer.setup_line.assume("ready workloads")
 

@@ -41,7 +41,9 @@ def use_controller_config(
     baseline: BaseSnapshot, settings: Settings, base: options.BaselineFlags, printer: Printer
 ) -> tuple[BaseSnapshot, Settings]:
     """Switch to the ConfigMaps that the installed controller reads. Raises CommandError."""
-    namespaces = {item.config_namespace for item in controllers.find(baseline.snapshot)}
+    # A controller that leaves the services' routes to KServe does not configure them.
+    installed = () if settings.kserve_alone else controllers.find(baseline.snapshot)
+    namespaces = {item.config_namespace for item in installed}
     if not namespaces and (kserve := setup_detection.find_kserve(baseline.snapshot)):
         namespaces = {ref_of(kserve).namespace}  # KServe reads its own namespace
     if len(namespaces) != 1 or settings.config_namespace in namespaces:

@@ -10,10 +10,16 @@ from ingressctl.cli.exit_status import CommandError
 from ingressctl.cli.inputs.command_context import CommandContext
 from ingressctl.core.kinds import HTTP_ROUTE
 from ingressctl.core.snapshot import Reader
-from ingressctl.core.table import Request
-from ingressctl.plan.explain import model_headers, model_requests, no_route_hints, tracer
+from ingressctl.core.table import NoRoute, Request
+from ingressctl.plan.explain import (
+    model_headers,
+    model_requests,
+    no_route_hints,
+    service_ports,
+    tracer,
+)
 from ingressctl.plan.explain.checks import certificate_checks
-from ingressctl.plan.explain.hints import causes
+from ingressctl.plan.explain.hints import addresses, causes
 from ingressctl.plan.routing import effective_state
 from ingressctl.plan.routing.host_tables import HostTables
 
@@ -80,13 +86,18 @@ def _trace_with_hints(
         raise CommandError.of(f"--via: {error}", "choose one of them, or omit --via") from None
     fresh_settings = replace(settings, fresh=settings.fresh | context.overlay.fresh)
     reader = Reader(snapshot, fresh_settings, providers=providers)
+    explanation = service_ports.apply(explanation, reader)
     hints = causes.list_hints(explanation, reader, context.now)
     catch_all = causes.describe_catch_all(explanation, reader)
-    if explanation.missed or catch_all:
-        # Without a known cause, look for unready services and similar hosts.
-        hints = hints or no_route_hints.build_hints(
+    if explanation.missed or catch_all or _has_only_wildcards(explanation):
+        diagnosis = no_route_hints.diagnose(
             request, context.overlay, settings, now=context.now, providers=providers
         )
+        # Without a known cause, name unready services and similar hosts.
+        hints = hints or diagnosis.hints
+        if assumption := diagnosis.assumption:
+            explanation = replace(explanation, assumption=assumption.cause)
+            hints = (f"help: {assumption.fix}", *hints)
     if explanation.missed:
         return replace(explanation, hints=hints)
     if catch_all:
@@ -97,6 +108,13 @@ def _trace_with_hints(
         explanation, snapshot, settings, now=context.now, providers=providers
     )
     return replace(explanation, findings=(*explanation.findings, *found), hints=hints)
+
+
+def _has_only_wildcards(explanation: tracer.Explanation) -> bool:
+    """Return whether a request to an address fails at routes that accept any host."""
+    answers = [attempt.answer for attempt in explanation.attempts]
+    is_unrouted = all(isinstance(answer, NoRoute) for answer in answers)
+    return is_unrouted and addresses.is_address(explanation.request.bare_host)
 
 
 def _find_model_header(

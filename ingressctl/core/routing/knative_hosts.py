@@ -36,10 +36,15 @@ def select_domain(labels: Mapping[str, str], *, reader: Reader) -> str:
     """
     if labels.get(VISIBILITY) == CLUSTER_LOCAL:
         return f"svc.{reader.settings.cluster_domain}"
-    if _get_configmap("config-domain", reader) is None and not _is_serving_cluster(reader):
+    if is_domain_assumed(reader):
         return ASSUMED_DOMAIN
     matching = [entry for entry in list_domains(reader) if set(entry.selector) <= labels.items()]
     return min(matching, key=lambda entry: (-len(entry.selector), entry.name)).name
+
+
+def is_domain_assumed(reader: Reader) -> bool:
+    """Return whether the snapshot lacks a config-domain that the cluster may have."""
+    return _get_configmap("config-domain", reader) is None and not _is_serving_cluster(reader)
 
 
 def list_domains(reader: Reader) -> tuple[Domain, ...]:

@@ -30,7 +30,12 @@ def render_text(explanation: Explanation, *, trace: bool = False) -> str:
     lines = [f"{request.method} {request.scheme}://{request.host}{request.path}", ""]
     if explanation.private:
         lines += ["Reachable only inside the cluster: no public gateway serves this host.", ""]
-    if not explanation.attempts:
+    if explanation.assumption:
+        lines += [
+            f"Not checked. No predicted route has this host, but {explanation.assumption}.",
+            "",
+        ]
+    elif not explanation.attempts:
         lines += ["No route matches this host, so a gateway would respond with 404.", ""]
     for attempt in explanation.attempts:
         lines += [*_format_attempt(attempt, "", trace), *_format_effective_timeouts(attempt), ""]
@@ -180,6 +185,7 @@ def as_json(explanation: Explanation) -> dict[str, Any]:
         "private": explanation.private,
         "attempts": [_attempt_to_json(attempt) for attempt in explanation.attempts],
         **({"calls": list(map(_call_to_json, explanation.calls))} if explanation.calls else {}),
+        **({"assumption": explanation.assumption} if explanation.assumption else {}),
         "hints": list(explanation.hints),
         "findings": [_finding_to_json(finding) for finding in explanation.findings],
     }

@@ -116,6 +116,8 @@ class Explanation(Record):
     findings: tuple[Finding, ...] = ()
     private: bool = False
     hints: tuple[str, ...] = ()
+    assumption: str = ""
+    """Why the cluster may have a route for the host although the input has none, or ""."""
     calls: tuple[CallTrace, ...] = ()
     """The calls with which the final backends pass the request on to a predictor."""
 

@@ -9,6 +9,7 @@ from __future__ import annotations
 import difflib
 from collections.abc import Iterator, Mapping, Set
 from datetime import datetime
+from typing import NamedTuple
 
 from ingressctl.api.kserve import inferenceservices
 from ingressctl.api.kserve.inferencegraphs import KIND as GRAPH
@@ -22,7 +23,8 @@ from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.core.table import Request
 from ingressctl.finding_codes import codes
-from ingressctl.plan.explain.hints import addressees
+from ingressctl.plan.explain.hints import addressees, addresses
+from ingressctl.plan.explain.hints.hint import Hint
 from ingressctl.plan.manifests.overlay import Overlay
 from ingressctl.plan.routing.host_index import ANY_HOST, list_host_patterns
 from ingressctl.plan.simulate import engine, prediction
@@ -53,6 +55,13 @@ STANDARD_MODES = frozenset({"Standard", "RawDeployment"})
 """Deployment modes that do not use Knative's domain."""
 
 
+class Diagnosis(NamedTuple):
+    """The hints for an unmatched request, and the assumption without which a route may match."""
+
+    hints: tuple[str, ...]
+    assumption: Hint | None = None
+
+
 def build_hints(
     request: Request,
     overlaid: Overlay,
@@ -61,18 +70,36 @@ def build_hints(
     now: datetime,
     providers: Mapping[str, Provider],
 ) -> tuple[str, ...]:
-    """Return hints for an unmatched request, most specific first."""
+    """Return only the hints of `diagnose`. Programs for earlier releases call this."""
+    return diagnose(request, overlaid, settings, now=now, providers=providers).hints
+
+
+def diagnose(
+    request: Request,
+    overlaid: Overlay,
+    settings: Settings,
+    *,
+    now: datetime,
+    providers: Mapping[str, Provider],
+) -> Diagnosis:
+    """Find out why no route matches a request, and whether that rests on an assumption."""
     simulation = _simulate_candidates(request, overlaid, settings, now, providers)
+    reader = Reader(simulation.snapshot, settings, providers=providers)
+    header = addresses.explain_missing_header(request, reader)
+    if header and addresses.is_address(request.bare_host):
+        return Diagnosis(header.lines)
     if denied := tuple(_explain_denied_host(request, simulation)):
-        return denied
+        return Diagnosis(denied)
     if withdrawn := tuple(_explain_withdrawn_routes(request, simulation)):
-        return withdrawn
+        return Diagnosis(withdrawn)
     waiting = tuple(_explain_unrouted_services(request, simulation, _list_route_kinds(providers)))
     waiting += tuple(_explain_unrouted_graphs(request, simulation))
-    return (
-        *waiting,
-        *_suggest_hosts(request.bare_host, _list_served_hosts(simulation, providers, settings)),
-    )
+    hosts = _list_served_hosts(simulation, providers, settings)
+    hints = (*waiting, *_suggest_hosts(request.bare_host, hosts), *(header.lines if header else ()))
+    is_served = request.bare_host in hosts
+    if not is_served and (domain := addresses.explain_assumed_domain(request, hosts, reader)):
+        return Diagnosis(hints, domain)
+    return Diagnosis(hints)
 
 
 def _suggest_hosts(host: str, served_hosts: Set[str]) -> Iterator[str]:

@@ -23,6 +23,7 @@ from ingressctl.plan.routing import cluster_dns
 from ingressctl.plan.routing.gateway_topology import MESH, GatewayTopology
 
 MAX_HOPS = 8
+_ISTIO = "istio"
 
 Authenticate = Callable[[Access, Request], Authentication]
 
@@ -86,6 +87,7 @@ class Walker:
     ) -> None:
         self._topology, self._list_tables = topology, list_tables
         self._evaluate, self._authenticate = evaluate, authenticate
+        self._is_istio_only = cache(topology.is_istio_beside_kourier)
         self.find_gateway = cache(topology.find_gateway)
         """Return the gateway that a target points to, or "" for an ordinary backend."""
 
@@ -160,6 +162,14 @@ class Walker:
                 is_loop = visit in seen or len(seen) >= MAX_HOPS
                 is_inside = entry in self._topology.private and request.entry in table.entries
                 if not is_loop:
-                    then = self._visit(sent, None, (*seen, visit), authenticate, is_inside)
+                    only = self._find_only_table(table, split, sent)
+                    then = self._visit(sent, only, (*seen, visit), authenticate, is_inside)
             edges.append(Edge(split, share, sent, hop.location, refusal, is_loop, then))
         return tuple(edges)
+
+    def _find_only_table(self, table: Table, split: WeightedBackend, sent: Request) -> Table | None:
+        """Return Istio's routes if a VirtualService forwards to a gateway that has no others."""
+        if table.provider != _ISTIO or not self._is_istio_only(split.target):
+            return None
+        tables = self._list_tables(sent.bare_host)
+        return next((item for item in tables if item.provider == _ISTIO), Table(_ISTIO, ()))

@@ -2,16 +2,32 @@
 
 from __future__ import annotations
 
-from ingressctl.api.refs import Ref
-from ingressctl.core.snapshot import Snapshot
+from ingressctl.api.formats.mappings import get_mapping
+from ingressctl.api.knative import autoscaler_config
+from ingressctl.api.knative.autoscaling import Annotations
+from ingressctl.api.refs import Ref, annotations_of
+from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.core.source.checks import get_spec
 from ingressctl.extensions.serving.resources import SERVERLESS_SERVICE
+from ingressctl.plan.checks import knative_services
+
+_CAPACITY = "target-burst-capacity"
 
 
 def is_in_path(namespace: str, revision: str, snapshot: Snapshot) -> bool | None:
     """Return whether the revision's ServerlessService is in Proxy mode, or None if it has none."""
     obj = snapshot.get(Ref(*SERVERLESS_SERVICE.identity, namespace, revision))
     return None if obj is None else get_spec(obj).get("mode") == "Proxy"
+
+
+def is_always_in_path(service: Ref, reader: Reader) -> bool:
+    """Return whether a Service is that of a revision which gateways never connect to directly."""
+    owner = knative_services.find_revision_owner(service, reader.snapshot)
+    if owner is None:
+        return False
+    annotations = Annotations(annotations_of(get_mapping(owner, "spec", "template")))
+    default = reader.config(reader.settings.knative_namespace, autoscaler_config.NAME, _CAPACITY)
+    return (annotations.get(_CAPACITY) or default or "").strip() in ("-1", "-1.0")
 
 
 def format_path(uses_activator: bool | None) -> str:

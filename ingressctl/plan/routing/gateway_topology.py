@@ -19,6 +19,7 @@ from ingressctl.core.kinds import (
     GATEWAY,
     HTTP_PROXY,
     HTTP_ROUTE,
+    INFERENCE_SERVICE,
     ISTIO_GATEWAY,
     LLM_INFERENCE_SERVICE,
     SERVICE,
@@ -88,6 +89,20 @@ class GatewayTopology(Record):
                 name = str(obj["spec"].get("externalName") or "").rstrip(".")
         return self.by_host.get(name) or self._find_behind_placeholder(name)
 
+    def is_istio_beside_kourier(self, target: Target) -> bool:
+        """Return whether a target is Istio's local gateway, while Kourier has Knative's routes.
+
+        Both gateways have the same name in route tables.
+        """
+        reader, host = self.reader, get_dns_name(target, self.reader)
+        if host == envoy_gateways.get_local(reader.settings).host:
+            return False
+        of_istio = gateways.find_for_class(gateways.ISTIO_CLASS, reader).local
+        is_istio = any(host == service for _, service in of_istio)
+        return (
+            is_istio and is_in_use("kourier", reader) and host not in _map_kourier_services(reader)
+        )
+
     def is_addressed(self, entry: str, host: str) -> bool:
         """Return whether clients that call an in-cluster host connect to a gateway."""
         ref = cluster_dns.parse_service_host(host, self.reader.settings.cluster_domain)
@@ -134,10 +149,18 @@ def discover(reader: Reader) -> GatewayTopology:
     by_host |= {service: name for name, service in (*knative.public, *knative.local) if service}
     ingress = config.load_ingress_or_default(reader)
     if ingress.localGateway:
-        private.add(_normalize(ingress.localGateway))
-        for service in (ingress.localGatewayService, ingress.knativeLocalGatewayService):
-            if service:
-                by_host[service] = _normalize(ingress.localGateway)
+        name = _normalize(ingress.localGateway)
+        private.add(name)
+        is_qualified = "/" in name
+        if not is_qualified:  # Istio looks for it in the namespace of each route
+            private.update(
+                f"{ref_of(obj).namespace}/{name}" for obj in reader.list(INFERENCE_SERVICE)
+            )
+        for service in filter(
+            None, (ingress.localGatewayService, ingress.knativeLocalGatewayService)
+        ):
+            if is_qualified or service not in by_host:
+                by_host[service] = name
     # KServe's default may name another Gateway for this Service than the one that Knative binds.
     has_config = reader.exists(
         Ref("", "ConfigMap", reader.settings.knative_namespace, "config-istio")
@@ -180,7 +203,7 @@ def discover(reader: Reader) -> GatewayTopology:
 
 def _map_kourier_services(reader: Reader) -> dict[str, str]:
     """Kourier's manifests, the operator and OpenShift each install it in another namespace."""
-    if not _is_in_use("kourier", reader):
+    if not is_in_use("kourier", reader):
         return {}
     settings = reader.settings
     services = {
@@ -217,10 +240,10 @@ def _iter_llm_gateways(reader: Reader) -> Iterator[tuple[str, GatewayService]]:
 
 def _uses_only(ingress_class: str, reader: Reader) -> bool:
     """Return whether a class is in use instead of Istio's, which is the default."""
-    return _is_in_use(ingress_class, reader) and not gateways.is_class_in_use("istio", reader)
+    return is_in_use(ingress_class, reader) and not gateways.is_class_in_use("istio", reader)
 
 
-def _is_in_use(ingress_class: str, reader: Reader) -> bool:
+def is_in_use(ingress_class: str, reader: Reader) -> bool:
     """Return whether config-network or a KIngress selects a class."""
     is_default = gateways.read_default_class(reader) == ingresses.expand_class(ingress_class)
     return is_default or gateways.is_class_in_use(ingress_class, reader)
@@ -239,7 +262,7 @@ def _list_local_istio_gateways(reader: Reader) -> set[str]:
 
 def find_contour_classes(reader: Reader) -> gateways.KnativeGateways:
     """Return the classes in config-contour. A class that serves both visibilities is public."""
-    is_used = reader.has_any(HTTP_PROXY) or _is_in_use("contour", reader)
+    is_used = reader.has_any(HTTP_PROXY) or is_in_use("contour", reader)
     try:
         found = contour_config.load(reader) if is_used else None
     except configmaps.ConfigError:

@@ -124,6 +124,7 @@ def build_report(
         risks=(
             *kserve_shifts.check(certain, models, new.reader),
             *gateway_moves.check(certain, old, new),
+            *kserve_shifts.check_modes(before, after, settings),
             *started_rollouts.check(base, preview.simulation),
         ),
     )
@@ -187,9 +188,14 @@ def _is_unsure(change: TrafficChange, unreadable: Container[Ref]) -> bool:
 def group_changes(changes: Iterable[TrafficChange]) -> list[ChangeGroup]:
     """Group equal changes, most serious kind first. An owner's own public URL leads its others."""
     grouped: dict[tuple[ChangeKind, str], list[TrafficChange]] = {}
-    for change in sorted(
-        changes, key=lambda item: (not item.is_public, item.owner, len(item.host))
-    ):
+    changes = tuple(changes)
+    in_order = dict.fromkeys(change.owner for change in changes)
+    position = {owner: index for index, owner in enumerate(in_order)}
+
+    def rank(change: TrafficChange) -> tuple[bool, int, int]:
+        return (not change.is_public, position[change.owner], len(change.host))
+
+    for change in sorted(changes, key=rank):
         grouped.setdefault((change.kind, _generalize(change)), []).append(change)
     groups = []
     for (kind, general_detail), members in grouped.items():

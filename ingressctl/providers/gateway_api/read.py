@@ -114,6 +114,11 @@ def detect_profile(entry: str, reader: Reader) -> ImplementationProfile:
     return ENVOY_GATEWAY if behavior.is_serving(entry, reader) else ENVOY
 
 
+def has_known_order(entry: str, reader: Reader) -> bool:
+    """Return whether it is known how a Gateway ranks regular expressions against other paths."""
+    return detect_profile(entry, reader) is not ENVOY
+
+
 def _add_route(obj: Raw, parent: Raw, builder: _TableBuilder) -> None:
     by_entry: dict[str, tuple[TableRule, ...]] = {}
     for result in route_attachment.attach_route(

@@ -20,6 +20,7 @@ from ingressctl.core.source.checks import CheckContext, get_age_key, get_spec
 from ingressctl.core.table import Table, TableRule, VirtualHost, patterns
 from ingressctl.finding_codes import codes
 from ingressctl.plan.checks import rule_coverage
+from ingressctl.plan.routing import match_order
 from ingressctl.providers.ingress import read as ingresses
 from ingressctl.providers.istio.gateways import MESH, qualify_name
 
@@ -133,13 +134,16 @@ def _check_unreachable_rules(
         and (obj := context.snapshot.get(ref))
         and not controller_of(obj)
     }
-    relevant = (host for host in hosts if any(rule.source in written for rule in host.rules))
+    relevant = [host for host in hosts if any(rule.source in written for rule in host.rules)]
     for late, early in rule_coverage.list_unreachable(relevant):
         if late.source in written and _get_action(late) != _get_action(early):
             refs = dict.fromkeys((late.source, early.source))
-            yield Finding.of(
-                codes.UNREACHABLE_RULE, *refs, rule=late.name, winner=f"{early.source} {early.name}"
+            entries = (entry for host in relevant if late in host.rules for entry in host.entries)
+            is_assumed = any(
+                match_order.is_assumed(early, late, entry, context.reader) for entry in entries
             )
+            code = codes.RULE_ORDER_UNKNOWN if is_assumed else codes.UNREACHABLE_RULE
+            yield Finding.of(code, *refs, rule=late.name, winner=f"{early.source} {early.name}")
 
 
 def _get_action(rule: TableRule) -> tuple[object, ...]:

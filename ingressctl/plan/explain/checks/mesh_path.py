@@ -23,6 +23,7 @@ from ingressctl.finding_codes import codes
 from ingressctl.plan.checks import knative_services
 from ingressctl.plan.explain.checks import authorization
 from ingressctl.plan.installation import controllers
+from ingressctl.plan.routing import activator_path
 from ingressctl.providers.istio import gateways as istio_gateways
 from ingressctl.providers.istio import mesh
 from ingressctl.providers.istio.mesh import Pods
@@ -49,7 +50,7 @@ def check_istio_hop(
 ) -> Iterator[Finding]:
     """Check the connection from an Istio proxy. `caller` is its namespace, or "" if unknown."""
     pods = _find_pods(service, reader)
-    if caller:
+    if caller and not activator_path.is_always_in_path(service, reader):
         yield from _check_authorization(pods, caller, "the gateway", reader)
     host = naming.internal_host(service.name, service.namespace, reader.settings.cluster_domain)
     client = caller or ROOT_NAMESPACE
@@ -68,6 +69,8 @@ def check_istio_hop(
 
 def check_envoy_hop(service: Ref, reader: Reader) -> Iterator[Finding]:
     """Check the connection from the built-in gateway, which has a sidecar only as a second hop."""
+    if activator_path.is_always_in_path(service, reader):
+        return  # `check_activator_hops` covers the connections that are made instead
     pods, is_second_hop = _find_pods(service, reader), envoy_hop.load(reader) is not None
     gateways = _list_deployments("gateway", reader)
     if caller := find_envoy_caller(reader):

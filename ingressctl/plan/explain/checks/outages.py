@@ -118,6 +118,8 @@ def _check_path(
         return _select_worst(direct, _check_transformer(service, reader))
     # Knative switches between both paths with the load. It starts with the activator's.
     buffered = _check_connection(connection_ends.find_activator(reader), service, port, reader)
+    if activator_path.is_always_in_path(service, reader):
+        return buffered
     is_bypassed = (
         activator_path.is_in_path(service.namespace, service.name, reader.snapshot) is False
     )

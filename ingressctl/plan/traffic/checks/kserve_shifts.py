@@ -5,15 +5,17 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 
 from ingressctl.api.formats.mappings import get_text
-from ingressctl.api.kserve import inferenceservices, rollouts
+from ingressctl.api.kserve import configmaps, inferenceservices, rollouts
 from ingressctl.api.kserve.inferenceservices import InferenceService
 from ingressctl.api.kserve.releases import Feature
 from ingressctl.api.refs import Ref, controller_ref
 from ingressctl.core import finding_facts
 from ingressctl.core.model import Service
 from ingressctl.core.results.outcome import Finding
+from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Reader
 from ingressctl.finding_codes import codes
+from ingressctl.plan.simulate.engine import Simulation
 from ingressctl.plan.traffic.model import TrafficChange
 from ingressctl.plan.traffic.served_models import ServedModels
 
@@ -39,6 +41,26 @@ def check(
             key = (finding.code, change.owner, finding_facts.SHIFTED_BACKEND.read(finding))
             found.setdefault(key, finding)
     return tuple(found.values())
+
+
+def check_modes(before: Simulation, after: Simulation, settings: Settings) -> Iterator[Finding]:
+    """Report the running services that an old release of KServe moves to the other mode."""
+    if settings.controller.has(Feature.RECORDED_MODE):
+        return
+    old = _map_modes(before)
+    for ref, mode in _map_modes(after).items():
+        if old.get(ref, mode) != mode:
+            yield Finding.of(codes.RUNNING_SERVICE_CHANGES_MODE, ref, old=old[ref], new=mode)
+
+
+def _map_modes(simulation: Simulation) -> dict[Ref, str]:
+    """Return each service's mode, under the name that the old releases accept."""
+    return {
+        step.ref: configmaps.OLD_MODE_NAMES.get(mode, mode)
+        for step in simulation.steps
+        if step.ref.group_kind == inferenceservices.KIND
+        and (mode := get_text(step.outcome.status, "deploymentMode"))
+    }
 
 
 def _check_tag(change: TrafficChange, after: Reader) -> Iterator[Finding]:

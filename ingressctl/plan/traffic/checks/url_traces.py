@@ -47,6 +47,7 @@ _CAUSE_CODES = frozenset(
         codes.BACKEND_NOT_IN_INPUT,
         codes.DOMAIN_NOT_CLAIMED,
         codes.LOCAL_GATEWAYS_DIFFER,
+        codes.ISTIO_ROUTE_OVER_OTHER_LAYER,
         codes.HOST_NOT_REWRITTEN_FOR_KNATIVE,
         codes.LOCAL_GATEWAY_NOT_CONFIGURED,
         codes.REFERENCE_TO_RENAMED_BACKEND,

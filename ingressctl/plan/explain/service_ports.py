@@ -1,0 +1,56 @@
+"""Compare the port of an in-cluster URL with the Service of the gateway that its host leads to.
+
+The route tables ignore that port, because the Service maps it to the one of a listener.
+"""
+
+from __future__ import annotations
+
+from ingressctl.api.formats.mappings import get_mapping, get_text, list_items
+from ingressctl.api.records import replace
+from ingressctl.core.model import Service
+from ingressctl.core.snapshot import Reader
+from ingressctl.core.table import NoRoute, Request
+from ingressctl.plan.explain.gateway_selection import DEFAULT_PORTS
+from ingressctl.plan.explain.model import Attempt, Explanation
+from ingressctl.plan.routing import cluster_dns, gateway_topology
+
+_NO_RESPONSE = 502
+
+
+def apply(explanation: Explanation, reader: Reader) -> Explanation:
+    """Return a trace that fails at a closed port, or that is unknown if the Service is."""
+    request = explanation.request
+    port = request.port or DEFAULT_PORTS[request.scheme]
+    if port == cluster_dns.HTTP_PORT or explanation.missed or not explanation.private:
+        return explanation
+    gateway, host = _find_gateway(request, reader)
+    ref = cluster_dns.parse_service_host(host, reader.settings.cluster_domain)
+    if ref is None:
+        return explanation
+    ports = [item.get("port") for item in list_items(get_mapping(reader.get(ref), "spec"), "ports")]
+    if port in ports:
+        return explanation
+    if not ports:
+        reason = f"the host leads to {ref}, which is not in the input and may lack port {port}"
+        attempts = (replace(item, unknown=item.unknown or reason) for item in explanation.attempts)
+        return replace(explanation, attempts=tuple(attempts))
+    error = (
+        f"connection fails: the host leads to {ref}, which has no port {port}, only "
+        f"{', '.join(map(str, ports))}"
+    )
+    answer = NoRoute(gateway, _NO_RESPONSE, (), request.bare_host)
+    failed = Attempt(
+        explanation.attempts[0].provider, gateway, request, answer, connection_error=error
+    )
+    return replace(explanation, attempts=(failed,), findings=(), calls=())
+
+
+def _find_gateway(request: Request, reader: Reader) -> tuple[str, str]:
+    """Return the gateway that a host is an alias of, and the DNS name of its Service, or ""."""
+    ref = cluster_dns.parse_service_host(request.bare_host, reader.settings.cluster_domain)
+    if ref is None:
+        return "", ""
+    topology = gateway_topology.discover(reader)
+    gateway = topology.find_gateway(Service(ref.namespace, ref.name))
+    alias = get_text(reader.get(ref), "spec", "externalName")
+    return gateway, gateway and (alias or dict(topology.knative_local).get(gateway, ""))

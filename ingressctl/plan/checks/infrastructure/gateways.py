@@ -9,11 +9,9 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ingressctl.api.kserve.configmaps import ConfigError
 from ingressctl.api.refs import Ref, ref_of
 from ingressctl.core import presence
 from ingressctl.core.kinds import (
-    CONFIG_MAP,
     GATEWAY,
     GATEWAY_CLASS,
     GRPC_ROUTE,
@@ -21,7 +19,6 @@ from ingressctl.core.kinds import (
     INGRESS,
     INGRESS_CLASS,
     ISTIO_GATEWAY,
-    KNATIVE_SERVICE,
     LISTENER_SET,
     VIRTUAL_SERVICE,
 )
@@ -30,8 +27,6 @@ from ingressctl.core.snapshot import Kind
 from ingressctl.core.source.checks import CheckContext, get_spec
 from ingressctl.finding_codes import codes
 from ingressctl.plan.manifests import overlay
-from ingressctl.plan.routing import gateway_topology, pod_templates
-from ingressctl.providers.gateway_api.knative import config as knative_config
 from ingressctl.providers.istio import gateways as istio
 
 
@@ -41,7 +36,6 @@ def check(context: CheckContext) -> Iterator[Finding]:
         yield from _check_parents_exist(kind, context)
     yield from _check_ingress_classes(context)
     yield from _check_gateway_health(context)
-    yield from _check_probed_services(context)
 
 
 def check_deleted(deleted: frozenset[Ref], context: CheckContext) -> Iterator[Finding]:
@@ -163,31 +157,3 @@ def _check_gateway_health(context: CheckContext) -> Iterator[Finding]:
                     condition=condition["type"],
                     text=condition.get("message") or condition.get("reason") or "",
                 )
-
-
-def _check_probed_services(context: CheckContext) -> Iterator[Finding]:
-    """Report a Service in config-gateway that selects no pods, although its Gateway has some."""
-    reader = context.reader
-    if not (reader.has_any(KNATIVE_SERVICE) and gateway_topology.is_in_use("gateway-api", reader)):
-        return
-    try:
-        config = knative_config.load(reader)
-    except ConfigError:  # has its own finding
-        return
-    for item in dict.fromkeys((config.public, config.local)):
-        service = reader.get(item.service) if item.service else None
-        selector = pod_templates.get_selector(service or {})
-        if item.service is None or not selector:
-            continue
-        if pod_templates.find(selector, reader, item.service.namespace):
-            continue
-        labels = {f"{GATEWAY[0]}/gateway-name": item.ref.name}
-        if pods := pod_templates.find(labels, reader, item.ref.namespace):
-            yield Finding.of(
-                codes.PROBED_SERVICE_SELECTS_NO_PODS,
-                item.service,
-                Ref(*CONFIG_MAP, reader.settings.knative_namespace, knative_config.NAME),
-                service=str(item.service),
-                gateway=item.entry.name,
-                pods=str(pods[0].ref),
-            )

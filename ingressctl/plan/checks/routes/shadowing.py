@@ -19,8 +19,7 @@ from ingressctl.core.source import route_tables
 from ingressctl.core.source.checks import CheckContext, get_age_key, get_spec
 from ingressctl.core.table import Table, TableRule, VirtualHost, patterns
 from ingressctl.finding_codes import codes
-from ingressctl.plan.checks import rule_coverage
-from ingressctl.plan.routing import match_order
+from ingressctl.plan.checks import match_order, rule_coverage
 from ingressctl.providers.ingress import read as ingresses
 from ingressctl.providers.istio.gateways import MESH, qualify_name
 

@@ -28,6 +28,7 @@ from ingressctl.plan.traffic.checks import (
     graph_steps,
     mesh_checks,
     partial_protection,
+    probed_services,
     traced_urls,
 )
 from ingressctl.plan.traffic.checks.traced_urls import TracedUrl
@@ -63,6 +64,7 @@ _PATH_CHECKS = (
     partial_protection.check,
     detached_policies.check,
     pool_checks.check,
+    probed_services.check,
 )
 """The checks that need the route tables and policies which `explain` evaluates."""
 

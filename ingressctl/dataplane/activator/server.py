@@ -15,6 +15,7 @@ from ingressctl.dataplane.activator.grpc_server import Call, GrpcServer
 from ingressctl.dataplane.activator.revision import ActiveRevision
 from ingressctl.extensions.autoscaling import interface
 from ingressctl.extensions.autoscaling.decision import TICK_SECONDS
+from ingressctl.extensions.serving.activator import header_protocol
 
 
 class ActivatorServer:
@@ -58,7 +59,9 @@ class ActivatorServer:
     async def _handle(self, call: Call) -> None:
         request = await Request.receive(call)
         name = call.metadata.get(interface.REVISION_METADATA, "")
-        if name in self._revisions:
+        if reply := header_protocol.answer_probe(request.headers, ""):
+            request.respond(*reply)
+        elif name in self._revisions:
             await self._revisions[name].serve(request)
         else:
             request.respond(HTTPStatus.SERVICE_UNAVAILABLE, f"{name}: unknown revision")

@@ -40,6 +40,8 @@ INSPECTED = (
 )
 """The only request headers that Envoy shows to the activator."""
 
+PROBE_HEADERS = (PROBE, _HASH)
+
 NAME = "activator"
 _MAX_LENGTH_DIGITS = 20
 _SERVICE_HOST = re.compile(r"([^.]+)\.([^.]+)\.svc(?:\.[^:]*)?(?::\d+)?")

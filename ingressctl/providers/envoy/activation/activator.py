@@ -21,7 +21,7 @@ from envoy.extensions.upstreams.http.v3.http_protocol_options_pb2 import HttpPro
 
 from ingressctl.core.model import COMMAND_HEADER
 from ingressctl.extensions.autoscaling import interface
-from ingressctl.extensions.serving.activator import affinity
+from ingressctl.extensions.serving.activator import affinity, header_protocol
 from ingressctl.providers.envoy import names
 from ingressctl.providers.envoy.listener import listeners
 from ingressctl.providers.envoy.models import scripts
@@ -50,7 +50,8 @@ def build_clusters(socket_path: str) -> tuple[cluster_pb2.Cluster, ...]:
 
 def build_listener(revision: str, address: Address, command_number: int) -> listener_pb2.Listener:
     """Return the listener that accepts a revision's requests under ``up --run``."""
-    processor = build_processor({interface.REVISION_METADATA: revision}, [affinity.HEADER])
+    headers = (affinity.HEADER, *header_protocol.PROBE_HEADERS)
+    processor = build_processor({interface.REVISION_METADATA: revision}, headers)
     processor.allow_mode_override = True  # the activator can ask for the start of a response
     http = build_connection_manager({PROCESSOR_FILTER: processor})
     set_routes(http.route_config, [build_route(_REPLICAS)])

@@ -28,7 +28,13 @@ RETRY_SECONDS = 2.0
 
 _CONTROL_LABEL = "ingressctl-probe-no-such-host"
 _USER_AGENT = {"User-Agent": f"ingressctl-probe/{__version__}"}
-_TRANSIENT = (Outcome.NO_ROUTE, Outcome.SERVER_ERROR, Outcome.NO_RESPONSE, Outcome.THROTTLED)
+_TRANSIENT = (
+    Outcome.NO_ROUTE,
+    Outcome.SERVER_ERROR,
+    Outcome.NO_RESPONSE,
+    Outcome.TIMEOUT,
+    Outcome.THROTTLED,
+)
 
 
 class Options(Record):
@@ -70,6 +76,7 @@ class _Port:
     def __init__(self, probes: Sequence[Probe], sender: Sender, options: Options) -> None:
         self._probes, self._sender, self._options = probes, sender, options
         self._origin, self.address = URL(probes[0].origin), str(probes[0].address)
+        self._sample = min(probes, key=lambda item: (item.url.is_in_cluster, item.url.is_private))
         self._next_turn = 0.0
         self._silences: list[Response] = []
         self._has_responded = False
@@ -99,12 +106,10 @@ class _Port:
 
         await asyncio.gather(*(work() for _ in range(CONCURRENCY)))
 
-    async def sign_unknown_host(self) -> Signature | None:
+    async def sign_unknown_host(self, path: str = f"/{_CONTROL_LABEL}") -> Signature | None:
         """Return how the port treats a host without a route, in the domain of the public ones."""
-        model = min(self._probes, key=lambda probe: (probe.url.is_in_cluster, probe.url.is_private))
-        domain = model.url.host.partition(".")[2] or "invalid"
-        host, path = f"{_CONTROL_LABEL}.{domain}", f"/{_CONTROL_LABEL}"
-        request = replace(model.request, host=host, path=path)
+        domain = self._sample.url.host.partition(".")[2] or "invalid"
+        request = replace(self._sample.request, host=f"{_CONTROL_LABEL}.{domain}", path=path)
         response = await self._send(request, KNATIVE_HEADERS, tls=False)
         return observations.sign(request, response) if response.status else None
 
@@ -116,7 +121,13 @@ class _Port:
         certificate_error = response.failure if response.is_untrusted else ""
         if certificate_error:
             response = await self._send(request, headers, tls=False)
+        if response.is_timeout and not self._has_responded:  # a firewall drops the port's packets
+            response = replace(response, is_timeout=False)
         observed = observations.observe(request, response, controls)
+        # Another application's wildcard route may treat each path differently.
+        if probe.expected.has_catch_all and observed.status and not observed.is_generic:
+            same_path = filter(None, [await self.sign_unknown_host(request.path)])
+            observed = observations.observe(request, response, [*controls, *same_path])
         return replace(observed, certificate_error=certificate_error)
 
     async def _send(

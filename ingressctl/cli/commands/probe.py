@@ -94,11 +94,10 @@ def command(
         failed = diagnostics.report_failures(state, context, printer, exit_flags)
 
         with progress.Progress("Planning the requests", quiet=printer.quiet) as display:
-            tables, routing = gateway_state.load(state, context, given)
+            tables, routing, discovery = gateway_state.load(state, context, given)
             selected = _select(target, input_flags.namespace, context, tables.reader)
-            plan = probes.build_plan(routing, selected, given, wakes=wake)
-            names = [name for address in plan.discovered for name in address.gateways]
-            gateway_state.check_names(given, names)
+            plan = probes.Planner(routing, discovery, wakes=wake).build(selected, given)
+            gateway_state.check_names(given, plan.discovered)
             observed = _send(plan, sending)
             display.step = "Looking for causes"
             causes = Causes(tables, context.now, partial(check.list_findings, context))
@@ -140,6 +139,7 @@ def _send(plan: probes.Plan, sending: probing.Options) -> Sequence[Observation]:
 
 def _check_dns(plan: probes.Plan, seconds: float) -> list[Finding]:
     hosts = {probe.url.host for probe in plan.probes if probe.is_required}
-    hosts.update(item.host for item in (*plan.discovered, *(p.address for p in plan.probes)))
+    hosts.update(probe.address.host for probe in plan.probes)
+    hosts.update(address.host for address in plan.discovered)
     resolved = asyncio.run(probing.resolve(hosts - {""}, seconds))
     return list(verdicts.check_dns(plan, resolved))

@@ -3,34 +3,45 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from typing import NamedTuple
 
 from ingressctl.cli.exit_status import CommandError
 from ingressctl.cli.inputs.command_context import CommandContext
-from ingressctl.plan.probing.addresses import GivenOrigin
+from ingressctl.core.snapshot import Snapshot
+from ingressctl.plan.probing.addresses import Address, GivenOrigin
+from ingressctl.plan.probing.discovery import Discovery
 from ingressctl.plan.routing.effective_state import EffectiveState
 from ingressctl.plan.routing.host_tables import HostTables
 from ingressctl.plan.traffic.routing_state import RoutingState
 
 
+class GatewayState(NamedTuple):
+    """The route tables by host and as a whole, and the addresses of their gateways."""
+
+    tables: HostTables
+    routing: RoutingState
+    discovery: Discovery
+
+
 def load(
     state: EffectiveState, context: CommandContext, given: Sequence[GivenOrigin]
-) -> tuple[HostTables, RoutingState]:
-    """Return the tables by host and as a whole. Raises CommandError."""
-    # Anyone can write an address into a file, so only a cluster's own are trusted.
+) -> GatewayState:
+    """Read the routes of a state. Raises CommandError."""
     if not context.on_cluster and not given:
         raise CommandError.of(
             "without a cluster, the gateway's address is unknown",
             "pass it with --gateway; for ingressctl up, that is --gateway 127.0.0.1:8080",
         )
     tables = HostTables(context.read(state.snapshot), state.extra_tables)
-    return tables, RoutingState(tables.build_all(), tables.reader)
+    routing = RoutingState(tables.build_all(), tables.reader)
+    stored = context.overlay.base if context.on_cluster else Snapshot.of(())
+    return GatewayState(tables, routing, Discovery(routing, context.read(stored)))
 
 
-def check_names(given: Sequence[GivenOrigin], known: Sequence[str]) -> None:
+def check_names(given: Sequence[GivenOrigin], known: Sequence[Address]) -> None:
     """Raise CommandError if --gateway names a gateway that serves none of the URLs."""
-    for origin in given:
-        if origin.gateway and origin.gateway not in known:
-            names = ", ".join(sorted(set(filter(None, known)))) or "none"
-            raise CommandError.of(
-                "--gateway names an unknown gateway", f"omit the name, or use one of: {names}"
-            )
+    for name in filter(None, (origin.gateway for origin in given)):
+        if not any(address.has_gateway(name) for address in known):
+            names = sorted({str(gateway) for address in known for gateway in address.gateways})
+            remedy = f"omit the name, or use one of: {', '.join(names) or 'none'}"
+            raise CommandError.of("--gateway names an unknown gateway", remedy)

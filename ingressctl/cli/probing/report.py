@@ -75,7 +75,7 @@ def _result_to_json(result: Result) -> dict[str, Any]:
         "url": probe.text,
         "path": probe.url.path,
         "address": probe.origin,
-        "gateways": list(filter(None, probe.address.gateways)),
+        "gateways": [gateway.name for gateway in probe.address.gateways if gateway.name],
         "expected": _describe_expected(result),
         "outcome": observed.outcome.value,
         "status": observed.status or None,

@@ -22,9 +22,11 @@ from ingressctl.finding_codes import codes
 from ingressctl.plan.explain.gateway_selection import DEFAULT_PORTS
 from ingressctl.plan.explain.model import Attempt, Explanation, Leaf, iter_leaves
 from ingressctl.plan.probing import addresses, observations, verdicts
-from ingressctl.plan.probing.addresses import Address, GivenOrigin
+from ingressctl.plan.probing.addresses import Address, Gateway, GivenOrigin
+from ingressctl.plan.probing.discovery import Discovery, is_public
 from ingressctl.plan.probing.observations import Observation, Outcome
 from ingressctl.plan.routing.effective_state import EffectiveState
+from ingressctl.plan.traffic import backend_owners
 from ingressctl.plan.traffic.routing_state import RoutingState
 
 _FORWARDED, _NO_RESPONSE, _UNKNOWN = "a backend's response", "no response", "unknown"
@@ -66,10 +68,10 @@ def send(
 ) -> Exchange:
     """Send the request as the user gave it, to one address. Raises CommandError."""
     given = flags.parse_origins()
-    _, routing = gateway_state.load(state, context, given)
-    address = _choose_address(request, explanation, given, routing)
+    _, routing, discovery = gateway_state.load(state, context, given)
+    address = _choose_address(request, explanation, given, routing, discovery)
     attempts = explanation.attempts
-    own = [item for item in attempts if {item.entry, *item.also} & {*address.gateways}] or attempts
+    own = [item for item in attempts if _list_gateways(item) & {*address.gateways}] or attempts
     predictions = _predict(own[0]) if own else ["404"]
     predicted = " or ".join(predictions)
 
@@ -96,19 +98,28 @@ def send(
 
 
 def _choose_address(
-    request: Request, explanation: Explanation, given: Sequence[GivenOrigin], routing: RoutingState
+    request: Request,
+    explanation: Explanation,
+    given: Sequence[GivenOrigin],
+    routing: RoutingState,
+    discovery: Discovery,
 ) -> Address:
     """Return one address, since a request may have an effect. A given one goes first."""
-    traced = [name for item in explanation.attempts for name in (item.entry, *item.also)]
-    gateways = traced or list(filter(routing.is_public, routing.topology.configured))
+    traced = {gateway for item in explanation.attempts for gateway in _list_gateways(item)}
     # A local gateway may share its pods, but not its port, with a public one.
-    discovered = [
-        item if any(map(routing.is_public, item.gateways)) else Address("", item.gateways)
-        for item in addresses.discover(gateways, routing)
-    ]
-    gateway_state.check_names(given, gateways)
+    public = [gateway for gateway in traced if is_public(gateway.name, routing)]
+    discovered = discovery.find(public) if traced else discovery.find_configured()
+    gateway_state.check_names(given, discovered)
     candidates = addresses.override(discovered, given, request.scheme)
-    return max(candidates, key=lambda item: bool(item.host), default=Address("", ()))
+    for hop in (hop for leaf in explanation.leaves[:1] for hop in leaf.hops[:1]):
+        owner = backend_owners.find_root(hop.rule.source, routing.reader)
+        candidates = addresses.select(candidates, owner)
+    nowhere = Address("", tuple(sorted(traced)))
+    return max(candidates, key=lambda item: bool(item.host), default=nowhere)
+
+
+def _list_gateways(attempt: Attempt) -> set[Gateway]:
+    return {Gateway(name, attempt.provider) for name in (attempt.entry, *attempt.also)}
 
 
 async def _fetch(
@@ -139,5 +150,4 @@ def _agrees(observed: Observation, predictions: Sequence[str]) -> bool:
         return True
     if observed.outcome is Outcome.ANSWERED and _FORWARDED in predictions:
         return True
-    is_backend_404 = observed.outcome is Outcome.ANSWERED and observed.status == 404
-    return not is_backend_404 and str(observed.status or _NO_RESPONSE) in predictions
+    return str(observed.status or _NO_RESPONSE) in predictions

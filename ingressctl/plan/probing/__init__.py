@@ -1,6 +1,7 @@
 """Plan the requests of `ingressctl probe`, and judge their responses.
 
-`urls` lists what to ask for, and `addresses` where. `probes` pairs them, with what the routes
-predict. `cluster.probing` sends the requests, and `observations` names what each response means.
-`verdicts` turns those into findings, to which `causes` adds what `explain` and `check` know.
+`urls` lists what to ask for, and `discovery` finds the `addresses`. `probes` pairs them, with the
+`expectations` from the routes. `cluster.probing` sends the requests, and `observations` names what
+each response means. `verdicts` turns those into findings, to which `causes` adds what `explain` and
+`check` know.
 """

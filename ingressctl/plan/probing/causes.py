@@ -76,11 +76,12 @@ class Causes:
             if not last.answer.virtual_host:
                 yield from (f"{item.source}: {item.reason}" for item in last.answer.losers)
         checked = self._checked.get(probe.url.service, ())
-        yield from (_quote(item) for item in checked if findings.get_level(item) == "error")
+        errors = (item for item in checked if findings.get_level(item) == "error")
+        yield from (f"check reports {_quote(item)}" for item in errors)
         if explanation.missed:
             yield "; ".join(causes.list_hints(explanation, self._reader, self._now))
             yield f"no route has the host {probe.url.host}; see ingressctl get routes"
-        yield from (f"possibly {_quote(item)}" for item in checked)
+        yield from (f"check warns {_quote(item)}" for item in checked)
 
     def _trace(self, probe: Probe) -> Explanation:
         try:

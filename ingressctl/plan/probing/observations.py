@@ -21,6 +21,7 @@ MAX_TEXT_LENGTH = 120
 _REFUSALS = (401, 403, 407)
 _LOGIN_REDIRECTS = (302, 303, 307)
 _GO_NOT_FOUND = b"404 page not found"
+_NGINX_PAGE = b"<center>nginx"
 _ENVOY_BACKEND_HEADER = "x-envoy-upstream-service-time"
 
 
@@ -35,6 +36,8 @@ class Outcome(Enum):
     THROTTLED = "throttled"
     SERVER_ERROR = "server error"
     NO_RESPONSE = "no response"
+    TIMEOUT = "timeout"
+    """No response in time, which unlike a refused connection does not show a closed host."""
     NOT_SENT = "not sent"
 
 
@@ -92,10 +95,13 @@ def sign(request: Request, response: Response) -> Signature:
 def observe(request: Request, response: Response, controls: Collection[Signature]) -> Observation:
     """Interpret a response, given the control responses of its address."""
     if not response.status:
-        return Observation(Outcome.NO_RESPONSE, detail=response.failure[:MAX_TEXT_LENGTH])
+        outcome = Outcome.TIMEOUT if response.is_timeout else Outcome.NO_RESPONSE
+        return Observation(outcome, detail=response.failure[:MAX_TEXT_LENGTH])
     is_from_knative = HASH_HEADER.lower() in response.headers
     is_generic = not is_from_knative and sign(request, response) in controls
     outcome = _classify(request, response, controls, is_generic=is_generic)
+    if outcome is Outcome.REFUSED:  # a login page differs each time
+        is_generic = any(item.status == response.status for item in controls)
     has_target = outcome in (Outcome.REDIRECTED, Outcome.REFUSED)
     return Observation(
         outcome,
@@ -139,7 +145,10 @@ def _is_gateway_404(response: Response, controls: Collection[Signature]) -> bool
     if response.status != HTTPStatus.NOT_FOUND or response.failure:
         return False
     server = response.headers.get("server", "")
-    if server and "envoy" not in server and all(server != item.server for item in controls):
+    if not controls and _NGINX_PAGE in response.content:
+        return True
+    gateway_servers = {item.server for item in controls} or {server}
+    if server and "envoy" not in server and server not in gateway_servers:
         return False
     if response.content.strip() == _GO_NOT_FOUND:
         return _ENVOY_BACKEND_HEADER not in response.headers

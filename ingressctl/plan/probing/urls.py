@@ -27,9 +27,11 @@ from ingressctl.core.kinds import DEPLOYMENT, DOMAIN_MAPPING, KNATIVE_ROUTE, KNA
 from ingressctl.core.routing import knative_hosts
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.cluster_local import is_marked_private
-from ingressctl.core.table import Request
+from ingressctl.core.table import Hop, Request, VirtualHost
 from ingressctl.plan.describe import ready_state
 from ingressctl.plan.explain.gateway_selection import DEFAULT_PORTS
+from ingressctl.plan.probing import discovery
+from ingressctl.plan.probing.addresses import Gateway
 from ingressctl.plan.routing.gateway_topology import Scheme
 from ingressctl.plan.simulate.engine import Simulation
 from ingressctl.plan.traffic import backend_owners, entry_points
@@ -110,16 +112,26 @@ class UrlFinder:
         snapshot = state.reader.snapshot
         self._simulation = Simulation(snapshot, (), 0, snapshot)
         self._routed_hosts: dict[Ref, dict[str, None]] = {}
-        self.gateways: dict[Ref, set[str]] = {}
+        self.gateways: dict[Ref, set[Gateway]] = {}
         """The public gateways at which each object has routes."""
-        for host, virtual_hosts in state.hosts.items():
-            for item in virtual_hosts:
-                gateways = state.list_gateways(item, is_public=True)
-                for source in {rule.source for rule in item.rules} if gateways else ():
-                    owner = backend_owners.find_root(source, self._reader)
-                    self.gateways.setdefault(owner, set()).update(gateways)
-                    if "*" not in host and not state.is_short_form(host):
-                        self._routed_hosts.setdefault(owner, {})[host] = None
+        for table in state.tables:
+            for virtual_host in table.hosts:
+                self._add(virtual_host, table.provider)
+
+    def _add(self, virtual_host: VirtualHost, provider: str) -> None:
+        state = self._state
+        names = (name for name in virtual_host.entries or ("",) if discovery.is_public(name, state))
+        gateways = [
+            Gateway(name, provider) for name in names if not state.topology.is_second_hop(name)
+        ]
+        if not gateways:
+            return
+        exact = (host.lower() for host in virtual_host.hosts if host and "*" not in host)
+        hosts = dict.fromkeys(host for host in exact if not state.is_short_form(host))
+        for source in {rule.source for rule in virtual_host.rules}:
+            owner = backend_owners.find_root(source, self._reader)
+            self.gateways.setdefault(owner, set()).update(gateways)
+            self._routed_hosts.setdefault(owner, {}).update(hosts)
 
     def find(self, obj: Raw) -> list[Url]:
         """Return the URLs of a service, with its main one first."""
@@ -176,10 +188,11 @@ class UrlFinder:
         """Yield the hosts of a service's routes, except those that it shares by path or model."""
         for host in self._routed_hosts.get(template.service, ()):
             url = self._set_host(template, host)
-            for gateway in self.gateways[template.service]:
-                step = self._state.walk(replace(url.to_request(url.scheme, gateway), port=0))
-                rule = getattr(step.answer, "rule", None)
-                if rule and backend_owners.find_root(rule.source, self._reader) == url.service:
+            for name, provider in self.gateways[template.service]:
+                request = replace(url.to_request(url.scheme, name), port=0)
+                hop = self._state.walk(request, provider).answer
+                source = hop.rule.source if isinstance(hop, Hop) else None
+                if source and backend_owners.find_root(source, self._reader) == url.service:
                     yield url
                     break
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence
+from http import HTTPStatus
 from typing import Literal, NamedTuple
 
 from ingressctl.core import findings
@@ -18,7 +19,7 @@ from ingressctl.plan.probing.urls import Url
 
 _NOT_CHECKED = (codes.GATEWAY_NOT_CHECKED, codes.URL_NOT_CHECKED)
 _ROUTED = (Outcome.ANSWERED, Outcome.REFUSED, Outcome.REDIRECTED)
-_CLOSED = (Outcome.NO_ROUTE, Outcome.NO_RESPONSE, Outcome.REFUSED)
+_MAX_LISTED = 4
 
 
 class Result(NamedTuple):
@@ -81,20 +82,25 @@ def check_dns(plan: Plan, resolved: Mapping[str, frozenset[str]]) -> Iterator[Fi
         if probe.is_required and not probe.is_witness:
             by_host.setdefault(probe.url.host, []).append(probe)
     for host, probes in by_host.items():
-        gateways = {name for probe in probes for name in probe.address.gateways}
-        known = (item for item in plan.discovered if not gateways.isdisjoint(item.gateways))
-        targets = {
-            item.host for item in (*known, *(probe.address for probe in probes)) if item.host
-        }
-        if targets and all(resolved[host].isdisjoint({name, *resolved[name]}) for name in targets):
-            found = ", ".join(sorted(resolved[host])[:4])
-            yield Finding.of(
-                codes.DNS_LEADS_ELSEWHERE,
-                probes[0].url.service,
-                host=host,
-                observed=f"resolves to {found}" if found else "does not resolve",
-                addresses=", ".join(sorted(targets)),
-            )
+        service = probes[0].url.service
+        gateways = {gateway for probe in probes for gateway in probe.address.gateways}
+        candidates = addresses.select(plan.discovered, service)
+        known = [item for item in candidates if not gateways.isdisjoint(item.gateways)]
+        targets = {item.host for item in (*known, *(probe.address for probe in probes))} - {""}
+        if any(resolved[host] & {name, *resolved[name]} for name in targets):
+            continue
+        if any(item.service and not item.host for item in known) or not targets:
+            reason = "its gateway has no external address to compare DNS records with"
+            yield _skip(probes[0], reason, "pass the load balancer's address with --gateway")
+            continue
+        found = ", ".join(sorted(resolved[host])[:_MAX_LISTED])
+        yield Finding.of(
+            codes.DNS_LEADS_ELSEWHERE,
+            service,
+            host=host,
+            observed=f"resolves to {found}" if found else "does not resolve",
+            addresses=", ".join(sorted(targets)),
+        )
 
 
 def report_unreachable(address: Address, reason: str, reader: Reader) -> Finding:
@@ -131,7 +137,7 @@ class _AddressJudge:
         elif not self.is_reachable:
             yield self._unreachable
         elif observed.outcome is Outcome.THROTTLED:
-            yield self._skip(probe, "the response is 429", "try later, or with a lower --rate")
+            yield _skip(probe, "the response is 429", "try later, or with a lower --rate")
         elif probe.expected.is_served:
             yield from self._check_served(probe, observed)
         else:
@@ -144,28 +150,30 @@ class _AddressJudge:
         if outcome is Outcome.ANSWERED:
             if expected.guard:
                 yield self._report_admission(probe, observed)
-            elif expected.redirects and probe.is_required:
+            elif expected.redirects:
                 yield _report(codes.RESPONSE_CONTRADICTS_ROUTES, probe, observed, expected=expected)
-        elif not probe.is_required or (outcome is Outcome.REDIRECTED and expected.redirects):
+        elif not probe.is_required or _is_expected_redirect(probe, observed):
             return
         elif outcome is Outcome.REFUSED:
-            if not (expected.guard or expected.redirects or self._causes.explains_refusal(probe)):
+            if not (expected.guard or self._causes.explains_refusal(probe)):
                 yield _report(codes.UNEXPLAINED_REFUSAL, probe, observed)
             elif observed.is_generic and not self._serves_public_host:
                 reason = f"{self._address} refuses any host, so its routes cannot be seen"
-                yield self._skip(probe, reason, "pass credentials to explain --send")
+                yield _skip(probe, reason, "pass credentials to explain --send")
         elif outcome is Outcome.SERVER_ERROR and probe.url.is_grpc:
-            yield self._skip(probe, "a gRPC server may fail a GET", "call it with a gRPC client")
+            yield _skip(probe, "a gRPC server may fail a GET", "call it with a gRPC client")
         else:
             cause = self._causes.explain_failure(probe)
             yield _report(codes.URL_DOES_NOT_ANSWER, probe, observed, cause=cause)
 
     def _check_closed(self, probe: Probe, observed: Observation) -> Iterator[Finding]:
         url = probe.url
-        if _is_closed(probe, observed):
+        if observed.outcome is Outcome.TIMEOUT:
+            yield _skip(probe, f"{probe.text} got {observed}", "raise --response-timeout")
+        elif _is_closed(probe, observed):
             if url.is_private and not self._serves_public_host:
                 reason = f"no public host answers at {self._address}, so closed hosts prove nothing"
-                yield self._skip(probe, reason, "probe again while a public service answers there")
+                yield _skip(probe, reason, "probe again while a public service answers there")
         elif url.is_private:
             cause = self._causes.explain_exposure(probe)
             yield _report(codes.PRIVATE_HOST_ANSWERS, probe, observed, cause=cause)
@@ -181,19 +189,28 @@ class _AddressJudge:
         cause = self._causes.explain_exposure(probe)
         return _report(codes.PROTECTED_HOST_ADMITS, probe, observed, guard=guard, cause=cause)
 
-    def _skip(self, probe: Probe, reason: str, remedy: str) -> Finding:
-        return Finding.of(codes.URL_NOT_CHECKED, probe.url.service, reason=reason, remedy=remedy)
+
+def _skip(probe: Probe, reason: str, remedy: str) -> Finding:
+    return Finding.of(codes.URL_NOT_CHECKED, probe.url.service, reason=reason, remedy=remedy)
 
 
 def _is_closed(probe: Probe, observed: Observation) -> bool:
-    """A server error or a redirect of its own shows that the gateway has a route for a host."""
-    if observed.outcome in _CLOSED:
-        return True
-    if probe.expected.has_catch_all:
-        return not observed.is_from_knative and observed.is_generic
-    if observed.outcome is Outcome.REDIRECTED:  # the probe over HTTPS shows where that leads
-        return observed.is_generic or observed.detail.startswith(f"https://{probe.url.host}")
-    return False
+    """A server error or a request for a password shows that the gateway routes a host."""
+    match observed.outcome:
+        case Outcome.NO_ROUTE | Outcome.NO_RESPONSE:
+            return True
+        case Outcome.REFUSED:
+            return observed.is_generic or observed.status == HTTPStatus.FORBIDDEN
+        case Outcome.REDIRECTED:  # the probe over HTTPS shows where an upgrade leads
+            return observed.is_generic or observed.detail.startswith(f"https://{probe.url.host}")
+    return probe.expected.has_catch_all and observed.is_generic
+
+
+def _is_expected_redirect(probe: Probe, observed: Observation) -> bool:
+    """A gateway behind a load balancer that terminates TLS may redirect a URL to itself."""
+    request = probe.request
+    is_loop = observed.detail == f"{request.scheme}://{request.host}{request.path}"
+    return probe.expected.redirects and bool(observed.status and observed.detail) and not is_loop
 
 
 def _report(code: str, probe: Probe, observed: Observation, **args: object) -> Finding:

@@ -155,9 +155,13 @@ class RoutingState:
                 seen |= names
         return found
 
-    def walk(self, request: Request) -> Step:
-        """Follow a request from its gateway, as if it had valid credentials."""
-        return self._walker.walk(request)
+    def walk(self, request: Request, provider: str = "") -> Step:
+        """Follow a request from its gateway, as if it had valid credentials.
+
+        `provider` limits the first gateway's routes, if it has any.
+        """
+        tables = (item for item in self._active if item.provider == provider)
+        return self._walker.walk(request, next(tables, None) if provider else None)
 
     def resolve(
         self, request: Request, known_hosts: Container[str] = (), provider: str = ""

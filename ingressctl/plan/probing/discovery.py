@@ -1,0 +1,172 @@
+"""Find the addresses at which clients reach the gateways, and the Services for a port-forward."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator
+
+from ingressctl.api.formats.mappings import get_list, get_mapping, get_text, list_items
+from ingressctl.api.records import replace
+from ingressctl.api.refs import Raw, Ref, controller_of, ref_of
+from ingressctl.core.installed import find_traits
+from ingressctl.core.kinds import GATEWAY, SERVICE
+from ingressctl.core.routing import gateway_services
+from ingressctl.core.snapshot import Reader
+from ingressctl.plan.installation import controllers
+from ingressctl.plan.probing.addresses import Address, Gateway
+from ingressctl.plan.routing import cluster_dns, pod_templates
+from ingressctl.plan.traffic import backend_owners
+from ingressctl.plan.traffic.routing_state import RoutingState
+from ingressctl.providers.istio import gateways as istio_gateways
+
+
+def is_public(name: str, state: RoutingState) -> bool:
+    """Return whether outside clients reach a gateway, even if it is also the local one."""
+    return state.is_public(name) or name in state.topology.public
+
+
+class Discovery:
+    """Finds addresses in `stored`, the cluster's own objects. Anyone can write one into a file."""
+
+    def __init__(self, state: RoutingState, stored: Reader) -> None:
+        self._state, self._reader = state, stored
+
+    def find(self, gateways: Iterable[Gateway]) -> list[Address]:
+        """Return the gateways' addresses. Those that share an address or a Service are merged."""
+        found: dict[object, Address] = {}
+        for gateway in sorted(gateways):
+            for address in self._list_addresses(gateway):
+                key = address.host or address.service or gateway
+                known = found.get(key, address)
+                found[key] = replace(known, gateways=tuple(sorted({*known.gateways, gateway})))
+        return list(found.values())
+
+    def find_configured(self) -> list[Address]:
+        """Return the addresses of the public gateways that exist, even without routes."""
+        topology = self._state.topology
+        names = (name for name in topology.configured if is_public(name, self._state))
+        found = self.find(Gateway(name, topology.find_provider(name)) for name in names)
+        return [item for item in found if item.host or item.service]
+
+    def _list_addresses(self, gateway: Gateway) -> list[Address]:
+        """Prefer what a gateway's controller reports to the address of its Service."""
+        services = self._list_services(gateway)
+        first = ref_of(services[0]) if services else self._guess_ingress_service(gateway)
+        reported = self._read_gateway_status(gateway) or self._read_route_statuses(gateway)
+        if reported:
+            is_shared = len(set(reported.values())) == 1
+            balancers = self._reader.list(SERVICE)
+            by_host = {host: ref_of(obj) for obj in balancers for host in _iter_external(obj)}
+            return [
+                Address(
+                    host,
+                    (gateway,),
+                    (),
+                    by_host.get(host, first),
+                    frozenset(() if is_shared else owners),
+                )
+                for host, owners in reported.items()
+            ]
+        external = {host: ref_of(obj) for obj in services for host in _iter_external(obj)}
+        pairs = external.items() or [("", first)]
+        return [Address(host, (gateway,), service=ref) for host, ref in pairs]
+
+    def _read_gateway_status(self, gateway: Gateway) -> dict[str, frozenset[Ref]]:
+        if self._get_route_api(gateway) != "HTTPRoute":
+            return {}
+        status = get_mapping(self._reader.get(_to_ref(gateway)), "status")
+        hosts = (
+            get_text(item, "value")
+            for item in list_items(status, "addresses")
+            if item.get("type", "IPAddress") in ("IPAddress", "Hostname")
+        )
+        return {host: frozenset() for host in hosts if host and not self._is_internal(host)}
+
+    def _read_route_statuses(self, gateway: Gateway) -> dict[str, frozenset[Ref]]:
+        """Return the load balancers that a class's routes report, with the owners of the routes."""
+        tables = (table for table in self._state.tables if table.provider == gateway.provider)
+        hosts = (host for table in tables for host in table.hosts)
+        bound = (host for host in hosts if gateway.name in (host.entries or ("",)))
+        owners: dict[str, set[Ref]] = {}
+        for source in sorted({rule.source for host in bound for rule in host.rules}):
+            route = self._reader.get(source)
+            for host in _iter_balancers(route) if route and controller_of(route) else ():
+                owners.setdefault(host, set()).add(backend_owners.find_root(source, self._reader))
+        return {host: frozenset(refs) for host, refs in owners.items()}
+
+    def _is_internal(self, host: str) -> bool:
+        """Outside the cluster, a Service's name or cluster IP may belong to something else."""
+        if host.endswith(f".svc.{self._reader.settings.cluster_domain}"):
+            return True
+        return any(
+            get_text(obj, "spec", "clusterIP") == host and host not in _iter_external(obj)
+            for obj in self._reader.list(SERVICE)
+        )
+
+    def _list_services(self, gateway: Gateway) -> list[Raw]:
+        """Return the Services in front of a gateway's pods."""
+        reader, route_api = self._reader, self._get_route_api(gateway)
+        services: list[Raw | None] = []
+        if route_api == "HTTPRoute":
+            found = gateway_services.find(_to_ref(gateway), reader)
+            services = [reader.get(found.ref)] if found else []
+        elif route_api == "VirtualService":
+            services = list(_iter_istio_services(gateway.name, reader))
+        elif gateway.provider in reader.providers and not reader.providers[gateway.provider].kinds:
+            own = reader.list(SERVICE, None, controllers.build_labels("gateway"))
+            services = [obj for obj in own if ref_of(obj).name.endswith("-gateway")]
+        if not any(services):  # Knative's configuration may name one
+            hosts = (
+                host for host, name in self._state.topology.by_host.items() if name == gateway.name
+            )
+            refs = (
+                cluster_dns.parse_service_host(host, reader.settings.cluster_domain)
+                for host in hosts
+            )
+            services = [reader.get(ref) for ref in refs if ref]
+        return list(filter(None, services))
+
+    def _guess_ingress_service(self, gateway: Gateway) -> Ref | None:
+        """No object links an ingress class to its Service, so this one is only ever suggested."""
+        if self._get_route_api(gateway) != "Ingress" or not gateway.name:
+            return None
+        for obj in self._reader.list(SERVICE):
+            ports = (item.get("port") for item in list_items(get_mapping(obj, "spec"), "ports"))
+            if gateway.name in ref_of(obj).name and {80, 443} <= set(ports):
+                return ref_of(obj)
+        return None
+
+    def _get_route_api(self, gateway: Gateway) -> str:
+        return find_traits(gateway.provider, self._reader).route_api
+
+
+def _to_ref(gateway: Gateway) -> Ref:
+    namespace, _, name = gateway.name.partition("/")
+    return Ref(*GATEWAY, namespace, name)
+
+
+def _iter_istio_services(name: str, reader: Reader) -> Iterator[Raw]:
+    """Yield the Services that select the pods of an Istio Gateway, in those pods' namespace."""
+    labels = pod_templates.get_selector(istio_gateways.find(name, reader) or {})
+    if not labels:
+        return
+    templates = pod_templates.find(labels, reader, None)
+    for service in reader.list(SERVICE):
+        selector, namespace = pod_templates.get_selector(service).items(), ref_of(service).namespace
+        pods = (item.labels for item in templates if item.ref.namespace == namespace)
+        if templates:
+            is_selecting = bool(selector) and any(selector <= pod.items() for pod in pods)
+        else:
+            is_selecting = labels.items() <= selector
+        if is_selecting:
+            yield service
+
+
+def _iter_external(service: Raw) -> Iterator[str]:
+    yield from _iter_balancers(service)
+    yield from map(str, get_list(get_mapping(service, "spec"), "externalIPs"))
+
+
+def _iter_balancers(obj: Raw | None) -> Iterator[str]:
+    for item in list_items(get_mapping(obj, "status", "loadBalancer"), "ingress"):
+        if host := get_text(item, "ip") or get_text(item, "hostname"):
+            yield host

@@ -1,0 +1,116 @@
+"""Predict how an address treats a probe, from the route tables and the policies."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Collection
+
+from ingressctl.api.formats.mappings import get_mapping
+from ingressctl.api.records import Record, replace
+from ingressctl.api.refs import Raw, annotations_of, ref_of
+from ingressctl.core.access import policy
+from ingressctl.core.kinds import AUTHORIZATION_POLICY
+from ingressctl.core.table import Hop
+from ingressctl.plan.explain.walker import Step
+from ingressctl.plan.probing.addresses import Address, Gateway
+from ingressctl.plan.probing.urls import Url
+from ingressctl.plan.routing.gateway_topology import Scheme
+from ingressctl.plan.simulate import openshift_ai
+from ingressctl.plan.traffic import entry_points
+from ingressctl.plan.traffic.arrivals import Arrivals
+from ingressctl.plan.traffic.routing_state import RoutingState
+
+_CREDENTIAL_KEYS = re.compile(r"auth|jwt|oidc", re.IGNORECASE)
+
+
+class Expectation(Record):
+    """What the cluster's objects say about a request at an address."""
+
+    gateway: str
+    """The gateway whose routes were evaluated."""
+    is_served: bool = False
+    redirects: bool = False
+    has_catch_all: bool = False
+    """Whether another application's wildcard route takes the request."""
+    guard: str = ""
+    """What keeps anonymous clients out."""
+    needs_credentials: bool = False
+    """Whether the guard admits no anonymous client, wherever it connects from."""
+
+    def __str__(self) -> str:
+        if not self.is_served:
+            return "closed"
+        return "redirect" if self.redirects else "refusal" if self.guard else "answer"
+
+
+class Predictor:
+    """Evaluates the routes of a cluster whose public gateways are `gateways`."""
+
+    def __init__(self, state: RoutingState, gateways: Collection[Gateway]) -> None:
+        self._reader, self._state, self._gateways = state.reader, state, gateways
+        self._arrivals = Arrivals(state)
+
+    def expect(self, url: Url, scheme: Scheme, address: Address) -> Expectation:
+        """Return what should happen to a URL's request with one scheme at an address."""
+        steps = [self._walk(url, scheme, gateway) for gateway in address.gateways]
+        step = next((step for step in steps if self._serves(step, url)), None)
+        if url.is_private:
+            has_catch_all = step is None and any(isinstance(item.answer, Hop) for item in steps)
+            return Expectation((step or steps[0]).request.entry, has_catch_all=has_catch_all)
+        if step is None:
+            # A published URL that has no route anywhere must still answer.
+            everywhere = (self._walk(url, scheme, gateway) for gateway in self._gateways)
+            is_elsewhere = any(self._serves(item, url) for item in everywhere)
+            has_catch_all = any(isinstance(item.answer, Hop) for item in steps)
+            expected = Expectation(address.gateways[0].name, not is_elsewhere, False, has_catch_all)
+        else:
+            redirects = isinstance(step.answer, Hop) and bool(step.answer.location)
+            expected = Expectation(step.request.entry, True, redirects)
+        guard, needs_credentials = self._find_guard(url, step)
+        return replace(expected, guard=guard, needs_credentials=needs_credentials)
+
+    def _walk(self, url: Url, scheme: Scheme, gateway: Gateway) -> Step:
+        """A load balancer may map the URL's port to any listener."""
+        request = url.to_request(scheme, gateway.name)
+        step = self._state.walk(request, gateway.provider)
+        if isinstance(step.answer, Hop):
+            return step
+        return self._state.walk(replace(request, port=0), gateway.provider)
+
+    def _serves(self, step: Step, url: Url) -> bool:
+        """Return whether a rule is for the URL, and not a wildcard of another application."""
+        if not isinstance(step.answer, Hop):
+            return False
+        if step.answer.virtual_host == url.host:
+            return True
+        reached = (arrival.workload for arrival in self._arrivals.iter_direct(step))
+        roots = map(self._arrivals.find_root, (step.answer.rule.source, *reached))
+        return any(root.group_kind in entry_points.KINDS for root in roots)
+
+    def _find_guard(self, url: Url, step: Step | None) -> tuple[str, bool]:
+        """Return what protects a request, and whether that demands credentials."""
+        reader = self._reader
+        service = reader.get(url.service) or {}
+        inherits_access = step and any(item.access for item in self._arrivals.iter_direct(step))
+        if inherits_access or policy.requires_credentials(service):
+            return "its authentication annotations", True
+        guard = None
+        if step and isinstance(step.answer, Hop):
+            guard = self._state.find_guard(step.request, step.answer.rule)
+        if guard:
+            return str(guard), _demands_credentials(reader.get(guard) or {})
+        if openshift_ai.requires_token(service, reader.snapshot, reader.settings):
+            return "OpenShift AI's proxy", False  # Knative's proxy may answer in front of it
+        return "", False
+
+
+def _demands_credentials(guard: Raw) -> bool:
+    """Return False if a policy or an Ingress may admit a client for its address alone."""
+    spec = get_mapping(guard, "spec")
+    if ref_of(guard).group_kind == AUTHORIZATION_POLICY:
+        return not re.search(r"ipblocks|(source|remote)\.ip", repr(spec), re.IGNORECASE)
+    annotations = annotations_of(guard)
+    if any(key.endswith("/satisfy") and text == "any" for key, text in annotations.items()):
+        return False
+    keys = (*(key.partition("/")[2] for key in annotations), *spec.keys() - {"authorization"})
+    return any(map(_CREDENTIAL_KEYS.search, keys))

@@ -1,0 +1,57 @@
+"""`probe` against the real Envoy of `up`."""
+
+import asyncio
+import json
+
+import yaml
+
+from ingressctl.cluster import probing
+from ingressctl.proxy.local import graph_routers
+from tests.cli.cli_runner import run
+from tests.cli.compare_servers import serve
+from tests.cli.probe_gateways import respond, route
+from tests.envoy.local_proxy import manifest, running
+from tests.envoy.test_up_scaling import serving
+
+
+async def probe(path, port):
+    flags = ("-f", path, "--against=none", "--provider=envoy", f"--gateway=127.0.0.1:{port}")
+    done = await asyncio.to_thread(run, "probe", *flags, "-ojson")
+    return json.loads(done.out)
+
+
+async def test_up_passes_with_its_own_files_and_fails_with_others(tmp_path, monkeypatch):
+    monkeypatch.setattr(probing, "RETRY_SECONDS", 0)
+    path, other = tmp_path / "model.yaml", tmp_path / "other.yaml"
+    path.write_text(manifest())
+    config, service, backend = yaml.safe_load_all(manifest())
+    missing = {**service, "metadata": {"name": "missing", "namespace": "ns"}}
+    service["metadata"]["labels"] = {"networking.kserve.io/visibility": "cluster-local"}
+    other.write_text(yaml.safe_dump_all([config, service, backend, missing]))
+    async with running(path) as up:
+        healthy, faulty = await probe(path, up.port), await probe(other, up.port)
+    assert healthy["findings"] == []
+    assert {(item["expected"], item["status"]) for item in healthy["probes"]} == {
+        ("answer", 200),
+        ("closed", 404),
+    }
+    found = {(item["code"], ref["name"]) for item in faulty["findings"] for ref in item["objects"]}
+    assert found >= {("IC9003", "m"), ("IC9001", "missing")}
+
+
+async def test_a_model_at_zero_stays_there(tmp_path):
+    async with serving(tmp_path) as client:
+        report = await probe(tmp_path / "m.yaml", client.run.port)
+    assert report["findings"] == []
+    assert report["probes"][0]["observed"] == "200 from Knative"
+    assert not any("scaling" in line for line in client.log)
+
+
+async def test_up_checks_its_router_without_the_proxy_of_the_environment(monkeypatch):
+    router, proxy = route((), {"*": respond(200)}), route((), {"*": respond(200)})
+    async with serve(router) as address, serve(proxy) as proxy_address:
+        monkeypatch.setenv("http_proxy", f"http://{proxy_address}")
+        for name in ("no_proxy", "NO_PROXY"):
+            monkeypatch.delenv(name, raising=False)
+        assert await asyncio.to_thread(graph_routers._is_ready, int(address.partition(":")[2]))
+    assert (len(router.requests), proxy.requests) == (1, [])

@@ -2,9 +2,9 @@
 
 Starts `up` on the sample manifests, sends 1,000 requests through Envoy and compares the observed
 traffic split with the configured one. Then calls a canary at 0% by tag, runs `explain` and previews
-a canary increase. Finally compares two versions of a model, and scales one from zero and back.
-Exits with 0 if every share is within five standard deviations, every tagged request reaches its
-variant, the versions differ and the model is stopped.
+a canary increase. It compares two versions of a model, scales one from zero and back, and ends with
+a probe. Exits with 0 if every share is within five standard deviations, every tagged request
+reaches its variant, the versions differ, the model is stopped and the probe passes.
 """
 
 from __future__ import annotations
@@ -36,6 +36,7 @@ FILES = Path("examples/demo")
 TAGGED = Path("examples/tag-routing.yaml")
 CANARY = Path("examples/canary.yaml")
 SCALED = Path("examples/scale-to-zero.yaml")
+PRIVATE = Path("examples/private.yaml")
 SERVER = Path("examples/model_server.py")
 PROGRAM = [sys.executable, "-m", "ingressctl"]
 REQUESTS = 1000
@@ -239,6 +240,15 @@ def is_running(pid: int) -> bool:
     return True
 
 
+def probe_gateway() -> None:
+    """Show that every public host answers, and that a private model's hosts are closed."""
+    port, files = free_port(), ("-f", str(FILES), "-f", str(PRIVATE))
+    with run_gateway(port, *files, "--stub", "-q"):
+        flags = ("--against", "none", "--assume", "ready", "--fail-on", "warning", "-q")
+        report = run("probe", *files, *flags, f"--gateway=127.0.0.1:{port}", expect=0)
+    print(report)
+
+
 def main() -> None:
     """Run the demo."""
     port = free_port()
@@ -253,6 +263,7 @@ def main() -> None:
         sys.exit("demo: the observed traffic split does not match the manifests")
     compare_versions()
     scale_from_zero()
+    probe_gateway()
     print(f"Edit the files in {FILES} and run it again, or keep `up` running while you do.")
 
 

@@ -161,6 +161,15 @@ BENCHMARKS = (
         runs=1,
     ),
     Benchmark(
+        "probe",
+        ("-m", "benchmarks.probe"),
+        (
+            ("seconds", "probe, 1,000 services", "s", "< 60"),
+            ("mb", "probe, 1,000 services: peak memory", "MB", "< 300"),
+        ),
+        runs=1,
+    ),
+    Benchmark(
         "comparison-gate",
         ("-m", "benchmarks.comparison_gate", "100"),
         tuple(

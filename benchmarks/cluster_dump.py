@@ -34,13 +34,14 @@ def _build(api_version: str, kind: str, name: str, namespace: str, **rest: Any) 
 def _build_service(number: int) -> dict[str, Any]:
     model = {"modelFormat": {"name": "sklearn"}, "storageUri": f"gs://models/{number}"}
     spec: dict[str, Any] = {"predictor": {"model": model}}
-    if _MODES[number] == "Standard" and number % 2:
+    mode = _MODES[number % len(_MODES)]
+    if mode == "Standard" and number % 2:
         spec["canary"] = [{"trafficPercent": 10, "predictor": {"name": "next", "model": model}}]
     obj = _build(
         "serving.kserve.io/v1beta1", "InferenceService", f"m{number}", NAMESPACE, spec=spec
     )
     obj["metadata"]["annotations"] = {
-        "serving.kserve.io/deploymentMode": _MODES[number],
+        "serving.kserve.io/deploymentMode": mode,
         "serving.kserve.io/enable-tag-routing": "true",
     }
     return obj
@@ -57,7 +58,7 @@ def _build_gateway(name: str, provider: str) -> dict[str, Any]:
     return _build("gateway.networking.k8s.io/v1", "Gateway", name, "gateways", spec=spec)
 
 
-def _build_manifests(provider: str) -> list[dict[str, Any]]:
+def _build_manifests(provider: str, services: int) -> list[dict[str, Any]]:
     def describe(name: str) -> str:
         features = {"supported-features": ["HTTPRouteRequestTimeout"]}
         return json.dumps([{"class": "eg", "gateway": f"gateways/{name}", **features}])
@@ -92,7 +93,7 @@ def _build_manifests(provider: str) -> list[dict[str, Any]]:
         _build("v1", "ConfigMap", "config-domain", _KNATIVE, data={"example.com": ""}),
         _build("v1", "ConfigMap", "config-istio", _KNATIVE, data=istio),
         *(_build_gateway(name, provider) for name in ("public", "local")),
-        *map(_build_service, range(len(_MODES))),
+        *map(_build_service, range(services)),
     ]
     for number in (4, 6):
         root = {"routerType": "Sequence", "steps": [{"serviceName": f"m{number}"}]}
@@ -107,14 +108,14 @@ def _build_manifests(provider: str) -> list[dict[str, Any]]:
     return objects
 
 
-def build_dump(provider: str) -> list[Raw]:
+def build_dump(provider: str, services: int = len(_MODES)) -> list[Raw]:
     """Return the objects as the API server would list them once all are ready.
 
     `provider` is gateway_api or istio.
     """
     parts = frozenset({"routes", "workloads", "serving"})
     settings = Settings(provider=provider, write=parts, assume="ready")
-    written = Snapshot.of(map(_add_uids, _build_manifests(provider)))
+    written = Snapshot.of(map(_add_uids, _build_manifests(provider, services)))
     stored = (
         admission_review.review(obj, old=None, snapshot=written, settings=settings).stored
         for obj in written

@@ -29,6 +29,7 @@ INSTALL_SECONDS = 300
 _PROBES = ("startupProbe", "livenessProbe", "readinessProbe")
 _VALUES = {
     "topologyInjector": {"enabled": False},
+    "config": {"envoyGateway": {"extensionApis": {"enableEnvoyPatchPolicy": True}}},
     "deployment": {"envoyGateway": {name: {"timeoutSeconds": 5} for name in _PROBES}},
 }
 # Simulated pods share PID 1 and /tmp with the machine, and the shutdown manager writes to both.

@@ -50,11 +50,11 @@ def build_images() -> dict[str, list[str]]:
     return {NAME: [str(conda.ensure_program(conda.TRAEFIK))]}
 
 
-def install_as_nginx(bed: Bed) -> str:
+def install_as_nginx(bed: Bed, *flags: str) -> str:
     """Like `install`, and serve the IngressClass `nginx`, with ingress-nginx's annotations."""
     bed.apply(_NGINX_CLASS)
     provider = "--providers.kubernetesingressnginx"
-    return install(bed, f"{provider}.publishstatusaddress={manifests.LOAD_BALANCER}")
+    return install(bed, f"{provider}.publishstatusaddress={manifests.LOAD_BALANCER}", *flags)
 
 
 def install(bed: Bed, *flags: str) -> str:

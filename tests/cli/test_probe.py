@@ -148,6 +148,31 @@ async def test_a_private_host_that_answers(probe, mode, host):
     assert f"http://{host} " in report["findings"][0]["message"]
 
 
+@pytest.mark.parametrize(("status", "codes"), [(403, []), (401, ["IC9003"]), (503, ["IC9003"])])
+async def test_a_private_host_that_has_a_route_is_not_closed(probe, status, codes):
+    assert (await probe(route(HOSTS, {IN_CLUSTER: respond(status)})))[0] == codes
+
+
+async def test_a_wildcard_route_of_another_application_is_no_leak(probe):
+    backend = {"service": {"name": "site", "port": {"number": 80}}}
+    paths = [{"path": "/", "pathType": "Prefix", "backend": backend}]
+    site = {
+        "apiVersion": "networking.k8s.io/v1",
+        "kind": "Ingress",
+        "metadata": {"name": "site", "namespace": "demo"},
+        "spec": {"ingressClassName": "nginx", "rules": [{"http": {"paths": paths}}]},
+    }
+    models = set(HOSTS)
+
+    async def gateway(request):
+        is_api = request.path.startswith("/v1/")
+        return web.Response(text="model" if request.host in models else f"site, API: {is_api}")
+
+    assert (await probe(gateway, *NGINX, objects=[build_service(), site]))[0] == []
+    models.add(IN_CLUSTER)
+    assert (await probe(gateway, *NGINX, objects=[build_service(), site]))[0] == ["IC9003"]
+
+
 async def test_closed_counts_only_beside_a_public_host_that_answers(probe):
     objects = [build_service(), build_service("secret", labels=PRIVATE)]
     assert (await probe(route(HOSTS), "secret", objects=objects))[0] == []

@@ -115,6 +115,7 @@ def test_every_address_of_istios_service_and_no_look_alike(probe, network, istio
         "m0.models.example.com",
         "m0-predictor.models.example.com",
         "m0.models.svc.cluster.local",
+        "m0-predictor.models.svc.cluster.local",
     }
 
 

@@ -6,12 +6,14 @@ import json
 import yaml
 
 from ingressctl.cluster import probing
+from ingressctl.dataplane.activator.server import ActivatorServer
 from ingressctl.proxy.local import graph_routers
+from ingressctl.proxy.local.command_backends import Command, CommandBackends
+from ingressctl.proxy.local.replica_set import Reporter
 from tests.cli.cli_runner import run
 from tests.cli.compare_servers import serve
 from tests.cli.probe_gateways import respond, route
 from tests.envoy.local_proxy import manifest, running
-from tests.envoy.test_up_scaling import serving
 
 
 async def probe(path, port):
@@ -40,11 +42,17 @@ async def test_up_passes_with_its_own_files_and_fails_with_others(tmp_path, monk
 
 
 async def test_a_model_at_zero_stays_there(tmp_path):
-    async with serving(tmp_path) as client:
-        report = await probe(tmp_path / "m.yaml", client.run.port)
+    config, service, backend = yaml.safe_load_all(manifest())
+    service["spec"]["predictor"]["minReplicas"] = 0
+    path, log = tmp_path / "model.yaml", []
+    path.write_text(yaml.safe_dump_all([config, service, backend]))
+    server = Command("m-predictor", "", "sleep 60")
+    commands = CommandBackends([server], ActivatorServer(), Reporter(log.append, log.append))
+    async with running(path, commands=commands) as up:
+        report = await probe(path, up.port)
     assert report["findings"] == []
     assert report["probes"][0]["observed"] == "200 from Knative"
-    assert not any("scaling" in line for line in client.log)
+    assert not any("scaling" in line for line in log)
 
 
 async def test_up_checks_its_router_without_the_proxy_of_the_environment(monkeypatch):

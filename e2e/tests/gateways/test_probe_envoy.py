@@ -11,7 +11,6 @@ from e2e.bed import bed as beds
 from e2e.history.moves import NEW_ADDRESS, OLD_ADDRESS, add_documented
 from e2e.mesh import scenarios
 from e2e.probes import NAMESPACE, build_service, get_host
-from e2e.tests.history.test_moves import FROM_ISTIO
 from ingressctl.api.access import settings
 from tests import tls
 
@@ -19,6 +18,10 @@ pytestmark = pytest.mark.full
 
 PARTS = (beds.CONTROLLERS,)
 KNATIVE = {"serving.kserve.io/deploymentMode": "Knative", "autoscaling.knative.dev/window": "6s"}
+FLAGS = (
+    "--set mesh.mode=,gateway.secondHop.enabled=true,gateway.replicas=1,gateway.workers=1"
+    " --set 'gateway.secretNamespaces={*}'"
+)
 GATEWAY = "ingressctl-ingressctl"
 SCRIPT = f"""
 function envoy_on_request(handle)
@@ -72,7 +75,12 @@ def build_envoy_gateway_patch():
 
 @pytest.fixture(scope="module")
 def prober(bed, pods):
-    shell = FROM_ISTIO.install(bed)
+    envoy_gateway.install(bed)
+    istio_mesh.install_control_plane(bed)
+    istio_mesh.install_gateway(bed, istio_mesh.GATEWAY)
+    manifests.expose(bed, istio_mesh.NAMESPACE, istio_mesh.GATEWAY)
+    shell = scenarios.install(bed, scenarios.MESH_PAGE, FLAGS)
+    chart.wait_for_release(bed)
     installed = json.loads(shell.run("helm get values ingressctl -n ingressctl -o json"))
     (shell.folder / "values.json").write_text(json.dumps(add_documented(installed, "From Istio")))
     shell.run("helm upgrade ingressctl templates/chart -n ingressctl -f values.json")

@@ -148,8 +148,8 @@ class UrlFinder:
 
         # Tags and additional domains have hosts that the status omits.
         further = {url.host: url for url in self._iter_routed(template)}
-        closed = (replace(template, host=host, is_private=True) for host in self._iter_closed(obj))
-        further |= {url.host: url for url in closed}
+        private = replace(template, is_private=True)
+        further |= {host: self._set_host(private, host) for host in self._iter_closed(obj)}
         hosts = {url.host for url in published}
         return [*published, *(url for host, url in further.items() if host not in hosts)]
 
@@ -181,7 +181,9 @@ class UrlFinder:
 
     def _set_host(self, url: Url, host: str) -> Url:
         if naming.is_in_cluster(host, self._reader.settings.cluster_domain):
-            return replace(url, host=host, port=0, is_private=True, is_in_cluster=True)
+            return replace(
+                url, scheme="http", host=host, port=0, is_private=True, is_in_cluster=True
+            )
         return replace(url, host=host)
 
     def _iter_routed(self, template: Url) -> Iterator[Url]:
@@ -197,8 +199,11 @@ class UrlFinder:
                     break
 
     def _iter_closed(self, obj: Raw) -> Iterator[str]:
-        """Yield the hosts that a private service or component would have if it were public."""
+        """Yield the components' in-cluster hosts, and those that private parts would publish."""
         reader, ref = self._reader, ref_of(obj)
+        components = [f"{ref.name}-{name}" for name in get_mapping(obj, "status", "components")]
+        for name in components:
+            yield naming.internal_host(name, ref.namespace, reader.settings.cluster_domain)
         children = reader.owned(owner_of(obj))
         knative = [item for item in (obj, *children) if kind_of(item) == KNATIVE_SERVICE]
         with suppress(naming.InvalidNameError, ConfigError):
@@ -208,9 +213,11 @@ class UrlFinder:
                 return
             if knative:
                 yield _render_knative_host(knative[0], ref.name, reader)
+                # KServe mistakes the namespace `default` for an old suffix of the component's name.
+                predictor = _render_knative_host(knative[0], f"{ref.name}-predictor", reader)
+                yield predictor.replace("-predictor-default", "", 1)
                 return
-            components = get_mapping(obj, "status", "components")
-            for name in (ref.name, *(f"{ref.name}-{component}" for component in components)):
+            for name in (ref.name, *components):
                 yield _render_kserve_host(obj, name, reader)
 
 

@@ -105,12 +105,13 @@ def check_dns(plan: Plan, resolved: Mapping[str, frozenset[str]]) -> Iterator[Fi
 
 def report_unreachable(address: Address, reason: str, reader: Reader) -> Finding:
     """Return the finding for a gateway that no request can reach."""
+    remedy = addresses.suggest_port_forward(address, reader)
     return Finding.of(
         codes.GATEWAY_NOT_CHECKED,
         *filter(None, [address.service]),
         address=address.title,
         reason=reason if address.host else "it has no external address",
-        remedy=addresses.suggest_port_forward(address, reader),
+        remedy=f"check the value of --gateway, or {remedy}" if address.ports else remedy,
     )
 
 

@@ -88,6 +88,8 @@ def test_a_gateways_address_gets_the_host_of_the_model_in_the_path(tmp_path, add
 def test_an_unknown_match_order_is_stated(class_name, is_known):
     edits = {"agentgateway.dev/agentgateway": class_name}
     folder = "agentgateway-prefix-called-unreachable"
+    trace = run_repro(folder, edits, "explain http://chat-ml.example.com/v1/chat/completions")
+    assert ("unknown: HTTPRoute ml/override rules[0] also matches" not in trace.out) == is_known
     assert ("IC2205" not in run_repro(folder, edits, "check").out) == is_known
 
 
@@ -187,3 +189,10 @@ def test_a_policy_must_admit_the_gateway_only_if_the_activator_leaves_the_path()
     folder = "policy-ignores-activator-in-path"
     assert "IC5904" in run_repro(folder, {'capacity: "-1"': 'capacity: "0"'}, "check").out
     assert "IC5904" in run_repro(folder, {"[ml, knative-serving]": "[ml]"}, "check").out
+
+
+def test_kourier_is_not_called_ingressctls_gateway():
+    command = "explain http://fraud-predictor.pay.example.com/ --setup kserve"
+    assert (
+        "at Kourier's public gateway" in run_repro("kourier-under-istio-route-b", {}, command).out
+    )

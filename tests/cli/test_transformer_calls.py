@@ -53,7 +53,8 @@ def find_shift(url, flags):
     groups = json.loads(run("preview", "-o", "traffic-json", *flags).out)["groups"]
     for item in (item for group in groups for item in group["changes"]):
         if item["subject"].startswith(f"{url}/") and item.get("via"):
-            after = item["after"]
+            assert all("-transformer" in name for name in item["after"]["backends"])
+            after = item["after"]["called"]
             return {after["models"][name]: share for name, share in after["backends"].items()}
     return None
 

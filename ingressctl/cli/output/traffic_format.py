@@ -6,6 +6,7 @@ import math
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 
+from ingressctl.api.records import replace
 from ingressctl.cli.output.console import Colorizer, finding_to_json, pluralize
 from ingressctl.core.results.outcome import Finding
 from ingressctl.plan import route_diff
@@ -157,6 +158,13 @@ def _change_to_json(change: TrafficChange, models: ServedModels) -> dict[str, An
 
 
 def _destination_to_json(destination: Destination, models: ServedModels) -> dict[str, Any]:
+    """`backends` are always those of the routes. `called` has those that these call in turn."""
+    if destination.routed:
+        called = _destination_to_json(replace(destination, routed=None), models)
+        return {
+            **_destination_to_json(destination.routed, models),
+            "called": {key: called[key] for key in ("backends", "models")},
+        }
     served = {name: models.find(backend) for name, backend in destination.targets}
     return {
         "gateway": destination.gateway,

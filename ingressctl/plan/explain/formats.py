@@ -18,8 +18,8 @@ from ingressctl.plan.routing.gateway_topology import MESH
 
 INDENT = "  "
 _ENVOY_GATEWAYS = {
-    "knative-ingress-gateway": "ingressctl's public gateway",
-    "knative-local-gateway": "ingressctl's cluster-local gateway",
+    "knative-ingress-gateway": "public gateway",
+    "knative-local-gateway": "cluster-local gateway",
 }
 """The built-in gateway has Knative's names in route tables, but no object is named so."""
 
@@ -57,13 +57,15 @@ def _format_call(traced: CallTrace, trace: bool) -> Iterator[str]:
     yield from _format_attempt(attempt, "", trace)
 
 
-def _format_gateway(entry: str, provider: str) -> str:
-    return _ENVOY_GATEWAYS.get(entry.rpartition("/")[2], entry) if provider == ENVOY else entry
+def _format_gateway(entry: str, attempt: Attempt) -> str:
+    name = _ENVOY_GATEWAYS.get(entry.rpartition("/")[2]) if attempt.provider == ENVOY else None
+    owner = "Kourier" if attempt.is_kourier else "ingressctl"
+    return f"{owner}'s {name}" if name else entry
 
 
 def _format_attempt(attempt: Attempt, indent: str, trace: bool) -> Iterator[str]:
     entries = (attempt.entry or "any gateway", *attempt.also)
-    gateways = ", ".join(_format_gateway(entry, attempt.provider) for entry in entries)
+    gateways = ", ".join(_format_gateway(entry, attempt) for entry in entries)
     yield f"{indent}at {gateways} ({attempt.provider})"
     inner = indent + INDENT
     answer = attempt.answer

@@ -62,6 +62,8 @@ class Attempt(Record):
     authentication: Authentication | None = None
     connection_error: str = ""
     """Why the client gets no response at all, or "". `status` then only marks a failure."""
+    is_kourier: bool = False
+    """Whether the table of the built-in gateway stands for Kourier, which has the same routes."""
 
     @property
     def status(self) -> int:

@@ -20,6 +20,7 @@ from ingressctl.core.results.outcome import Finding
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.core.table import Hop, NoRoute, Request, Table
+from ingressctl.extensions.second_hop.envoy_hop import ENVOY
 from ingressctl.finding_codes import codes
 from ingressctl.plan.checks import missing_services
 from ingressctl.plan.describe import backend_failures
@@ -151,6 +152,12 @@ class _Trace:
 
     def describe(self, step: Step, also: tuple[str, ...] = ()) -> Attempt:
         """Add the names, timeouts and unknowns of a step and of those that follow it."""
+        has_providers = self._reader.settings.controller.routes.has_providers
+        is_kourier = step.table.provider == ENVOY and not has_providers
+        attempt = self._describe_step(step, also)
+        return replace(attempt, is_kourier=True) if is_kourier else attempt
+
+    def _describe_step(self, step: Step, also: tuple[str, ...]) -> Attempt:
         table, request, answer, reader = step.table, step.request, step.answer, self._reader
         provider, entry = cluster_dns.PROVIDER if step.is_direct else table.provider, request.entry
         self.record(path_checks.check_match(table, entry, answer))

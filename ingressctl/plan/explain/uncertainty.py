@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from contextlib import suppress
 
 from ingressctl.api.formats import re2
 from ingressctl.api.formats.mappings import get_list, get_text, list_items
@@ -20,6 +21,7 @@ from ingressctl.core.kinds import (
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.checks import get_spec
 from ingressctl.core.table import Hop, NoRoute, Request, Table, TableRule, host_matches, mismatch
+from ingressctl.plan.checks import match_order
 from ingressctl.providers.gateway_api import emit, route_conditions
 from ingressctl.providers.ingress import read as ingresses
 from ingressctl.providers.istio import gateways
@@ -42,6 +44,7 @@ def describe(table: Table, request: Request, answer: Hop | NoRoute, reader: Read
             reasons.append(f"port {request.port} forwards connections without reading HTTP")
     elif answer.rule.source.group == GATEWAY[0]:
         reasons += _iter_reported_failures(answer.rule, request.entry, reader)
+        reasons += _iter_rivals(table, request, answer.rule, reader)
     elif request.entry and _lacks_class(answer.rule.source, reader):
         reasons.append(
             f"{answer.rule.source} has no ingressClassName, and the default class is set only on "
@@ -53,6 +56,22 @@ def describe(table: Table, request: Request, answer: Hop | NoRoute, reader: Read
 def _lacks_class(route: Ref, reader: Reader) -> bool:
     stored = reader.get(route) if route.group_kind == INGRESS else None
     return stored is not None and ingresses.is_stored_without_class(stored)
+
+
+def _iter_rivals(table: Table, request: Request, rule: TableRule, reader: Reader) -> Iterator[str]:
+    """Yield the later rules that the gateway may prefer. A generated route orders its own rules."""
+    selected = next(table.candidates(request), None)
+    for other in selected[1].rules if selected else ():
+        is_open = match_order.is_assumed(rule, other, request.entry, reader)
+        if not is_open or other.splits == rule.splits:
+            continue
+        routes = (reader.get(item.source) or {} for item in (rule, other))
+        with suppress(re2.PatternError):
+            if not mismatch(other.matches[0], request) and not all(map(controller_of, routes)):
+                yield (
+                    f"{other.source} {other.name} also matches, and it is not known whether this "
+                    "gateway ranks a regular expression above it"
+                )
 
 
 def _iter_reported_failures(rule: TableRule, entry: str, reader: Reader) -> Iterator[str]:

@@ -79,4 +79,5 @@ def _extend(destination: Destination, state: RoutingState) -> Destination:
         backends=tuple(sorted(shares.items())),
         targets=tuple(item for item in targets.items() if item[0] in shares),
         services=services,
+        routed=destination,
     )

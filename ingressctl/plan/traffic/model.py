@@ -57,6 +57,8 @@ class Destination(Value, frozen=True):
     """The `backends` that requests are forwarded to, by their name there."""
     provider: str = ""
     """Set if Istio and Gateway API each have a Gateway named `gateway`, as with the chart."""
+    routed: Destination | None = None
+    """If the backends are those that a component calls, the destination of the routes alone."""
 
     @property
     def is_closed(self) -> bool:

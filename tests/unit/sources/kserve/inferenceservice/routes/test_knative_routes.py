@@ -341,3 +341,36 @@ def test_a_service_with_a_private_entry_routes_no_other_component():
     manifest = f"spec: {{transformer: {parse(PRIVATE)['metadata']}}}"
     [route] = deploy(manifest, provider="gateway_api", ingress=MOVING).build_routes(manifest)
     assert {host.reach for host in route.hosts()} == {"local"}
+
+
+def test_an_unready_service_already_has_its_alias():
+    ingress = {"knativeLocalGatewayService": "kourier.knative.svc.cluster.local"}
+    [route] = deploy(ingress=ingress, assume="observed").result.outcome.routes
+    assert (route.groups, route.alias) == ((), "local.edge.svc.cluster.local")
+
+
+def test_the_builder_drops_a_private_tag_before_its_url_changes():
+    manifest = "metadata: {annotations: {serving.kserve.io/enable-tag-routing: 'true'}}"
+    cluster = deploy(manifest, provider="gateway_api", ingress=MOVING)
+
+    def list_public_hosts():
+        [route] = cluster.build_routes(manifest)
+        return {host.name.partition(".")[0] for host in route.hosts() if host.reach == "public"}
+
+    assert list_public_hosts() == {"iris", "iris-predictor", "latest-iris-predictor"}
+    placeholder = parse("""
+        apiVersion: v1
+        kind: Service
+        metadata:
+          namespace: demo
+          name: latest-iris-predictor
+          labels: {networking.knative.dev/visibility: cluster-local}
+    """)
+    cluster.snapshot = cluster.snapshot.overlay([placeholder])
+    assert list_public_hosts() == {"iris", "iris-predictor"}
+
+
+def test_a_gateway_without_timeouts_is_not_asked_to_lift_one():
+    cluster = deploy(provider="gateway_api", ingress={"gatewayImplementation": "gke"})
+    [route] = cluster.result.outcome.routes
+    assert {rule.timeout for group in route.groups for rule in group.rules} == {""}

@@ -93,8 +93,9 @@ class KServeTeam(Team):
 
     def commit(self):
         self.cluster.apply(self.build())
+        warnings = self.cluster.warnings
         self.cluster.run(5)
-        return self.cluster.warnings
+        return warnings
 
     def redeploy_constantly(self):
         """Write the last manifest again every few seconds, for a minute."""

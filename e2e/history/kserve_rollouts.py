@@ -13,7 +13,8 @@ import pytest
 from e2e.addons import manifests
 from e2e.bed import poll
 from e2e.load.loop import BackgroundLoop
-from e2e.load.traffic import ANY_HOST, Traffic
+from e2e.load.traffic import ANY_HOST, BODY, PATH, Traffic
+from e2e.mesh import scenarios
 from e2e.terminal import Terminal
 from ingressctl.api.kserve import rollout_holds, rollouts
 
@@ -49,6 +50,9 @@ class Team:
         self._kubectl(f"create configmap requests --from-literal=rows.jsonl={shlex.quote(rows)}")
         self.commit(self.serving)
         self._kubectl("wait isvc/iris --for=condition=Ready --timeout=5m")
+        # KServe reports Ready before the gateway has loaded its route, with or without a plan.
+        host = self.traffic.host
+        poll.until("the route", lambda: scenarios.fetch(host, PATH, BODY)[0] == 200, seconds=60)
         with BackgroundLoop() as loop:
             loop.run(self.traffic.start())
             try:
@@ -56,7 +60,7 @@ class Team:
             finally:
                 loop.run(self.traffic.stop())
         print(f"{self.traffic.sent} requests, {len(self.traffic.failures)} failed")
-        assert not self.traffic.failures
+        assert not self.traffic.failures, self.traffic.failures
 
     def read(self) -> dict[str, Any]:
         """Return the stored service."""

@@ -7,6 +7,7 @@ from collections.abc import Iterator
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw
 from ingressctl.cli.inputs.command_context import CommandContext
+from ingressctl.core.kinds import DEPLOYMENT, POD
 from ingressctl.core.snapshot import Snapshot
 from ingressctl.plan.describe import inspector
 from ingressctl.plan.describe.inspector import Description
@@ -49,7 +50,8 @@ def describe(obj: Raw, state: EffectiveState, context: CommandContext) -> Descri
     )
     models = find_models(state.snapshot, context)
     splits = tuple(
-        replace(split, shares=tuple(_name_models(split, models))) for split in description.splits
+        replace(split, shares=tuple(_name_models(split, description, models)))
+        for split in description.splits
     )
     tags = tuple(
         replace(tag, models=_list_reached(tag, splits, models)) if tag.effect else tag
@@ -74,10 +76,23 @@ def _list_reached(
     return tuple(reached.items())
 
 
-def _name_models(split: TrafficSplit, models: ServedModels) -> Iterator[Share]:
+def _name_models(
+    split: TrafficSplit, description: Description, models: ServedModels
+) -> Iterator[Share]:
     for share in split.shares:
         if share.backend:
             model = models.find_by_name(split.owner.namespace, share.backend)
         else:  # a stop has deleted the revision
             model = models.find_saved(split.owner)
+        pods = _list_ready_pods(description, share.backend) if share.role else ()
+        if outdated := models.find_outdated(split.owner.namespace, share.backend, pods):
+            model = f"{outdated} -> {model}"
         yield replace(share, model=model)
+
+
+def _list_ready_pods(description: Description, deployment: str) -> Iterator[Raw]:
+    """Yield the pods that answer for a Deployment. They may still have its previous model."""
+    for child in description.node.children:
+        if child.ref.group_kind == DEPLOYMENT and child.ref.name == deployment:
+            pods = (node for node in child.walk() if node.ref.group_kind == POD)
+            yield from (pod.obj for pod in pods if pod.obj and pod.state.status == "True")

@@ -243,11 +243,11 @@ class SimulationFlags(ReconcileFlags):
         str,
         typer.Option(
             "--setup",
-            metavar="kserve|beside|ingressctl|routes",
-            autocompletion=complete_from("kserve", "beside", "ingressctl", "routes"),
-            help="Who runs the cluster: KServe alone, ingressctl beside it, ingressctl alone, or "
-            "only its routes [default: from .ingressctl.yaml, the cluster or the files, "
-            "else routes].",
+            metavar="SETUP",
+            autocompletion=complete_from("kserve", "rollouts", "beside", "ingressctl", "routes"),
+            help="Who runs the cluster: kserve (alone), rollouts (KServe and ingressctl's plans), "
+            "beside (KServe and ingressctl's routes), ingressctl (alone) or routes (only its "
+            "routes) [default: from .ingressctl.yaml, the cluster or the files, else routes].",
         ),
     ] = field(default="", kw_only=True)
     assume: Annotated[

@@ -6,14 +6,18 @@ after the position of a rule, the meter reads the stored routes, so the series f
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from typing import Protocol
 
 from ingressctl.api.formats.request_metrics import Series
-from ingressctl.api.refs import Raw
+from ingressctl.api.kserve.rollout_plans import Plan
+from ingressctl.api.kserve.rollouts import PLAN_PATH
+from ingressctl.api.refs import Raw, Ref
 from ingressctl.core.model import Service
+from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.values import Value
+from ingressctl.finding_codes import codes
 
 COUNT_BACKENDS = "ingressctl.dev/count-backends"
 """A route annotation that asks the provider to keep the metrics of a rule's backends apart."""
@@ -44,6 +48,20 @@ SHARED = Measurement(
     remedy="add a rollout plan with a built-in gate, which separates them",
 )
 """The result for a route that lacks `COUNT_BACKENDS`, or has not been rewritten with it yet."""
+
+
+def report_missing_prometheus(service: Ref, plan: Plan) -> Iterator[Finding]:
+    """Yield a finding for each gate, because the controller has no server to query."""
+    for gate in plan.gates:
+        yield Finding.of(
+            codes.GATE_WITHOUT_METRICS,
+            service,
+            path=PLAN_PATH,
+            gate=gate.title,
+            problem="the controller has no --prometheus-url, so every check is inconclusive "
+            "and a healthy canary is rolled back",
+            remedy="set the chart value prometheusUrl, or remove the gate",
+        )
 
 
 class Meter(Protocol):

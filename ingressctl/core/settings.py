@@ -115,6 +115,10 @@ class Settings(Record, dict=True):
             settings, compat=KSERVE, provider="", has_second_hop=False, has_llm_services=False
         )
 
+    def with_rollouts(self) -> Settings:
+        """Return settings under which plans also steer the revisions that KServe creates."""
+        return replace(self, write=self.write | {"rollouts"})
+
     def with_workloads(self) -> Settings:
         """Return settings under which one reconcile builds both the routes and the workloads."""
         return replace(self, write=self.write | {"workloads"}, beside_kserve=False)

@@ -112,7 +112,7 @@ FEATURE_NEEDS_INGRESSCTL = define(
     "warning",
     "feature needs ingressctl's controller",
     "KServe alone {limit}; ingressctl's controller would {feature}",
-    "to see the result with ingressctl installed, add --setup beside",
+    "to see the result with ingressctl installed, add --setup {setup}",
 )
 """Cause: The cluster runs KServe alone, and the manifest asks for something that only ingressctl's
 controller provides. For a graph without a route, the level is `info`.
@@ -120,7 +120,8 @@ controller provides. For a graph without a route, the level is `info`.
 Example: A Standard-mode service has `serving.kserve.io/enable-tag-routing`. KServe restarts its
 pods, but creates no host or header rule for a tag.
 
-Fix: Install ingressctl beside KServe, or remove the setting.
+Fix: Install ingressctl beside KServe, or remove the setting. A rollout plan in Knative mode needs
+only the installation for rollouts.
 """
 
 AUTHENTICATION_NEEDS_INGRESSCTL = define(

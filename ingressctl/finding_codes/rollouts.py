@@ -430,6 +430,24 @@ Fix: Remove that annotation, or fix what KServe's log and Events report. The rol
 Also make sure that `serviceAnnotationDisallowedList` does not list `ingressctl.dev/rollout-stamp`.
 """
 
+SERVICE_STRANDED = define(
+    "IC7219",
+    "error",
+    "service stranded without its rollout controller",
+    "new models of the {component} get only {percent}% of the traffic, because "
+    "canaryTrafficPercent was set for a rollout plan that no controller runs",
+    "{remedy}",
+)
+"""Cause: Beside KServe in Knative mode, a plan keeps `canaryTrafficPercent` at 0, and the
+controller promotes each accepted model. Without the controller or the plan, the field stays, so the
+service is Ready while an old model keeps serving.
+
+Example: ingressctl was rolled back to 0.7.0, or its objects were deleted without Helm's hooks.
+
+Fix: Install ingressctl with rollouts again, or remove the field as the `help` line says. That gives
+all traffic to the latest revision, so first replace a model that was rolled back.
+"""
+
 ABANDONED_REVISION_GAINS_TRAFFIC = define(
     "IC7290",
     "warning",

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 
-from ingressctl.api.kserve import inferenceservices
+from ingressctl.api.kserve import inferenceservices, rollouts
 from ingressctl.api.kserve.inferenceservices import InferenceService
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, annotations_of, kind_of, owner_of, ref_of, uid_of
@@ -18,7 +18,7 @@ from ingressctl.core import control_annotations, findings
 from ingressctl.core.results.outcome import Origin
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.canary_edits import CanaryError, Edit, Request, format_split
-from ingressctl.plan.describe import traffic_splits
+from ingressctl.plan.describe import installation_outages, traffic_splits
 from ingressctl.plan.installation import setup_detection
 from ingressctl.plan.manifests import overlay
 from ingressctl.plan.manifests.loader import Document
@@ -155,6 +155,8 @@ def _read_actual_setup(target: Target) -> Reader:
     if evidence is None or evidence.setup is None or evidence.setup == "ingressctl":
         return reader
     settings = reader.settings.with_setup(evidence.setup)
+    if evidence.has_rollouts:
+        settings = settings.with_rollouts()
     return Reader(reader.snapshot, settings, providers=context.providers)
 
 
@@ -192,6 +194,10 @@ def _list_obstacles(target: Target, edit: Edit) -> list[Problem]:
     if target.context.settings.manages_workloads and kind_of(edit.obj) == inferenceservices.KIND:
         effect = "is invalid, so canaries lose traffic, but nothing else changes yet"
     errors = _attribute_to_target(rejections, target, effect)
+    snapshot = target.context.overlay.snapshot
+    outage = installation_outages.find(target.ref.namespace, snapshot, uses_gateway=False)
+    if outage and _edits_status(target, edit):
+        errors.append(Problem(outage, "traffic moves as soon as the controller runs again"))
     return [*errors, *_find_pauses(target)]
 
 
@@ -244,7 +250,13 @@ def save_to_cluster(target: Target, request: Request, cluster: options.BaselineF
             require_unchanged(target, current)
         return compute(current, replace(target, obj=current), request).obj
 
-    return storage.save_to_cluster(target.ref, transform, cluster)
+    is_status = _edits_status(target, compute(target.obj, target, request))
+    return storage.save_to_cluster(target.ref, transform, cluster, is_status=is_status)
+
+
+def _edits_status(target: Target, edit: Edit) -> bool:
+    """Return whether the edit is a request to the controller, which it reads from the status."""
+    return edit.obj.get("status") != target.obj.get("status")
 
 
 def require_unchanged(target: Target, current: Raw) -> None:
@@ -258,6 +270,9 @@ def require_unchanged(target: Target, current: Raw) -> None:
 
 def _get_edit_inputs(obj: Raw) -> tuple[object, ...]:
     """Return what an edit depends on. Status updates also change the resourceVersion."""
+    progress = rollouts.read_progress(obj)
+    if progress and progress.kserve:  # the controller edits the weight in the spec
+        return uid_of(obj), progress.kserve, annotations_of(obj)
     return uid_of(obj), obj.get("spec"), annotations_of(obj)
 
 

@@ -81,17 +81,24 @@ def _replace_file(path: Path, before: bytes, after: bytes) -> None:
         Path(temporary).unlink(missing_ok=True)
 
 
-def save_to_cluster(ref: Ref, transform: Callable[[Raw], Raw], base: options.BaselineFlags) -> Raw:
+def save_to_cluster(
+    ref: Ref,
+    transform: Callable[[Raw], Raw],
+    base: options.BaselineFlags,
+    *,
+    is_status: bool = False,
+) -> Raw:
     """Apply `transform` to the stored object and return the result. Raises CommandError."""
     from ingressctl.cluster.client import api_errors, connection, object_patch, rest
 
     resource = kind_names.BY_IDENTITY[ref.group_kind]
-    path = f"{resource.path(resource.versions[0], ref.namespace)}/{ref.name}"
+    subresource = "/status" if is_status else ""
+    path = f"{resource.path(resource.versions[0], ref.namespace)}/{ref.name}{subresource}"
     selection = cluster_reader.to_kubeconfig_selection(base)
     seconds = cluster_reader.parse_duration(base.request_timeout) or 30.0
 
     def transform_live(live: Raw) -> Raw:
-        return last_applied.record_edit(live, transform(live))
+        return transform(live) if is_status else last_applied.record_edit(live, transform(live))
 
     async def save() -> Raw:
         async with rest.RestClient(selection, seconds=seconds) as client:
@@ -102,7 +109,10 @@ def save_to_cluster(ref: Ref, transform: Callable[[Raw], Raw], base: options.Bas
     except api_errors.ApiStatusError as error:
         remedy = "fix the cause and run the command again"
         if error.status == api_errors.FORBIDDEN:
-            remedy = f"check that you may get and patch {resource.plural} in {ref.namespace}"
+            denied = f"{resource.plural}{subresource}"
+            remedy = f"check that you may get and patch {denied} in {ref.namespace}"
+            if is_status:
+                remedy += "; or revert the model, or accept it with skip: REASON in the plan"
         raise CommandError.of(f"cannot update {ref}: {error.message}", remedy) from None
     except (rest.TransportError, connection.ClusterAccessError) as error:
         remedy = f"check the network, then see ingressctl canary {ref.name} status"

@@ -34,11 +34,20 @@ _FLAGS_BY_SETUP = {
         "provider": "",
         "templates": "",
     },
+    "rollouts": {
+        "beside": "kserve",
+        "write": "rollouts",
+        "compat": "kserve",
+        "provider": "",
+        "templates": "",
+    },
     "beside": {"beside": "kserve", "write": "routes"},
     "ingressctl": {"beside": "", "write": "routes,workloads"},
     "routes": {"beside": "", "write": "routes"},
 }
 """The flags that each value of --setup stands for."""
+_ROUTES_AND_ROLLOUTS = "routes,rollouts"
+"""The other value of --write that --setup beside allows."""
 _INGRESSCTL_FLAGS = frozenset(_FLAGS_BY_SETUP["kserve"])
 """The flags that only ingressctl has. Setting one asks what ingressctl would do."""
 _FIELDS = _INGRESSCTL_FLAGS | {
@@ -76,10 +85,11 @@ class ResolvedSetup(Record):
     @property
     def role(self) -> str:
         """A description of the cluster's controllers."""
+        has_rollouts = self.settings.controller.drives_revisions
         if self.settings.kserve_alone:
-            return "KServe alone"
+            return "KServe with ingressctl's rollouts" if has_rollouts else "KServe alone"
         if self.settings.beside_kserve:
-            return "ingressctl beside KServe"
+            return "ingressctl beside KServe" + (" with rollouts" if has_rollouts else "")
         return "ingressctl alone" if "workloads" in self.settings.write else "ingressctl's routes"
 
 
@@ -99,6 +109,10 @@ def read_cluster(evidence: Evidence, providers: Container[str], printer: Printer
     values = {"beside": "", "write": "routes"}
     if evidence.setup:
         values = {"setup": evidence.setup}
+    if evidence.has_rollouts and evidence.setup == "kserve":
+        values = {"setup": "rollouts"}
+    elif evidence.has_rollouts:
+        values["write"] = _ROUTES_AND_ROLLOUTS
     controller = evidence.controller
     if controller is None or evidence.setup == "kserve":
         return Layer(evidence.source, values)
@@ -151,6 +165,8 @@ def resolve(
 
     reconcile, provider = _fill(flags, values), _fill(options.ProviderFlags(), values)
     settings, providers = flag_settings.resolve_settings(reconcile, provider, assume=flags.assume)
+    if settings.has_only_rollouts:  # KServe writes the routes, so those are predicted too
+        settings = settings.with_setup("kserve").with_rollouts()
     if reconcile.knative_serving:
         settings = knative_serving.enable(settings)
     if values.get("setup") == "kserve":
@@ -173,7 +189,7 @@ def _imply_kserve(values: Mapping[str, Any]) -> Mapping[str, Any]:
 def _list_overruled(lower: Mapping[str, Any], layer: Layer) -> tuple[str, ...]:
     """Return the fields of the lower layers that cannot be combined with a layer's own."""
     asks_for_ingressctl = layer.describes_controller or layer.values.get("knative_serving")
-    if lower.get("setup") == "kserve" and asks_for_ingressctl:
+    if lower.get("setup") in ("kserve", "rollouts") and asks_for_ingressctl:
         return ("setup", *_INGRESSCTL_FLAGS)
     if layer.values.get("beside"):
         return ("write",)
@@ -187,13 +203,16 @@ def _expand_setup(layer: Layer) -> dict[str, Any]:
     if not (setup := layer.values.get("setup")):
         return dict(layer.values)
     suggestions.require_choice(setup, _FLAGS_BY_SETUP, f"invalid --setup value {setup!r}")
-    for name, implied in _FLAGS_BY_SETUP[setup].items():
+    flags = _FLAGS_BY_SETUP[setup]
+    if setup == "beside" and "rollouts" in layer.values.get("write", "").split(","):
+        flags = {**flags, "write": _ROUTES_AND_ROLLOUTS}
+    for name, implied in flags.items():
         value = layer.values.get(name, implied)
         if set(value.split(",")) != set(implied.split(",")):
             raise CommandError.of(
                 f"--setup {setup} conflicts with --{name} {value!r}", "remove one of them"
             )
-    return {**layer.values, **_FLAGS_BY_SETUP[setup]}
+    return {**layer.values, **flags}
 
 
 def _fill(group: G, values: Mapping[str, Any]) -> G:

@@ -170,6 +170,7 @@ def _identify(evidence: Evidence) -> tuple[object, ...]:
     controller = evidence.controller
     return (
         evidence.setup,
+        evidence.has_rollouts,
         controller.provider,
         controller.compat,
         controller.kserve_release,

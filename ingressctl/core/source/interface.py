@@ -177,6 +177,17 @@ class Checks(Record, kw_only=True):
     """Resources that only the replaced controller serves. They are listed for the checks."""
 
 
+class RolloutPrediction(Record, kw_only=True):
+    """The simulation of a rollout on the revisions that another controller creates."""
+
+    admit: Callable[[Raw, Raw | None, Reader], tuple[Raw, tuple[Finding, ...]]]
+    """Returns an edited object, which may be a related one, and the webhooks' findings."""
+    reconcile: Callable[..., Outcome]
+    """A `Reconcile` that first takes the object with its plan, and the reconciler to wrap."""
+    apply_progress: Callable[[Raw], Raw]
+    """Returns the object as the other controller finds it after the predicted writes."""
+
+
 class Commands(Record, kw_only=True):
     """The hooks with which the command line names, shows, calls and edits an object."""
 
@@ -190,6 +201,7 @@ class Commands(Record, kw_only=True):
     """Returns the path ("" for no sample) and gRPC method to suggest. The default path is "/"."""
     edit_canaries: canary_edits.EditCanaries | None = None
     """Computes the edits of `ingressctl canary`."""
+    predict_rollouts: RolloutPrediction | None = None
 
 
 class Source(Record, kw_only=True):

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 
 from ingressctl.api.kinds import KNATIVE_SERVICE
-from ingressctl.api.kserve import rollouts
+from ingressctl.api.kserve import rollout_holds, rollouts
 from ingressctl.api.kserve.rollouts import Progress
 from ingressctl.api.refs import Raw, annotations_of
 from ingressctl.core import control_annotations
@@ -17,13 +17,21 @@ from ingressctl.plan.describe.owner_chain import OwnerNode
 from ingressctl.plan.describe.traffic_splits import Share
 from ingressctl.reconcile.pipeline import ReconcileResult
 
+_UNSEEN = "waiting for the controller to see the latest edit"
+
 
 def get_progress(obj: Raw, result: ReconcileResult | None) -> Progress | None:
     """Return the progress of the current spec. The stored one may be for an earlier model."""
     if rollouts.PLAN_ANNOTATION not in annotations_of(obj):
         return None
     computed = rollouts.read_progress({"status": result.status}) if result else None
-    return computed or rollouts.read_progress(obj)
+    stored = rollouts.read_progress(obj)
+    if stored is None or stored.kserve is None:
+        return computed or stored
+    # Only the controller follows KServe's revisions. An edit has already reset the weight.
+    if rollout_holds.read_current_progress(obj, stored.canary):
+        return stored
+    return Progress(stored.canary, "Progressing", 1, stored.steps, 0, _UNSEEN)
 
 
 def format_progress(progress: Progress) -> str:

@@ -78,13 +78,14 @@ def _iter_ingressctl(
         if evidence := _describe(build_deployment(item.release)):
             # Values that cannot be read may set any flag.
             controller = None if item.release.unknown else evidence.controller
-            yield Evidence(evidence.setup, f"the chart in {_get_file(item)}", controller)
+            yield replace(evidence, source=f"the chart in {_get_file(item)}", controller=controller)
 
 
 def _describe(deployment: Raw) -> Evidence | None:
     controller = controllers.parse(deployment)
-    is_routing = setup_detection.routes_services(controller)
-    return setup_detection.describe_controller(controller) if is_routing else None
+    if setup_detection.routes_services(controller) or setup_detection.steers_revisions(controller):
+        return setup_detection.describe_controller(controller)
+    return None
 
 
 def build_deployment(release: Release) -> Raw:

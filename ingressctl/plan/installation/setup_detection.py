@@ -11,8 +11,14 @@ from collections.abc import Container, Iterable, Sequence
 from itertools import islice
 
 from ingressctl.api.formats.mappings import get_list, get_text
-from ingressctl.api.kserve import configmaps, inferencegraphs, inferenceservices, kserve_controller
-from ingressctl.api.records import Record
+from ingressctl.api.kserve import (
+    configmaps,
+    inferencegraphs,
+    inferenceservices,
+    kserve_controller,
+    rollouts,
+)
+from ingressctl.api.records import Record, replace
 from ingressctl.api.refs import Raw, kind_of, owner_of, ref_of
 from ingressctl.core.controller import Setup
 from ingressctl.core.drift import managed_fields
@@ -26,7 +32,7 @@ from ingressctl.core.kinds import (
 )
 from ingressctl.core.snapshot import Snapshot
 from ingressctl.core.source.installation import InstalledController
-from ingressctl.core.source.permissions import WORKLOADS, WRITES
+from ingressctl.core.source.permissions import OBJECTS, ROLLOUTS, WORKLOADS, WRITES
 from ingressctl.core.status import route_status
 from ingressctl.plan.installation import controllers
 from ingressctl.plan.manifests import overlay
@@ -47,6 +53,8 @@ class Evidence(Record):
     source: str
     """The object that revealed the set-up, such as a controller's Deployment."""
     controller: InstalledController | None = None
+    has_rollouts: bool = False
+    """Whether ingressctl also runs rollout plans on the revisions that KServe creates."""
 
 
 def detect(snapshot: Snapshot) -> Evidence | None:
@@ -56,6 +64,30 @@ def detect(snapshot: Snapshot) -> Evidence | None:
         for controller in controllers.find(snapshot)
         if overlay.is_live(snapshot.get(controller.ref) or {})
     ]
+    evidence = _detect_writers(snapshot, installed)
+    steering = next(filter(steers_revisions, installed), None)
+    if evidence and evidence.setup in ("ingressctl", "beside"):
+        has_rollouts = bool(steering) if installed else bool(_find_steered_service(snapshot))
+        return replace(evidence, has_rollouts=has_rollouts and evidence.setup == "beside")
+    if steering:
+        return describe_controller(steering)
+    # A progress outlives its controller, so it counts only where Deployments are not visible.
+    if not (installed or find_kserve(snapshot)) and (service := _find_steered_service(snapshot)):
+        return Evidence("kserve", f"the status of {ref_of(service)}", has_rollouts=True)
+    return evidence
+
+
+def _find_steered_service(snapshot: Snapshot) -> Raw | None:
+    for obj in filter(overlay.is_live, snapshot.list(inferenceservices.KIND)):
+        if (progress := rollouts.read_progress(obj)) and progress.kserve:
+            return obj
+    return None
+
+
+def _detect_writers(
+    snapshot: Snapshot, installed: Sequence[InstalledController]
+) -> Evidence | None:
+    """Return who writes the routes and the workloads."""
     routing = [controller for controller in installed if routes_services(controller)]
     if len(routing) == 1:
         return describe_controller(routing[0])
@@ -79,7 +111,12 @@ def detect(snapshot: Snapshot) -> Evidence | None:
 
 def routes_services(controller: InstalledController) -> bool:
     """Return whether a controller writes the routes of InferenceServices."""
-    return WRITES in controller.features and controller.is_enabled("inferenceservice")
+    return {WRITES, OBJECTS} <= controller.features and controller.is_enabled("inferenceservice")
+
+
+def steers_revisions(controller: InstalledController) -> bool:
+    """Return whether a controller runs rollout plans on the revisions that KServe creates."""
+    return {WRITES, ROLLOUTS} <= controller.features and controller.is_enabled("inferenceservice")
 
 
 def describe_controller(controller: InstalledController) -> Evidence:
@@ -88,8 +125,8 @@ def describe_controller(controller: InstalledController) -> Evidence:
     if WORKLOADS in controller.features:
         setup = "ingressctl"
     elif controller.beside_kserve:
-        setup = "beside"
-    return Evidence(setup, str(controller.ref), controller)
+        setup = "beside" if OBJECTS in controller.features else "kserve"
+    return Evidence(setup, str(controller.ref), controller, steers_revisions(controller))
 
 
 def find_kserve(snapshot: Snapshot) -> Raw | None:

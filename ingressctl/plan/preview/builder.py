@@ -46,6 +46,12 @@ from ingressctl.reconcile.diff.sync_and_prune import is_routing
 from ingressctl.reconcile.resources.kind_names import REFERRING_KINDS
 from ingressctl.sources import registry as source_registry
 
+_ADMISSION_ONLY_CODES = (
+    codes.CLUSTER_WARNS,
+    codes.PERCENT_OVERRIDDEN,
+    codes.RUNTIME_EDIT_REACHES_CANARY,
+)
+"""The warnings of admission that no check repeats."""
 MAX_SAMPLE_REQUESTS = 20
 """Sample requests are omitted above this many input objects."""
 
@@ -361,7 +367,7 @@ class _PreviewRun:
         mistakes = (
             item
             for item in self.warnings
-            if item.refs[0].group == KSERVICE.group or item.code == codes.CLUSTER_WARNS
+            if item.refs[0].group == KSERVICE.group or item.code in _ADMISSION_ONLY_CODES
         )
         rejected = (item.obj for ref, item in self.raw.items() if ref not in self.own)
         causes = inputs.check_objects(rejected)

@@ -13,14 +13,14 @@ from ingressctl.api.formats.merge_patch import apply_merge_patch, build_merge_pa
 from ingressctl.api.kserve import inferenceservices
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, get_manifest, ref_of, uid_of
-from ingressctl.core import finding_facts
+from ingressctl.core import finding_facts, findings
 from ingressctl.core.kinds import CONFIG_MAP
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.settings import Settings
-from ingressctl.core.snapshot import Snapshot
+from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.finding_codes import codes
 from ingressctl.plan.manifests.overlay import InputObject, Overlay
-from ingressctl.plan.simulate import serving_storage
+from ingressctl.plan.simulate import kserve_controller, serving_storage
 from ingressctl.reconcile.admission import admission_review
 from ingressctl.reconcile.admission.admission_review import ReviewResult
 from ingressctl.reconcile.pipeline import ReconcileResult
@@ -52,6 +52,7 @@ def admit(overlaid: Overlay, settings: Settings) -> Admission:
         if result is None and has_new_defaults:
             result = _review_as_patch(item, overlaid, settings)
         result = result or _review(item, overlaid.snapshot, settings)
+        result = _add_rollout_verdict(item, result, overlaid, settings)
         if result.rejections:
             rejections.extend(replace(finding, origin=item.origin) for finding in result.rejections)
         else:
@@ -60,6 +61,23 @@ def admit(overlaid: Overlay, settings: Settings) -> Admission:
     if settings.replaces_serving:  # a Configuration names its Revision after its generation
         stored = [_count_generation(item, overlaid.base, settings) for item in stored]
     return Admission(overlaid.with_inputs(stored), tuple(rejections), tuple(warnings))
+
+
+def _add_rollout_verdict(
+    item: InputObject, result: ReviewResult, overlaid: Overlay, settings: Settings
+) -> ReviewResult:
+    """Play the webhooks of rollout plans. Their own refusal says more than the cluster's copy."""
+    predictor = kserve_controller.find_rollout_prediction(settings)
+    is_invalid = result.rejections and item.ref not in overlaid.verdicts
+    if predictor is None or is_invalid or item.obj == item.before:
+        return result
+    if admission_review.check_limits(result.stored):
+        return result
+    before = Reader(overlaid.base, settings, providers={})
+    stored, found = predictor.admit(result.stored, item.before, before)
+    if errors := tuple(finding for finding in found if findings.get_level(finding) == "error"):
+        return replace(result, rejections=errors)
+    return replace(result, stored=stored, warnings=(*result.warnings, *found))
 
 
 def list_known_reviews(overlaid: Overlay, settings: Settings) -> Mapping[Ref, ReviewResult]:
@@ -103,8 +121,8 @@ def _has_same_reason(own: ReviewResult, verdict: ReviewResult) -> bool:
 
 def excuse_if_accepted(step: ReconcileResult, overlaid: Overlay) -> ReconcileResult:
     """Report an object as not checked if the cluster accepts it and the built-in rules do not."""
-    findings, verdict = step.outcome.findings, overlaid.verdicts.get(step.ref)
-    rejections = [item for item in findings if item.code == codes.REJECTED_AT_ADMISSION]
+    reported, verdict = step.outcome.findings, overlaid.verdicts.get(step.ref)
+    rejections = [item for item in reported if item.code == codes.REJECTED_AT_ADMISSION]
     if not rejections or verdict is None or verdict.rejections:
         return step
     text = f"the cluster accepts it, but the assumed KServe would not: {rejections[0].path}"

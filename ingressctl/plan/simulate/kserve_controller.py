@@ -11,7 +11,7 @@ from datetime import datetime
 from functools import partial
 
 from ingressctl.api.formats.mappings import get_mapping
-from ingressctl.api.kserve import inferencegraphs, route_labels
+from ingressctl.api.kserve import inferencegraphs, inferenceservices, rollouts, route_labels
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, get_manifest, kind_of, ref_of
 from ingressctl.api.switches import Switch
@@ -26,11 +26,12 @@ from ingressctl.core.kinds import (
 from ingressctl.core.results.outcome import Finding, Outcome
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Reader, Snapshot
-from ingressctl.core.source.interface import Reconcile
+from ingressctl.core.source.interface import Reconcile, RolloutPrediction
 from ingressctl.core.status import route_status
 from ingressctl.finding_codes import codes
 from ingressctl.plan.simulate import kserve_behavior
 from ingressctl.reconcile import pipeline
+from ingressctl.sources import registry
 
 WORKLOADS = (DEPLOYMENT, KNATIVE_SERVICE)
 
@@ -58,13 +59,27 @@ def is_left_unprotected(obj: Raw, snapshot: Snapshot, settings: Settings) -> boo
     return service is not None and policy.read_declared(service) is not None
 
 
+def find_rollout_prediction(settings: Settings) -> RolloutPrediction | None:
+    """Return the simulation of rollout plans, if they steer KServe's revisions in this set-up."""
+    if not settings.controller.drives_revisions:
+        return None
+    return registry.BY_KIND[inferenceservices.KIND].commands.predict_rollouts
+
+
 def adapt(obj: Raw, reconcile: Reconcile, settings: Settings) -> tuple[Raw, Reconcile]:
     """Return the object and the reconciler that predict all controllers of the cluster."""
     if not is_reconciled(obj, settings):
         return obj, reconcile
     if settings.controller.follows_workloads:
-        return obj, partial(_reconcile_beside, reconcile)
-    return kserve_behavior.hide_annotations(obj), partial(_reconcile_alone, reconcile)
+        seen, reconcile = obj, partial(_reconcile_beside, reconcile)
+    else:
+        seen, reconcile = (
+            kserve_behavior.hide_annotations(obj),
+            partial(_reconcile_alone, reconcile),
+        )
+    if (predictor := find_rollout_prediction(settings)) and rollouts.read_plan(obj):
+        return seen, partial(predictor.reconcile, obj, reconcile)
+    return seen, reconcile
 
 
 def _reconcile_alone(reconcile: Reconcile, obj: Raw, *, reader: Reader, now: datetime) -> Outcome:
@@ -110,6 +125,8 @@ def reconcile(obj: Raw, reader: Reader, now: datetime) -> Outcome:
             settings = replace(settings, write=settings.write | {"workloads"}, compat=compat)
         own = Reader(reader.snapshot, settings, providers=reader.providers)
         return source(obj, reader=own, now=now)
+    if predictor := find_rollout_prediction(settings):
+        obj = predictor.apply_progress(obj)
     outcome = kserve_behavior.predict(source, obj, reader=reader, now=now, with_workloads=True)
     children = []
     for child in outcome.children:

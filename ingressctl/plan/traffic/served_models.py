@@ -6,7 +6,7 @@ image of an assumed runtime is only a guess. A backend whose model is not known 
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from contextlib import suppress
 from itertools import pairwise
 from typing import NamedTuple
@@ -73,6 +73,12 @@ class ServedModels:
     def find_by_name(self, namespace: str, name: str) -> str:
         """Return the model of a Service or a Revision, or "" if it is unknown."""
         return self.find(WeightedBackend(Service(namespace, name), port=80))
+
+    def find_outdated(self, namespace: str, name: str, pods: Iterable[Raw]) -> str:
+        """Return the models of a component's pods that differ from that in its spec, or ""."""
+        component = self._find_component(Service(namespace, name)) or {}
+        outdated = {_describe_template(pod) for pod in pods if not _runs(pod, component)}
+        return masking.mask_text(", ".join(sorted(outdated)))
 
     def find_saved(self, service: Ref) -> str:
         """Return the stable model that a stopped InferenceService resumes with, or ""."""

@@ -25,6 +25,7 @@ from ingressctl.core.source.interface import (
     Inputs,
     Restrictions,
     RolloutAdmission,
+    RolloutPrediction,
     Source,
     Writes,
 )
@@ -67,7 +68,10 @@ if TYPE_CHECKING:
     from ingressctl.sources.kserve.inferenceservice.rollout.beside_kserve import (
         admission as rollout_admission,
     )
-    from ingressctl.sources.kserve.inferenceservice.rollout.beside_kserve import runtime_edits
+    from ingressctl.sources.kserve.inferenceservice.rollout.beside_kserve import (
+        prediction,
+        runtime_edits,
+    )
     from ingressctl.sources.kserve.pods import download_failures, mutator
 else:
     canary_actions = DeferredModule("ingressctl.sources.kserve.canary_edits.actions")
@@ -76,9 +80,15 @@ else:
     graph_claims = DeferredModule("ingressctl.sources.kserve.inferencegraph.claims")
     graph_reconcile = DeferredModule("ingressctl.sources.kserve.inferencegraph.reconcile")
     last_applied = DeferredModule("ingressctl.sources.kserve.inferenceservice.last_applied")
-    _ROLLOUTS = "ingressctl.sources.kserve.inferenceservice.rollout.beside_kserve"
-    rollout_admission = DeferredModule(f"{_ROLLOUTS}.admission")
-    runtime_edits = DeferredModule(f"{_ROLLOUTS}.runtime_edits")
+    rollout_admission = DeferredModule(
+        "ingressctl.sources.kserve.inferenceservice.rollout.beside_kserve.admission"
+    )
+    prediction = DeferredModule(
+        "ingressctl.sources.kserve.inferenceservice.rollout.beside_kserve.prediction"
+    )
+    runtime_edits = DeferredModule(
+        "ingressctl.sources.kserve.inferenceservice.rollout.beside_kserve.runtime_edits"
+    )
     download_failures = DeferredModule("ingressctl.sources.kserve.pods.download_failures")
     mutator = DeferredModule("ingressctl.sources.kserve.pods.mutator")
 
@@ -269,6 +279,11 @@ INFERENCE_SERVICE = Source(
         list_api_paths=inference_paths.list_api_paths,
         get_sample_request=inference_paths.get_path_and_method,
         edit_canaries=canary_actions.apply,
+        predict_rollouts=RolloutPrediction(
+            admit=prediction.admit,
+            reconcile=prediction.reconcile,
+            apply_progress=prediction.apply_progress,
+        ),
     ),
 )
 

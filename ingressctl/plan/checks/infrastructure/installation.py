@@ -8,6 +8,7 @@ from ingressctl.api.formats.mappings import get_mapping, list_items
 from ingressctl.api.kserve.rollouts import read_plan
 from ingressctl.api.model_host import lists_models
 from ingressctl.api.refs import Raw, Ref, controller_of, labels_of, ref_of
+from ingressctl.core import backend_metrics
 from ingressctl.core.kinds import DEPLOYMENT, KNATIVE_INGRESS, LLM_INFERENCE_SERVICE, SERVICE
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Kind
@@ -25,7 +26,6 @@ from ingressctl.finding_codes import codes
 from ingressctl.plan.installation import controllers, knative_leases
 from ingressctl.reconcile.resources import kind_names, kinds, rbac
 from ingressctl.sources import registry
-from ingressctl.sources.kserve.inferenceservice.rollout import gate_metrics
 
 CRD: Kind = ("apiextensions.k8s.io", "CustomResourceDefinition")
 SERVICE_CRD = "inferenceservices.serving.kserve.io"
@@ -152,7 +152,7 @@ def _check_prometheus(installation: Installation, context: CheckContext) -> Iter
         ):
             continue
         if plan := read_plan(context.base.get(ref) or {}):
-            yield from gate_metrics.report_missing_prometheus(ref, plan)
+            yield from backend_metrics.report_missing_prometheus(ref, plan)
 
 
 def _check_available(ref: Ref, context: CheckContext) -> Iterator[Finding]:

@@ -14,7 +14,7 @@ from ingressctl.api.traffic import FULL_PERCENT
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source import canary_weights
 from ingressctl.core.source.canary_edits import CanaryError, Edit, Request
-from ingressctl.sources.kserve.canary_edits import overrides, rollback_target
+from ingressctl.sources.kserve.canary_edits import overrides, rollback_target, steered_rollouts
 from ingressctl.sources.kserve.inferenceservice.status.revisions import get_percent, holds_traffic
 from ingressctl.sources.kserve.inferenceservice.workloads.knative_traffic import LATEST
 
@@ -44,6 +44,9 @@ def apply(obj: Raw, service: InferenceService, request: Request, reader: Reader)
         return _check_lag(edit, service, names, reader)
     for word in request.words:
         canary_weights.resolve_name(word, (LATEST,))
+    steered = steered_rollouts.find_component(service, reader)
+    if steered and request.component in ("", steered):
+        return steered_rollouts.apply(obj, service, steered, request)
     if request.action == "abort":
         active += (
             name
@@ -173,7 +176,8 @@ def _set(
     if len(names) > 1:
         raise CanaryError(f"{' and '.join(names)} have canaries", "choose one with --component")
     # Stored progress shows that the controller runs the plan, whatever flags this command has.
-    if "workloads" in reader.settings.write or rollouts.read_progress(service.raw):
+    runs_plans = "workloads" in reader.settings.write or reader.settings.controller.drives_revisions
+    if runs_plans or rollouts.read_progress(service.raw):
         overrides.require_manual_weights(service, names)
     current = {LATEST: get_percent(service.raw, names[0])}
     changed = canary_weights.resolve(request.words, current, PREVIOUS_TAG, request.command)

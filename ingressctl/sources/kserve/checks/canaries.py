@@ -64,6 +64,7 @@ def _check_standard_mode(service: InferenceService, context: KServeContext) -> I
             service.ref,
             limit=f"ignores {TAG_ANNOTATION} in Standard mode",
             feature="route the tags",
+            setup="beside",
         )
     elif has_tags and not context.settings.compat.is_enabled(Switch.TAG_ROUTING):
         yield Finding.of(codes.TAG_ROUTING_IGNORED, service.ref, annotation=TAG_ANNOTATION)

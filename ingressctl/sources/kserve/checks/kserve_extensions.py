@@ -7,6 +7,7 @@ from collections.abc import Iterator
 from ingressctl.api.annotations import keys, registry
 from ingressctl.api.kserve import configmaps, inferencegraphs, known_settings
 from ingressctl.api.kserve.inferenceservices import GATEWAYS_ANNOTATION, TLS_ANNOTATION
+from ingressctl.api.kserve.rollouts import PLAN_ANNOTATION
 from ingressctl.api.refs import (
     Raw,
     Ref,
@@ -34,10 +35,13 @@ def check(context: KServeContext) -> Iterator[Finding]:
 
 
 def _check_extensions(context: KServeContext) -> Iterator[Finding]:
+    steerable = {
+        service.ref for service in context.services if context.get_mode(service) == "Knative"
+    }
     for kind in (*registry.ROUTED, *registry.LLM_SERVICE):
         for ref, obj in context.list_objects(kind):
             if not controller_of(obj):
-                yield from _check_annotations(ref, obj)
+                yield from _check_annotations(ref, obj, context, is_steerable=ref in steerable)
 
 
 def _check_ingress_keys(context: KServeContext) -> Iterator[Finding]:
@@ -64,22 +68,28 @@ def _check_graphs(context: KServeContext) -> Iterator[Finding]:
                 ref,
                 limit="creates no route for the URL of a Standard-mode graph",
                 feature="create one",
+                setup="beside",
             ).lower_if(True)
 
 
-def _check_annotations(ref: Ref, obj: Raw) -> Iterator[Finding]:
+def _check_annotations(
+    ref: Ref, obj: Raw, context: KServeContext, *, is_steerable: bool
+) -> Iterator[Finding]:
     for key in sorted(
         annotations_of(obj).keys() & {*registry.BY_KEY, GATEWAYS_ANNOTATION, TLS_ANNOTATION}
     ):
         path = format_annotation_path(key)
         if key in registry.BY_KEY and registry.BY_KEY[key].access == "credentials":
             yield Finding.of(codes.AUTHENTICATION_NEEDS_INGRESSCTL, ref, path=path, annotation=key)
+        elif key == PLAN_ANNOTATION and is_steerable:
+            if not context.settings.controller.drives_revisions:
+                yield _report_ignored(ref, path, key, setup="rollouts")
         elif key != keys.IGNORE:  # the CLI reads that one
             yield _report_ignored(ref, path, key)
 
 
-def _report_ignored(ref: Ref, path: str, setting: str) -> Finding:
+def _report_ignored(ref: Ref, path: str, setting: str, setup: str = "beside") -> Finding:
     limit = f"ignores {setting}"
     return Finding.of(
-        codes.FEATURE_NEEDS_INGRESSCTL, ref, path=path, limit=limit, feature="apply it"
+        codes.FEATURE_NEEDS_INGRESSCTL, ref, path=path, limit=limit, feature="apply it", setup=setup
     )

@@ -8,11 +8,13 @@ from ingressctl.api.formats.mappings import omit_keys
 from ingressctl.api.kserve import rollouts
 from ingressctl.api.kserve.configmaps import ConfigError
 from ingressctl.api.kserve.inferenceservices import FieldTypeError
+from ingressctl.api.kserve.releases import Feature
 from ingressctl.api.kserve.rollout_plans import Plan
 from ingressctl.api.kserve.rollouts import PLAN_PATH, Progress
 from ingressctl.api.records import replace
-from ingressctl.api.refs import Raw
+from ingressctl.api.refs import Raw, annotations_of, format_annotation_path
 from ingressctl.api.traffic import FULL_PERCENT
+from ingressctl.core import backend_metrics
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader
 from ingressctl.finding_codes import codes
@@ -28,6 +30,7 @@ from ingressctl.sources.kserve.inferenceservice.rollout import (
 )
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
 from ingressctl.sources.kserve.inferenceservice.status import revisions
+from ingressctl.sources.kserve.inferenceservice.views import DISABLE_AUTO_UPDATE
 
 
 def review(obj: Raw, old: Raw | None, reader: Reader) -> Iterator[Finding]:
@@ -40,6 +43,7 @@ def review(obj: Raw, old: Raw | None, reader: Reader) -> Iterator[Finding]:
         yield from filter(None, (ignored or blocked,))
         if not ignored:
             yield from _check_gates(scope, plan)
+            yield from check_auto_update(obj, reader)
         yield from acceptance.check(scope, acceptance.load_history(scope, plan), None)
     if old:
         yield from check(obj, old, reader)
@@ -61,8 +65,7 @@ def check(obj: Raw, old: Raw, reader: Reader) -> Iterator[Finding]:
         yield from _check_fixed_weights(before, after)
     if progress is None or not target.get_spec(before.service, before.mode, progress.canary):
         return
-    if not rollouts.split_model(progress.model)[1]:  # 0.7.0 or an earlier release stored it
-        progress = replace(progress, model=model_identity.identify_canary(before, progress.canary))
+    progress = replace(progress, model=_identify_in_spec(before, progress))
     if not _has_model(after, progress):
         if after.is_standard and (progress.is_complete or after.is_fresh):
             yield from _check_return(before, after, progress.canary, is_certain=not after.is_fresh)
@@ -72,9 +75,26 @@ def check(obj: Raw, old: Raw, reader: Reader) -> Iterator[Finding]:
         yield from _check_rejected(before, after, plan, progress)
 
 
+def check_auto_update(obj: Raw, reader: Reader) -> Iterator[Finding]:
+    """Report a plan whose writes KServe ignores for as long as the service is Ready."""
+    controller = reader.settings.controller
+    if not (controller.drives_revisions and controller.has(Feature.OPTIONAL_AUTO_UPDATE)):
+        return
+    is_disabled = annotations_of(obj).get(DISABLE_AUTO_UPDATE) == "true"
+    scope = _build_scope(obj, reader) if is_disabled and rollouts.read_plan(obj) else None
+    if scope and DISABLE_AUTO_UPDATE not in scope.config.disallowed_annotations:
+        yield Finding.of(
+            codes.ROLLOUT_PLAN_IGNORED,
+            scope.service.ref,
+            path=format_annotation_path(DISABLE_AUTO_UPDATE),
+            reason="KServe applies neither a step nor a rollback while auto-update is disabled",
+            remedy=f"remove the annotation {DISABLE_AUTO_UPDATE}",
+        )
+
+
 def _check_gates(scope: ServiceScope, plan: Plan) -> Iterable[Finding]:
     if scope.reader.settings.lacks_prometheus:
-        return gate_metrics.report_missing_prometheus(scope.service.ref, plan)
+        return backend_metrics.report_missing_prometheus(scope.service.ref, plan)
     found, obstacle = gate_metrics.check(scope, plan, plan.canary or "predictor")
     return found if obstacle else ()  # the routes of this edit may remove a mere doubt
 
@@ -91,6 +111,15 @@ def _build_scope(obj: Raw, reader: Reader) -> ServiceScope | None:
     except (FieldTypeError, ConfigError):
         return None
     return ServiceScope(service, config, mode, StatusDraft.of(service, reader), reader)
+
+
+def _identify_in_spec(scope: ServiceScope, progress: Progress) -> str:
+    """Return the identity that a spec with the rollout's model has."""
+    if progress.kserve:  # `model` is that of a Revision
+        return progress.kserve.source
+    if rollouts.split_model(progress.model)[1]:
+        return progress.model
+    return model_identity.identify_canary(scope, progress.canary)  # 0.7.0 or earlier stored it
 
 
 def _has_model(scope: ServiceScope, progress: Progress) -> bool:
@@ -148,7 +177,8 @@ def _check_release(after: ServiceScope, progress: Progress) -> Iterator[Finding]
         percent = sum(
             item.trafficPercent for item in canaries if item.predictor.name == progress.canary
         )
-    if not percent:
+    is_refused = after.reader.settings.controller.drives_revisions and not after.is_standard
+    if is_refused or not percent:
         return
     if after.is_fresh:
         state = "even if it was rolled back, which files do not show"

@@ -34,6 +34,7 @@ def check(context: KServeContext) -> Iterator[Finding]:
         if old and old is not context.base.get(service.ref):
             old = {**_apply_defaults(old, context), "status": obj.get("status") or {}}
             yield from rollout_edits.check(_apply_defaults(obj, context), old, context.reader)
+        yield from rollout_edits.check_auto_update(obj, context.reader)
         step = context.steps.get(service.ref)
         state = step.outcome.rollout if step else None
         if state and state.progress.phase == "RolledBack":

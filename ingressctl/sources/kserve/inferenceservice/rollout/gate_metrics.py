@@ -105,20 +105,6 @@ def requeue_until_routed(scope: ServiceScope, plan: Plan, component: str) -> Non
         scope.reader.requeue_after(1)
 
 
-def report_missing_prometheus(service: Ref, plan: Plan) -> Iterator[Finding]:
-    """Yield a finding for each gate, because the controller has no server to query."""
-    for gate in plan.gates:
-        yield Finding.of(
-            codes.GATE_WITHOUT_METRICS,
-            service,
-            path=PLAN_PATH,
-            gate=gate.title,
-            problem="the controller has no --prometheus-url, so every check is inconclusive "
-            "and a healthy canary is rolled back",
-            remedy="set the chart value prometheusUrl, or remove the gate",
-        )
-
-
 def _depends_on_gateway(plan: Plan) -> bool:
     return any(gate.metric or _OWN_CLUSTER.search(gate.query) for gate in plan.gates)
 

@@ -1,0 +1,253 @@
+"""The commands beside KServe in Knative mode, on states that the simulator's controller wrote."""
+
+import copy
+import json
+import re
+import shlex
+from functools import cache
+
+import pytest
+import yaml
+
+from ingressctl.api.formats.merge_patch import apply_merge_patch
+from ingressctl.api.kserve import rollouts
+from ingressctl.api.refs import ref_of
+from ingressctl.core.settings import Settings
+from ingressctl.core.snapshot import Reader
+from ingressctl.core.source.canary_edits import CanaryError, Request
+from ingressctl.sources.kserve.canary_edits import actions
+from tests.cli.cli_runner import run
+from tests.simulator.comparisons import WRONG
+from tests.simulator.kserve.rollouts import start
+from tests.simulator.manifests import PREREQUISITES, SERVICE
+from tests.unit.plan.installation.objects import controller
+
+STEPS = "steps: [{weight: 10, pause: 5m}, {weight: 100}]"
+COMPARED = f"{STEPS}\ncompare: {{configMap: requests}}"
+ROLLOUTS = ("--beside=kserve", "--write=rollouts")
+SETUPS = [("--setup", "rollouts"), ("--setup", "beside", "--write", "routes,rollouts")]
+
+
+def build_service(model, plan=STEPS, annotations=(), **fields):
+    annotations = {"serving.kserve.io/deploymentMode": "Knative", **dict(annotations)}
+    predictor = {"model": {"modelFormat": {"name": "sklearn"}, "storageUri": f"gs://m/{model}"}}
+    if plan:
+        annotations[rollouts.PLAN_ANNOTATION] = plan
+    return {
+        "apiVersion": "serving.kserve.io/v1beta1",
+        "kind": "InferenceService",
+        "metadata": {"name": "iris", "namespace": "demo", "annotations": annotations},
+        "spec": {"predictor": predictor | fields},
+    }
+
+
+def write(path, *objects):
+    path.write_text(yaml.safe_dump_all(json.loads(json.dumps(objects))))
+    return path
+
+
+def preview(tmp_path, base, edit, *flags):
+    files = (
+        "-f",
+        write(tmp_path / "new.yaml", edit),
+        "--against",
+        write(tmp_path / "old.yaml", *base),
+    )
+    result = run("preview", *files, "-o", "human", *flags)
+    return " ".join((result.err + result.out).split())
+
+
+@pytest.mark.parametrize("flags", SETUPS)
+@pytest.mark.parametrize(
+    ("edit", "share", "codes"),
+    [
+        (build_service(1), None, set()),
+        (build_service(2), "10", {"IC7206"}),
+        (build_service(2, COMPARED), None, {"IC7206"}),
+        (build_service(1, minReplicas=2), "100", set()),
+        (build_service(2, f"{STEPS}\nskip: INC-1"), "100", {"IC7210"}),
+        (build_service(2, None), None, {"IC7215"}),
+    ],
+)
+def test_a_preview_of_files_follows_the_plan(tmp_path, flags, edit, share, codes):
+    text = preview(tmp_path, [build_service(1)], edit, *flags)
+    shifted = re.search(r"iris-predictor-00002 0% -> (\d+)%", text)
+    assert (shifted and shifted[1]) == share, text
+    assert set(re.findall(r"\[(IC7[24]\d\d)\]", text)) - {"IC7204"} == codes
+
+
+def test_a_preview_warns_of_disabled_auto_update(tmp_path):
+    edit = build_service(1, annotations={"serving.kserve.io/disable-auto-update": "true"})
+    text = preview(tmp_path, [build_service(1)], edit, *SETUPS[0])
+    assert "while auto-update is disabled" in text
+    old = preview(tmp_path, [build_service(1)], edit, *SETUPS[0], "--kserve-release=0.15.2")
+    assert "while auto-update is disabled" not in old
+
+
+@pytest.mark.parametrize(("mode", "setup"), [("Knative", "rollouts"), ("Standard", "beside")])
+def test_kserve_alone_names_the_set_up_that_runs_the_plan(tmp_path, mode, setup):
+    edit = build_service(1, annotations={"serving.kserve.io/deploymentMode": mode})
+    assert f"add --setup {setup}" in preview(
+        tmp_path, [PREREQUISITES[1]], edit, "--setup", "kserve"
+    )
+
+
+def test_the_project_file_names_the_set_up(tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+    (tmp_path / ".ingressctl.yaml").write_text("controller: {setup: rollouts}")
+    assert "0% -> 10%" in preview(tmp_path, [build_service(1)], build_service(2))
+
+
+@cache
+def record_states():
+    """Return the cluster's objects and the manifest at each stage of a history."""
+
+    def save(name):
+        states[name] = copy.deepcopy((list(team.cluster.api.objects.values()), team.build()))
+
+    states = {}
+    with start() as team:
+        team.ship_good()
+        save("rest")
+        team.start_good()
+        team.cluster.run(3)
+        save("step")
+        team.ship_wrong()
+        save("rejected")
+    return states
+
+
+def load(name, *flags):
+    objects, manifest = copy.deepcopy(record_states()[name])
+    if flags:
+        objects.append(controller(*flags))
+        objects[-1]["metadata"]["uid"] = "controller"
+    return objects, manifest
+
+
+def set_version(manifest, version):
+    manifest["spec"]["predictor"]["model"]["env"][0]["value"] = version
+    return manifest
+
+
+@pytest.mark.parametrize(
+    ("flags", "role"),
+    [
+        (ROLLOUTS, "KServe with ingressctl's rollouts (from Deployment"),
+        ((), "KServe with ingressctl's rollouts (from the status"),
+        (("--beside=kserve", "--write=routes,rollouts"), "ingressctl beside KServe with rollouts"),
+    ],
+)
+def test_the_set_up_is_detected(tmp_path, flags, role):
+    assert f"set-up: {role}" in preview(tmp_path, *load("rest", *flags))
+
+
+@pytest.mark.parametrize(
+    ("state", "version", "expected", "unexpected"),
+    [
+        ("step", "v3", "0 to create, 0 to change", "IC7206"),
+        ("step", "v9", "00003 30% -> 0%", "IC7211"),
+        ("rest", "v1", "00003 0% -> 100%", "IC7206"),
+        ("rest", "v9", "IC7206", "predictor-00002 100% -> 0%"),
+        ("rejected", "v2", "00005 0% -> 100%", "00004 0% ->"),
+        ("rejected", f"v4{WRONG}", "IC7211", "0% ->"),
+    ],
+)
+def test_a_preview_continues_the_stored_rollout(tmp_path, state, version, expected, unexpected):
+    objects, manifest = load(state, *ROLLOUTS)
+    text = preview(tmp_path, objects, set_version(manifest, version))
+    assert expected in text
+    assert unexpected not in text
+
+
+@pytest.mark.parametrize(("state", "is_warned"), [("step", True), ("rest", False)])
+def test_a_preview_warns_of_a_runtime_edit_during_a_step(tmp_path, state, is_warned):
+    runtime = copy.deepcopy(PREREQUISITES[1])
+    runtime["spec"]["containers"][0]["image"] = "other"
+    text = preview(tmp_path, load(state, *ROLLOUTS)[0], runtime)
+    assert ("IC7217" in text, "IC7206" in text) == (is_warned, True), text
+
+
+def find_service(objects):
+    return next(obj for obj in objects if ref_of(obj) == SERVICE)
+
+
+def wait(tmp_path, objects):
+    flags = ("--against", write(tmp_path / "dump.yaml", *objects), "-n", SERVICE.namespace)
+    return run("wait", f"isvc/{SERVICE.name}", "--for=rollout", *flags)
+
+
+@pytest.mark.parametrize(
+    ("state", "code", "text"),
+    [("rest", 0, ""), ("step", 3, "predictor at 30%"), ("rejected", 3, "will not be")],
+)
+def test_wait_reports_the_rollout(tmp_path, state, code, text):
+    result = wait(tmp_path, load(state, *ROLLOUTS)[0])
+    assert (result.code, text in result.err) == (code, True), result.err
+
+
+@pytest.mark.parametrize("state", ["rest", "rejected"])
+def test_wait_does_not_take_the_result_of_an_earlier_edit(tmp_path, state):
+    objects, _ = load(state, *ROLLOUTS)
+    find_service(objects)["spec"]["predictor"]["annotations"]["ingressctl.dev/rollout-stamp"] = "b"
+    result = wait(tmp_path, objects)
+    assert (result.code, "will not be" in result.err) == (3, False), result.err
+
+
+def edit_rollout(team, action):
+    settings = Settings().with_setup("kserve").with_rollouts()
+    reader = Reader(team.cluster.snapshot, settings, providers={})
+    edit = actions.apply(
+        team.stored, Request(action, (), "", ""), stored=team.stored, reader=reader
+    )
+    assert edit.obj["spec"] == team.stored["spec"]
+    team.cluster.api.set_status(team.stored, edit.obj["status"], "ingressctl-canary")
+    return edit
+
+
+def test_the_controller_follows_an_abort_and_a_promotion():
+    with start() as team:
+        with pytest.raises(CanaryError, match="there is no rollout to abort"):
+            edit_rollout(team, "abort")
+        team.start_good()
+        edit_rollout(team, "abort")
+        team.cluster.run(120)
+        assert (team.reached, team.progress.phase) == ({"v1"}, "RolledBack")
+        assert "was rolled back" in edit_rollout(team, "promote").warnings[0]
+        team.run_until(lambda: team.progress.is_complete, "the promotion has no effect")
+        assert (team.reached, team.percent_field) == ({"v2"}, 0)
+
+
+@pytest.mark.parametrize("action", ["abort", "promote"])
+def test_a_manifest_keeps_its_plan(tmp_path, action):
+    path = write(tmp_path / "iris.yaml", build_service(1))
+    before = path.read_text()
+    result = run("canary", "iris", action, "-f", path, *SETUPS[0])
+    assert (result.code, path.read_text()) == (2, before)
+    assert "without -f" in result.err
+
+
+def check(api, tmp_path, objects):
+    api.groups += ("serving.knative.dev",)
+    api.manifests += objects
+    kubeconfig = api.kubeconfig(tmp_path / "config", namespace=SERVICE.namespace)
+    result = run("check", "--kubeconfig", kubeconfig, "-o", "json")
+    return [item for item in json.loads(result.out)["findings"] if item["code"] == "IC7219"]
+
+
+@pytest.mark.parametrize("state", ["rest", "rejected"])
+@pytest.mark.parametrize("flags", [(), ("--beside=kserve",)])
+def test_check_reports_a_stranded_service(api, tmp_path, state, flags):
+    objects, _ = load(state, *flags)
+    service = find_service(objects)
+    if flags:  # 0.7.0 erases the progress
+        del service["status"]["annotations"]
+    (finding,) = check(api, tmp_path, objects)
+    assert ("may have a rejected model" in finding["help"]) == (state == "rejected")
+    assert ("=m-predictor-00005" in finding["help"]) == (state == "rejected")
+    released = apply_merge_patch(service, json.loads(shlex.split(finding["help"])[-1]))
+    assert "canaryTrafficPercent" not in released["spec"]["predictor"]
+
+
+def test_a_service_with_its_controller_is_not_stranded(api, tmp_path):
+    assert check(api, tmp_path, load("rejected", *ROLLOUTS)[0]) == []

@@ -403,7 +403,8 @@ OWNER_NOT_RESTORED = define(
     "warning",
     "owner not restored",
     "the object was restored without {owner}, which it belongs to, and is not served",
-    "restore the owner, or delete the object or its label {label}",
+    "restore the owner, or delete the object; without its label {label}, it would be served "
+    "without the owner's authentication",
 )
 """Cause: A Knative object was restored from a backup without the object that owns it. It is not
 served, because the owner has its authentication and its traffic split.

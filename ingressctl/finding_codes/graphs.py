@@ -194,8 +194,8 @@ GRAPH_NOT_PUBLISHED = define(
     "graph from KServe stays unpublished",
     "the graph gets no public route, because KServe gave it none and it calls {target}, which is "
     "private or protected",
-    "label the graph networking.kserve.io/visibility=exposed to publish it, or cluster-local to "
-    "keep it private",
+    "label the graph networking.kserve.io/visibility=cluster-local to keep it private; only if "
+    "anyone may call {target} through it, use networking.kserve.io/visibility=exposed",
 )
 """Cause: KServe creates no route for a graph in Standard mode. ingressctl does, but this route
 would let anyone call a service that is private or needs credentials. This applies beside KServe and

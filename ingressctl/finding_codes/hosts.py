@@ -603,7 +603,7 @@ UNKNOWN_INGRESS_CLASS = define(
     "warning",
     "unknown ingress class",
     "the KIngress {problem}, so ingressctl does not serve it",
-    "set the annotation to {classes}, unless another adapter serves this class",
+    "set {setting} to {classes}, unless another adapter serves this class",
 )
 """Cause: A KIngress has no ingress class, or one that ingressctl does not serve, and no other
 controller has given it a status. It will probably never become ready.

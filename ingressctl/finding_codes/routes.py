@@ -577,7 +577,7 @@ ORPHANED_KNATIVE_SERVICE = define(
     "warning",
     "orphaned Knative Service",
     "{old} was replaced by {new} and is no longer managed",
-    "delete the old Knative Service once the new one is ready",
+    "delete the old Knative Service once the new one is ready and nothing calls the old one",
 )
 """Cause: A component's Knative Service was replaced by one with another name. Nothing updates or
 deletes the old one, and its pods may keep running.

@@ -189,5 +189,8 @@ _PHRASES = (
     (r"set (?P<path>spec(?:\.\w+)+) to (?:at least )?(?P<number>\d+)", _read_field),
     (r"^remove (?:it|the field|the setting|this one)$", _read_removal),
     (r"^remove (?P<path>spec(?:\.\w+)+)", _read_removal),
-    (r"(?:^|so )delete (?:it$|the (?:DomainMapping|existing object|graph|object))", _read_deletion),
+    (
+        r"(?:^|so )delete (?:it$|the (?:existing |old )?(?:DomainMapping|graph|object|Knative))",
+        _read_deletion,
+    ),
 )

@@ -11,6 +11,7 @@ from ingressctl.api.refs import controller_of, ref_of, uid_of
 from tests.advice import edits, observation
 
 NOT_FOLLOWED = {
+    r"^approve it with": "it accepts the loss of hosts on purpose",
     r"^(use the equivalents|protect (it|the service))": "it starts with a gateway's own policy",
     r"^if the callers are in a service mesh": "the inputs have no mesh",
     r"^to change the mode, create a second service": "it is a procedure with waits",

@@ -13,6 +13,7 @@ from typing import NamedTuple
 
 import yaml
 
+from ingressctl.api.access.settings import API_KEYS
 from ingressctl.api.formats.merge_patch import apply_merge_patch
 from ingressctl.api.refs import Ref, ref_of
 from ingressctl.cli import finding_help
@@ -20,7 +21,8 @@ from ingressctl.core.kinds import HTTP_ROUTE
 from tests.predictions import recordings
 from tests.repros import folders
 from tests.simulator import unhealthy_states
-from tests.simulator.manifests import KNATIVE_LABEL, SERVICE
+from tests.simulator.manifests import GRAPH, KNATIVE_LABEL, SERVICE, Desired
+from tests.unit.plan.checks import examples
 
 VARIABLE = "INGRESSCTL_KSERVE_RELEASES"
 """Names a folder with `RELEASE/STEP/{before,edit,after}.yaml`, recorded on KServe's releases."""
@@ -60,6 +62,13 @@ def list_examples():
     return [Situation(code, partial(_load_example, blocks)) for code, blocks in examples if blocks]
 
 
+def list_unit_examples():
+    def load(example):
+        return Inputs([], list(example.finds))
+
+    return [Situation(f"unit-{item.code}", partial(load, item)) for item in examples.EXAMPLES]
+
+
 def list_simulated():
     def load(state):
         return Inputs(unhealthy_states.run(state).objects, [], ("--setup", state.setup))
@@ -70,13 +79,13 @@ def list_simulated():
 def list_variations():
     """Return simulated states with what KServe or a user has left in them."""
 
-    def load(state, edit):
-        objects = unhealthy_states.run(unhealthy_states.State(*state.split(maxsplit=2))).objects
+    def load(state, edit, setup):
+        objects = unhealthy_states.run(unhealthy_states.State(*state.split())).objects
         stored = {ref_of(obj): copy.deepcopy(obj) for obj in objects}
         written = edit(stored) or []
-        return Inputs(list(stored.values()), written, ("--setup", "kserve"))
+        return Inputs(list(stored.values()), written, ("--setup", setup))
 
-    return [Situation(edit.__name__[1:], partial(load, state, edit)) for state, edit in _VARIATIONS]
+    return [Situation(item[1].__name__[1:], partial(load, *item)) for item in _VARIATIONS]
 
 
 def _leave_canary_weight(stored):
@@ -100,12 +109,41 @@ def _make_private(stored):
     return [apply_merge_patch(stored[SERVICE], patch)]
 
 
+def _annotate(stored, annotations):
+    return [apply_merge_patch(stored[SERVICE], {"metadata": {"annotations": annotations}})]
+
+
+def _choose_autoscaler(stored):
+    return _annotate(stored, {"serving.kserve.io/autoscalerClass": "hpa"})
+
+
+def _require_keys(stored):
+    return _annotate(stored, {API_KEYS: "keys"})
+
+
+def _bypass_keys(stored):
+    spec = {**stored[_ROUTE]["spec"], "hostnames": ["open.example.org"]}
+    metadata = {"name": "open", "namespace": SERVICE.namespace}
+    header = {key: stored[_ROUTE][key] for key in ("apiVersion", "kind")}
+    return [*_require_keys(stored), {**header, "metadata": metadata, "spec": spec}]
+
+
+def _call_private_service(stored):
+    manifests = Desired("Standard", "Standard", is_private=True, graph_timeout=1).build()
+    return [manifests[SERVICE], manifests[GRAPH]]
+
+
 _VARIATIONS = (
-    ("kserve Standard healthy", _leave_canary_weight),
-    ("kserve Standard healthy", _leave_tag_route),
-    ("kserve Standard healthy", _scale_to_zero),
-    ("beside Knative transformer-removed", _make_private),
+    ("kserve Standard healthy", _leave_canary_weight, "kserve"),
+    ("kserve Standard healthy", _leave_tag_route, "kserve"),
+    ("kserve Standard healthy", _scale_to_zero, "kserve"),
+    ("kserve Knative healthy", _choose_autoscaler, "kserve"),
+    ("beside Knative transformer-removed", _make_private, "kserve"),
+    ("beside Knative healthy", _require_keys, "beside"),
+    ("beside Standard healthy", _call_private_service, "beside"),
+    ("ingressctl Standard healthy", _bypass_keys, "ingressctl"),
 )
+"""The state, the function that edits it and returns the manifests to apply, and the set-up."""
 
 
 def list_recordings():

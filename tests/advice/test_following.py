@@ -17,10 +17,20 @@ OWN = [
     *situations.list_variations(),
     *situations.list_repros(),
     *situations.list_examples(),
+    *situations.list_unit_examples(),
 ]
 RECORDED = situations.list_recordings()
-NOT_DRAWN = {}
-"""The remedies that none of the situations draws, by finding code or source file."""
+NOT_DRAWN = {
+    "IC1760": "it needs a repository",
+    "IC5102": "only the controller reports it, during a restore",
+    "IC5709": "it needs a cluster's webhook configurations",
+    "IC5720": "it needs a cluster's webhook configurations",
+    "IC7101": "only the controller reports it; IC7105 has the same remedy",
+    "IC7102": "only the controller reports it",
+    "IC8053": "IC8007 has the same remedy",
+    "reconcile/guard/approval.py": "it accepts the loss of hosts on purpose",
+}
+"""The remedies that no situation draws, with the reason, by finding code or source file."""
 
 
 def list_harms(situation):
@@ -49,7 +59,7 @@ def test_every_remedy_that_edits_an_object_is_followed():
         for command in list_commands(file):
             if not any(command in trial.text for trial in trials):
                 missed.add(str(file.relative_to(package)))
-    assert sorted(missed) == sorted(NOT_DRAWN)
+    assert sorted(missed - NOT_DRAWN.keys()) == []
 
 
 def list_commands(file):

@@ -6,7 +6,7 @@ from collections.abc import Iterator
 
 from ingressctl.api.formats import spelling
 from ingressctl.api.knative import ingresses
-from ingressctl.api.refs import Raw, format_annotation_path
+from ingressctl.api.refs import Raw, controller_of, format_annotation_path
 from ingressctl.api.schemas import unknown_fields
 from ingressctl.api.schemas.unknown_fields import FieldTree, build_tree
 from ingressctl.core.results.outcome import Finding
@@ -27,6 +27,7 @@ _FIELDS = unknown_fields.build_object_tree(
         tls=build_tree("hosts secretName secretNamespace"),
     )
 )
+_GENERATED_CLASS = "ingress-class in config-network, or the annotation of its Knative Service,"
 
 
 def check_fields(obj: Raw) -> Iterator[Finding]:
@@ -51,5 +52,6 @@ def check_classes(context: CheckContext) -> Iterator[Finding]:
                 ref,
                 path=format_annotation_path(ingresses.CLASS_ANNOTATION),
                 problem=f"has ingress class {name}" if name else "has no ingress class",
+                setting=_GENERATED_CLASS if controller_of(obj) else "the annotation",
                 classes=closest or f"one of {', '.join(sorted(known))}",
             )

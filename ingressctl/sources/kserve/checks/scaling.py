@@ -25,7 +25,6 @@ _FIELDS = {
     "metric": "scaleMetric",
 }
 """The Knative annotations that KServe sets from fields."""
-_USE_KNATIVE = f"set the annotation {MODE_ANNOTATION} to Knative"
 
 
 class _Scaled(NamedTuple):
@@ -82,16 +81,22 @@ def _check(
     step = context.steps.get(ref)
     mode = (step.outcome.status or {}).get("deploymentMode") if step else None
     if mode == "Standard":
-        earlier = context.base.previous
-        is_deployed = bool(uid_of(context.base.get(ref) or {}) or (earlier and earlier.get(ref)))
-        or_knative = "" if is_deployed else f", or {_USE_KNATIVE}"  # the mode cannot be changed
+        or_knative = _offer_mode("Knative", ref, context)
         yield from _check_knative_annotations(ref, scaled, or_knative)
         errors = _check_standard(scaled, or_knative)
     elif mode == "Knative" and not scaled.path.startswith("spec.canary"):
-        errors = _check_knative(scaled, dropped, ref.group_kind == inferencegraphs.KIND, context)
+        errors = _check_knative(ref, scaled, dropped, context)
     else:
         return
     yield from (_to_finding(ref, error) for error in errors)
+
+
+def _offer_mode(mode: str, ref: Ref, context: KServeContext) -> str:
+    """Return the alternative of another mode, which only an object that is not deployed has."""
+    earlier = context.base.previous
+    if uid_of(context.base.get(ref) or {}) or (earlier and earlier.get(ref)):
+        return ""
+    return f", or set the annotation {MODE_ANNOTATION} to {mode}"
 
 
 def _to_finding(ref: Ref, error: FieldError) -> Finding:
@@ -141,14 +146,14 @@ def _check_standard(scaled: _Scaled, or_knative: str) -> Iterator[FieldError]:
 
 
 def _check_knative(
-    scaled: _Scaled, dropped: frozenset[str], is_graph: bool, context: KServeContext
+    ref: Ref, scaled: _Scaled, dropped: frozenset[str], context: KServeContext
 ) -> Iterator[FieldError]:
-    remedy = f"remove it, or set the annotation {MODE_ANNOTATION} to Standard"
+    remedy = f"remove it{_offer_mode('Standard', ref, context)}"
     yield from scaled.report_fields("autoScaling", "in Knative mode", remedy)
     if CLASS_ANNOTATION in scaled.annotations:
         message = f"annotation {CLASS_ANNOTATION} has no effect in Knative mode"
         yield FieldError(message, scaled.locate(CLASS_ANNOTATION), remedy)
-    if not is_graph:
+    if ref.group_kind != inferencegraphs.KIND:
         yield from _check_replaced_annotations(scaled, dropped)
     for key, message, hint in autoscaling_hints.find_ignored(scaled.annotations):
         if autoscaling_hints.find_name(key) != "min-scale":

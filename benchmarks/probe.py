@@ -34,10 +34,12 @@ def run_command(flags: Sequence[str]) -> dict[str, float]:
         with subprocess.Popen(command, stdout=report) as process:
             _, status, usage = os.wait4(process.pid, 0)
         seconds = time.monotonic() - started
+        if status:
+            raise SystemExit(f"probe exited with {os.waitstatus_to_exitcode(status)}")
         report.seek(0)
         result = json.load(report)
     answered = {item["object"]["name"] for item in result["probes"] if item["status"] == 200}
-    if status or result["findings"] or len(answered) < SERVICES:
+    if result["findings"] or len(answered) < SERVICES:
         raise SystemExit(f"probe did not pass for every service: {result['findings'][:3]}")
     return {
         "seconds": seconds,
@@ -58,7 +60,8 @@ async def measure(launcher: Executor, folder: Path) -> dict[str, float]:
     async with ApiServer() as api, serve_both(gateway, gateway, tls) as addresses:
         api.objects.restore(objects)
         kubeconfig = api.kubeconfig(folder / "config")
-        flags = (*addresses, f"--kubeconfig={kubeconfig}", f"--cacert={folder / 'ca.pem'}")
+        cluster = (f"--kubeconfig={kubeconfig}", "--request-timeout=5m")  # the stand-in is slow
+        flags = (*addresses, *cluster, f"--cacert={folder / 'ca.pem'}")
         return await asyncio.wrap_future(launcher.submit(run_command, flags))
 
 

@@ -1,8 +1,12 @@
 """`probe` and `explain --send` against scripted gateways."""
 
 import asyncio
+import contextlib
 import json
 import socket
+import socketserver
+import ssl
+import threading
 from itertools import pairwise
 
 import pytest
@@ -226,6 +230,29 @@ async def test_https_with_certificates_and_redirects(command, tmp_path):
         (f"https://{PREDICTOR}", "IC9002", "IC9007"),
         (f"https://{IN_CLUSTER}", "IC9003"),
     }
+
+
+def test_a_demand_for_a_client_certificate_is_a_refusal(tmp_path):
+    authority = Authority()
+    tls = build_server_context(authority, "*.example.com")
+    tls.verify_mode = ssl.CERT_REQUIRED
+
+    class Handler(socketserver.BaseRequestHandler):
+        def handle(self):  # asyncio's server would close the connection without the alert
+            with tls.wrap_socket(self.request, True, do_handshake_on_connect=False) as secure:
+                with contextlib.suppress(OSError):
+                    secure.do_handshake()
+                while socket.socket.recv(secure, 4096):
+                    pass
+
+    (tmp_path / "ca.pem").write_bytes(authority.pem)
+    (tmp_path / "model.yaml").write_text(yaml.safe_dump(build_service()))
+    flags = ("-f", tmp_path / "model.yaml", "--against=none", "--cacert", tmp_path / "ca.pem")
+    with socketserver.ThreadingTCPServer(("127.0.0.1", 0), Handler) as server:
+        threading.Thread(target=server.serve_forever, args=(0.01,)).start()
+        done = run("probe", HTTPS, *flags, f"--gateway=127.0.0.1:{server.server_address[1]}")
+        server.shutdown()
+    assert "no object explains why: client certificate required" in done.out
 
 
 async def test_requests_are_harmless_and_anonymous(probe, monkeypatch):

@@ -13,6 +13,7 @@ from benchmarks import cluster_dump
 from ingressctl.api.comparison.responses import Response
 from ingressctl.cluster import probing
 from ingressctl.cluster.comparison.sender import Sender
+from tests import builders
 from tests.cli.cli_runner import run
 
 GROUPS = ("networking.istio.io", "serving.knative.dev", "networking.internal.knative.dev")
@@ -43,7 +44,8 @@ def build_ingress_model(name, address):
     """Return a service as KServe leaves it behind a load balancer."""
     host = f"{name}.example.com"
     spec = {"predictor": {"containers": [{"name": "kserve-container", "image": "m"}]}}
-    version, status = "serving.kserve.io/v1beta1", {"url": f"http://{host}"}
+    version = "serving.kserve.io/v1beta1"
+    status = {"url": f"http://{host}", "deploymentMode": "Standard"}
     service = build("InferenceService", name, "models", version, spec=spec, status=status)
     backend = {"service": {"name": f"{name}-predictor", "port": {"number": 80}}}
     paths = [{"path": "/", "pathType": "Prefix", "backend": backend}]
@@ -61,7 +63,7 @@ def find(objects, kind, name):
 
 
 class Network:
-    """Stands in for every connection. Public hosts answer, unless they are `broken`."""
+    """Replaces connections. Public hosts answer, unless they or the address are `broken`."""
 
     def __init__(self):
         self.sent, self.broken = set(), set()
@@ -70,8 +72,9 @@ class Network:
         await asyncio.sleep(0)
         host = endpoint.host
         self.sent.add((endpoint.origin.host, host))
-        is_served = ".example." in host and "no-such-host" not in host and host not in self.broken
-        return Response(200 if is_served else 404)
+        is_served = ".example." in host and "no-such-host" not in host
+        is_broken = {host, endpoint.origin.host} & self.broken
+        return Response(200 if is_served and not is_broken else 404)
 
     @property
     def addresses(self):
@@ -147,6 +150,19 @@ def test_each_ingress_may_have_its_own_load_balancer(probe, network):
         ("192.0.2.1", "a.example.com"),
         ("192.0.2.2", "b.example.com"),
     }
+
+
+def test_the_new_gateway_of_a_move_is_compared_before_it_has_routes(probe, network):
+    ingress = {
+        "additionalProviders": ["ingress", "gateway_api"],
+        "kserveIngressGateway": "edge/new",
+    }
+    version, status = "gateway.networking.k8s.io/v1", {"addresses": [{"value": "192.0.2.2"}]}
+    gateway = build("Gateway", "new", "edge", version, spec={"listeners": []}, status=status)
+    config = builders.config("Standard", **ingress)
+    network.broken.add("192.0.2.2")
+    _, report = probe([config, gateway, *build_ingress_model("a", "192.0.2.1")])
+    assert [item["code"] for item in report["findings"]] == ["IC9007"]
 
 
 def test_a_deployment_at_zero_is_left_alone(probe, network, istio):

@@ -23,7 +23,7 @@ FLAGS = (
 INGRESS = {"ingressClassName": "nginx", "urlScheme": "https", "ingressTLSSecretName": "models"}
 VALUES = {
     **helm.load_values("gateway-api"),
-    "providers": ["ingress"],
+    "providers": ["ingress", "gateway_api"],
     "provider": "ingress",
     "configuration": {"create": True, "ingress": INGRESS},
     "gatewayResource": {"create": False},

@@ -94,6 +94,8 @@ class Sender:
         except aiohttp.ClientConnectorError as error:
             return _describe_connection_error(error.__cause__ or error)
         except (aiohttp.ClientError, ValueError) as error:  # its text may quote headers or the URL
+            if isinstance(error.__cause__, ssl.SSLError):  # TLS 1.3 rejects a client only now
+                return _describe_connection_error(error.__cause__)
             return Response(0, failure=type(error).__name__)
 
     async def _exchange(

@@ -20,7 +20,8 @@ from ingressctl.plan.traffic import entry_points
 from ingressctl.plan.traffic.arrivals import Arrivals
 from ingressctl.plan.traffic.routing_state import RoutingState
 
-_CREDENTIAL_KEYS = re.compile(r"auth|jwt|oidc", re.IGNORECASE)
+_CREDENTIAL_KEYS = re.compile(r"auth(?!or)|jwt|oidc", re.IGNORECASE)
+_REFERENCES = ("middlewares", "plugins")
 
 
 class Expectation(Record):
@@ -112,5 +113,8 @@ def _demands_credentials(guard: Raw) -> bool:
     annotations = annotations_of(guard)
     if any(key.endswith("/satisfy") and text == "any" for key, text in annotations.items()):
         return False
-    keys = (*(key.partition("/")[2] for key in annotations), *spec.keys() - {"authorization"})
-    return any(map(_CREDENTIAL_KEYS.search, keys))
+    names = (
+        text if key.endswith(_REFERENCES) else key.partition("/")[2]
+        for key, text in annotations.items()
+    )
+    return any(map(_CREDENTIAL_KEYS.search, (*names, *spec)))

@@ -22,6 +22,8 @@ _REFUSALS = (401, 403, 407)
 _LOGIN_REDIRECTS = (302, 303, 307)
 _GO_NOT_FOUND = b"404 page not found"
 _NGINX_PAGE = b"<center>nginx"
+_NGINX_CERTIFICATE_PAGE = b"<title>400 No required SSL certificate was sent"
+_CERTIFICATE_ALERT = "CERTIFICATE_REQUIRED"
 _ENVOY_BACKEND_HEADER = "x-envoy-upstream-service-time"
 
 
@@ -62,9 +64,12 @@ class Observation(Record):
     is_generic: bool = False
     """Whether a host without a route gets the same response."""
     is_from_knative: bool = False
+    needs_certificate: bool = False
 
     def __str__(self) -> str:
-        if self.outcome is Outcome.ANSWERED:
+        if self.needs_certificate:
+            text = "client certificate required"
+        elif self.outcome is Outcome.ANSWERED:
             text = f"{self.status} from {'Knative' if self.is_from_knative else 'the backend'}"
         elif self.outcome is Outcome.NO_ROUTE:
             text = f"{self.status} from the gateway"
@@ -94,6 +99,8 @@ def sign(request: Request, response: Response) -> Signature:
 
 def observe(request: Request, response: Response, controls: Collection[Signature]) -> Observation:
     """Interpret a response, given the control responses of its address."""
+    if _CERTIFICATE_ALERT in response.failure or _NGINX_CERTIFICATE_PAGE in response.content:
+        return Observation(Outcome.REFUSED, response.status, needs_certificate=True)
     if not response.status:
         outcome = Outcome.TIMEOUT if response.is_timeout else Outcome.NO_RESPONSE
         return Observation(outcome, detail=response.failure[:MAX_TEXT_LENGTH])

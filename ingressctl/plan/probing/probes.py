@@ -4,7 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Sequence
 
+from ingressctl.api.formats.mappings import get_text
 from ingressctl.api.knative.ingresses import HASH_HEADER
+from ingressctl.api.kserve.configmaps import LEGACY_MODES, IngressConfig
 from ingressctl.api.records import Record, replace
 from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.core.results.outcome import Finding
@@ -63,8 +65,8 @@ class Plan(Record):
     discovered: tuple[Address, ...]
     """The addresses in the cluster, before --gateway replaced any."""
     skipped: tuple[Finding, ...]
-    is_moving: bool
-    """Whether two providers serve at once, so that every host belongs at every address."""
+    moving: frozenset[Ref]
+    """The services that two providers serve at once, so that their hosts belong at each address."""
 
 
 class Planner:
@@ -75,6 +77,8 @@ class Planner:
         self._finder = urls.UrlFinder(state)
         self._services = urls.list_services(state.reader)
         self._gateways = {item for obj in self._services for item in self._get_gateways(obj)}
+        self._ingress = configuration.load_ingress_or_default(state.reader)
+        self._gateways.update(_list_empty_gateways(self._ingress, self._gateways))
         self._predictor = Predictor(state, self._gateways)
 
     def build(self, selected: Collection[Ref], given: Sequence[GivenOrigin]) -> Plan:
@@ -99,8 +103,8 @@ class Planner:
         others = [obj for obj in self._services if ref_of(obj) not in selected]
         for address in dict.fromkeys(probe.address for probe in probes):
             probes += self._list_witnesses(address, others)
-        is_moving = bool(configuration.load_ingress_or_default(self._reader).additionalProviders)
-        return Plan(tuple(probes), tuple(discovered), tuple(skipped), is_moving)
+        moving = frozenset(map(ref_of, filter(self._is_moving, self._services)))
+        return Plan(tuple(probes), tuple(discovered), tuple(skipped), moving)
 
     def _list_urls(self, selected: Collection[Ref]) -> tuple[list[Url], list[Finding]]:
         """Return the URLs to probe, and a finding for each service that has none."""
@@ -141,8 +145,26 @@ class Planner:
                 break
         return found
 
+    def _is_moving(self, obj: Raw) -> bool:
+        """Other kinds than KServe's have no mode, and stay with their ingress class."""
+        mode = get_text(obj, "status", "deploymentMode")
+        by_mode = self._ingress.additionalProviders
+        return LEGACY_MODES.get(mode, mode) in {name for name in by_mode if by_mode[name]}
+
     def _get_gateways(self, obj: Raw) -> set[Gateway]:
         return self._finder.gateways.get(ref_of(obj), set())
+
+
+def _list_empty_gateways(ingress: IngressConfig, used: Collection[Gateway]) -> list[Gateway]:
+    """Return the gateways of a move that have no route yet, which must be compared too."""
+    configured = {
+        "gateway_api": ingress.kserveIngressGateway,
+        "ingress": ingress.ingressClassName,
+        "istio": ingress.ingressGateway,
+    }
+    providers = {name for names in ingress.additionalProviders.values() for name in names}
+    providers -= {gateway.provider for gateway in used}
+    return [Gateway(name, key) for key, name in configured.items() if name and key in providers]
 
 
 def _skip(obj: Raw, reason: str, remedy: str) -> Finding:

@@ -2,10 +2,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Container, Iterable, Iterator, Mapping, Sequence
 from http import HTTPStatus
 from typing import Literal, NamedTuple
 
+from ingressctl.api.refs import Ref
 from ingressctl.core import findings
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader
@@ -20,6 +21,7 @@ from ingressctl.plan.probing.urls import Url
 _NOT_CHECKED = (codes.GATEWAY_NOT_CHECKED, codes.URL_NOT_CHECKED)
 _ROUTED = (Outcome.ANSWERED, Outcome.REFUSED, Outcome.REDIRECTED)
 _MAX_LISTED = 4
+_PUBLISH_HTTPS = "publish it with https, by ingress.urlScheme or Knative's default-external-scheme"
 
 
 class Result(NamedTuple):
@@ -54,7 +56,7 @@ def judge(
     pairs = [pair for pair in pairs if not pair.probe.is_witness]
     differences = _find_differences(
         (pair for pair in pairs if judges[pair.probe.address].is_reachable),
-        is_moving=plan.is_moving,
+        plan.moving,
     )
     results = []
     for probe, observation, _ in pairs:
@@ -122,7 +124,9 @@ class _AddressJudge:
         self, address: Address, pairs: Sequence[Result], causes: Causes, reader: Reader
     ) -> None:
         self._address, self._causes, self._reader = address, causes, reader
-        self.is_reachable = any(item.status or item.certificate_error for _, item, _ in pairs)
+        self.is_reachable = any(
+            item.status or item.certificate_error or item.needs_certificate for _, item, _ in pairs
+        )
         self._unreachable = report_unreachable(address, str(pairs[0].observed), reader)
         self._serves_public_host = any(
             probe.expected.is_served and item.outcome in _ROUTED and not item.is_generic
@@ -164,7 +168,8 @@ class _AddressJudge:
         elif outcome is Outcome.SERVER_ERROR and probe.url.is_grpc:
             yield _skip(probe, "a gRPC server may fail a GET", "call it with a gRPC client")
         else:
-            cause = self._causes.explain_failure(probe)
+            is_upgrade = probe.scheme == "http" and _is_upgrade(probe, observed)
+            cause = _PUBLISH_HTTPS if is_upgrade else self._causes.explain_failure(probe)
             yield _report(codes.URL_DOES_NOT_ANSWER, probe, observed, cause=cause)
 
     def _check_closed(self, probe: Probe, observed: Observation) -> Iterator[Finding]:
@@ -201,10 +206,15 @@ def _is_closed(probe: Probe, observed: Observation) -> bool:
         case Outcome.NO_ROUTE | Outcome.NO_RESPONSE:
             return True
         case Outcome.REFUSED:
-            return observed.is_generic or observed.status == HTTPStatus.FORBIDDEN
+            is_for_any_host = observed.is_generic or observed.needs_certificate
+            return is_for_any_host or observed.status == HTTPStatus.FORBIDDEN
         case Outcome.REDIRECTED:  # the probe over HTTPS shows where an upgrade leads
-            return observed.is_generic or observed.detail.startswith(f"https://{probe.url.host}")
+            return observed.is_generic or _is_upgrade(probe, observed)
     return probe.expected.has_catch_all and observed.is_generic
+
+
+def _is_upgrade(probe: Probe, observed: Observation) -> bool:
+    return observed.detail.startswith((f"https://{probe.url.host}/", f"https://{probe.url.host}:"))
 
 
 def _is_expected_redirect(probe: Probe, observed: Observation) -> bool:
@@ -220,12 +230,15 @@ def _report(code: str, probe: Probe, observed: Observation, **args: object) -> F
     return finding.with_args(observed=str(observed), **texts)
 
 
-def _find_differences(pairs: Iterable[Result], *, is_moving: bool) -> dict[Probe, tuple[Finding]]:
+def _find_differences(
+    pairs: Iterable[Result], moving: Container[Ref]
+) -> dict[Probe, tuple[Finding]]:
     """Compare the addresses that should serve the same URL."""
     groups: dict[tuple[Url, str], list[Result]] = {}
     for pair in pairs:
         probe = pair.probe
-        is_for_clients = probe.expected.is_served or (is_moving and not probe.url.is_private)
+        is_moving = probe.url.service in moving and not probe.url.is_private
+        is_for_clients = probe.expected.is_served or is_moving
         if is_for_clients and pair.observed.outcome not in (Outcome.NOT_SENT, Outcome.THROTTLED):
             groups.setdefault((probe.url, probe.scheme), []).append(pair)
     found: dict[Probe, tuple[Finding]] = {}

@@ -261,7 +261,7 @@ def parse_example(example: str) -> Mapping[str, str]:
 
 def _find_edited_paths(name: str, value: str, active: str | None, *, stock: bool) -> Iterator[str]:
     example_values, active_values = _try_decode(value), _try_decode(active)
-    if example_values is None or name not in configmaps.KSERVE_DEFAULTS:
+    if example_values is None or not configmaps.KSERVE_DEFAULTS.get(name):
         if not stock and value != active:
             yield name
         return

@@ -9,6 +9,7 @@ alphabetical order, and removes the marker from the output.
 from __future__ import annotations
 
 import re
+import zlib
 from collections.abc import Callable, Iterator, Sequence
 from typing import Any
 
@@ -20,7 +21,8 @@ from ingressctl.core.snapshot import Snapshot
 
 _NAMES = re.compile(rb"iris|gateways|Isvc")
 """A part of every host, backend, gateway and default request header."""
-_MARKERS = (b"qqa", b"qqb", b"qqc", b"qqd")
+_ATTEMPTS = 5
+"""A set of two keeps its order in half of them, so each case tries other markers."""
 
 Translate = Callable[[tuple[Route, ...], Snapshot], Sequence[Raw]]
 
@@ -28,7 +30,9 @@ Translate = Callable[[tuple[Route, ...], Snapshot], Sequence[Raw]]
 def find_unstable_field(translate: Translate, routes: tuple[Route, ...], stored: Snapshot) -> str:
     """Return the path of a field in the output whose order changes with the names, or ""."""
     original = msgspec.json.decode(msgspec.json.encode(translate(routes, stored)))
-    for marker in _MARKERS:
+    seed = zlib.crc32(msgspec.json.encode(routes)) % 4096
+    for attempt in range(_ATTEMPTS):
+        marker = f"qq{seed:03x}{attempt}".encode()
         marked = msgspec.json.decode(_add_marker(routes, marker), type=tuple[Route, ...])
         objects = msgspec.json.decode(_add_marker(list(stored), marker))
         output = msgspec.json.encode(translate(marked, stored.overlay(objects)))

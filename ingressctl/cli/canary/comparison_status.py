@@ -13,6 +13,8 @@ from ingressctl.api.refs import Raw, Ref, annotations_of
 from ingressctl.plan.describe import rollout_state
 from ingressctl.plan.describe.inspector import Description
 
+COMMAND_LABEL = "Details:"
+
 
 def format_notes(description: Description) -> Iterator[str]:
     """Yield the result and the command, if the rollout has a comparison."""
@@ -23,7 +25,7 @@ def format_notes(description: Description) -> Iterator[str]:
     is_new = summary not in rollout_state.format_progress(progress)
     yield f"Comparison: {result}: {summary}" if is_new else f"Comparison: {result}"
     if result in ("Failed", "Inconclusive") and (command := format_command(description)):
-        yield f"Details: {command}"
+        yield f"{COMMAND_LABEL} {command}"
         # Knative mode has the tag of the stable revision even without the annotation.
         has_tags = any(route.tag != PREVIOUS_TAG for route in description.tags)
         if not has_tags and annotations_of(description.obj).get(TAG_ANNOTATION) != "true":

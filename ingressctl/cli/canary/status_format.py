@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator, Sequence
 from typing import Any
 
@@ -11,23 +12,45 @@ from ingressctl.api.kserve.inferenceservices import KIND as INFERENCE_SERVICE
 from ingressctl.api.kserve.inferenceservices import InferenceService
 from ingressctl.cli.canary import comparison_status, validation
 from ingressctl.cli.canary.metrics import Observation
-from ingressctl.cli.output import describe_format, split_table
+from ingressctl.cli.output import describe_format, layout, split_table
 from ingressctl.core import control_annotations
 from ingressctl.plan.describe import rollout_state, tag_routes, traffic_splits
 from ingressctl.plan.describe.inspector import Description
 from ingressctl.plan.describe.traffic_splits import Share, TrafficSplit
 
+WIDTH = 120
+_CURL_OPTION = re.compile(r"(?= -[Hd] )")
+
 
 def format_status(description: Description, observation: Observation | None) -> Iterator[str]:
     """Yield the readiness, a table of variants, notes and the tags."""
-    yield from (describe_format.format_headline(description), "")
+    yield from (*layout.wrap(describe_format.format_headline(description), WIDTH), "")
     shares = [share for split in description.splits for share in split.shares]
-    yield from split_table.format_lines(shares, _format_measurements(description, observation))
+    measured = _format_measurements(description, observation)
+    yield from split_table.format_compact(shares, measured, WIDTH)
     if notes := list(_format_notes(description, observation)):
-        yield from ("", *notes)
+        yield ""
+        for note in notes:
+            is_command = note.startswith(comparison_status.COMMAND_LABEL)
+            yield from [note] if is_command else layout.wrap(note, WIDTH)
     if description.tags:
         yield from ("", "Tags:")
-        yield from (f"  {line}" for line in tag_routes.format_lines(description.tags))
+        for line in tag_routes.format_lines(description.tags):
+            yield from _continue_command(f"  {line}")
+
+
+def _continue_command(line: str) -> Iterator[str]:
+    """Break a long request before its options, so that a shell still reads it as one command."""
+    if len(line) <= WIDTH or line.lstrip().startswith("#"):
+        yield from layout.wrap(line, WIDTH, "    # ")
+        return
+    current, *options = _CURL_OPTION.split(line)
+    for option in options:
+        if len(f"{current}{option} \\") > WIDTH:
+            yield f"{current} \\"
+            current = " " * 5
+        current += option
+    yield current
 
 
 def _format_measurements(
@@ -87,7 +110,8 @@ def _explain_split(description: Description) -> Iterator[str]:
     yield from validation.explain_unsupported_weights(description.findings)
     for name in validation.find_broken_canaries(description.obj, description.findings):
         yield f"canary {name} cannot be built; stable gets its share while it has no ready pod"
-    yield from traffic_splits.explain_single_revision(description.splits)
+    if not (description.rollout and description.rollout.is_complete):  # beside KServe, at rest
+        yield from traffic_splits.explain_single_revision(description.splits)
     unsplit = {
         split.owner.name
         for split in description.splits

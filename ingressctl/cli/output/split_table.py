@@ -17,7 +17,26 @@ def format_lines(
     shares: Sequence[Share], measured: Mapping[str, Sequence[str]] = MappingProxyType({})
 ) -> Iterable[str]:
     """Format a row for each share. `measured` has further columns, by their titles."""
-    columns = {
+    return _format_columns(_build_columns(shares, measured))
+
+
+def format_compact(
+    shares: Sequence[Share], measured: Mapping[str, Sequence[str]], width: int
+) -> list[str]:
+    """Format the rows without empty columns. Models that do not fit follow below the table."""
+    built = _build_columns(shares, measured).items()
+    columns = {title: cells for title, cells in built if set(cells) != {"-"}}
+    lines = list(_format_columns(columns))
+    if "MODEL" not in columns or max(map(len, lines)) <= width:
+        return lines
+    models = {"VARIANT": columns["VARIANT"], "MODEL": columns.pop("MODEL")}
+    return [*_format_columns(columns), "", *_format_columns(models)]
+
+
+def _build_columns(
+    shares: Sequence[Share], measured: Mapping[str, Sequence[str]]
+) -> dict[str, Sequence[str]]:
+    columns: dict[str, Sequence[str]] = {
         "VARIANT": [share.variant for share in shares],
         "BACKEND": [share.backend or "-" for share in shares],
         "DESIRED": [format_percent(share.desired) for share in shares],
@@ -27,6 +46,10 @@ def format_lines(
     }
     if any(share.model for share in shares):
         columns["MODEL"] = [share.model or UNKNOWN for share in shares]
+    return columns
+
+
+def _format_columns(columns: Mapping[str, Sequence[str]]) -> Iterable[str]:
     rows = tuple(zip(*columns.values(), strict=True))
     return table_format.format_lines(TextTable(tuple(columns), rows), titles=True)
 

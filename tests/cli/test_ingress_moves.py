@@ -285,6 +285,7 @@ def test_a_move_keeps_https_and_its_redirect(run, gateway, settings, lost, is_re
     assert re.findall(rf"\[{NO_HTTPS}\].*? without (.*?HTTPS)", output) == [lost] * bool(lost)
     assert (UNSERVED not in output) == is_ready
     assert "IC4001" not in output, "the Ingress redirects too"
+    assert "no certificate of gateway nginx" not in output
 
 
 @pytest.mark.parametrize(

@@ -77,7 +77,7 @@ class Reader:
     def wait_for(self, address, host, status):
         def is_answered():
             try:
-                return call(self.connect(address), host) == status
+                return call_once(self.connect(address), host) == status
             except OSError:
                 return False
 
@@ -95,6 +95,11 @@ def call(connection, host):
     response = connection.getresponse()
     response.read()
     return response.status
+
+
+def call_once(connection, host):
+    with contextlib.closing(connection):
+        return call(connection, host)
 
 
 def build_policy():
@@ -116,7 +121,7 @@ def waive_with_open_connections(reader):
     for connection in connections:  # each is used once, since a response may close it
         time.sleep(12)
         with contextlib.suppress(OSError):
-            statuses.add(call(connection, PROTECTED))
+            statuses.add(call_once(connection, PROTECTED))
     assert statuses - {403} == {404}
     reader.wait_for(NEW_ADDRESS, PROTECTED, 403)
 
@@ -134,7 +139,7 @@ def move_there(reader):
     reader.apply("3. Make it the primary provider")
     reader.apply("4. Drop the old provider")
     reader.wait_until_gone("ingresses.networking.k8s.io")
-    assert "warning" not in reader.apply("5. Clean up")
+    assert "; 0 warnings" in reader.apply("5. Clean up")
 
 
 def move_back(reader):
@@ -142,7 +147,7 @@ def move_back(reader):
     reader.shell.run(f"{annotate} {ALLOW_LIST}-")
     assert codes.UNPROTECTED_ROUTE_WITHHELD in reader.apply("Go back")
     reader.wait_for(OLD_ADDRESS, OPEN, 200)
-    assert call(reader.connect(OLD_ADDRESS), PROTECTED) == 404
+    assert call_once(reader.connect(OLD_ADDRESS), PROTECTED) == 404
     reader.shell.run(f"{annotate} {ALLOW_LIST}={OFFICE}")
     reader.run("2. Move DNS")
     reader.apply(provider="ingress")

@@ -92,7 +92,7 @@ class _Coverage:
                     continue
                 if route is outcome.routes[0]:
                     hosts.extend(_list_knative_hosts(outcome, self._context.reader))
-                missing = (host for host in hosts if not self._is_covered(host, route, listeners))
+                missing = (host for host in hosts if not self._is_covered(host, outcome, listeners))
                 uncovered.setdefault(entry.name or "default", set()).update(missing)
         return {gateway: sorted(hosts) for gateway, hosts in uncovered.items() if hosts}
 
@@ -125,9 +125,10 @@ class _Coverage:
         gateway = snapshot.get(Ref(*kinds[0], namespace, gateway_name))
         return None if gateway is None else tls_listeners.list_listeners(gateway, snapshot)
 
-    def _is_covered(self, host: str, route: Route, listeners: Iterable[TlsListener]) -> bool:
-        for tls in route.tls:
-            if host in tls.hosts:
+    def _is_covered(self, host: str, outcome: Outcome, listeners: Iterable[TlsListener]) -> bool:
+        # The first route of an Ingress has the certificate for all of them.
+        for route in outcome.routes:
+            if tls := next((item for item in route.tls if host in item.hosts), None):
                 secret = Ref(*SECRET, tls.namespace or route.ref.namespace, tls.secret)
                 return self._may_cover(secret, host)
         listener = _select_listener(host, listeners)

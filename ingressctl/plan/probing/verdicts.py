@@ -244,13 +244,23 @@ def _find_differences(
     found: dict[Probe, tuple[Finding]] = {}
     for (url, _), group in groups.items():
         examples = {_summarize(pair.observed): pair for pair in group}
-        if len(examples) > 1:
+        if len(examples) > 1 and not _is_refused_either_way(group, groups.get((url, "https"), ())):
             text = "; ".join(f"at {probe.address}, {item}" for probe, item, _ in examples.values())
             finding = Finding.of(
                 codes.ADDRESSES_DIFFER, url.service, url=group[0].probe.text, observed=text
             )
             found |= {pair.probe: (finding,) for pair in group}
     return found
+
+
+def _is_refused_either_way(plain: Sequence[Result], secure: Sequence[Result]) -> bool:
+    """Products differ in whether they refuse a client before or after the redirect to HTTPS."""
+    is_refused = {observed.outcome for _, observed, _ in secure} == {Outcome.REFUSED}
+    return is_refused and all(
+        observed.outcome is Outcome.REFUSED
+        or observed.detail.startswith(f"https://{probe.url.host}/")
+        for probe, observed, _ in plain
+    )
 
 
 def _summarize(observed: Observation) -> tuple[Outcome, str] | None:

@@ -255,6 +255,21 @@ def test_a_demand_for_a_client_certificate_is_a_refusal(tmp_path):
     assert "no object explains why: client certificate required" in done.out
 
 
+async def test_a_refusal_may_come_before_or_after_the_redirect(command, tmp_path):
+    authority = Authority()
+    (tmp_path / "ca.pem").write_bytes(authority.pem)
+    tls = build_server_context(authority, "*.example.com")
+    refusing = route((), dict.fromkeys(HOSTS, respond(403)))
+    redirecting = route((), dict.fromkeys(HOSTS, redirect_to_https))
+    flags = ("probe", HTTPS, "--cacert", tmp_path / "ca.pem")
+    for plain, differs in ((refusing, False), (route(HOSTS), True)):
+        async with (
+            serve_both(redirecting, refusing, tls) as old,
+            serve_both(plain, refusing, tls) as new,
+        ):
+            assert ("IC9007" in (await command(*flags, *old, *new)).out) == differs
+
+
 async def test_requests_are_harmless_and_anonymous(probe, monkeypatch):
     graph = {
         "apiVersion": "serving.kserve.io/v1alpha1",

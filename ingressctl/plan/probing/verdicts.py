@@ -257,8 +257,7 @@ def _is_refused_either_way(plain: Sequence[Result], secure: Sequence[Result]) ->
     """Products differ in whether they refuse a client before or after the redirect to HTTPS."""
     is_refused = {observed.outcome for _, observed, _ in secure} == {Outcome.REFUSED}
     return is_refused and all(
-        observed.outcome is Outcome.REFUSED
-        or observed.detail.startswith(f"https://{probe.url.host}/")
+        observed.outcome is Outcome.REFUSED or _is_upgrade(probe, observed)
         for probe, observed, _ in plain
     )
 

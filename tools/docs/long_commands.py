@@ -20,7 +20,7 @@ def wrap(markdown: str) -> str:
 
 def _wrap_block(block: re.Match[str]) -> str:
     margin, language, body = block.groups()
-    lines = []
+    lines: list[str] = []
     is_continued = False
     for line in body.splitlines():
         is_command = language == "sh" or is_continued or line.lstrip().startswith("$ ")

@@ -129,7 +129,8 @@ RUNNING_SERVICE_CHANGES_MODE = define(
     "a running service changes its mode",
     "this release of KServe records no mode, so the running service moves from {old} to {new} "
     "mode and gets other URLs; whether its old objects keep serving is not checked",
-    "annotate the service with serving.kserve.io/deploymentMode: {old}, or delete and recreate it",
+    "annotate the service with serving.kserve.io/deploymentMode: {old}, or delete and recreate it, "
+    "which takes it offline",
 )
 """Cause: Before 0.15.1, KServe resolves the deployment mode at every reconcile. A new default or
 annotation therefore also moves the running services. KServe deletes none of their old objects,

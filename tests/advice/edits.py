@@ -190,7 +190,7 @@ _PHRASES = (
     (r"^remove (?:it|the field|the setting|this one)$", _read_removal),
     (r"^remove (?P<path>spec(?:\.\w+)+)", _read_removal),
     (
-        r"(?:^|so )delete (?:it$|the (?:existing |old )?(?:DomainMapping|graph|object|Knative))",
+        r"^delete (?:it$|the (?:existing |old )?(?:DomainMapping|object|Knative))",
         _read_deletion,
     ),
 )

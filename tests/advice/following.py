@@ -11,6 +11,7 @@ from ingressctl.api.refs import controller_of, ref_of, uid_of
 from tests.advice import edits, observation
 
 NOT_FOLLOWED = {
+    r"^delete and recreate it, which takes it offline": "it names the outage",
     r"^approve it with": "it accepts the loss of hosts on purpose",
     r"^(use the equivalents|protect (it|the service))": "it starts with a gateway's own policy",
     r"^if the callers are in a service mesh": "the inputs have no mesh",
@@ -35,6 +36,8 @@ CLOSING = {
 """The findings whose remedy is meant to close public hosts. In-cluster ones must stay."""
 WITHDRAWING = {"IC7450"}
 """The findings about a service that its owner wants to stop."""
+REVERTING = {"IC7459"}
+"""The findings about a predicted move to other hosts, which the remedy prevents."""
 LOCKING = {"IC7452", "IC7453", "IC7457"}
 """The findings about a service whose every update is rejected."""
 REWRITTEN = {"IC7430"}
@@ -88,7 +91,7 @@ def _follow(planned, advice, text, inputs, before):
     yield from _check_findings(planned, advice, before, after)
     # The hosts of a service that is not deployed yet may follow its mode.
     is_new = advice.refs[0] not in map(ref_of, inputs.stored) and MODE_ANNOTATION in text
-    if not (advice.code in WITHDRAWING or is_new):
+    if not (advice.code in WITHDRAWING | REVERTING or is_new):
         yield from _check_lost(advice, text, before, after)
     for address, reached in after.answers.items():
         was_open = address in before.answers and before.answers[address].is_open

@@ -8,7 +8,7 @@ from ingressctl.api.formats import urls
 from ingressctl.api.formats.mappings import get_text
 from ingressctl.api.kserve import inferencegraphs, inferenceservices
 from ingressctl.api.refs import Raw, Ref, labels_of, owner_of, ref_of
-from ingressctl.core import remedies
+from ingressctl.core import enforceability, remedies
 from ingressctl.core.access import policy
 from ingressctl.core.kinds import HTTP_ROUTE, INGRESS, KNATIVE_SERVICE, SERVICE
 from ingressctl.core.results.outcome import Finding
@@ -21,16 +21,18 @@ from ingressctl.core.source.cluster_local import (
 )
 from ingressctl.core.status import private_tags
 from ingressctl.core.table import Table
+from ingressctl.extensions.second_hop import envoy_hop
 from ingressctl.finding_codes import codes
 from ingressctl.plan.explain.tracer import Tracer
 from ingressctl.plan.traffic import backend_owners, entry_points, main_url
 from ingressctl.plan.traffic.entry_points import EntryPoint
+from ingressctl.sources.kserve.common import configuration
 
 _GUARD_CODES = (codes.GATEWAY_REQUIRES_LOGIN, codes.POLICY_DENIES_REQUEST)
 _INTERNAL_WORDS = ("internal", "private", "local")
 _STALLED_GRAPH = (
-    "KServe updates a graph only while all its services are ready, so delete the graph, or make "
-    "them ready with the graph labeled cluster-local"
+    "make all the graph's services ready, because KServe applies a graph's cluster-local label "
+    "only then"
 )
 
 
@@ -155,6 +157,17 @@ def _is_stalled(graph: Ref, reader: Reader) -> bool:
     return any(obj and not get_text(obj, "status", "address", "url") for obj in services)
 
 
+def _can_protect(graph: Ref, reader: Reader) -> bool:
+    """Return whether ingressctl's Envoy can check credentials at all the hosts of a graph."""
+    router = reader.get(Ref(*KNATIVE_SERVICE, graph.namespace, graph.name))
+    if router and enforceability.has_foreign_hosts(router, reader):
+        return False
+    configured = configuration.load_ingress_or_default(reader).provider.values()
+    return envoy_hop.ENVOY in (reader.settings.provider, *configured) or bool(
+        envoy_hop.load(reader)
+    )
+
+
 def _find_private_part(point: EntryPoint, reader: Reader) -> Ref | None:
     """Return the private service that a way leads to, or else a private tag's placeholder."""
     if _is_private(point.service, reader) or _is_private(point.workload, reader):
@@ -206,11 +219,9 @@ def _suggest_fix(publisher: Ref, reader: Reader) -> str:
     if publisher.group_kind == inferencegraphs.KIND:
         if _is_stalled(publisher, reader):
             return _STALLED_GRAPH
-        return remedies.offer(
-            reader.settings.controller,
-            "label the graph cluster-local",
-            remedies.REQUIRE_CREDENTIALS,
-        )
+        protections = [remedies.REQUIRE_CREDENTIALS] if _can_protect(publisher, reader) else []
+        controller = reader.settings.controller
+        return remedies.offer(controller, "label the graph cluster-local", *protections)
     if publisher.kind == "DomainMapping":
         return "delete the DomainMapping, which is always public"
     if publisher.kind == "Service":

@@ -256,6 +256,7 @@ def test_a_policy_for_some_paths_is_compared(run):
     assert re.search(
         rf"\[{OPENS}\].* not behind AuthorizationPolicy istio-system/deny", output.replace("(", " ")
     )
+    assert OPENS not in run("check", [*build(), policy], build(**BOTH)), "nginx does not read it"
 
 
 def build_with_https(*, has_listener, is_resolved=True, **ingress):

@@ -12,7 +12,7 @@ from itertools import filterfalse
 from ingressctl.api.formats import durations, re2
 from ingressctl.api.refs import Ref
 from ingressctl.core import table as evaluator
-from ingressctl.core.kinds import AUTHORIZATION_POLICY, HTTP_ROUTE
+from ingressctl.core.kinds import AUTHORIZATION_POLICY, HTTP_ROUTE, INGRESS
 from ingressctl.core.model import Redirect, Service, SetHeaders, WeightedBackend
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.table import Hop, NoRoute, Request, Table, TableRule, VirtualHost
@@ -27,6 +27,7 @@ from ingressctl.plan.traffic.backend_changes import BackendChanges
 from ingressctl.plan.traffic.model import Destination, Shares
 from ingressctl.plan.traffic.path_index import PathIndex
 from ingressctl.providers.gateway_api.envoy_gateway import policies
+from ingressctl.providers.ingress import read as ingresses
 
 _MIN_INDEXED_RULES = 16
 
@@ -211,6 +212,9 @@ class RoutingState:
                 return found
         # Istio applies an AuthorizationPolicy to the gateway's pods.
         if not (gateway and self.is_public(gateway) and reader.has_any(AUTHORIZATION_POLICY)):
+            return None
+        is_ingress = rule.source.group_kind == INGRESS
+        if route and is_ingress and "istio" not in ingresses.find_controller(route, reader):
             return None
         pods = self._gateway_pods(gateway, is_http_route=rule.source.group_kind == HTTP_ROUTE)
         return authorization.find_restriction(pods, request, reader, gateway)

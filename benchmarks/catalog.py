@@ -458,6 +458,7 @@ BENCHMARKS = (
             ("peak_mib", "only rollouts, 1,000 services with plans: peak memory", "MiB", "< 200"),
             ("writes_at_rest", "only rollouts: writes at rest", "", "0"),
             ("update_added_p50_ms", "only rollouts: added to an update, p50", "ms", "< 20"),
+            ("update_cpu_ms", "only rollouts: CPU per update, both webhooks", "ms", ""),
         ),
     ),
     Benchmark(

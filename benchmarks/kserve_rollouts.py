@@ -84,7 +84,10 @@ async def measure_all(bed: Bed, size: int) -> dict[str, float]:
         writes = _count_writes(controller)
         await asyncio.sleep(REST_SECONDS)
         figures = {"writes_at_rest": _count_writes(controller) - writes}
+        before = processes.read_cpu_seconds(controller.pid)
         figures |= await _measure_updates(client, size)
+        used = processes.read_cpu_seconds(controller.pid) - before
+        figures["update_cpu_ms"] = used * 1000 / (ROUNDS + WARM_UP_ROUNDS)
         calls = controller.value("controller_runtime_webhook_latency_seconds_count")
         if calls < 2 * (ROUNDS + WARM_UP_ROUNDS):
             raise RuntimeError(f"unexpected number of webhook calls: {calls:.0f}")

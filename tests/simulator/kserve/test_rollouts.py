@@ -8,7 +8,6 @@ from ingressctl.api.kserve.rollout_holds import PREVIOUS_FIELD, STABLE_FIELD
 from ingressctl.api.kserve.rollouts import with_progress
 from ingressctl.api.refs import ref_of
 from ingressctl.core.kinds import KNATIVE_REVISION
-from tests import tiers
 from tests.simulator.comparisons import WRONG
 from tests.simulator.invariants import ViolationError
 from tests.simulator.kserve import rollouts
@@ -16,13 +15,14 @@ from tests.simulator.kserve.rollouts import RefusedError
 from tests.simulator.manifests import PREREQUISITES, SERVICE
 
 
-@pytest.mark.parametrize("seed", tiers.sample(range(8)))
+@pytest.mark.slow
+@pytest.mark.parametrize("seed", range(6))
 def test_a_series_serves_only_accepted_models(seed):
     rollouts.run(seed)
 
 
 @pytest.mark.soak
-@pytest.mark.parametrize("seed", range(8, 200))
+@pytest.mark.parametrize("seed", range(6, 200))
 def test_many_series_serve_only_accepted_models(seed):
     rollouts.run(seed)
 
@@ -125,7 +125,6 @@ def test_a_last_step_with_a_pause_can_be_aborted_and_then_promoted(team):
     assert (team.reached, team.percent_field, count_revisions(team)) == ({"v2"}, 0, 2)
 
 
-@pytest.mark.slow
 def test_a_model_that_failed_its_comparison_can_be_promoted(team):
     team.ship_wrong()
     team.allowed.add(team.predictor)

@@ -151,6 +151,13 @@ def test_kserve_copies_every_annotation_to_the_pods(preview, setup, mode, key):
     assert "iris-predictor" in result.describe("restart")
 
 
+@pytest.mark.parametrize("key", ["ingressctl.dev/ignore", "ingressctl.dev/https-redirect"])
+def test_kserve_copies_the_annotations_of_ingressctl_to_its_route(key):
+    objects = [*build_configuration("kserve", "Knative"), builders.annotate(service(), {key: "a"})]
+    [route] = (obj for obj in deploy(objects, "kserve") if obj["kind"] == "VirtualService")
+    assert route["metadata"]["annotations"][key] == "a"
+
+
 @both_setups
 def test_a_weight_change_restarts_nothing_and_warns_of_nothing(preview, setup):
     result = preview(setup, "Standard", [with_canary(10)], [with_canary(50)])

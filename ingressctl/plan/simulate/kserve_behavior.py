@@ -12,7 +12,7 @@ from datetime import datetime
 from ingressctl.api import deployer_metadata
 from ingressctl.api.annotations import keys
 from ingressctl.api.formats.mappings import get_mapping
-from ingressctl.api.kserve import inferenceservices, known_settings, rollouts
+from ingressctl.api.kserve import inferenceservices, known_settings
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, annotations_of, kind_of, labels_of, owner_of, ref_of
 from ingressctl.core.results.outcome import Outcome
@@ -64,10 +64,9 @@ def list_leftovers(obj: Raw, reader: Reader) -> list[Raw]:
 
 
 def copy_to_routes(outcome: Outcome, owner: Raw, reader: Reader) -> Outcome:
-    """Give the routes the owner's plan and hidden annotations of KServe, as KServe does."""
+    """Give the routes the owner's annotations that KServe does not read, but still copies."""
     annotations = annotations_of(owner)
-    hidden = set(filter(known_settings.is_unknown_annotation, annotations))
-    hidden |= annotations.keys() & {rollouts.PLAN_ANNOTATION}
+    hidden = set(filter(_is_unread, annotations))
     if not (hidden and outcome.routes):
         return outcome
     hidden -= configuration.load(reader).disallowed_annotations

@@ -28,7 +28,8 @@ def ask(service, host, *flags):
     """Run the five commands with these flags for the input and the set-up."""
 
     def run(*words):
-        return cli_runner.run(*words, *flags, "-n", service.namespace).out
+        wide = {"COLUMNS": "1000"}  # keeps each headline on one line
+        return cli_runner.run(*words, *flags, "-n", service.namespace, variables=wide).out
 
     def read(*words):
         return json.loads(run(*words, "-o", "json") or "{}")

@@ -28,7 +28,7 @@ def ask(service, host, *flags):
     """Run the five commands with these flags for the input and the set-up."""
 
     def run(*words):
-        wide = {"COLUMNS": "1000"}  # keeps each headline on one line
+        wide = {"COLUMNS": "1000"}
         return cli_runner.run(*words, *flags, "-n", service.namespace, variables=wide).out
 
     def read(*words):
@@ -43,8 +43,14 @@ def ask(service, host, *flags):
         read("explain", f"http://{host}{PREDICT}"),
         [dict(zip(heading.split(), re.split(r" {2,}", line), strict=False)) for line in lines],
         read(*status),
-        {run(*words).partition("\n")[0] for words in (describe, status)} - {""},
+        {_read_headline(run(*words)) for words in (describe, status)} - {""},
     )
+
+
+def _read_headline(output):
+    """Join the indented lines that continue the first one, up to its help."""
+    first = re.split(r"\n(?! )|\n +help:", output, maxsplit=1)[0]
+    return " ".join(first.split())
 
 
 def check(reports, service, served):

@@ -151,8 +151,9 @@ spec:
 ingressctl check -f example.yaml --against none --write routes
 ```
 
-Fix: Let ingressctl write the workloads, with `--write routes,workloads`, or use Standard mode with
-KServe 0.20 or later.
+Fix: In Knative mode, add `rollouts` to the chart's `write` list; see
+docs/reference/rollouts-beside-kserve.md. In Standard mode, upgrade KServe to 0.20 or later, and let
+ingressctl write the routes. A plan also runs with `--write routes,workloads` in place of KServe.
 """
 
 STABLE_REVISION_NOT_RESTORED = define(

@@ -10,7 +10,6 @@ DOCS = generator.ROOT / "docs"
 FOLDERS = ("getting-started", "install", "guides", "gateways", "knative", "operations")
 GUIDES = [page for page in generator.PAGES if page.parent in [DOCS / name for name in FOLDERS]]
 FOR_EVERY_INSTALLATION = {"upgrade.md", "sizing.md"}
-PENDING = {"deployers.md", "move-gateways.md", "probe.md"}
 
 
 def name_page(page):
@@ -19,7 +18,7 @@ def name_page(page):
 
 @pytest.mark.parametrize(
     "page",
-    [page for page in GUIDES if page.name not in FOR_EVERY_INSTALLATION | PENDING],
+    [page for page in GUIDES if page.name not in FOR_EVERY_INSTALLATION],
     ids=name_page,
 )
 def test_a_guide_opens_with_its_set_up_mode_and_release(page):

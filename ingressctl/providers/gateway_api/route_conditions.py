@@ -19,6 +19,8 @@ _PROBLEM_WORDS = ("Conflict", "Degraded", "Denied", "Error", "Fail", "Invalid", 
 """A condition whose type has one of these words names a problem, so it is healthy when False."""
 _INFORMATION_WORDS = ("Affected", "Deprecated", "Overlap", "Overridden", "Warning")
 """These describe a route that is served either way, as in `kuadrant.io/AuthPolicyAffected`."""
+_NO_VERDICT_REASONS = ("NotApplicable", "NotChecked")
+"""A vendor's condition with one of these reasons reports a check that did not run."""
 _ENDPOINTS = "BackendsAvailable"
 """Envoy Gateway sets this to False while a backend has no ready pod."""
 _LISTENER_FIELDS = ("sectionName", "port")
@@ -48,9 +50,11 @@ def is_failure(condition: Raw) -> bool:
     """Return whether a condition says that the route is not served as it is written.
 
     Gateways add types of their own, such as `kgateway.dev/Programmed` and GKE's `Reconciled`, so
-    any False condition counts unless its name shows that it means something else.
+    any False condition counts unless its name or reason shows that it means something else.
     """
-    name = str(condition.get("type") or "").rpartition("/")[2]
+    vendor, _, name = str(condition.get("type") or "").rpartition("/")
+    if vendor and condition.get("reason") in _NO_VERDICT_REASONS:
+        return False
     if not name or any(word in name for word in _INFORMATION_WORDS):
         return False
     names_problem = any(word in name for word in _PROBLEM_WORDS)

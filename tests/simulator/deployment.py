@@ -14,6 +14,7 @@ def start(gateway, *manifests):
     with Cluster(installations.BY_NAME[gateway], 1) as cluster:
         config = build("v1", "ConfigMap", "config-features", "knative-serving", data=features)
         cluster.apply(config, *PREREQUISITES)
+        cluster.settle()  # watches are not ordered, so a service could be seen before its runtime
         for manifest in manifests:
             cluster.apply(manifest)
             cluster.settle()

@@ -15,7 +15,7 @@ if TYPE_CHECKING:  # `explain` needs none of these without --send
 
     from yarl import URL
 
-    from ingressctl.plan.probing.addresses import GivenOrigin
+    from ingressctl.plan.probe.addresses import GivenOrigin
     from ingressctl.plan.routing.gateway_topology import Scheme
 
 
@@ -48,7 +48,7 @@ class GatewayFlags:
 
     def parse_origins(self) -> list[GivenOrigin]:
         """Return the values of --gateway. Raises CommandError."""
-        from ingressctl.plan.probing.addresses import GivenOrigin
+        from ingressctl.plan.probe.addresses import GivenOrigin
 
         found = []
         for text in self.gateway:

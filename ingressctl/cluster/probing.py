@@ -14,9 +14,9 @@ from ingressctl.api.comparison.responses import Response
 from ingressctl.api.records import Record, replace
 from ingressctl.cluster.comparison.sender import Endpoint, Sender
 from ingressctl.core.table import Request
-from ingressctl.plan.probing import observations
-from ingressctl.plan.probing.observations import Observation, Outcome, Signature
-from ingressctl.plan.probing.probes import KNATIVE_HEADERS, Probe
+from ingressctl.plan.probe import observations
+from ingressctl.plan.probe.observations import Observation, Outcome, Signature
+from ingressctl.plan.probe.probes import KNATIVE_HEADERS, Probe
 
 CONCURRENCY = 16
 """The requests in progress at each port of an address."""

@@ -28,9 +28,9 @@ from ingressctl.cli.probing import gateway_state, report
 from ingressctl.cluster import probing
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader
-from ingressctl.plan.probing import probes, urls, verdicts
-from ingressctl.plan.probing.causes import Causes
-from ingressctl.plan.probing.observations import Observation
+from ingressctl.plan.probe import probes, urls, verdicts
+from ingressctl.plan.probe.causes import Causes
+from ingressctl.plan.probe.observations import Observation
 from ingressctl.plan.traffic import backend_owners
 
 

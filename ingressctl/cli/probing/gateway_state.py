@@ -8,8 +8,8 @@ from typing import NamedTuple
 from ingressctl.cli.exit_status import CommandError
 from ingressctl.cli.inputs.command_context import CommandContext
 from ingressctl.core.snapshot import Snapshot
-from ingressctl.plan.probing.addresses import Address, GivenOrigin
-from ingressctl.plan.probing.discovery import Discovery
+from ingressctl.plan.probe.addresses import Address, GivenOrigin
+from ingressctl.plan.probe.discovery import Discovery
 from ingressctl.plan.routing.effective_state import EffectiveState
 from ingressctl.plan.routing.host_tables import HostTables
 from ingressctl.plan.traffic.routing_state import RoutingState

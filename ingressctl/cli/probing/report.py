@@ -9,8 +9,8 @@ from typing import Any
 from ingressctl.cli.output import console, table_format
 from ingressctl.cli.output.printer_columns import TextTable
 from ingressctl.core.results.outcome import Finding
-from ingressctl.plan.probing.observations import Outcome
-from ingressctl.plan.probing.verdicts import Result
+from ingressctl.plan.probe.observations import Outcome
+from ingressctl.plan.probe.verdicts import Result
 
 _COLORS = {"ok": "green", "warning": "yellow", "not checked": "yellow", "failed": "red"}
 

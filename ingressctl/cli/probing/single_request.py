@@ -21,10 +21,10 @@ from ingressctl.core.table import Request
 from ingressctl.finding_codes import codes
 from ingressctl.plan.explain.gateway_selection import DEFAULT_PORTS
 from ingressctl.plan.explain.model import Attempt, Explanation, Leaf, iter_leaves
-from ingressctl.plan.probing import addresses, observations, verdicts
-from ingressctl.plan.probing.addresses import Address, Gateway, GivenOrigin
-from ingressctl.plan.probing.discovery import Discovery, is_public
-from ingressctl.plan.probing.observations import Observation, Outcome
+from ingressctl.plan.probe import addresses, observations, verdicts
+from ingressctl.plan.probe.addresses import Address, Gateway, GivenOrigin
+from ingressctl.plan.probe.discovery import Discovery, is_public
+from ingressctl.plan.probe.observations import Observation, Outcome
 from ingressctl.plan.routing.effective_state import EffectiveState
 from ingressctl.plan.traffic import backend_owners
 from ingressctl.plan.traffic.routing_state import RoutingState

@@ -30,8 +30,8 @@ from ingressctl.core.source.cluster_local import is_marked_private
 from ingressctl.core.table import Hop, Request, VirtualHost
 from ingressctl.plan.describe import ready_state
 from ingressctl.plan.explain.gateway_selection import DEFAULT_PORTS
-from ingressctl.plan.probing import discovery
-from ingressctl.plan.probing.addresses import Gateway
+from ingressctl.plan.probe import discovery
+from ingressctl.plan.probe.addresses import Gateway
 from ingressctl.plan.routing.gateway_topology import Scheme
 from ingressctl.plan.simulate.engine import Simulation
 from ingressctl.plan.traffic import backend_owners, entry_points

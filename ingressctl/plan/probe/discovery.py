@@ -12,7 +12,7 @@ from ingressctl.core.kinds import GATEWAY, SERVICE
 from ingressctl.core.routing import gateway_services
 from ingressctl.core.snapshot import Reader
 from ingressctl.plan.installation import controllers
-from ingressctl.plan.probing.addresses import Address, Gateway
+from ingressctl.plan.probe.addresses import Address, Gateway
 from ingressctl.plan.routing import cluster_dns, pod_templates
 from ingressctl.plan.traffic import backend_owners
 from ingressctl.plan.traffic.routing_state import RoutingState

@@ -12,11 +12,11 @@ from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.table import Request
 from ingressctl.finding_codes import codes
-from ingressctl.plan.probing import addresses, urls
-from ingressctl.plan.probing.addresses import Address, Gateway, GivenOrigin
-from ingressctl.plan.probing.discovery import Discovery
-from ingressctl.plan.probing.expectations import Expectation, Predictor
-from ingressctl.plan.probing.urls import Url
+from ingressctl.plan.probe import addresses, urls
+from ingressctl.plan.probe.addresses import Address, Gateway, GivenOrigin
+from ingressctl.plan.probe.discovery import Discovery
+from ingressctl.plan.probe.expectations import Expectation, Predictor
+from ingressctl.plan.probe.urls import Url
 from ingressctl.plan.routing.gateway_topology import Scheme
 from ingressctl.plan.traffic.routing_state import RoutingState
 from ingressctl.sources.kserve.common import configuration

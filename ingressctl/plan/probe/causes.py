@@ -15,7 +15,7 @@ from ingressctl.plan.explain.gateway_selection import UnknownEntry
 from ingressctl.plan.explain.hints import causes
 from ingressctl.plan.explain.model import Explanation
 from ingressctl.plan.explain.tracer import Tracer
-from ingressctl.plan.probing.probes import Probe
+from ingressctl.plan.probe.probes import Probe
 from ingressctl.plan.routing.host_tables import HostTables
 from ingressctl.plan.traffic import backend_owners
 

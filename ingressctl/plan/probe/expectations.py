@@ -12,8 +12,8 @@ from ingressctl.core.access import policy
 from ingressctl.core.kinds import AUTHORIZATION_POLICY
 from ingressctl.core.table import Hop
 from ingressctl.plan.explain.walker import Step
-from ingressctl.plan.probing.addresses import Address, Gateway
-from ingressctl.plan.probing.urls import Url
+from ingressctl.plan.probe.addresses import Address, Gateway
+from ingressctl.plan.probe.urls import Url
 from ingressctl.plan.routing.gateway_topology import Scheme
 from ingressctl.plan.simulate import openshift_ai
 from ingressctl.plan.traffic import entry_points

@@ -11,12 +11,12 @@ from ingressctl.core import findings
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader
 from ingressctl.finding_codes import codes
-from ingressctl.plan.probing import addresses
-from ingressctl.plan.probing.addresses import Address
-from ingressctl.plan.probing.causes import Causes
-from ingressctl.plan.probing.observations import Observation, Outcome
-from ingressctl.plan.probing.probes import Plan, Probe
-from ingressctl.plan.probing.urls import Url
+from ingressctl.plan.probe import addresses
+from ingressctl.plan.probe.addresses import Address
+from ingressctl.plan.probe.causes import Causes
+from ingressctl.plan.probe.observations import Observation, Outcome
+from ingressctl.plan.probe.probes import Plan, Probe
+from ingressctl.plan.probe.urls import Url
 
 _NOT_CHECKED = (codes.GATEWAY_NOT_CHECKED, codes.URL_NOT_CHECKED)
 _ROUTED = (Outcome.ANSWERED, Outcome.REFUSED, Outcome.REDIRECTED)

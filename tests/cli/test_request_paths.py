@@ -92,7 +92,7 @@ def test_a_transformer_speaks_the_protocol_of_its_predictor(protocol, port, expe
 @pytest.mark.parametrize(
     ("port", "call", "expected"),
     [
-        (HTTP, GRPC_CALL, "HTTP/1.1"),
+        (HTTP | {"name": "http1"}, GRPC_CALL, "HTTP/1.1"),  # Knative rejects the name http
         (H2C, GRPC_CALL, ""),
         (H2C, ("/v2/models/churn/infer",), "the gRPC port"),
     ],

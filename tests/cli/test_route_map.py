@@ -88,7 +88,7 @@ def test_markup_stays_text_in_github_and_svg(tmp_path, browse):
     comment = preview(tmp_path, [before], [after], "-o", "github").out
     assert comment.index("Stops answering") < comment.index("IC3501") < comment.index("<details>")
     step = {"condition": "<mark>", "serviceName": "x"}
-    diagram = diagrams.store(root=diagrams.node("Switch", step))
+    diagram = diagrams.build_diagram(root=diagrams.node("Switch", step))
     dom = browse(MarkdownIt().render(comment) + "\n".join(svg.render(diagram)))
     assert dom.count(html.escape(MARKUP)) == 3
     assert "if &lt;mark&gt;" in dom

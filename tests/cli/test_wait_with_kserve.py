@@ -148,7 +148,7 @@ def test_kserve_alone_has_no_tags_in_standard_mode(ask, command):
 
 def test_kserve_alone_is_advised_to_split_with_its_own_setting(ask):
     result = ask(deploy("kserve"), "canary m --setup kserve --kserve-release master")
-    assert "set enableGatewayApi" in result.out
+    assert "set enableGatewayApi" in " ".join(result.out.split())
     assert "--provider" not in result.out + result.err
 
 

@@ -48,6 +48,9 @@ NOT_DENIED = {
     "only the webhook reports it, beside KServe; `check` reports IC8007": "IC8053",
     "it is about a cluster without ingressctl, or about routes that KServe has left": "IC74*",
     "only the controller reports it, after a write": "IC7104",
+    "the webhook of rollouts beside KServe denies it, and has tests of its own": "IC7215",
+    "it is about a service whose controller and webhook are gone": "IC7219",
+    "only `probe` reports it, from a gateway's response": "IC90*",
 }
 KINGRESS = objects.obj(
     "networking.internal.knative.dev/v1alpha1",

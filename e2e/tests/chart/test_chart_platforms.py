@@ -126,6 +126,8 @@ def test_the_cluster_domain_replaces_the_default_everywhere():
 @pytest.mark.parametrize("name", sorted(path.stem for path in (helm.CHART / "values").iterdir()))
 def test_rendering_twice_without_a_cluster_gives_the_same_objects(name):
     """Otherwise Argo CD would report the Application as OutOfSync forever."""
-    values, flag = helm.load_values(name), "--set=gatewayResource.className=any"
-    first, second = (helm.template(values, flag, namespace=charts.NAMESPACE) for _ in range(2))
+    values, flags = helm.load_values(name), ["--set=gatewayResource.className=any"]
+    if name == "production":  # it adds to an installation, and its certificate needs a gateway
+        flags.append(f"--values={helm.CHART / 'values' / 'standalone.yaml'}")
+    first, second = (helm.template(values, *flags, namespace=charts.NAMESPACE) for _ in range(2))
     assert first == second

@@ -74,7 +74,7 @@ def review(tmp_path, monkeypatch):
             ([GATEWAY], [GATEWAY, virtual_service("a", "x.org", gateway="other/x")], set()),
             ([GATEWAY], [GATEWAY, virtual_service("a", "x.org", gateway="ns/x")], {"IC5001"}),
             ([GATEWAY, split(v1=100)], [split(v1=100)], {"IC5001"}),
-            ([service()], [service(), http_route("iris-ns.example.com")], {"IC2204"}),
+            ([service()], [service(), http_route("iris-ns.example.com")], {"IC2205"}),
             ([service()], [service(), http_route("iris-ns.example.com", "x.org")], set()),
         ],
         3,
@@ -83,7 +83,7 @@ def review(tmp_path, monkeypatch):
 def test_check_gates_a_change(review, before, after, codes):
     result = review(before, after, "check --prune --fail-on warning -o json")
     found = {item["code"] for item in json.loads(result.out)["introduced"]}
-    assert found & {"IC2204", "IC3501", "IC3502", "IC5001"} == codes
+    assert found & {"IC2204", "IC2205", "IC3501", "IC3502", "IC5001"} == codes
     assert result.code == 1 or not codes
 
 

@@ -32,9 +32,11 @@ class Handler(BaseHTTPRequestHandler):
         self._respond({"predictions": [SPECIES[number] for number in classes]})
 
     def _respond(self, body: object) -> None:
+        data = json.dumps(body).encode() + b"\n"
         self.send_response_only(200)
+        self.send_header("Content-Length", str(len(data)))
         self.end_headers()
-        self.wfile.write(json.dumps(body).encode() + b"\n")
+        self.wfile.write(data)
 
 
 signal.signal(signal.SIGTERM, lambda *_: sys.exit())  # a container's first process ignores it

@@ -410,6 +410,27 @@ async def test_explain_reports_a_response_that_differs(command, url, status, dif
     assert ("IC9011" in done.out) == differs
 
 
+async def test_explain_predicts_the_error_for_a_missing_backend(command):
+    objects = yaml.safe_load("""
+      - apiVersion: v1
+        kind: Service
+        metadata: {name: shop, namespace: demo}
+        spec: {ports: [port: 80]}
+      - apiVersion: networking.istio.io/v1
+        kind: VirtualService
+        metadata: {name: shop, namespace: demo}
+        spec:
+          hosts: [shop.example.com]
+          gateways: [edge/public]
+          http: [route: [destination: {host: shop, port: {number: 81}}]]
+    """)
+    async with serve(route((), {"*": respond(503)})) as address:
+        words = ("explain", "http://shop.example.com/", "--send", "--gateway", address)
+        done = await command(*words, objects=objects)
+    assert "predicted: 503\n" in done.out
+    assert "IC9011" not in done.out + done.err
+
+
 async def test_explain_sends_no_credentials_to_an_unverified_server(command):
     gateway = route(HOSTS)
     async with serve(gateway, build_server_context(Authority(), HOST)) as address:

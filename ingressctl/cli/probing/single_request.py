@@ -72,7 +72,7 @@ def send(
     address = _choose_address(request, explanation, given, routing, discovery)
     attempts = explanation.attempts
     own = [item for item in attempts if _list_gateways(item) & {*address.gateways}] or attempts
-    predictions = _predict(own[0]) if own else ["404"]
+    predictions = _predict(own[0], explanation.findings) if own else ["404"]
     predicted = " or ".join(predictions)
 
     origin = address.get_origin(request.scheme, request.port or DEFAULT_PORTS[request.scheme])
@@ -132,9 +132,15 @@ async def _fetch(
         return await sender.fetch(endpoint, request.method, request.path, body)
 
 
-def _predict(attempt: Attempt) -> list[str]:
+def _predict(attempt: Attempt, findings: Sequence[Finding]) -> list[str]:
     """Return the possible responses, of which a traffic split may have several."""
-    return list(dict.fromkeys(_describe(leaf) for leaf in iter_leaves(attempt) if leaf.share))
+    responses = [_describe(leaf) for leaf in iter_leaves(attempt) if leaf.share]
+    # A trace ends at a missing Service as at any other, and only a finding has the status.
+    missing = [item for item in findings if item.code == codes.BACKEND_NOT_IN_INPUT]
+    if missing and responses == [_FORWARDED]:
+        responses = []
+    responses += (str(dict(item.args)["status"]) for item in missing)
+    return list(dict.fromkeys(responses))
 
 
 def _describe(leaf: Leaf) -> str:

@@ -11,6 +11,7 @@ import yaml
 
 from ingressctl.api.formats.merge_patch import apply_merge_patch
 from ingressctl.api.kserve import rollouts
+from ingressctl.api.kserve.rollout_holds import STAMP_ANNOTATION
 from ingressctl.api.refs import ref_of
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Reader
@@ -20,6 +21,7 @@ from tests.cli.cli_runner import run
 from tests.simulator.comparisons import WRONG
 from tests.simulator.kserve.rollouts import start
 from tests.simulator.manifests import PREREQUISITES, SERVICE
+from tests.unit.plan.describe import owner_chains
 from tests.unit.plan.installation.objects import controller
 
 STEPS = "steps: [{weight: 10, pause: 5m}, {weight: 100}]"
@@ -192,6 +194,51 @@ def test_wait_does_not_take_the_result_of_an_earlier_edit(tmp_path, state):
     find_service(objects)["spec"]["predictor"]["annotations"]["ingressctl.dev/rollout-stamp"] = "b"
     result = wait(tmp_path, objects)
     assert (result.code, "will not be" in result.err) == (3, False), result.err
+
+
+def fail_model(objects):
+    """Set what KServe reports while any revision of the predictor crashes."""
+    status = find_service(objects)["status"]
+    status["modelStatus"] = {"transitionStatus": "BlockedByFailedLoad"}
+    status["conditions"] = [{"type": "Ready", "status": "False"}]
+
+
+@pytest.mark.parametrize("is_seen", [True, False])
+def test_wait_does_not_take_the_crash_of_an_earlier_model(tmp_path, is_seen):
+    objects, _ = load("step", *ROLLOUTS)
+    fail_model(objects)
+    if not is_seen:
+        find_service(objects)["spec"]["predictor"]["annotations"][STAMP_ANNOTATION] = "b"
+    result = wait(tmp_path, objects)
+    assert (result.code, "will not be" in result.err) == (3, False), result.err
+
+
+@pytest.mark.parametrize(("number", "is_terminal"), [("00003", True), ("00002", False)])
+def test_wait_ends_when_the_awaited_revision_crashes(tmp_path, number, is_terminal):
+    objects, _ = load("step", *ROLLOUTS)
+    find_service(objects)["status"]["conditions"] = [{"type": "Ready", "status": "Unknown"}]
+    for obj in (item for item in objects if number in item["metadata"]["name"]):
+        if obj["kind"] == "Revision":
+            obj["status"]["conditions"] = [{"type": "Ready", "status": "Unknown"}]
+            owner = obj
+    objects.append(owner_chains.waiting_pod(owner, "CrashLoopBackOff"))
+    objects[-1]["metadata"]["namespace"] = SERVICE.namespace
+    result = wait(tmp_path, objects)
+    assert (result.code, "will not be" in result.err) == (3, is_terminal), result.err
+
+
+def test_a_model_that_came_after_the_uninstall_has_no_verdict(tmp_path):
+    objects, _ = load("rest", *ROLLOUTS)
+    component = find_service(objects)["status"]["components"]["predictor"]
+    component["latestCreatedRevision"] = "m-predictor-00009"
+    result = wait(tmp_path, objects)
+    assert (result.code, "to see the latest edit" in result.err) == (3, True), result.err
+
+
+def test_wait_fails_if_no_controller_runs_the_plan(tmp_path):
+    flags = ("--against", write(tmp_path / "dump.yaml", *load("rest")[0]), "--setup=kserve")
+    result = run("wait", f"isvc/{SERVICE.name}", "-n", SERVICE.namespace, "--for=rollout", *flags)
+    assert (result.code, "KServe alone ignores" in result.err) == (3, True), result.err
 
 
 def edit_rollout(team, action):

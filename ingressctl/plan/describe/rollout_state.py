@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
+from ingressctl.api.formats.mappings import get_text
 from ingressctl.api.kinds import KNATIVE_SERVICE
 from ingressctl.api.kserve import rollout_holds, rollouts
 from ingressctl.api.kserve.rollouts import Progress
@@ -29,7 +30,10 @@ def get_progress(obj: Raw, result: ReconcileResult | None) -> Progress | None:
     if stored is None or stored.kserve is None:
         return computed or stored
     # Only the controller follows KServe's revisions. An edit has already reset the weight.
-    if rollout_holds.read_current_progress(obj, stored.canary):
+    # The stamp changes only while the webhook runs, so the revision is compared too.
+    latest = get_text(obj, "status", "components", stored.canary, "latestCreatedRevision")
+    has_same_revision = stored.kserve.revision in ("", latest) or not latest
+    if has_same_revision and rollout_holds.read_current_progress(obj, stored.canary):
         return stored
     return Progress(stored.canary, "Progressing", 1, stored.steps, 0, _UNSEEN)
 

@@ -12,7 +12,7 @@ import re
 from collections.abc import Iterator
 
 from ingressctl.api.kinds import KNATIVE_SERVICE
-from ingressctl.api.kserve import inferencegraphs
+from ingressctl.api.kserve import inferencegraphs, rollouts
 from ingressctl.api.kserve.inferenceservices import KIND as INFERENCE_SERVICE
 from ingressctl.api.kserve.inferenceservices import STOP_ANNOTATION
 from ingressctl.api.records import Record, replace
@@ -25,7 +25,7 @@ from ingressctl.api.refs import (
     ref_of,
 )
 from ingressctl.core.access import checks as access_checks
-from ingressctl.core.kinds import DEPLOYMENT
+from ingressctl.core.kinds import DEPLOYMENT, KNATIVE_REVISION
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Snapshot
@@ -171,7 +171,9 @@ def _find_unused_plan(description: Description) -> WaitStatus | None:
     if description.rollout is None or description.rollout.shortcut == "Unchecked":
         failures.append(codes.MODEL_BYPASSES_PLAN)
     for finding in description.findings:
-        if finding.code in failures:
+        is_about_plan = finding.path == rollouts.PLAN_PATH
+        lacks_controller = finding.code == codes.FEATURE_NEEDS_INGRESSCTL and is_about_plan
+        if finding.code in failures or lacks_controller:
             cause = RootCause.from_finding(finding, description.ref)
             return WaitStatus(False, cause, is_terminal=True)
     return None
@@ -259,7 +261,14 @@ def _find_terminal_causes(description: Description, settings: Settings) -> Itera
             yield RootCause.from_finding(finding, description.ref)
     if description.step and description.step.ref == description.ref:
         yield from _find_reconcile_failures(description.step, settings)
-    yield from _find_model_failure(description)
+    stored = rollouts.read_progress(description.obj)
+    if stored and stored.kserve and description.rollout:
+        observed = description.rollout.kserve
+        if observed is None or not observed.revision:
+            return  # every status still describes the revision of an earlier edit
+        yield from _find_pod_crashes(description, observed.revision)
+    else:
+        yield from _find_model_failure(description)
     yield from _find_knative_failure(description)
     yield from _find_component_crashes(description)
     canaries = traffic_splits.list_canary_deployments(description.splits)
@@ -306,6 +315,15 @@ def _find_model_failure(description: Description) -> Iterator[RootCause]:
         info = status.get("lastFailureInfo") or {}
         reason = str(info.get("reason") or status["transitionStatus"])
         yield RootCause(description.ref, reason, str(info.get("message") or ""))
+
+
+def _find_pod_crashes(description: Description, revision: str) -> Iterator[RootCause]:
+    """KServe's `modelStatus` names no revision, and can both miss a crash and outlast it."""
+    ref = Ref(*KNATIVE_REVISION, description.ref.namespace, revision)
+    for node in description.node.walk():
+        if node.ref == ref and node.state.is_unready:
+            crashing = (item for item in node.walk() if item.state.reason == "CrashLoopBackOff")
+            yield from map(_to_cause, crashing)
 
 
 def _find_knative_failure(description: Description) -> Iterator[RootCause]:

@@ -39,7 +39,9 @@ def build_ingress(routes: tuple[Route, ...]) -> dict[str, Any]:
 def build_outline(route: Route) -> dict[str, Any]:
     """Return the annotations and the class of a route's Ingress. The route need not be lowered."""
     frame = emitting.frame(API_VERSION, "Ingress", route, name=route.owner.ref.name)
-    return {**frame, "spec": {"ingressClassName": _get_class(route)}}
+    entries = (entry for group in route.groups for entry in group.entries)
+    class_name = next((entry.name for entry in entries if entry.kind == "class"), "")
+    return {**frame, "spec": {"ingressClassName": class_name}}
 
 
 def _get_class(route: Route) -> str:

@@ -198,8 +198,12 @@ class Invariants:
             failure = self.find_failure(call)
             if failure and call in self._promised:
                 raise ViolationError("lost request", failure)
-            if not failure and call not in self._withdrawn:
+            if not failure and call not in self._withdrawn and self._is_answered(call):
                 self._promised.add(call)
+
+    def _is_answered(self, call):
+        """A failure that is excused is no answer that a client could rely on."""
+        return any(answer.status == 200 for answer in self.send(call))
 
     def _check_shares(self):
         """A version's share rises only if a manifest asks for it, or it is the rolled-out one."""

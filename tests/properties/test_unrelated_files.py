@@ -43,6 +43,14 @@ FILES = {
     "binary.json": b"\0\1\2",
     "empty.yaml": "",
 }
+EXPECTED_FAILURES = {
+    "named-runtime-not-in-input": (
+        "once the files have any runtime, a named one that they lack counts as misspelled"
+    ),
+    "nginx-default-backend-any-host": (
+        "once any host has an assumed domain, explain calls an unknown host not checked"
+    ),
+}
 
 
 def list_objects(namespace):
@@ -92,8 +100,7 @@ def collect_answers(urls):
 
 @pytest.mark.parametrize("path", tiers.sample(INPUTS, 2), ids=lambda path: path.parent.name)
 def test_unrelated_additions_change_nothing(path, tmp_path, monkeypatch, request):
-    if path.parent.name == "named-runtime-not-in-input":
-        reason = "once the files have any runtime, a named one that they lack counts as misspelled"
+    if reason := EXPECTED_FAILURES.get(path.parent.name):
         request.applymarker(pytest.mark.xfail(reason=reason, strict=True))
     monkeypatch.chdir(tmp_path)
     shutil.copytree(

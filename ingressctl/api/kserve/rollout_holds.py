@@ -83,7 +83,7 @@ def find_held_component(obj: Raw) -> str:
     """Return the component whose field a plan has set, or "". The plan may have been removed."""
     plan, progress = rollouts.read_plan(obj), rollouts.read_progress(obj)
     for component in _COMPONENTS:
-        is_planned = plan is not None and component == (plan.canary or "predictor")
+        is_planned = plan is not None and component == plan.component
         is_marked = bool(get_stamp(obj, component))
         is_marked |= bool(progress and progress.kserve and progress.canary == component)
         if get_percent(obj, component) == 0 and (is_planned or is_marked):

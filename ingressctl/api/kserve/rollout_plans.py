@@ -102,6 +102,11 @@ class Plan(_Section, frozen=True):
     skip: Annotated[str, msgspec.Meta(max_length=100)] = ""
 
     @property
+    def component(self) -> str:
+        """In Knative mode, the component whose revisions the plan rolls out."""
+        return self.canary or "predictor"
+
+    @property
     def has_built_in_gates(self) -> bool:
         """Whether a gate leaves the choice of metrics to the controller."""
         return any(gate.metric for gate in self.gates)

@@ -27,7 +27,7 @@ def find_component(service: InferenceService, reader: Reader) -> str:
     # A progress outlives its controller, so it is evidence only if Deployments cannot be listed.
     may_be_hidden = progress and progress.kserve and DEPLOYMENT not in reader.settings.listed
     if plan and (reader.settings.controller.drives_revisions or may_be_hidden):
-        return plan.canary or "predictor"
+        return plan.component
     return ""
 
 

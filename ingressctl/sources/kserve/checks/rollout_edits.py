@@ -95,7 +95,7 @@ def check_auto_update(obj: Raw, reader: Reader) -> Iterator[Finding]:
 def _check_gates(scope: ServiceScope, plan: Plan) -> Iterable[Finding]:
     if scope.reader.settings.lacks_prometheus:
         return backend_metrics.report_missing_prometheus(scope.service.ref, plan)
-    found, obstacle = gate_metrics.check(scope, plan, plan.canary or "predictor")
+    found, obstacle = gate_metrics.check(scope, plan, plan.component)
     return found if obstacle else ()  # the routes of this edit may remove a mere doubt
 
 

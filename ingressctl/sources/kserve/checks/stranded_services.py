@@ -40,7 +40,7 @@ def _is_stranded(service: InferenceService, component: str, context: KServeConte
         return False
     has_stamp = bool(rollout_holds.get_stamp(obj, component))
     is_at_zero = rollout_holds.get_percent(obj, component) == 0
-    if plan is None or component != (plan.canary or "predictor"):
+    if plan is None or component != plan.component:
         return has_stamp and is_at_zero
     # A service gets its stamp only with its first edit under the plan.
     return (has_stamp or is_at_zero) and not _runs_plans(service.namespace, context)

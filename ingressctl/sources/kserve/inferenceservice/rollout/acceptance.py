@@ -37,7 +37,7 @@ def load_history(scope: ServiceScope, plan: Plan) -> History:
     stable = model_identity.identify_component(scope, "predictor") if scope.is_standard else ""
     record = _add_suffixes(scope, plan, record, stable)
     if plan.skip and plan.skip not in record.skips:
-        component = "predictor" if scope.is_standard else plan.canary or "predictor"
+        component = "predictor" if scope.is_standard else plan.component
         if is_new:  # the record may have been lost, and this value used long ago
             record = record.use_skip(plan.skip)
         elif model := model_identity.identify_component(scope, component):
@@ -55,7 +55,7 @@ def _add_suffixes(scope: ServiceScope, plan: Plan, record: ModelRecord, stable: 
     """Complete the identities that 0.7.0 recorded for the models which the manifest has now."""
     if all(split_model(model)[1] for model in record.models):
         return record
-    names = [plan.canary or "predictor"]
+    names = [plan.component]
     if scope.is_standard:
         record = record.add_suffix(stable, is_stable=True)
         names = [canary.predictor.name or "" for canary in scope.service.canaries]

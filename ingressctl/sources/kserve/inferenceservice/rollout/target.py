@@ -41,7 +41,7 @@ def select_canary(service: InferenceService, mode: str, plan: Plan) -> str:
         problem = f"{control_annotations.WEIGHTS} gives the weights to another controller"
         raise PlanError("", problem, "remove one of the two annotations")
     if mode != "Standard":
-        return _require_known(plan.canary or "predictor", [name for name, _ in service.components])
+        return _require_known(plan.component, [name for name, _ in service.components])
     weights = {item.predictor.name or "": item.trafficPercent for item in service.canaries}
     if not weights or (plan.canary and plan.canary == service.spec.predictor.name):
         return ""  # the plan may stay in place after a promotion

@@ -59,7 +59,7 @@ def reconcile(obj: Raw, outcome: Outcome, reader: Reader, now: datetime) -> Outc
         finding = Finding.of_error(codes.REJECTED_AT_ADMISSION, scope.service.ref, errors[0])
         return outcome if outcome.errors else _warn(outcome, "RolloutPlanIgnored", finding)
     plan = rollout_plans.parse(scope.service.annotations[rollouts.PLAN_ANNOTATION])
-    return _roll_out(scope, plan, plan.canary or "predictor", outcome, now)
+    return _roll_out(scope, plan, plan.component, outcome, now)
 
 
 def _roll_out(

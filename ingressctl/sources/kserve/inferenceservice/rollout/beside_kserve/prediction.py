@@ -164,7 +164,7 @@ def _decide(
     scope: ServiceScope, plan: Plan, history: acceptance.History, template: Raw, *, can_start: bool
 ) -> tuple[Progress, ModelRecord]:
     """Return the progress and the record that follow from the template."""
-    stored, record, component = history.progress, history.record, plan.canary or "predictor"
+    stored, record, component = history.progress, history.record, plan.component
     source = model_identity.identify_component(scope, component)
     is_skipped = bool(plan.skip) and plan.skip not in record.skips
     # Only the source is compared, because KServe's real template may differ from the predicted one.

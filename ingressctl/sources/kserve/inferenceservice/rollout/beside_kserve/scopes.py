@@ -46,8 +46,7 @@ def find_component(scope: ServiceScope) -> str:
         return ""
     if not scope.reader.settings.selector.selects(labels_of(obj)):
         return ""
-    component = plan.canary or "predictor"
-    return component if component in dict(scope.service.components) else ""
+    return plan.component if plan.component in dict(scope.service.components) else ""
 
 
 def compute_stamp(previous: str, change: object) -> str:

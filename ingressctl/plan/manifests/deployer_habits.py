@@ -19,7 +19,7 @@ def has_tracking_label(live: Raw) -> bool | None:
     label, annotations = labels_of(live).get(INSTANCE_LABEL), annotations_of(live)
     if not label or "argocd.argoproj.io/instance" in labels_of(live):
         return False
-    if tracking_id := annotations.get(_TRACKING_ID):  # it can be told to set both
+    if tracking_id := annotations.get(_TRACKING_ID):  # Argo CD can be configured to set both
         return tracking_id.partition(":")[0] == label
     if managers := [str(entry.get("manager")) for entry in managed_fields.list_entries(live)]:
         return any(manager.startswith("argocd") for manager in managers)
@@ -28,12 +28,12 @@ def has_tracking_label(live: Raw) -> bool | None:
 
 
 def is_merged_by_flux(live: Raw, manifest: Raw) -> bool:
-    """Return whether Flux is told to leave the fields of other writers alone."""
+    """Return whether Flux is configured to leave the fields of other writers alone."""
     return "merge" in (_get_flux_policy(live), _get_flux_policy(manifest))
 
 
 def is_skipped_by_flux(live: Raw, manifest: Raw) -> bool:
-    """Return whether Flux has applied an object, and is told not to update it."""
+    """Return whether Flux has applied an object, and is configured not to update it."""
     if f"{_FLUX_PREFIX}name" not in labels_of(live):
         return False
     return _get_flux_policy(manifest) in ("ifnotpresent", "ignore")

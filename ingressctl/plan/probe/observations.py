@@ -28,7 +28,7 @@ _ENVOY_BACKEND_HEADER = "x-envoy-upstream-service-time"
 
 
 class Outcome(Enum):
-    """How a request ended."""
+    """The classification of a probe's response, or of its failure to get one."""
 
     ANSWERED = "answered"
     REFUSED = "refused"
@@ -44,7 +44,7 @@ class Outcome(Enum):
 
 
 class Signature(Record):
-    """What two responses share if the same default handler produced them."""
+    """A fingerprint of a response, used to recognize a gateway's default page."""
 
     status: int
     server: str
@@ -73,12 +73,10 @@ class Observation(Record):
             text = f"{self.status} from {'Knative' if self.is_from_knative else 'the backend'}"
         elif self.outcome is Outcome.NO_ROUTE:
             text = f"{self.status} from the gateway"
+        elif self.status and self.detail:
+            text = f"{self.status} to {self.detail}"
         elif self.status:
-            text = (
-                f"{self.status} to {self.detail}"
-                if self.detail
-                else f"{self.status} {self.outcome.value}"
-            )
+            text = f"{self.status} {self.outcome.value}"
         else:
             text = self.detail or self.outcome.value
         return f"{text}, bad certificate" if self.certificate_error else text

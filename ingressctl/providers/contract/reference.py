@@ -1,4 +1,4 @@
-"""What the route model itself does with a request, and requests that tell its rules apart."""
+"""Evaluate requests on the route model, and generate requests that exercise each rule."""
 
 from __future__ import annotations
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 import itertools
 from dataclasses import dataclass
 
-from benchmarks.limits import AS_RELEASED, AT_LEAST_AS_RELEASED, TAIL_AS_RELEASED
+from benchmarks.limits import AS_RELEASED, COST_RATIO, TAIL_AS_RELEASED, THROUGHPUT_RATIO
 from benchmarks.router import __main__ as graphs
 from e2e.bed.releases import LATEST_VERSION
 
@@ -202,8 +202,8 @@ BENCHMARKS = (
         "knative-preview",
         ("-m", "benchmarks.knative_preview", "1000"),
         (
-            ("knative", "preview of 1,000 Knative-mode services: CPU", "s", AS_RELEASED),
-            ("knative_to_released", "the same / 5e5c837", "", ""),
+            ("knative", "preview of 1,000 Knative-mode services: CPU", "s", ""),
+            ("knative_to_release", f"the same / {LATEST_VERSION}", "", COST_RATIO),
             ("services", "preview of 1,000 Knative Services: CPU", "s", ""),
             ("services_to_standard", "the same / Standard-mode services", "", "<= 3"),
         ),
@@ -214,12 +214,8 @@ BENCHMARKS = (
         "repository",
         ("-m", "benchmarks.repository", "2000"),
         (
-            (
-                "mixed_to_released",
-                "check -R, a tenth of 2,000 files routed / 5ccb62f7",
-                "",
-                "<= 0.2",
-            ),
+            ("mixed_cpu", "check -R, a tenth of 2,000 files routed: CPU", "s", ""),
+            ("mixed_to_release", f"the same / {LATEST_VERSION}", "", COST_RATIO),
             ("large_cpu", "check -R, 2,000 files against a commit: CPU", "s", ""),
             ("growth", "check -R, CPU per file: 2,000 / 500 files", "", "<= 1.2"),
         ),
@@ -350,13 +346,13 @@ BENCHMARKS = (
         "new-services",
         ("-m", "benchmarks.new_services", "500"),
         (
-            ("ready_seconds", "500 new services: time until Ready", "s", AS_RELEASED),
-            ("ready_seconds_ratio", "the same / 1b727284", "", ""),
-            ("floor_ready_seconds_ratio", "the floor, without a controller / 1b727284", "", ""),
-            ("apiserver_cpu", "500 new services: API server CPU", "s", AS_RELEASED),
-            ("apiserver_cpu_ratio", "the same / 1b727284", "", ""),
-            ("floor_apiserver_cpu_ratio", "the floor, without a controller / 1b727284", "", ""),
-            ("controller_cpu_ratio", "500 new services: controller CPU / 1b727284", "", ""),
+            ("ready_seconds", "500 new services: time until Ready", "s", ""),
+            ("ready_seconds_to_release", f"the same / {LATEST_VERSION}", "", COST_RATIO),
+            ("floor_ready_seconds", "the floor, without a controller", "s", ""),
+            ("apiserver_cpu", "500 new services: API server CPU", "s", ""),
+            ("apiserver_cpu_to_release", f"the same / {LATEST_VERSION}", "", COST_RATIO),
+            ("floor_apiserver_cpu", "the floor, without a controller", "s", ""),
+            ("controller_cpu_to_release", f"controller CPU / {LATEST_VERSION}", "", ""),
             ("requests", "500 new services: API requests for each", "", ""),
         ),
     ),
@@ -489,12 +485,16 @@ BENCHMARKS = (
         "router-release",
         ("-m", "benchmarks.router.release"),
         (
-            ("one", "Sequence, one connection: throughput / 1b727284", "", AT_LEAST_AS_RELEASED),
-            ("relay", "the same for a relay that parses nothing", "", ""),
-            ("many", "Sequence, 64 connections: throughput / 1b727284", "", ">= 1"),
+            (
+                "one_to_release",
+                f"Sequence, one connection: throughput / {LATEST_VERSION}",
+                "",
+                THROUGHPUT_RATIO,
+            ),
+            ("relay_to_release", "the same for a relay that parses nothing", "", ""),
+            ("many_to_release", "the same for the router on 64 connections", "", THROUGHPUT_RATIO),
         ),
         runs=1,
-        goals=("many",),
     ),
     *(define_router_benchmark(shape) for shape in graphs.SHAPES),
 )

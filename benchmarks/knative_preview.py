@@ -1,6 +1,6 @@
 """``python -m benchmarks.knative_preview [N]``: compare the CPU time of `preview` in Knative mode.
 
-N new InferenceServices in Knative mode are compared with the first release, and N new Knative
+N new InferenceServices in Knative mode are compared with the latest release, and N new Knative
 Services with as many InferenceServices in Standard mode. Times include the program's startup.
 """
 
@@ -54,7 +54,7 @@ def write_inputs(folder: Path, count: int) -> dict[str, list[str]]:
 
 def run(count: int) -> dict[str, float]:
     """Take all measurements. Raises UnavailableError."""
-    released = releases.ensure_checkout(releases.FIRST)
+    released = releases.ensure_checkout(releases.LATEST)
     for checkout in (released, releases.ROOT):
         releases.compile_package(checkout)
     with tempfile.TemporaryDirectory() as name:
@@ -65,7 +65,7 @@ def run(count: int) -> dict[str, float]:
         commands_by_case["released"] = (released, ["preview", *cases["knative"]])
         figures = commands.measure_fastest(commands_by_case, ROUNDS)
     return figures | {
-        "knative_to_released": figures["knative"] / figures["released"],
+        "knative_to_release": figures["knative"] / figures["released"],
         "services_to_standard": figures["services"] / figures["standard"],
     }
 

@@ -22,6 +22,8 @@ TAIL_AS_RELEASED = f"{AS_RELEASED} once"
 RELATIVE = (AS_RELEASED, AT_LEAST_AS_RELEASED, TAIL_AS_RELEASED)
 TO_RELEASE = "_to_release"
 """The suffix of a figure that its benchmark has already divided by the latest release's."""
+COST_RATIO, THROUGHPUT_RATIO = f"<= {TOLERANCE}", f">= {1 / TOLERANCE:.2f}"
+"""The equivalents of AS_RELEASED and AT_LEAST_AS_RELEASED for such a figure."""
 TAIL_NOISE = 2
 """The factor by which a p99 varies between runs of the same code."""
 

@@ -1,8 +1,9 @@
-"""``python -m benchmarks.new_services [N]``: compare the cost of N new services with a release's.
+"""``python -m benchmarks.new_services [N]``: measure the cost of N new Standard-mode services.
 
-Each version gets a new cluster and is idle before the services are created. The API server's CPU
-time includes the requests that create the services and mark their children as ready. The requests
-of each version are listed on stderr. The floor writes the same objects without a controller.
+The latest release and the working tree each get a new cluster, and are idle before the services are
+created. The API server's CPU time includes the requests that create the services and mark their
+children as ready. The requests of each version are listed on stderr. The floor writes the same
+objects without a controller.
 """
 
 from __future__ import annotations
@@ -19,6 +20,7 @@ from prometheus_client.parser import text_string_to_metric_families
 
 from benchmarks import controller as setup
 from benchmarks import floor
+from benchmarks.limits import TO_RELEASE
 from benchmarks.output import print_figures
 from e2e import controllers
 from e2e.bed import releases
@@ -39,14 +41,14 @@ def main() -> None:
 
 def compare(size: int) -> Figures:
     """Measure both versions and the floor. Raises UnavailableError."""
-    released, _ = run_version(releases.ensure_checkout(releases.PREVIOUS), size)
+    released, _ = run_version(releases.ensure_checkout(releases.LATEST), size)
     current, objects = run_version(releases.ROOT, size)
     with setup.start_cluster() as bed:
         lowest = asyncio.run(measure(bed, {}, size, partial(time_replay, objects=objects)))
     figures = {f"released_{key}": value for key, value in released.items()}
     for prefix, measured in (("", current), ("floor_", lowest)):
         for key, value in measured.items():
-            figures |= {prefix + key: value, f"{prefix}{key}_ratio": value / released[key]}
+            figures |= {prefix + key: value, prefix + key + TO_RELEASE: value / released[key]}
     return figures
 
 

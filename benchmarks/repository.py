@@ -20,7 +20,6 @@ from benchmarks.output import print_figures
 from e2e.bed import releases
 
 FILES_PER_APPLICATION = 10
-RELEASE = "5ccb62f7"
 ROUNDS = 3
 """The fastest round of each case counts, because other load only ever adds CPU time."""
 
@@ -106,7 +105,7 @@ def measure(checkout: Path, repository: Path) -> float:
 
 def run(files: int) -> dict[str, float]:
     """Take all measurements. Raises UnavailableError."""
-    released = releases.ensure_checkout(RELEASE)
+    released = releases.ensure_checkout(releases.LATEST)
     for checkout in (released, releases.ROOT):
         releases.compile_package(checkout)
     with tempfile.TemporaryDirectory() as name:
@@ -122,7 +121,7 @@ def run(files: int) -> dict[str, float]:
         rounds = [{case: measure(*cases[case]) for case in cases} for _ in range(ROUNDS)]
     figures = {case: min(times[case] for times in rounds) for case in cases}
     return figures | {
-        "mixed_to_released": figures["mixed_cpu"] / figures["released_cpu"],
+        "mixed_to_release": figures["mixed_cpu"] / figures["released_cpu"],
         "growth": figures["large_cpu"] / 4 / figures["small_cpu"],
     }
 

@@ -1,4 +1,4 @@
-"""``python -m benchmarks.router.release``: compare a Sequence with the previous release's.
+"""``python -m benchmarks.router.release``: compare a Sequence with the latest release's.
 
 Prints JSON with the median ratio of the requests per second over alternating rounds. The ratio of
 the relay is the most that any change to the router could reach on one connection.
@@ -26,7 +26,7 @@ def compare(router: tuple[int, int], base: tuple[int, int], connections: int) ->
 
 def measure() -> dict[str, float]:
     """Run all routers in front of one stub."""
-    released = releases.ensure_checkout(releases.PREVIOUS)
+    released = releases.ensure_checkout(releases.LATEST)
     with run_module("benchmarks.router.stub", str(SIZE), "0", stdout=subprocess.PIPE) as stub:
         assert stub.stdout is not None
         port = int(stub.stdout.readline())
@@ -36,9 +36,9 @@ def measure() -> dict[str, float]:
             run_router("relay", "sequence", port) as relay,
         ):
             return {
-                "one": compare(current, base, 1),
-                "relay": compare(relay, base, 1),
-                "many": compare(current, base, 64),
+                "one_to_release": compare(current, base, 1),
+                "relay_to_release": compare(relay, base, 1),
+                "many_to_release": compare(current, base, 64),
             }
 
 

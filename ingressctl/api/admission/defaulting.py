@@ -14,7 +14,12 @@ from ingressctl.api.admission import modes, resources
 from ingressctl.api.admission.implementations import KSERVE_CONTAINER
 from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.kserve import configmaps
-from ingressctl.api.kserve.inferenceservices import FRAMEWORKS, MODE_ANNOTATION
+from ingressctl.api.kserve.inferenceservices import (
+    COMPONENTS,
+    FRAMEWORKS,
+    MODE_ANNOTATION,
+    OPTIONAL_COMPONENTS,
+)
 from ingressctl.api.kserve.releases import NO_FEATURES, Feature, Features
 from ingressctl.api.refs import Raw
 from ingressctl.api.refusals import Differs
@@ -217,7 +222,7 @@ def _default_containers(
     if predictor and differs(Switch.DEFAULT_CANARY_MODEL):
         for canary in _as_dicts(spec.get("canary")):
             _default_custom_predictor(_as_dict(canary.get("predictor")) or {}, defaults)
-    for name in ("transformer", "explainer"):
+    for name in OPTIONAL_COMPONENTS:
         component = _as_dict(spec.get(name)) or {}
         art = _as_dict(component.get("art")) if name == "explainer" else None
         containers = _as_dicts(component.get("containers"))
@@ -244,7 +249,7 @@ def _should_automount_token(config: Mapping[str, str], differs: Differs) -> bool
 
 
 def _disable_automount(spec: Dict) -> None:
-    for name in ("predictor", "transformer", "explainer"):
+    for name in COMPONENTS:
         component = _as_dict(spec.get(name))
         if component is not None and component.get("automountServiceAccountToken") is None:
             component["automountServiceAccountToken"] = False
@@ -253,7 +258,7 @@ def _disable_automount(spec: Dict) -> None:
 def _write_zero_values(spec: Dict) -> None:
     """Add the values that Go serialization and CRD defaults add: name, resources, protocol."""
     canaries = (canary.get("predictor") for canary in _as_dicts(spec.get("canary")))
-    components = (spec.get(name) for name in ("predictor", "transformer", "explainer"))
+    components = (spec.get(name) for name in COMPONENTS)
     for component in (*components, *canaries):
         if not isinstance(component, dict):
             continue

@@ -8,12 +8,12 @@ from typing import Any, NamedTuple
 from ingressctl.api.annotations import keys, registry, spelling, upstream_keys, validation
 from ingressctl.api.annotations.registry import Annotation
 from ingressctl.api.formats.mappings import get_mapping
+from ingressctl.api.kserve.inferenceservices import COMPONENTS
 from ingressctl.api.refs import Kind, Raw, kind_of
 
 UNKNOWN = "there is no such annotation"
 
 _OWN_ANNOTATIONS = "metadata.annotations"
-_COMPONENTS = ("predictor", "transformer", "explainer")
 _OFF = frozenset({"false", "no", "none", "off", "disabled"})
 _HOST_DOMAINS = ("", "serving.kserve.io", "serving.knative.dev")
 """Neither project has access annotations, but any tool may use a key without a domain."""
@@ -106,7 +106,7 @@ def _list_parents(obj: Raw) -> Iterator[tuple[str, object]]:
     yield "metadata", obj.get("metadata")
     yield "spec", spec
     yield "spec.template.metadata", get_mapping(spec, "template").get("metadata")
-    for name in _COMPONENTS:
+    for name in COMPONENTS:
         yield f"spec.{name}", spec.get(name)
     canaries = spec.get("canary")
     for index, canary in enumerate(canaries if isinstance(canaries, list | tuple) else ()):

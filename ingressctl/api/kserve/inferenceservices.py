@@ -18,6 +18,8 @@ from ingressctl.api.refs import MAPPINGS, Owner, Raw, Ref, annotations_of, kind_
 
 GROUP = "serving.kserve.io"
 KIND = (GROUP, "InferenceService")
+OPTIONAL_COMPONENTS = ("transformer", "explainer")
+COMPONENTS = ("predictor", *OPTIONAL_COMPONENTS)
 
 MODE_ANNOTATION = "serving.kserve.io/deploymentMode"
 STOP_ANNOTATION = "serving.kserve.io/stop"

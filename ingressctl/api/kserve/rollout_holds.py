@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from ingressctl.api.formats.mappings import get_mapping, get_text, omit_keys
 from ingressctl.api.kserve import rollouts
+from ingressctl.api.kserve.inferenceservices import COMPONENTS
 from ingressctl.api.kserve.rollouts import Progress
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw
@@ -12,8 +13,6 @@ from ingressctl.api.traffic import FULL_PERCENT
 PERCENT_FIELD = "canaryTrafficPercent"
 STAMP_ANNOTATION = "ingressctl.dev/rollout-stamp"
 STABLE_FIELD, PREVIOUS_FIELD = "latestRolledoutRevision", "previousRolledoutRevision"
-
-_COMPONENTS = ("predictor", "transformer", "explainer")
 
 
 def get_percent(obj: Raw, component: str) -> int | None:
@@ -82,7 +81,7 @@ def is_releasable(obj: Raw, component: str) -> bool:
 def find_held_component(obj: Raw) -> str:
     """Return the component whose field a plan has set, or "". The plan may have been removed."""
     plan, progress = rollouts.read_plan(obj), rollouts.read_progress(obj)
-    for component in _COMPONENTS:
+    for component in COMPONENTS:
         is_planned = plan is not None and component == plan.component
         is_marked = bool(get_stamp(obj, component))
         is_marked |= bool(progress and progress.kserve and progress.canary == component)

@@ -15,6 +15,7 @@ from collections.abc import Iterable, Iterator, Mapping
 from itertools import chain, combinations
 
 from ingressctl.api.formats.mappings import get_mapping, get_text
+from ingressctl.api.kserve.inferenceservices import COMPONENTS
 from ingressctl.api.refs import Raw, Ref, labels_of, ref_of
 from ingressctl.plan.coverage import references
 from ingressctl.plan.coverage.references import Reference
@@ -260,7 +261,7 @@ class RelatedObjects:
         """Return whether a model's pods may have a label. An empty value stands for any."""
         key, value = label
         if key == "component":
-            return value in ("", "predictor", "transformer", "explainer")
+            return value in ("", *COMPONENTS)
         return (
             not value
             or label in self._pod_labels

@@ -19,7 +19,7 @@ def describe_absent_component(service: Ref, reader: Reader) -> str:
     """Return a message if a Service is named after a component that its model does not have."""
     name, _, component = service.name.rpartition("-")
     ref = Ref(*inferenceservices.KIND, service.namespace, name)
-    model = reader.get(ref) if component in ("transformer", "explainer") else None
+    model = reader.get(ref) if component in inferenceservices.OPTIONAL_COMPONENTS else None
     is_absent = (
         model and not get_mapping(model, "spec").get(component) and not reader.exists(service)
     )

@@ -18,6 +18,7 @@ from ingressctl.api.kserve.inferenceservices import (
     KNATIVE_VISIBILITY,
     KSERVE_VISIBILITY,
     MODE_ANNOTATION,
+    OPTIONAL_COMPONENTS,
     TLS_ANNOTATION,
 )
 from ingressctl.api.refs import Raw, annotations_of, kind_of, labels_of, ref_of
@@ -64,7 +65,7 @@ def _iter_names(obj: Raw, before: Raw | None, reader: Reader) -> Iterator[str]:
     yield from sorted(annotations.keys() & _EXTENSIONS)
     if has_standard_mode and kind_of(obj) == inferencegraphs.KIND and not local:
         yield "the URL of a graph"
-    for component in ("transformer", "explainer"):
+    for component in OPTIONAL_COMPONENTS:
         if get_mapping(before, "spec", component) and not spec.get(component):
             yield f"a removed {component}"
 

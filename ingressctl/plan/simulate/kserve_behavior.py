@@ -20,8 +20,6 @@ from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.interface import Reconcile
 from ingressctl.sources.kserve.common import configuration
 
-_OPTIONAL_COMPONENTS = ("transformer", "explainer")
-
 
 def hide_annotations(obj: Raw) -> Raw:
     """Return an object without the annotations that ingressctl may act on, but KServe does not."""
@@ -58,7 +56,7 @@ def predict(
 def list_leftovers(obj: Raw, reader: Reader) -> list[Raw]:
     """Return the workloads of a removed transformer or explainer. KServe never deletes those."""
     spec = get_mapping(obj, "spec")
-    removed = [name for name in _OPTIONAL_COMPONENTS if spec.get(name) is None]
+    removed = [name for name in inferenceservices.OPTIONAL_COMPONENTS if spec.get(name) is None]
     owned = reader.owned(owner_of(obj)) if kind_of(obj) == inferenceservices.KIND else ()
     return [item for item in owned if labels_of(item).get("component") in removed]
 

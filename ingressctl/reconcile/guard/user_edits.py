@@ -5,6 +5,7 @@ from __future__ import annotations
 import itertools
 import re
 
+from ingressctl.api.kserve.inferenceservices import OPTIONAL_COMPONENTS
 from ingressctl.api.model_host import MODELS
 from ingressctl.api.refs import (
     Raw,
@@ -34,7 +35,7 @@ def _find_hosts_of_dropped_components(
     nothing, because the namespace or the domain may contain it.
     """
     spec, service = obj.get("spec") or {}, ref_of(obj).name
-    dropped = [f"{service}-{part}" for part in ("transformer", "explainer") if not spec.get(part)]
+    dropped = [f"{service}-{part}" for part in OPTIONAL_COMPONENTS if not spec.get(part)]
     stored = hosts.list_hosts(evidence.xds).union(*evidence.objects.values())
     return {
         name

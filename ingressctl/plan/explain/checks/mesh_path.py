@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ingressctl.api.knative import ports
+from ingressctl.api.kserve.inferenceservices import COMPONENTS
 from ingressctl.api.refs import Raw, Ref, annotations_of, labels_of, ref_of
 from ingressctl.core import naming
 from ingressctl.core.kinds import (
@@ -30,7 +31,6 @@ from ingressctl.providers.istio.mesh import Pods
 from ingressctl.providers.istio.workloads import ROOT_NAMESPACE, Workload
 from ingressctl.reconcile.resources.kinds import INFERENCE_SERVICE
 
-_COMPONENTS = ("predictor", "transformer", "explainer")
 _JOIN_MESH = "set the chart's mesh.mode to sidecar or ambient"
 _USE_WAYPOINT = (
     "in ambient mode only a waypoint can match HTTP fields; attach the policy to one with "
@@ -191,7 +191,7 @@ def _list_pod_metadata(service: Ref, reader: Reader) -> Iterator[Raw]:
         yield get_spec(owner).get("template") or {}
         return
     prefix, _, component = service.name.rpartition("-")
-    while prefix and component in _COMPONENTS:  # a canary's name may follow the service's
+    while prefix and component in COMPONENTS:  # a canary's name may follow the service's
         if owner := reader.get(Ref(*INFERENCE_SERVICE, service.namespace, prefix)):
             yield from (owner, {"metadata": get_spec(owner).get(component) or {}})
             return

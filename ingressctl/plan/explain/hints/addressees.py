@@ -16,8 +16,6 @@ from ingressctl.plan.checks import knative_services
 from ingressctl.plan.describe import owner_chain
 from ingressctl.plan.explain.model import Leaf
 
-COMPONENTS = ("predictor", "transformer", "explainer")
-
 _KINDS = (inferenceservices.KIND, inferencegraphs.KIND, KNATIVE_SERVICE)
 _API_PATH = re.compile(r"/(?:v\d+|openai)(?:/.*)?$")
 """The model server's part of a path: ``/v2/models/a`` in ``/serving/demo/a/v2/models/a``."""
@@ -69,7 +67,9 @@ def _compare(text: str, ref: Ref) -> _Likeness | None:
     # By itself, a name further right is probably part of the domain.
     if not has_namespace and "." in before:
         return None
-    has_component = after.startswith(tuple(f"-{component}" for component in COMPONENTS))
+    has_component = after.startswith(
+        tuple(f"-{component}" for component in inferenceservices.COMPONENTS)
+    )
     return _Likeness(has_namespace, has_component, len(ref.name))
 
 
@@ -100,7 +100,7 @@ def find_component(leaf: Leaf, service: Ref, snapshot: Snapshot) -> str:
     owner = knative_services.find_revision_owner(target.ref, snapshot)
     name = ref_of(owner).name if owner else target.name
     component = name.removeprefix(service.name).rpartition("-")[2]
-    return component if component in COMPONENTS else ""
+    return component if component in inferenceservices.COMPONENTS else ""
 
 
 def is_standard(obj: Raw) -> bool:

@@ -9,6 +9,7 @@ from ingressctl.api.formats.mappings import get_mapping, get_text
 from ingressctl.api.kserve import configmaps
 from ingressctl.api.kserve.inferenceservices import (
     CLUSTER_LOCAL,
+    COMPONENTS,
     KNATIVE_VISIBILITY,
     KSERVE_VISIBILITY,
 )
@@ -87,7 +88,7 @@ def _iter_reasons(obj: Raw, request: Request, reader: Reader) -> Iterator[Hint]:
 
 def _select_component(obj: Raw, request: Request) -> str:
     """Return the component that the host names, or else the one that requests reach first."""
-    for component in addressees.COMPONENTS:
+    for component in COMPONENTS:
         if addressees.find_word(f"{ref_of(obj).name}-{component}", request.bare_host):
             return component
     return "transformer" if get_spec(obj).get("transformer") else "predictor"

@@ -6,6 +6,7 @@ from collections.abc import Iterator, Sequence
 
 from ingressctl.api.formats.mappings import get_mapping, list_items
 from ingressctl.api.kserve.inferenceservices import (
+    OPTIONAL_COMPONENTS,
     PREVIOUS_TAG,
     TAG_ANNOTATION,
     InferenceService,
@@ -91,7 +92,7 @@ def _explain_standard_tag(
     """Explain a declared tag in Standard mode, where tags select a predictor."""
     if unready := unready_canaries.explain_tag(service, selector.tag):
         return unready
-    if selector.header and selector.component in ("transformer", "explainer"):
+    if selector.header and selector.component in OPTIONAL_COMPONENTS:
         return tag_components.explain_caller(service, selector, routes, reader)
     own = [route for route in routes if route.tag == selector.tag]
     by_host = next((route for route in own if not route.header), None)

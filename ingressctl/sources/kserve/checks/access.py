@@ -22,7 +22,6 @@ from ingressctl.sources.kserve.checks.context import KServeContext
 from ingressctl.sources.kserve.inferencegraph import callees, publication
 
 _MAX_CALLERS = 100
-_COMPONENTS = ("predictor", "transformer", "explainer")
 
 
 def check(context: KServeContext) -> Iterator[Finding]:
@@ -93,6 +92,8 @@ def _check_in_cluster(obj: Raw, context: KServeContext) -> Iterator[Finding]:
     if not any(host.reach == "local" for group in groups for host in group.hosts):
         text = "in-cluster calls go straight to the Service, so the gateway cannot check them"
         yield Finding.of(codes.IN_CLUSTER_PROTECTION_IS_INCOMPLETE, ref, path=path, text=text)
-    elif access.requires_credentials and any(map(obj["spec"].get, _COMPONENTS[1:])):
+    elif access.requires_credentials and any(
+        map(obj["spec"].get, inferenceservices.OPTIONAL_COMPONENTS)
+    ):
         text = "the gateway denies calls from the transformer or explainer, which send no key"
         yield Finding.of(codes.IN_CLUSTER_PROTECTION_IS_INCOMPLETE, ref, path=path, text=text)

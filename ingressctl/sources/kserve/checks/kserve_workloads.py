@@ -5,7 +5,11 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ingressctl.api.formats.mappings import get_text
-from ingressctl.api.kserve.inferenceservices import FieldTypeError, InferenceService
+from ingressctl.api.kserve.inferenceservices import (
+    OPTIONAL_COMPONENTS,
+    FieldTypeError,
+    InferenceService,
+)
 from ingressctl.api.kserve.releases import Feature
 from ingressctl.api.refs import Ref, kind_of, ref_of, uid_of
 from ingressctl.core.kinds import DEPLOYMENT, HTTP_ROUTE, KNATIVE_SERVICE
@@ -123,7 +127,7 @@ def _read_router(graph: Ref, context: KServeContext) -> str:
 def _check_leftovers(service: InferenceService, context: KServeContext) -> Iterator[Finding]:
     """Report the objects of a transformer or explainer that the spec no longer has."""
     owned = context.snapshot.owned(service.owner)
-    for component in ("transformer", "explainer"):
+    for component in OPTIONAL_COMPONENTS:
         name = service.object_name(component)
         left = {kind_of(obj): obj for obj in owned if ref_of(obj).name == name}
         if not left or component in dict(service.components):

@@ -10,7 +10,11 @@ from collections.abc import Iterator
 from contextlib import suppress
 
 from ingressctl.api.kserve.configmaps import ConfigError
-from ingressctl.api.kserve.inferenceservices import CLUSTER_LOCAL, KNATIVE_VISIBILITY
+from ingressctl.api.kserve.inferenceservices import (
+    CLUSTER_LOCAL,
+    KNATIVE_VISIBILITY,
+    OPTIONAL_COMPONENTS,
+)
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, kind_of, labels_of, owner_of, ref_of
 from ingressctl.core import enforceability
@@ -55,6 +59,6 @@ def _suggest_fix(obj: Raw, service: Ref) -> str:
     if not cluster_local.has_knative_local_label(obj):
         return f"KServe needs the label {KNATIVE_VISIBILITY}: {CLUSTER_LOCAL} on {ref_of(obj)}"
     component = service.name.removeprefix(f"{ref_of(obj).name}-")
-    if component in ("transformer", "explainer") and obj["spec"].get(component) is None:
+    if component in OPTIONAL_COMPONENTS and obj["spec"].get(component) is None:
         return f"KServe left it behind when the {component} was removed, so delete it"
     return ""

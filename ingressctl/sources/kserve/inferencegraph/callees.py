@@ -13,8 +13,6 @@ from ingressctl.core.kinds import KNATIVE_SERVICE, SERVICE
 from ingressctl.core.snapshot import Reader
 from ingressctl.sources.kserve.pods.names import SERVICE_LABEL
 
-_COMPONENTS = ("predictor", "transformer", "explainer")
-
 
 def iter_called(graph: Raw, reader: Reader) -> Iterator[tuple[str, Raw]]:
     """Yield the field path of each step, with each existing object that it may call."""
@@ -35,7 +33,11 @@ def _iter_candidates(target: Step | Fallback, namespace: str, reader: Reader) ->
         return
     namespace = domain.partition(".")[0] or namespace
     owner, _, suffix = name.rpartition("-")
-    yield Ref(*inferenceservices.KIND, namespace, owner if suffix in _COMPONENTS else name)
+    yield Ref(
+        *inferenceservices.KIND,
+        namespace,
+        owner if suffix in inferenceservices.COMPONENTS else name,
+    )
     yield Ref(*inferencegraphs.KIND, namespace, name)
     yield Ref(*KNATIVE_SERVICE, namespace, name)
     # The name of a canary, a tag or a revision does not show where its owner's name ends.

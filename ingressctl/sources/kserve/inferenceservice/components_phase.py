@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from datetime import datetime
 
-from ingressctl.api.kserve.inferenceservices import Component
+from ingressctl.api.kserve.inferenceservices import OPTIONAL_COMPONENTS, Component
 from ingressctl.api.refs import Ref
 from ingressctl.api.switches import Switch
 from ingressctl.core import naming
@@ -96,6 +96,6 @@ def _clear_removed_components(scope: ServiceScope) -> None:
     if not scope.reader.is_enabled(Switch.PRUNE_COMPONENT_STATUS):
         return
     present = dict(scope.service.components)
-    for name in ("transformer", "explainer"):
+    for name in OPTIONAL_COMPONENTS:
         if name not in present:
             workload_status.clear(scope, name)

@@ -19,6 +19,7 @@ from ingressctl.api.formats import urls
 from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.formats.timestamps import parse_timestamp
 from ingressctl.api.knative import ingresses
+from ingressctl.api.kserve.inferenceservices import OPTIONAL_COMPONENTS
 from ingressctl.api.observed_generation import get_generation, is_outdated
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, annotations_of, kind_of, labels_of, owner_of, ref_of
@@ -155,7 +156,7 @@ def _list_running_callers(
     service, reader = scope.service, scope.reader
     # A removed transformer or explainer calls the predictor for as long as it exists.
     for workload in _list_workloads(reader.owned(service.owner)):
-        if labels_of(workload).get(COMPONENT_LABEL) in ("transformer", "explainer"):
+        if labels_of(workload).get(COMPONENT_LABEL) in OPTIONAL_COMPONENTS:
             hosts = map(callers.read_predictor_host, pods.list_containers(workload))
             is_updating = _is_updating(workload, reader, now)
             services = _parse_services(hosts, scope)

@@ -45,6 +45,8 @@ class Observed(msgspec.Struct, frozen=True, omit_defaults=True, rename="camel"):
     """The identity of the model in the spec and its runtime."""
     is_skipping: bool = False
     """Whether the plan's `skip` accepts that Revision's model once it exists."""
+    is_halted: bool = False
+    """Whether KServe is overdue with a write. Reporting that is a write too, so it is stored."""
 
 
 class Progress(msgspec.Struct, frozen=True, omit_defaults=True, rename="camel"):
@@ -62,6 +64,7 @@ class Progress(msgspec.Struct, frozen=True, omit_defaults=True, rename="camel"):
     """Whether the weight stays at 0 until the pods of a rolled-back model are replaced, the
     built-in gates have metrics, and the comparison has passed."""
     waiting_since: _Time | None = None
+    """The start of `readyTimeout`. A wait that has no timeout does not count toward a later one."""
     serving_since: _Time | None = None
     """The start of the pause; None while the canary is unready or its weight is not routed."""
     checked_at: _Time | None = None

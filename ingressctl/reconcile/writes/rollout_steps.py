@@ -158,12 +158,14 @@ def _wait_for_comparison(state: RolloutState, now: datetime) -> Decision:
 
 def _wait(state: RolloutState, now: datetime) -> Decision:
     """Reset the pause, and roll back once the wait exceeds the plan's timeout."""
-    since, timeout = state.progress.waiting_since or now, state.plan.ready_timeout
-    message = f"waiting for {state.waiting_for}"
-    if timeout and now >= since + timeout:
+    message, timeout = f"waiting for {state.waiting_for}", state.plan.ready_timeout
+    progress = replace(state.progress, serving_since=None, message=message)
+    if not timeout:
+        return Decision(replace(progress, waiting_since=None))
+    since = progress.waiting_since or now
+    if now >= since + timeout:
         return Decision(_roll_back(state.progress, f"timed out {message}"))
-    progress = replace(state.progress, serving_since=None, waiting_since=since, message=message)
-    return Decision(progress, since + timeout if timeout else None)
+    return Decision(replace(progress, waiting_since=since), since + timeout)
 
 
 def _apply_check(state: RolloutState, check: GateCheck, end: datetime) -> Progress:

@@ -169,6 +169,7 @@ def test_a_rollout_halts_while_kserve_ignores_a_write(team, edit):
     writes = len(team.cluster.api.writes)
     team.cluster.run(300)
     assert team.progress.phase == "Progressing"
+    assert team.progress.kserve.is_halted
     assert len(team.cluster.api.writes) - writes < 10
     assert "RolloutHalted" in {event.reason for event in team.cluster.events}
 
@@ -176,6 +177,7 @@ def test_a_rollout_halts_while_kserve_ignores_a_write(team, edit):
     team.fields["maxReplicas"] = 2
     team.commit()
     team.run_until(lambda: team.progress.is_complete, "the rollout does not resume")
+    assert not team.progress.kserve.is_halted
     assert team.reached == {"v2"}
 
 

@@ -72,6 +72,16 @@ def test_ready_timeout():
     assert simulate(text, unready={*range(50), *range(60, 110)})[0] == "Succeeded"
 
 
+def test_a_wait_without_a_timeout_does_not_count_toward_a_later_one():
+    timed, untimed = rollout_plans.parse(STEPS + "readyTimeout: 1m"), rollout_plans.parse(STEPS)
+    progress, phases = rollouts.start_step(timed, 1, "blue", "a"), []
+    for second, plan in ((0, timed), (30, untimed), (300, timed), (359, timed), (360, timed)):
+        state = rollouts.RolloutState(plan, progress, {}, True, "pods")
+        progress = decide(state, None, START + timedelta(seconds=second)).progress
+        phases.append(progress.phase)
+    assert phases == [*["Progressing"] * 4, "RolledBack"]
+
+
 @pytest.mark.parametrize(("served", "window"), [(45, "[45s]"), (600, "[120s]")])
 def test_built_in_gate_reads_no_further_back_than_its_step(served, window):
     plan = rollout_plans.parse(STEPS + "gates: [{metric: latency, max: 1s, percentile: 95}]")

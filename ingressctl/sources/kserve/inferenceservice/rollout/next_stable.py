@@ -17,8 +17,6 @@ from ingressctl.core.status import conditions
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
 from ingressctl.sources.kserve.inferenceservice.status import restored_revisions
 
-WAIT_ENDING = "whose model was accepted before this one, to serve"
-
 
 def record(scope: ServiceScope, state: RolloutState) -> RolloutState:
     """Store the name of the revision that an accepted model is starting in."""
@@ -50,7 +48,7 @@ def describe_wait(progress: Progress) -> str:
     """Return what a later model waits for, or ""."""
     if progress.shortcut or not progress.next_stable or progress.phase != "Progressing":
         return ""
-    return f"revision {progress.next_stable}, {WAIT_ENDING}"
+    return f"revision {progress.next_stable}, whose model was accepted before this one, to serve"
 
 
 def _is_serving(scope: ServiceScope, component: str, revision: str) -> bool:

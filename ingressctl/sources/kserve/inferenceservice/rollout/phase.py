@@ -74,8 +74,9 @@ def _roll_out(
     progress = next_stable.inherit(scope, comparison.hold(plan, progress), history.progress)
     blocked = obstacles.check_transformer(scope)
     excuse = _TRANSFORMER_SPLIT if blocked else next_stable.describe_wait(progress)
-    if not excuse and progress.message.endswith((_TRANSFORMER_SPLIT, next_stable.WAIT_ENDING)):
-        progress = replace(progress, waiting_since=None, message="")  # readyTimeout starts now
+    if not blocked and progress.message.endswith(_TRANSFORMER_SPLIT):
+        # 0.7.0 stored the start of that wait, which must not count toward readyTimeout.
+        progress = replace(progress, waiting_since=None, message="")
     is_first_step = progress.phase == "Progressing" and progress.step == 1
     must_wait = (obstacle and plan.gates) or (blocked and is_new)
     if must_wait and is_first_step and progress.checked_at is None:

@@ -49,5 +49,6 @@ def _update(
     """Storing the `source` of an edited runtime also makes KServe before 0.16 apply that edit."""
     stamp = rollout_holds.get_stamp(scope.service.raw, component)
     source = model_identity.identify_component(scope, component)
-    is_skipping = bool(stored and stored.is_skipping and stored.stamp == stamp)
-    return Observed(stamp, seen.latest, source, is_skipping)
+    if stored and stored.stamp == stamp:
+        return replace(stored, revision=seen.latest, source=source)
+    return Observed(stamp, seen.latest, source)

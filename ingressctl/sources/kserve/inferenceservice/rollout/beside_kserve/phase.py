@@ -39,8 +39,6 @@ from ingressctl.sources.kserve.inferenceservice.rollout.beside_kserve.revisions 
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
 from ingressctl.sources.kserve.inferenceservice.views import DISABLE_AUTO_UPDATE
 
-_HALTED = f"; the rollout has halted ({codes.KSERVE_IGNORES_ROLLOUT})"
-
 
 def reconcile(obj: Raw, outcome: Outcome, reader: Reader, now: datetime) -> Outcome:
     """Return the outcome with the rollout's progress, and with the writes that KServe follows."""
@@ -88,7 +86,7 @@ def _roll_out(
         patches=(*outcome.patches, *patches),
         findings=(*outcome.findings, *found, *acceptance.check(scope, past, progress)),
     )
-    outcome = _wait_for_kserve(scope, outcome, state, seen, now)
+    outcome = _wait_for_kserve(scope, outcome, state, observed, seen.unapplied, now)
     progress = outcome.rollout.progress if outcome.rollout else progress
     return storage.write(scope, outcome, progress, past.record.add_result(progress))
 
@@ -138,8 +136,6 @@ def _observe(scope: ServiceScope, plan: Plan, progress: Progress, seen: Revision
         plan = Plan((Step(FULL_PERCENT),) * progress.step)
     if overtaken:
         plan = replace(plan, ready_timeout=Duration())
-    elif progress.message.endswith(next_stable.WAIT_ENDING):
-        progress = replace(progress, waiting_since=None)  # readyTimeout starts now
     return RolloutState(
         plan,
         progress,
@@ -151,18 +147,22 @@ def _observe(scope: ServiceScope, plan: Plan, progress: Progress, seen: Revision
 
 
 def _wait_for_kserve(
-    scope: ServiceScope, outcome: Outcome, state: RolloutState, seen: Revisions, now: datetime
+    scope: ServiceScope,
+    outcome: Outcome,
+    state: RolloutState,
+    observed: Observed,
+    unapplied: str,
+    now: datetime,
 ) -> Outcome:
     """Report a write that KServe does not follow. The model is not at fault, so nothing fails."""
-    progress = state.progress
-    unapplied = seen.unapplied or ("keep the stable revision" if state.kserve_status else "")
-    was_halted = progress.message.endswith(_HALTED)
-    if not unapplied:
-        if was_halted:
-            state = replace(state, progress=replace(progress, waiting_since=None))
-        return replace(outcome, rollout=state)
-    state = replace(state, plan=replace(state.plan, ready_timeout=Duration()))
-    if not (was_halted or traffic.is_overdue(scope, now)):
+    if state.kserve_status and not unapplied:
+        unapplied = "keep the stable revision"
+    is_halted = bool(unapplied) and (observed.is_halted or traffic.is_overdue(scope, now))
+    progress = replace(state.progress, kserve=replace(observed, is_halted=is_halted))
+    state = replace(state, progress=progress)
+    if unapplied:
+        state = replace(state, plan=replace(state.plan, ready_timeout=Duration()))
+    if not is_halted:
         return replace(outcome, rollout=state)
     remedy = "check that KServe's controller runs, and read its log and the service's Events"
     if scope.service.annotations.get(DISABLE_AUTO_UPDATE) == "true":
@@ -174,7 +174,8 @@ def _wait_for_kserve(
         action=unapplied,
         remedy=remedy,
     )
-    state = replace(state, is_updated=False, waiting_for=f"KServe to {unapplied}{_HALTED}")
+    waiting_for = f"KServe to {unapplied}; the rollout has halted ({finding.code})"
+    state = replace(state, is_updated=False, waiting_for=waiting_for)
     return _warn(replace(outcome, rollout=state), "RolloutHalted", finding)
 
 

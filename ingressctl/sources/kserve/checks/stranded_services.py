@@ -22,28 +22,25 @@ from ingressctl.sources.kserve.checks.context import KServeContext
 def check(context: KServeContext) -> Iterator[Finding]:
     """Check the services that a cluster stores. A manifest has no hold."""
     for service in context.services:
-        for component, spec in service.components if uid_of(service.raw) else ():
-            if spec.canaryTrafficPercent is not None and _is_stranded(service, component, context):
-                yield Finding.of(
-                    codes.SERVICE_STRANDED,
-                    service.ref,
-                    path=f"spec.{component}.{PERCENT_FIELD}",
-                    component=component,
-                    percent=spec.canaryTrafficPercent,
-                    remedy=_suggest_release(service, component),
-                )
+        component = rollout_holds.find_held_component(service.raw) if uid_of(service.raw) else ""
+        if component and _is_stranded(service, component, context):
+            yield Finding.of(
+                codes.SERVICE_STRANDED,
+                service.ref,
+                path=f"spec.{component}.{PERCENT_FIELD}",
+                component=component,
+                percent=rollout_holds.get_percent(service.raw, component),
+                remedy=_suggest_release(service, component),
+            )
 
 
 def _is_stranded(service: InferenceService, component: str, context: KServeContext) -> bool:
-    obj, plan = service.raw, rollouts.read_plan(service.raw)
-    if not rollout_holds.is_held(obj, component) or context.get_mode(service) != "Knative":
+    """Return whether the held component has lost its plan, or no controller runs that plan."""
+    if context.get_mode(service) != "Knative":
         return False
-    has_stamp = bool(rollout_holds.get_stamp(obj, component))
-    is_at_zero = rollout_holds.get_percent(obj, component) == 0
-    if plan is None or component != plan.component:
-        return has_stamp and is_at_zero
-    # A service gets its stamp only with its first edit under the plan.
-    return (has_stamp or is_at_zero) and not _runs_plans(service.namespace, context)
+    plan = rollouts.read_plan(service.raw)
+    is_planned = plan is not None and component == plan.component
+    return not (is_planned and _runs_plans(service.namespace, context))
 
 
 def _runs_plans(namespace: str, context: KServeContext) -> bool:

@@ -1,7 +1,7 @@
 """``python -m benchmarks.knative_preview [N]``: compare the CPU time of `preview` in Knative mode.
 
-N new InferenceServices in Knative mode are compared with the latest release, and N new Knative
-Services with as many InferenceServices in Standard mode. Times include the program's startup.
+N new InferenceServices in Knative mode and N new Knative Services are compared with the latest
+release, and with as many InferenceServices in Standard mode. Times include the program's startup.
 """
 
 from __future__ import annotations
@@ -19,6 +19,7 @@ from e2e.bed import releases
 from tests import builders
 
 ROUNDS = 3
+COMPARED = ("knative", "services")
 
 
 def build_knative_service(number: int) -> dict[str, Any]:
@@ -62,10 +63,11 @@ def run(count: int) -> dict[str, float]:
         commands_by_case = {
             case: (releases.ROOT, ["preview", *arguments]) for case, arguments in cases.items()
         }
-        commands_by_case["released"] = (released, ["preview", *cases["knative"]])
+        for case in COMPARED:
+            commands_by_case[f"{case}_released"] = (released, ["preview", *cases[case]])
         figures = commands.measure_fastest(commands_by_case, ROUNDS)
     return figures | {
-        "knative_to_release": figures["knative"] / figures["released"],
+        **{f"{case}_to_release": figures[case] / figures[f"{case}_released"] for case in COMPARED},
         "services_to_standard": figures["services"] / figures["standard"],
     }
 

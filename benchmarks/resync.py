@@ -1,4 +1,4 @@
-"""Compare the CPU time of reconciling services that are in sync with that of the previous release.
+"""Compare the CPU time of reconciling services that are in sync with that of the latest release.
 
 ``python -m benchmarks.resync N`` prints JSON. Each release reconciles the objects that it would
 have written itself. The runs alternate, and a ratio is the median of those of the rounds.
@@ -55,8 +55,8 @@ def main() -> None:
     rounds = [[cluster.measure_pass() for cluster in clusters] for _ in range(ROUNDS)]
     figures = {
         "cpu_ms": 1000 * statistics.median(one for one, _, _ in rounds) / size,
-        "one_ratio": statistics.median(one / released for one, released, _ in rounds),
-        "two_ratio": statistics.median(two / released for _, released, two in rounds),
+        "one_to_release": statistics.median(one / released for one, released, _ in rounds),
+        "two_to_release": statistics.median(two / released for _, released, two in rounds),
     }
     print(json.dumps(figures))
 

@@ -38,19 +38,15 @@ def test_every_limit_in_the_catalog_can_be_missed():
 def test_a_regression_against_the_release_fails_the_command(monkeypatch, capsys):
     monkeypatch.setattr(releases, "ensure_checkout", Path)
 
-    def run_with(cpu_ms):
+    def run_with(cpu):
         def run(_, checkout):
-            return {
-                "cpu_ms": cpu_ms if checkout == releases.ROOT else 1,
-                "one_ratio": 1,
-                "two_ratio": 2,
-            }
+            return {"cpu": cpu if checkout == releases.ROOT else 1, "mb": 100}
 
-        bench.main(["resync"], run)
+        bench.main(["render-istio"], run)
 
     run_with(1.1)
     assert capsys.readouterr().out.startswith("CPython 3.")
-    with pytest.raises(SystemExit, match="regression: resync: reconcile of a service"):
+    with pytest.raises(SystemExit, match="regression: render-istio: 10,000 InferenceServices"):
         run_with(1.2)
 
 
@@ -116,6 +112,19 @@ def test_a_ratio_to_the_release_needs_no_run_of_the_release(capsys):
     assert "<= 1.1" in capsys.readouterr().out
     with pytest.raises(SystemExit, match="regression: knative-services"):
         run_with(1.2)
+
+
+def test_a_benchmark_that_runs_the_release_is_not_run_by_the_release(monkeypatch):
+    """The release's copy would need a still older one, and its folder has no Git history."""
+    monkeypatch.setattr(releases, "ensure_checkout", Path)
+
+    def run(benchmark, checkout):
+        assert checkout == releases.ROOT, benchmark.name
+        return {key: 1 for key, *_ in benchmark.rows}
+
+    for benchmark in BENCHMARKS:
+        if any(key.endswith(limits.TO_RELEASE) for key, *_ in benchmark.rows):
+            assert list(bench.collect_rows(benchmark, run))
 
 
 def test_every_goal_names_a_figure_with_a_limit():

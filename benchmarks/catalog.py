@@ -36,7 +36,11 @@ def define_render_benchmark(mode: str, provider: str) -> Benchmark:
 
 
 def define_controller_benchmark(services: int) -> Benchmark:
-    """Benchmark `run` against a real API server, which is built with Go if needed."""
+    """Benchmark `run` against a real API server, which is built with Go if needed.
+
+    The large cluster runs once, so its limits are on CPU time and memory. Elapsed times vary too
+    much for that, and have their limits in the small cluster, which alternates with the release.
+    """
     label, big = f"run, {services:,} services", services == 10_000
     return Benchmark(
         f"controller-{services}",
@@ -63,20 +67,27 @@ def define_controller_benchmark(services: int) -> Benchmark:
                 "",
                 AS_RELEASED if big else "",
             ),
-            ("cold_to_loop", f"{label}: create all routes, time / baseline", "", AS_RELEASED),
+            (
+                "cold_to_loop",
+                f"{label}: create all routes, time / baseline",
+                "",
+                "" if big else AS_RELEASED,
+            ),
+            ("edit_cpu_ms", f"{label}: edit to route, CPU", "ms", AS_RELEASED),
             ("edit_p50_ms", f"{label}: edit to route, p50", "ms", ""),
             (
                 "edit_to_both_writes",
                 f"{label}: edit to route / its two writes",
                 "",
-                "<= 1.5" if big else "",
+                "" if big else "<= 1.5",
             ),
-            ("edit_p99_ms", f"{label}: edit to route, p99", "ms", AS_RELEASED),
+            ("edit_p99_ms", f"{label}: edit to route, p99", "ms", "" if big else TAIL_AS_RELEASED),
             ("both_writes_p99_ms", f"{label}: its two writes alone, p99", "ms", ""),
             ("domain_wall", f"{label}: domain change reaches all routes", "s", ""),
             ("edit_during_domain_p50_ms", f"{label}: edit during domain change, p50", "ms", ""),
         ),
-        runs=1,
+        runs=1 if big else RUNS,
+        goals=() if big else ("edit_to_both_writes", "edit_p99_ms"),
     )
 
 
@@ -369,7 +380,7 @@ BENCHMARKS = (
         ),
         runs=1,
     ),
-    define_controller_benchmark(2000),
+    define_controller_benchmark(1000),
     define_controller_benchmark(10_000),
     Benchmark(
         "kingress",

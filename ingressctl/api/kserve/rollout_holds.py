@@ -80,14 +80,16 @@ def is_releasable(obj: Raw, component: str) -> bool:
 
 def find_held_component(obj: Raw) -> str:
     """Return the component whose field a plan has set, or "". The plan may have been removed."""
-    plan, progress = rollouts.read_plan(obj), rollouts.read_progress(obj)
     for component in COMPONENTS:
+        if not is_held(obj, component):
+            continue
+        plan, progress = rollouts.read_plan(obj), rollouts.read_progress(obj)
         is_planned = plan is not None and component == plan.component
         is_marked = bool(get_stamp(obj, component))
         is_marked |= bool(progress and progress.kserve and progress.canary == component)
         if get_percent(obj, component) == 0 and (is_planned or is_marked):
             return component
-        if is_held(obj, component) and is_planned and is_marked:
+        if is_planned and is_marked:
             return component
     return ""
 

@@ -25,7 +25,7 @@ _REFERENCES = ("middlewares", "plugins")
 
 
 class Expectation(Record):
-    """What the cluster's objects say about a request at an address."""
+    """The response that the cluster's routes and policies predict for a request to one address."""
 
     gateway: str
     """The gateway whose routes were evaluated."""
@@ -34,7 +34,7 @@ class Expectation(Record):
     has_catch_all: bool = False
     """Whether another application's wildcard route takes the request."""
     guard: str = ""
-    """What keeps anonymous clients out."""
+    """A description of the protection that applies to the request, if there is one."""
     needs_credentials: bool = False
     """Whether the guard admits no anonymous client, wherever it connects from."""
 

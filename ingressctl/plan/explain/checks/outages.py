@@ -136,9 +136,8 @@ def _check_transformer(service: Ref, reader: Reader) -> Outage | None:
     model, _, component = service.name.rpartition("-")
     predictor = service._replace(name=f"{model}-predictor")
     is_model = reader.exists(Ref(*inferenceservices.KIND, service.namespace, model))
-    if component not in inferenceservices.OPTIONAL_COMPONENTS or not (
-        is_model and reader.exists(predictor)
-    ):
+    is_caller = is_model and component in inferenceservices.OPTIONAL_COMPONENTS
+    if not (is_caller and reader.exists(predictor)):
         return None
     pods, _ = connection_ends.list_servers(service, 0, reader)[0]
     return _check_connection(

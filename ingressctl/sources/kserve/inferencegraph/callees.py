@@ -33,11 +33,8 @@ def _iter_candidates(target: Step | Fallback, namespace: str, reader: Reader) ->
         return
     namespace = domain.partition(".")[0] or namespace
     owner, _, suffix = name.rpartition("-")
-    yield Ref(
-        *inferenceservices.KIND,
-        namespace,
-        owner if suffix in inferenceservices.COMPONENTS else name,
-    )
+    service_name = owner if suffix in inferenceservices.COMPONENTS else name
+    yield Ref(*inferenceservices.KIND, namespace, service_name)
     yield Ref(*inferencegraphs.KIND, namespace, name)
     yield Ref(*KNATIVE_SERVICE, namespace, name)
     # The name of a canary, a tag or a revision does not show where its owner's name ends.

@@ -10,7 +10,6 @@ from ingressctl.api.formats import request_metrics
 from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Ref
-from ingressctl.core import backend_series
 from ingressctl.core.backend_metrics import Measurement
 from ingressctl.core.kinds import DEPLOYMENT, KNATIVE_SERVICE
 from ingressctl.core.model import Service
@@ -18,6 +17,7 @@ from ingressctl.core.provider import Provider
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.status import conditions
+from ingressctl.extensions import backend_series
 from ingressctl.extensions.second_hop import envoy_hop
 from ingressctl.plan.describe.inspector import Description
 from ingressctl.plan.describe.traffic_splits import REVISION, TrafficSplit

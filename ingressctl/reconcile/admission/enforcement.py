@@ -18,7 +18,6 @@ from ingressctl.api.refs import (
     labels_of,
     ref_of,
 )
-from ingressctl.core import enforceability
 from ingressctl.core.access import policy
 from ingressctl.core.model import Access
 from ingressctl.core.results.outcome import Finding
@@ -26,6 +25,7 @@ from ingressctl.core.routing import knative_hosts
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.cluster_local import is_marked_private
 from ingressctl.core.source.interface import Gateways
+from ingressctl.extensions import enforceability
 from ingressctl.extensions.kingress import classes
 from ingressctl.finding_codes import codes
 from ingressctl.reconcile.admission import annotation_checks

@@ -10,7 +10,7 @@ from ingressctl.api.knative import ingresses
 from ingressctl.api.kserve.configmaps import ConfigError
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, labels_of, owner_of, ref_of
-from ingressctl.core import enforceability, findings
+from ingressctl.core import findings
 from ingressctl.core.access import checks
 from ingressctl.core.extensions import get_format
 from ingressctl.core.kinds import KNATIVE_SERVICE
@@ -20,6 +20,7 @@ from ingressctl.core.route_format import Backend
 from ingressctl.core.routing import knative_hosts
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.status import conditions, stored_routes
+from ingressctl.extensions import enforceability
 from ingressctl.extensions.kingress import adapter_registry, classes
 from ingressctl.extensions.second_hop import envoy_hop
 from ingressctl.finding_codes import codes

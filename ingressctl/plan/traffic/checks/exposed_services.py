@@ -8,7 +8,7 @@ from ingressctl.api.formats import urls
 from ingressctl.api.formats.mappings import get_text
 from ingressctl.api.kserve import inferencegraphs, inferenceservices
 from ingressctl.api.refs import Raw, Ref, labels_of, owner_of, ref_of
-from ingressctl.core import enforceability, remedies
+from ingressctl.core import remedies
 from ingressctl.core.access import policy
 from ingressctl.core.kinds import HTTP_ROUTE, INGRESS, KNATIVE_SERVICE, SERVICE
 from ingressctl.core.results.outcome import Finding
@@ -21,6 +21,7 @@ from ingressctl.core.source.cluster_local import (
 )
 from ingressctl.core.status import private_tags
 from ingressctl.core.table import Table
+from ingressctl.extensions import enforceability
 from ingressctl.extensions.second_hop import envoy_hop
 from ingressctl.finding_codes import codes
 from ingressctl.plan.explain.tracer import Tracer

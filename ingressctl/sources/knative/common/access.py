@@ -12,7 +12,6 @@ from ingressctl.api.knative import ingresses
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.api.switches import Switch
-from ingressctl.core import enforceability
 from ingressctl.core.access import policy
 from ingressctl.core.access.protection import Protection
 from ingressctl.core.model import Access
@@ -20,6 +19,7 @@ from ingressctl.core.results.outcome import Finding
 from ingressctl.core.route_format import Backend
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.status import route_record
+from ingressctl.extensions import enforceability
 from ingressctl.extensions.kingress import adapter_registry
 from ingressctl.finding_codes import codes
 from ingressctl.sources.knative.common.backends import HOLDERS, BackendSearch

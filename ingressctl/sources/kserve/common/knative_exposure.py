@@ -17,13 +17,13 @@ from ingressctl.api.kserve.inferenceservices import (
 )
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, kind_of, labels_of, owner_of, ref_of
-from ingressctl.core import enforceability
 from ingressctl.core.kinds import KNATIVE_SERVICE
 from ingressctl.core.results.outcome import Outcome
 from ingressctl.core.routing import knative_hosts
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source import cluster_local
 from ingressctl.core.status import conditions
+from ingressctl.extensions import enforceability
 
 REASON = "VisibilityNotEnforced"
 

@@ -12,12 +12,13 @@ from ingressctl.api.kserve.rollout_plans import MAX_DURATION, Gate, Plan
 from ingressctl.api.kserve.rollouts import PLAN_PATH, RolloutState
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Ref
-from ingressctl.core import backend_metrics, backend_series, queue_proxy_series
+from ingressctl.core import backend_metrics, queue_proxy_series
 from ingressctl.core.backend_metrics import Measurement
 from ingressctl.core.kinds import KNATIVE_REVISION, KNATIVE_SERVICE
 from ingressctl.core.model import Rule, Service
 from ingressctl.core.results.outcome import Finding, Outcome
 from ingressctl.core.snapshot import Reader
+from ingressctl.extensions import backend_series
 from ingressctl.extensions.second_hop import envoy_hop
 from ingressctl.finding_codes import codes
 from ingressctl.sources.kserve.common import deployment_modes

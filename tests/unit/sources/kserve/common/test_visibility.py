@@ -40,6 +40,7 @@ def test_kserve_reads_only_the_label_of_the_mode(mode, label, private_under):
     [
         ({"disableIngressCreation": True}, "cluster.local"),
         ({"ingressDomain": "svc.cluster.local"}, "cluster.local"),
+        ({"ingressDomain": "svc.cluster.local"}, "corp.lan"),
         ({"ingressDomain": "svc.corp.lan"}, "corp.lan"),
     ],
 )

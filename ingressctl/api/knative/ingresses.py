@@ -12,6 +12,7 @@ from typing import Any, Literal
 import msgspec
 
 from ingressctl.api import kinds
+from ingressctl.api.formats import msgspec_errors
 from ingressctl.api.formats.mappings import get_mapping, list_items
 from ingressctl.api.observed_generation import get_generation, is_observed
 from ingressctl.api.records import replace
@@ -290,8 +291,8 @@ def _parse_spec(obj: Raw) -> Spec:
     try:
         spec = _convert(obj.get("spec") or {})
     except msgspec.ValidationError as error:
-        problem, _, path = str(error).partition(" - at `$")
-        raise IngressTypeError(f"spec{path.rstrip('`')}", problem.replace("`", "")) from None
+        path, problem = msgspec_errors.split(error, "spec")
+        raise IngressTypeError(path, problem.replace("`", "")) from None
     return replace(spec, rules=tuple(map(_default_percents, spec.rules)))
 
 

@@ -11,6 +11,7 @@ from typing import Any
 
 import msgspec
 
+from ingressctl.api.formats import msgspec_errors
 from ingressctl.api.formats.integers import Int32, Int64
 from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.kinds import CLUSTER_SERVING_RUNTIME, SERVING_RUNTIME
@@ -151,8 +152,8 @@ class InferenceService:
         try:
             document = msgspec.convert(raw, _Document)
         except msgspec.ValidationError as error:
-            text, _, path = str(error).partition(" - at `$.")
-            raise FieldTypeError(self.ref, path.rstrip("`") or "metadata", text) from None
+            path, text = msgspec_errors.split(error)
+            raise FieldTypeError(self.ref, path or "metadata", text) from None
         self.meta = document.metadata
         self.spec = document.spec
         self.name = self.meta.name

@@ -14,7 +14,7 @@ import yaml
 
 from ingressctl.api import dns
 from ingressctl.api.comparison import criteria
-from ingressctl.api.formats import durations, promql
+from ingressctl.api.formats import durations, msgspec_errors, promql
 from ingressctl.api.formats.annotation_values import InvalidValueError
 
 PLACEHOLDERS = ("namespace", "name", "canary", "stable")
@@ -167,8 +167,7 @@ def parse(text: str) -> Plan:
         document = _convert_latencies(_load_yaml(text))
         plan = msgspec.convert(document, Plan, strict=False, dec_hook=_decode_duration)
     except msgspec.ValidationError as error:
-        problem, _, location = str(error).partition(" - at `$.")
-        field = location.rstrip("`")
+        field, problem = msgspec_errors.split(error)
         key = re.sub(r"\[\d+\]", "", field).rpartition(".")[2]
         raise PlanError(field, problem, _REMEDIES.get(key, _EXAMPLE)) from None
     except UnicodeError:

@@ -8,6 +8,7 @@ import msgspec
 import yaml
 
 from ingressctl.api import dns
+from ingressctl.api.formats import msgspec_errors
 from ingressctl.api.kserve.configmaps import ConfigError
 from ingressctl.api.refs import Kind, Ref
 
@@ -19,8 +20,9 @@ def parse_yaml(text: str, shape: type[T], field: str) -> T:
     try:
         return msgspec.convert(yaml.load(text, yaml.CSafeLoader), shape)
     except (yaml.YAMLError, ValueError, RecursionError) as error:
-        problem, _, path = " ".join(str(error).split()).partition(" - at `$")
-        raise ConfigError(f"{field}{path.rstrip('`')}: {problem.replace('`', '')}") from None
+        path, problem = msgspec_errors.split(error, field)
+        line = " ".join(problem.replace("`", "").split())
+        raise ConfigError(f"{path}: {line}") from None
 
 
 def parse_reference(text: str, kind: Kind, field: str) -> Ref:

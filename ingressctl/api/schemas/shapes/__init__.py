@@ -13,6 +13,7 @@ from collections.abc import Mapping
 import msgspec
 
 from ingressctl.api import kinds
+from ingressctl.api.formats import msgspec_errors
 from ingressctl.api.kserve.inferenceservices import FieldTypeError
 from ingressctl.api.refs import Raw, group_of, ref_of
 from ingressctl.api.schemas.shapes import (
@@ -89,8 +90,8 @@ def find_type_error(obj: Raw) -> FieldTypeError | None:
     try:
         msgspec.convert(obj, get_shape(kind))
     except msgspec.ValidationError as error:
-        text, _, path = str(error).partition(" - at `$.")
-        field_path = path.rstrip("`") or "metadata"
+        path, text = msgspec_errors.split(error)
+        field_path = path or "metadata"
         ref = ref_of(obj) if isinstance(obj.get("metadata"), Mapping) else None
         return FieldTypeError(ref or ref_of({**obj, "metadata": {}}), field_path, text)
     return None

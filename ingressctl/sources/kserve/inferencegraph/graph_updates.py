@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from ingressctl.api.observed_generation import is_outdated
+from ingressctl.api.observed_generation import is_observed, is_outdated
 from ingressctl.api.refs import Raw
 from ingressctl.core import waits
 from ingressctl.core.status import workload_progress
@@ -28,7 +28,7 @@ def check_progress(
         return router
     if not _has_current_graph(scope, workload):
         return UPDATING
-    is_unseen = scope.graph.status.get("observedGeneration") != scope.graph.generation
+    is_unseen = not is_observed(scope.graph.raw)
     may_be_edited = previous_reason in (UPDATING.reason, _FAILED) or (is_unseen and router.ready)
     if not may_be_edited:
         return router

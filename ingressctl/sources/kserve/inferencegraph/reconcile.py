@@ -9,6 +9,7 @@ from ingressctl.api import limits
 from ingressctl.api.admission import FieldError
 from ingressctl.api.kserve import configmaps
 from ingressctl.api.kserve.inferenceservices import FieldTypeError
+from ingressctl.api.observed_generation import is_observed
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw
 from ingressctl.api.schemas import statuses
@@ -192,7 +193,7 @@ def _build_outcome(
 
 
 def _build_events(scope: GraphScope, new_status: dict[str, Any] | None) -> tuple[Event, ...]:
-    seen = scope.graph.status.get("observedGeneration") == scope.graph.generation
+    seen = is_observed(scope.graph.raw)
     warnings = [
         Event("Warning", "InitialScaleNotTaken", findings.format_message(finding))
         for finding in (() if seen else _check_initial_scale(scope))

@@ -11,6 +11,7 @@ from typing import Any
 
 import msgspec
 
+from ingressctl.api.formats import msgspec_errors
 from ingressctl.api.kserve import inferencegraphs
 from ingressctl.api.kserve.inferencegraphs import Spec
 from ingressctl.api.kserve.inferenceservices import STOP_ANNOTATION, FieldTypeError, sanitize_status
@@ -64,9 +65,8 @@ def _parse_spec(raw: Raw) -> Spec:
     try:
         inferencegraphs.parse_spec(raw.get("spec") or {})
     except msgspec.ValidationError as error:
-        text, _, path = str(error).partition(" - at `$.")
-        where = f"spec.{path.rstrip('`')}" if path else "spec"
-        raise FieldTypeError(ref_of(raw), where, text) from None
+        path, text = msgspec_errors.split(error, "spec")
+        raise FieldTypeError(ref_of(raw), path, text) from None
     raise FieldTypeError(ref_of(raw), "spec", "the graph has no nodes")
 
 

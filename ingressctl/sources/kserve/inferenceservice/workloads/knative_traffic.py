@@ -17,6 +17,7 @@ from ingressctl.api.kserve.inferenceservices import (
     InferenceService,
     is_latest_tag_requested,
 )
+from ingressctl.api.observed_generation import is_outdated
 from ingressctl.api.refs import Raw
 from ingressctl.api.switches import Switch
 from ingressctl.api.traffic import FULL_PERCENT
@@ -71,8 +72,8 @@ def hold_until_ready(desired: Raw, stored: Raw, rolled_out: str) -> Raw:
 def can_reach_unwanted_revision(desired: Raw, stored: Raw, rolled_out: str) -> bool:
     """Return whether `latest` could become a revision other than the desired or rolled-out one."""
     status = get_mapping(stored, "status")
-    is_observed = status.get("observedGeneration") in (None, stored["metadata"].get("generation"))
-    newest = conditions.get_status(status, "ConfigurationsReady") if is_observed else "Unknown"
+    reported = conditions.get_status(status, "ConfigurationsReady")
+    newest = "Unknown" if is_outdated(stored) else reported
     if not workloads.has_desired_template(stored, desired):
         # The revision of the stored template is being abandoned. It may still become ready.
         return newest == "Unknown" or status.get("latestCreatedRevisionName") != rolled_out

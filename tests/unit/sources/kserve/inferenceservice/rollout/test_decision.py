@@ -1,0 +1,134 @@
+"""The state in which a rollout begins or continues, for each row of the module's table."""
+
+import pytest
+
+from ingressctl.api.kserve import rollout_plans, rollouts
+from ingressctl.api.kserve.model_records import ModelRecord, Rejection
+from ingressctl.api.kserve.rollouts import Comparison, Progress
+from ingressctl.api.records import replace
+from ingressctl.sources.kserve.inferenceservice.rollout import comparison, decision, model_identity
+from ingressctl.sources.kserve.inferenceservice.rollout.acceptance import History
+from ingressctl.sources.kserve.inferenceservice.rollout.beside_kserve import scopes
+from tests.unit.sources.kserve.inferenceservice import builders
+
+STEPS = "steps: [{weight: 10}, {weight: 50}, {weight: 100}]\n"
+PLAN = rollout_plans.parse(STEPS)
+HELD, FIRST, HALF = ("Progressing", 0, True), ("Progressing", 10, False), ("Progressing", 50, False)
+ACCEPTED, COMPLETE = ("Progressing", 100, False), ("Succeeded", 100, False)
+REJECTED = ("RolledBack", 0, False)
+
+
+def build_scope(mode, stable="iris-predictor-00001"):
+    spec = {"predictor": {"containers": [{"image": "v1"}]}}
+    if mode == "Standard":
+        canary = {"name": "next", "containers": [{"image": "v2"}]}
+        spec["canary"] = [{"trafficPercent": 0, "predictor": canary}]
+    status = {"components": {"predictor": {"latestRolledoutRevision": stable}}}
+    reader = builders.reads([builders.config(mode)])
+    reader.snapshot.is_live = True
+    return scopes.build({**builders.service(spec), "status": status}, reader)
+
+
+def build_progress(canary, state, model, **fields):
+    phase, weight, held = state
+    step = {50: 2, 100: 3}.get(weight, 1)
+    return Progress(canary, phase, step, 3, weight, held=held, model=model, **fields)
+
+
+def build_record(verdict, model):
+    accepted = ("stable", model) if verdict == "accepted" else ("stable",)
+    return ModelRecord(accepted, (Rejection(model, 1, "wrong"),) * (verdict == "rejected"))
+
+
+def get_state(progress):
+    return progress.phase, progress.weight, progress.held
+
+
+@pytest.mark.parametrize(
+    ("stored", "is_same_model", "verdict", "attempt", "standard", "beside_kserve"),
+    [
+        (None, False, "", 1, FIRST, HELD),
+        (COMPLETE, False, "", 1, FIRST, HELD),
+        (HALF, False, "", 1, FIRST, HELD),
+        (HELD, False, "", 1, HELD, HELD),
+        (REJECTED, False, "", 1, HELD, HELD),
+        (HELD, True, "", 1, HELD, HELD),
+        (HALF, True, "", 1, HALF, HALF),
+        (HALF, True, "", 2, FIRST, HELD),
+        (REJECTED, True, "rejected", 1, REJECTED, REJECTED),
+        (REJECTED, True, "rejected", 2, HELD, HELD),
+        (COMPLETE, False, "rejected", 1, REJECTED, REJECTED),
+        (COMPLETE, False, "rejected", 2, FIRST, HELD),
+        (COMPLETE, False, "accepted", 1, ACCEPTED, ACCEPTED),
+        (REJECTED, False, "accepted", 1, HELD, ACCEPTED),
+        (HALF, False, "accepted", 1, HELD, ACCEPTED),
+    ],
+)
+def test_the_history_selects_the_state(
+    stored, is_same_model, verdict, attempt, standard, beside_kserve
+):
+    plan, scope = replace(PLAN, attempt=attempt), build_scope("Standard")
+    model = model_identity.identify_canary(scope, "next")
+
+    def build_history(canary):
+        progress = stored and build_progress(canary, stored, model if is_same_model else "other")
+        return History(progress, build_record(verdict, model), "stable")
+
+    assert get_state(decision.decide_canary(scope, plan, "next", build_history("next"))) == standard
+    scope, history = build_scope("Knative"), build_history("predictor")
+    decided = decision.decide_observed(scope, plan, "predictor", history, model, is_stable=False)
+    assert (get_state(decided), decided.model, decided.attempt) == (beside_kserve, model, attempt)
+
+
+@pytest.mark.parametrize(
+    ("verdict", "shortcut"), [("accepted", ""), ("", "Unchecked"), ("rejected", "Unchecked")]
+)
+def test_a_stable_revision_that_was_never_accepted_is_a_bypass(verdict, shortcut):
+    history, scope = History(None, build_record(verdict, "m")), build_scope("Knative")
+    decided = decision.decide_observed(scope, PLAN, "predictor", history, "m", is_stable=True)
+    assert (get_state(decided), decided.shortcut) == (COMPLETE, shortcut)
+    assert ("m" in history.record.add_result(decided).accepted) == (verdict == "accepted")
+
+
+@pytest.mark.parametrize(
+    ("phase", "weights", "expected"),
+    [
+        ("Progressing", (10, 50, 100), ("Progressing", 2, 50)),
+        ("Progressing", (50, 100), ("Progressing", 1, 50)),
+        ("Progressing", (10, 20, 100), ("Progressing", 2, 20)),
+        ("Progressing", (60, 100), ("Progressing", 1, 60)),
+        ("Succeeded", (10, 50), ("Succeeded", 2, 50)),
+        ("Succeeded", (10, 50, 80, 100), ("Progressing", 3, 80)),
+    ],
+)
+def test_an_edited_plan_continues_at_the_weight_that_was_reached(phase, weights, expected):
+    plan, scope = (
+        rollout_plans.Plan(tuple(map(rollout_plans.Step, weights))),
+        build_scope("Standard"),
+    )
+    model = model_identity.identify_canary(scope, "next")
+    history = History(build_progress("next", (phase, 50, False), model), build_record("", model))
+    decided = decision.decide_canary(scope, plan, "next", history)
+    assert (decided.phase, decided.step, decided.weight) == expected
+
+
+@pytest.mark.parametrize(
+    ("is_planned", "stored", "state", "result"),
+    [
+        (True, None, HELD, "Pending"),
+        (True, "Passed", HALF, "Passed"),
+        (False, None, HALF, None),
+        (False, "Inconclusive", HALF, None),
+    ],
+)
+def test_a_comparison_holds_a_model_until_it_has_passed(is_planned, stored, state, result):
+    plan = rollout_plans.parse(STEPS + "compare: {configMap: requests}" * is_planned)
+    progress = build_progress("next", HALF, "m", comparison=stored and Comparison(stored))
+    held = comparison.hold(plan, progress)
+    assert (get_state(held), held.comparison and held.comparison.result) == (state, result)
+
+
+def test_a_step_keeps_what_belongs_to_the_rollout_and_resets_its_own_counts():
+    kept = {"attempt": 3, "comparison": Comparison("Passed"), "next_stable": "a", "revision": "r"}
+    first = build_progress("next", FIRST, "m", failures=2, inconclusive=1, **kept)
+    assert rollouts.move_to_step(PLAN, 2, first) == build_progress("next", HALF, "m", **kept)

@@ -69,6 +69,8 @@ async def test_one_screen_has_the_models_and_the_differences(compare):
         "",
         "8 of 10 responses agree (80%); the minimum is 100%",
         "Numeric differences: median 0.5, P99 0.5, largest 0.5 (line 3, $.predictions[0])",
+        "Only numbers differ",
+        "It would pass with --tolerance 0.5 (in a plan's compare, tolerance: 0.5)",
         "Sent again to stable: 2 of 2 differing requests got the same response each time",
         "Ignored as part of the envelope: $.id",
         "Failed: 2 of 10 responses differ; 100% must agree",

@@ -65,6 +65,7 @@ async def compare(stable, canary, config_map=None):
     [
         (answer(), answer(), "Passed", "3 of 3 responses agree"),
         (answer(), answer("private-other"), "Failed", "first at rows:1 ($.predictions[0])"),
+        (answer(0.5), answer(0.5087), "Failed", "only numbers differ; it would pass with"),
         (answer(), answer(status=500), "Failed", "failed only on the canary (status 500)"),
         (answer(status=404), answer(status=404), "Inconclusive", "set compare.path"),
         (answer(status=403), answer(status=403), "Inconclusive", "allow its ServiceAccount"),

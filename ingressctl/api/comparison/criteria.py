@@ -84,6 +84,12 @@ def format_percent(percent: Fraction) -> str:
     return f"{Decimal(percent.numerator) / percent.denominator:f}%"
 
 
+def format_tolerance(tolerance: Tolerance) -> str:
+    """Return a tolerance as `parse_tolerance` reads it."""
+    amount = f"{tolerance.amount}{'%' if tolerance.is_relative else ''}"
+    return f"{tolerance.field}={amount}" if tolerance.field else amount
+
+
 def format_flags(criteria: Criteria) -> list[str]:
     """Return the arguments with which `canary compare` applies the same criteria."""
     percentages = {
@@ -98,8 +104,7 @@ def format_flags(criteria: Criteria) -> list[str]:
     if criteria.max_latency_ratio:
         words += ("--max-latency-ratio", str(criteria.max_latency_ratio))
     for tolerance in criteria.tolerances:
-        amount = f"{tolerance.amount}{'%' if tolerance.is_relative else ''}"
-        words += ("--tolerance", f"{tolerance.field}={amount}" if tolerance.field else amount)
+        words += ("--tolerance", format_tolerance(tolerance))
     for field in criteria.ignored_fields:
         words += ("--ignore-field", field)
     if criteria.is_status_only:

@@ -48,6 +48,10 @@ class Findings:
 
     rows: int = 0
     agreeing_rows: int = 0
+    tolerable_rows: int = 0
+    """The rows that differ only in numbers that are no labels."""
+    needed_tolerances: dict[str, float] = field(default_factory=dict)
+    """The largest distance in those rows, by the field whose tolerance applies."""
     difference_count: int = 0
     paths: Counter[str] = field(default_factory=Counter)
     """The differences by path, with ``[*]`` for each index."""
@@ -61,6 +65,10 @@ class Findings:
     """The largest numeric difference, even if it is within the tolerance."""
     largest_measured: dict[str, Any] | None = None
     """The largest of those in `distances`."""
+
+    def require_tolerance(self, name: str, distance: float) -> None:
+        """Raise the tolerance that a field needs to at least this distance."""
+        self.needed_tolerances[name] = max(distance, self.needed_tolerances.get(name, 0))
 
 
 @dataclass(slots=True)
@@ -99,6 +107,8 @@ class _Comparison:
         self._outcome = Outcome()
         self._findings = self._outcome.findings
         self._entries: list[str] = []
+        self._intolerable_rows: set[int | None] = set()
+        self._distances_by_row: dict[tuple[int | None, str], float] = {}
         # Of several absolute or several relative tolerances for a field, the last one applies.
         latest = {(item.field, item.is_relative): item for item in criteria.tolerances}
         self._tolerances: dict[str, list[Tolerance]] = {}
@@ -144,7 +154,17 @@ class _Comparison:
         findings.agreeing_rows = (
             0 if None in differing_rows else findings.rows - len(differing_rows)
         )
+        self._count_tolerable_rows()
         return Kind.DIFFERS if differing_rows else Kind.AGREES
+
+    def _count_tolerable_rows(self) -> None:
+        findings, intolerable = self._findings, self._intolerable_rows
+        if None in intolerable:
+            return
+        findings.tolerable_rows = findings.rows - findings.agreeing_rows - len(intolerable)
+        for (row, name), distance in self._distances_by_row.items():
+            if row not in intolerable:
+                findings.require_tolerance(name, distance)
 
     def _compare_values(
         self, path: str, old: Any, new: Any, scope: Scope, form: formats.Format
@@ -171,7 +191,12 @@ class _Comparison:
                 findings.largest_measured = self._listing.build_entry(path, old, new, distance)
         if not agrees:
             self._add(path, old, new, distance)
-            if self._listing and _is_label(old) and _is_label(new) and not scope.is_shape:
+            may_be_label = _is_label(old) and _is_label(new)
+            if distance is None or is_exact or (may_be_label and not scope.tolerance_field):
+                self._intolerable_rows.add(scope.row)
+            elif distance > self._distances_by_row.get((scope.row, scope.tolerance_field), -1):
+                self._distances_by_row[scope.row, scope.tolerance_field] = distance
+            if self._listing and may_be_label and not scope.is_shape:
                 name = scope.output or _generalize(path)
                 change = self._listing.clean([name, _format_label(old), _format_label(new)])
                 count_bounded(self._findings.label_changes, tuple(change))

@@ -89,6 +89,8 @@ class FieldPairs:
         is_tensor = self._form is formats.V2 and _is_output_path(path, "")
         for key in old | new:
             values = old.get(key, Absent.VALUE), new.get(key, Absent.VALUE)
+            if self._form.is_known and old.get(key) is None and new.get(key) is None:
+                values = None, None
             if is_tensor and key == "parameters" and not (old.get(key) or new.get(key)):
                 continue  # servers write null, {} or nothing
             step = f".{key}" if _PLAIN_KEY.fullmatch(key) else f"[{json.dumps(key)}]"

@@ -17,6 +17,11 @@ class Format(NamedTuple):
     envelope: tuple[str, ...] = ()
     rows: str = ""
 
+    @property
+    def is_known(self) -> bool:
+        """Whether a protocol defines the format. Its servers may omit a field that is null."""
+        return bool(self.envelope)
+
 
 _KSERVE_ENVELOPE = ("$.id", "$.model_name", "$.model_version")
 _OPENAI_ENVELOPE = (

@@ -61,6 +61,8 @@ class Tally:
     def __init__(self, requests: int = 0) -> None:
         self.requests = requests
         self.agreeing = self.differing = self.canary_errors = self.unjudged = 0
+        self.tolerable = 0
+        """The differing responses that differ only in numbers that are no labels."""
         self.failed = 0
         """The requests that failed on at least one side."""
         self.sides = (SideTotals(), SideTotals())
@@ -93,7 +95,10 @@ class Tally:
         self.failed += not all(outcome.successes)
         paths = outcome.first_paths[: MAX_EXAMPLES - len(self.examples)]
         self.examples += [(request.location, path) for path in paths]
-        _merge(self.findings, outcome.findings)
+        found = outcome.findings
+        if outcome.kind is Kind.DIFFERS:
+            self.tolerable += found.agreeing_rows + found.tolerable_rows == found.rows
+        _merge(self.findings, found)
 
     def list_unmatched(self, criteria: Criteria) -> list[str]:
         """Return the ignored fields, and those with a tolerance, that no response had."""
@@ -107,6 +112,9 @@ class Tally:
 def _merge(total: Findings, added: Findings) -> None:
     total.rows += added.rows
     total.agreeing_rows += added.agreeing_rows
+    total.tolerable_rows += added.tolerable_rows
+    for name, distance in added.needed_tolerances.items():
+        total.require_tolerance(name, distance)
     total.difference_count += added.difference_count
     total.distances.counts.update(added.distances.counts)
     total.matched_fields |= added.matched_fields

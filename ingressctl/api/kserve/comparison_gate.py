@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections import Counter
 from itertools import islice
 
-from ingressctl.api.comparison import requests
+from ingressctl.api.comparison import requests, tolerance_advice
 from ingressctl.api.comparison.criteria import Criteria
 from ingressctl.api.comparison.requests import Request, RequestError
 from ingressctl.api.comparison.tally import Tally
@@ -60,6 +60,10 @@ def summarize(verdict: Verdict, tally: Tally, criteria: Criteria) -> Comparison:
     if verdict.result is Result.INCONCLUSIVE:
         parts += [_REMEDIES[verdict.cause]] if verdict.cause else []
         return Comparison("Inconclusive", "; ".join(parts))
+    if numbers := tolerance_advice.describe_differences(tally):
+        parts.append(numbers)
+    if tolerances := tolerance_advice.find_passing(tally, criteria):
+        parts.append(f"it would pass with compare.{tolerance_advice.format_plan_field(tolerances)}")
     if examples := tally.examples[:MAX_EXAMPLES]:
         places = (f"{location} ({_shorten(path)})" for location, path in examples)
         parts.append(f"first at {', '.join(places)}")

@@ -3,11 +3,13 @@
 from __future__ import annotations
 
 import json
+import shlex
 from collections.abc import Iterator, Mapping, Sequence
 from fractions import Fraction
 from itertools import islice, zip_longest
 from typing import Any, NamedTuple
 
+from ingressctl.api.comparison import tolerance_advice
 from ingressctl.api.comparison.criteria import Criteria, format_percent
 from ingressctl.api.comparison.differences import MAX_DISTINCT, Findings
 from ingressctl.api.comparison.field_pairs import Absent
@@ -71,6 +73,7 @@ def _format_text(report: Report) -> Iterator[str]:
         yield ""
     yield from _format_counts(tally, report.criteria)
     yield from _format_changes(findings)
+    yield from _format_tolerance(tally, report.criteria)
     if noise := tally.noise:
         yield (
             f"Sent again to {report.sides[0].tag}: {noise.agreeing} of "
@@ -120,6 +123,15 @@ def _format_changes(findings: Findings) -> Iterator[str]:
             f"Numeric differences: median {median:g}, P99 {p99:g}, largest "
             f"{largest['distance']:g} (line {_format_location(largest)}, {largest['path']})"
         )
+
+
+def _format_tolerance(tally: Tally, criteria: Criteria) -> Iterator[str]:
+    if numbers := tolerance_advice.describe_differences(tally):
+        yield numbers.capitalize()
+    if tolerances := tolerance_advice.find_passing(tally, criteria):
+        flags = " ".join(f"--tolerance {shlex.quote(text)}" for text in tolerances)
+        field = tolerance_advice.format_plan_field(tolerances)
+        yield f"It would pass with {flags} (in a plan's compare, {field})"
 
 
 def _format_location(difference: Mapping[str, Any]) -> str:
@@ -195,6 +207,8 @@ def _to_json(report: Report) -> dict[str, Any]:
         "medianDifference": findings.distances.compute_percentile(50),
         "p99Difference": findings.distances.compute_percentile(99),
         "largestDifference": findings.largest,
+        "differingOnlyInNumbers": tally.tolerable,
+        "passingTolerances": tolerance_advice.find_passing(tally, criteria),
         "noise": tally.noise._asdict() if tally.noise else None,
         "ignoredEnvelopeFields": sorted(findings.differing_envelope),
         "unmatchedFields": tally.list_unmatched(criteria),

@@ -46,6 +46,9 @@ A, B = tensor("a", [1]), tensor("b", [2])
     [
         (v1(1, id=1), v1(1.0, id=2), {}),
         (chat(1), chat(2), {}),
+        (v1({"a": 1, "old": None}), v1({"a": 1, "new": None}), {}),
+        (v1({"a": None}), v1({"b": 0}), {"$.predictions[0].b": None}),
+        (v1(1, None), v1(1), {"$.predictions[1]": None}),
         (v2(A, model_version="1"), v2({**A, "parameters": None}, model_version="2"), {}),
         ({"id": 1, "model": "a"}, {"id": 2, "model": "b"}, {"$.id": 1, "$.model": None}),
         (v1(1, model="a"), v1(1, model="b"), {"$.model": None}),

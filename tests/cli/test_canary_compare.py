@@ -227,16 +227,22 @@ async def test_the_time_is_bounded(compare, received, monkeypatch):
     assert "stopped after 0 of 10" in done.out
 
 
-async def test_a_side_that_keeps_disconnecting_ends_the_run(compare):
+@pytest.mark.parametrize(
+    ("warm_calls", "text"), [(0, "the warm-up failed"), (1, "stopped after 20 of 50")]
+)
+async def test_a_side_that_keeps_disconnecting_ends_the_run(compare, warm_calls, text):
+    calls = itertools.count()
+
     async def disconnect_canary(request):
         response = await GATEWAY(request)
-        if response.headers[VARIANT_HEADER] == "blue":
+        if response.headers[VARIANT_HEADER] == "blue" and next(calls) >= warm_calls:
             request.transport.abort()
         return response
 
     done = await compare(gateway=disconnect_canary, rows=ROWS * 5)
     assert done.code == 3
-    assert "stopped after 20 of 50" in done.out
+    assert text in done.out
+    assert "blue was not judged" in done.err
 
 
 async def test_tls_verifies_the_services_host_at_the_gateways_address(compare, tmp_path):

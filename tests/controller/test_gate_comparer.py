@@ -4,7 +4,9 @@ import asyncio
 import base64
 import contextlib
 import gzip
+import itertools
 import json
+import socket
 from types import SimpleNamespace
 
 import pytest
@@ -69,6 +71,7 @@ async def compare(stable, canary, config_map=None):
         (answer(), answer(status=500), "Failed", "failed only on the canary (status 500)"),
         (answer(status=404), answer(status=404), "Inconclusive", "set compare.path"),
         (answer(status=403), answer(status=403), "Inconclusive", "allow its ServiceAccount"),
+        (answer(), answer(status=403), "Inconclusive", "the controller calls canary.team.svc:"),
         (answer(status=400), answer(status=400), "Inconclusive", "past any transformer"),
     ],
 )
@@ -158,15 +161,33 @@ async def test_models_that_hang_delay_no_other_comparison():
     ("headers", "result"),
     [({}, "Inconclusive"), ({"x-envoy-upstream-service-time": "1"}, "Failed")],
 )
-async def test_only_a_503_from_a_pod_counts_against_the_canary(headers, result, monkeypatch):
-    async def proxy(request):
-        is_canary = request.headers["x-side"] == "canary"
-        return await answer(status=503 if is_canary else 200, **headers)(request)
+async def test_only_a_503_from_a_pod_counts_against_the_canary(headers, result):
+    canary_calls = itertools.count()
 
-    monkeypatch.setattr("ingressctl.cluster.comparison.replay.WARM_UP_PAUSES", ())
+    async def proxy(request):
+        has_failed = request.headers["x-side"] == "canary" and next(canary_calls) > 1
+        return await answer(status=503 if has_failed else 200, **headers)(request)
+
     async with serve(proxy) as address, open_comparer(port=int(address.split(":")[1])) as comparer:
         found = await comparer.compare(OWNER, build_job(address, address))
     assert found.result == result, found
+
+
+async def test_dropped_packets_are_reported_with_their_path_and_a_remedy(monkeypatch):
+    monkeypatch.setattr(gate_comparer, "CONNECT_SECONDS", 0.05)
+    with (
+        socket.create_server(("127.0.0.1", 0), backlog=0) as server,
+        socket.create_connection(server.getsockname()),  # fills the backlog
+    ):
+        port = server.getsockname()[1]
+        job = build_job(f"127.0.0.1:{port}", f"127.0.0.1:{port}")
+        revision = replace(job.stable, headers={"knative-serving-revision": "stable"})
+        async with open_comparer() as comparer:
+            found = await comparer.compare(OWNER, replace(job, stable=revision))
+    reason, path, remedy = found.summary.split("; ")
+    assert reason == "neither version could be reached: connection timed out"
+    assert path == f"the controller calls stable.team.svc:{port}, usually through the activator"
+    assert (found.result, "NetworkPolicy" in remedy) == ("Inconclusive", True)
 
 
 async def test_nothing_passes_without_the_permission_to_list_pods():

@@ -21,6 +21,12 @@ LATENCY_SLACK_SECONDS = 0.005
 
 MIN_RESPONSES_FOR_P99 = 100
 
+UNAVAILABLE_STATUSES = frozenset(
+    {0, HTTPStatus.BAD_GATEWAY, HTTPStatus.SERVICE_UNAVAILABLE, HTTPStatus.GATEWAY_TIMEOUT}
+)
+"""No response, or that of a proxy or a server whose model has not started."""
+_UNREACHED_STATUSES = UNAVAILABLE_STATUSES | {HTTPStatus.UNAUTHORIZED, HTTPStatus.FORBIDDEN}
+
 
 class Result(Enum):
     """The outcome of a comparison, with its name in JSON."""
@@ -32,7 +38,7 @@ class Result(Enum):
 
 
 class Cause(Enum):
-    """The likely configuration error if the stable version answers no request."""
+    """The likely configuration error if a version answers no request."""
 
     CREDENTIALS = auto()
     PATH = auto()
@@ -48,6 +54,8 @@ class Verdict(Record):
     result: Result
     reason: str = ""
     cause: Cause | None = None
+    side: int = 0
+    """The version that `cause` is about, as an index of `Tally.sides`."""
 
 
 _CAUSES = {
@@ -65,14 +73,10 @@ _CAUSES = {
 
 def decide(tally: Tally, criteria: Criteria) -> Verdict:
     """Return the verdict of a finished or interrupted comparison."""
-    stable, canary = tally.sides
     if not tally.compared:
         return Verdict(Result.INCONCLUSIVE, describe_interruption(tally) or "there is no request")
-    if not stable.successes:
-        reason = f"the stable version answered no request: {_describe_failures(stable)}"
-        return Verdict(Result.INCONCLUSIVE, reason, diagnose(stable))
-    if not canary.has_responded:  # it may be starting, or a network policy may be in the way
-        return Verdict(Result.INCONCLUSIVE, f"the canary did not respond: {canary.last_failure}")
+    if unanswered := _check_sides(*tally.sides):
+        return unanswered
     if reason := _check_errors(tally, criteria):
         return Verdict(Result.CANARY_FAILS, reason)
     if reason := _check_agreement(tally, criteria, unknown_agree=True):
@@ -86,12 +90,31 @@ def decide(tally: Tally, criteria: Criteria) -> Verdict:
     return Verdict(Result.PASSED)
 
 
+def _check_sides(stable: SideTotals, canary: SideTotals) -> Verdict | None:
+    """Requests that did not reach a model say nothing about it."""
+    if not _is_reached(stable):
+        who = "the stable version could not" if _is_reached(canary) else "neither version could"
+        reason = f"{who} be reached: {_describe_failures(stable)}"
+        return Verdict(Result.INCONCLUSIVE, reason, diagnose(stable))
+    if not _is_reached(canary):
+        reason = f"the canary could not be reached: {_describe_failures(canary)}"
+        return Verdict(Result.INCONCLUSIVE, reason, diagnose(canary), side=1)
+    if not stable.successes:
+        reason = f"the stable version answered no request: {_describe_failures(stable)}"
+        return Verdict(Result.INCONCLUSIVE, reason, diagnose(stable))
+    return None
+
+
+def _is_reached(side: SideTotals) -> bool:
+    return not _UNREACHED_STATUSES.issuperset(side.statuses)
+
+
 def diagnose(side: SideTotals) -> Cause | None:
     """Return the likely reason for the errors of a side that has no success."""
     ((status, _),) = side.statuses.most_common(1)
     if HTTPStatus.MULTIPLE_CHOICES <= status < HTTPStatus.BAD_REQUEST:
         return Cause.REDIRECT
-    if status and side.last_failure:  # the responses are too large
+    if status not in _CAUSES and side.last_failure:  # the responses are too large
         return None
     return _CAUSES.get(status, Cause.BODY)
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections import Counter
+from collections.abc import Sequence
 from itertools import islice
 
 from ingressctl.api.comparison import requests, tolerance_advice
@@ -10,7 +11,7 @@ from ingressctl.api.comparison.criteria import Criteria
 from ingressctl.api.comparison.requests import Request, RequestError
 from ingressctl.api.comparison.tally import Tally
 from ingressctl.api.comparison.verdict import Cause, Result, Verdict
-from ingressctl.api.kserve.rollouts import Comparison
+from ingressctl.api.kserve.rollouts import ComparedBackend, Comparison
 from ingressctl.api.refs import Raw
 
 MAX_REQUESTS = 10_000
@@ -18,10 +19,14 @@ MAX_REQUEST_BYTES = 4 << 20
 """The size of all requests together, after decompression."""
 MAX_EXAMPLES, MAX_PATH_LENGTH = 3, 80
 
-_CHECK_NETWORK = "check that the mesh and the NetworkPolicies let the controller call the model"
+_CHECK_NETWORK = (
+    "check that the model has started, and run ingressctl check to find a NetworkPolicy or a mesh "
+    "policy on that path"
+)
 _REMEDIES = {
-    Cause.CREDENTIALS: "the controller sends no credentials, so allow its ServiceAccount",
-    Cause.PATH: "set compare.path",
+    Cause.CREDENTIALS: "the controller sends no credentials, so allow its ServiceAccount, or "
+    "remove compare from the plan; ingressctl check names the policy",
+    Cause.PATH: "set compare.path, or run ingressctl check to find an authorizer on that path",
     Cause.REDIRECT: "redirects are not followed, so set compare.path",
     Cause.BODY: "the requests go straight to the component, past any transformer",
     Cause.UNAVAILABLE: _CHECK_NETWORK,
@@ -52,14 +57,28 @@ def select_component(loaded: list[Request], component: str) -> list[Request]:
     return [request for request in loaded if request.component in (component, "")]
 
 
-def summarize(verdict: Verdict, tally: Tally, criteria: Criteria) -> Comparison:
-    """Describe a result for the status, with counts, line numbers and paths but no values."""
+def describe_connection(backend: ComparedBackend, *, has_sidecar: bool) -> str:
+    """Return how the controller's requests travel to a version."""
+    client = "the controller's sidecar" if has_sidecar else "the controller"
+    is_revision = "knative-serving-revision" in backend.headers
+    path = "usually through the activator" if is_revision else "without a gateway"
+    return f"{client} calls {backend.host}:{backend.port}, {path}"
+
+
+def summarize(
+    verdict: Verdict, tally: Tally, criteria: Criteria, connections: Sequence[str] = ("", "")
+) -> Comparison:
+    """Describe a result for the status, with counts, line numbers and paths but no values.
+
+    `connections` has the result of `describe_connection` for each side.
+    """
     if verdict.result is Result.PASSED:
         return Comparison("Passed", f"{tally.agreeing} of {tally.compared} responses agree")
     parts = [verdict.reason]
     if verdict.result is Result.INCONCLUSIVE:
-        parts += [_REMEDIES[verdict.cause]] if verdict.cause else []
-        return Comparison("Inconclusive", "; ".join(parts))
+        if verdict.cause:
+            parts += (connections[verdict.side], _REMEDIES[verdict.cause])
+        return Comparison("Inconclusive", "; ".join(filter(None, parts)))
     if numbers := tolerance_advice.describe_differences(tally):
         parts.append(numbers)
     if tolerances := tolerance_advice.find_passing(tally, criteria):

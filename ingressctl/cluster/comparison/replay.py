@@ -6,7 +6,7 @@ import asyncio
 from collections import deque
 from collections.abc import Awaitable, Callable, Iterable, Iterator, Sequence
 from http import HTTPStatus
-from itertools import chain, islice
+from itertools import chain, cycle, islice
 from typing import Protocol, TypeVar
 
 from ingressctl.api.comparison import differences, verdict
@@ -16,7 +16,7 @@ from ingressctl.api.comparison.listing import Listing
 from ingressctl.api.comparison.requests import MAX_BODY_BYTES, Request
 from ingressctl.api.comparison.responses import Response
 from ingressctl.api.comparison.tally import Noise, Tally
-from ingressctl.api.comparison.verdict import Cause, Verdict
+from ingressctl.api.comparison.verdict import UNAVAILABLE_STATUSES, Cause, Verdict
 from ingressctl.api.records import Record
 from ingressctl.cluster.comparison.pacing import CANARY, STABLE, Pacer, Send
 from ingressctl.cluster.comparison.worker import Worker, WorkerError
@@ -26,6 +26,9 @@ __all__ = ["CANARY", "STABLE", "Bounds", "Listener", "Replay", "Send"]
 
 WARM_UP_PAUSES = (0.25, 0.5, 1, 2, 4)
 """The seconds between the attempts to get a first response from a side that is starting."""
+
+WARM_UP_SAMPLES = 3
+"""The attempts take turns with this many requests, because a running model may fail on one."""
 
 KEEP_WARM_SECONDS = 3.0
 """Half of the shortest idle time after which Knative scales a revision to zero."""
@@ -40,7 +43,6 @@ recognize a wrong key or path, which do not depend on the body."""
 
 NOISE_SAMPLE = 20
 
-_STARTING = (0, HTTPStatus.BAD_GATEWAY, HTTPStatus.SERVICE_UNAVAILABLE, HTTPStatus.GATEWAY_TIMEOUT)
 _UNANSWERED = (0, HTTPStatus.TOO_MANY_REQUESTS)
 
 _T = TypeVar("_T")
@@ -100,16 +102,21 @@ class Replay:
         return verdict.decide(tally, self._criteria)
 
     async def _compare_all(self, requests: Iterator[Request]) -> str:
-        """Return why the run stopped early, or "". The responses of the warm-up are discarded."""
-        first = next(requests, None)
-        if first is None:
+        """Return why the run stopped early, or "". A warm-up that succeeds is not counted."""
+        samples = list(islice(requests, WARM_UP_SAMPLES))
+        if not samples:
             return ""
-        warm_up = await self._warm_up(first, lambda side: self.pacer.send(side, first))
-        if not any(response.status or response.is_timeout for response in warm_up):
-            await self._record(first, warm_up)
-            return "neither version can be reached"  # waiting does not correct an address
-        await self._warm_up(first, lambda side: self._wait_for_start(side, first, warm_up[side]))
-        return await self._compare_in_order(chain([first], requests))
+        first = samples[0]
+        responses = await self._warm_up(first, lambda side: self.pacer.send(side, first))
+        # If both connections fail, the address or the network is wrong, and waiting will not help.
+        if any(response.status or response.is_timeout for response in responses):
+            responses = await self._warm_up(
+                first, lambda side: self._wait_for_start(side, samples, responses[side])
+            )
+        if any(response.status in UNAVAILABLE_STATUSES for response in responses):
+            await self._record(first, responses)
+            return "the warm-up failed"
+        return await self._compare_in_order(chain(samples, requests))
 
     async def _compare_in_order(self, requests: Iterator[Request]) -> str:
         pending: deque[tuple[Request, asyncio.Task[list[Response]]]] = deque()
@@ -144,9 +151,11 @@ class Replay:
         finally:
             await cancel_all(keepers)
 
-    async def _wait_for_start(self, side: int, request: Request, response: Response) -> Response:
-        for seconds in WARM_UP_PAUSES:
-            if response.status not in _STARTING:
+    async def _wait_for_start(
+        self, side: int, samples: Sequence[Request], response: Response
+    ) -> Response:
+        for seconds, request in zip(WARM_UP_PAUSES, cycle(reversed(samples))):
+            if response.status not in UNAVAILABLE_STATUSES:
                 break
             await asyncio.sleep(seconds)
             response = await self.pacer.send(side, request)

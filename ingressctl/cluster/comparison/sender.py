@@ -55,6 +55,7 @@ class Sender:
         max_bytes: int = MAX_BODY_BYTES,
         *,
         reuses_connections: bool = True,
+        connect_seconds: float | None = None,
     ) -> None:
         self.endpoints = endpoints
         self._response_seconds, self._max_bytes = response_seconds, max_bytes
@@ -66,7 +67,7 @@ class Sender:
         self._session = aiohttp.ClientSession(
             connector=connector,
             cookie_jar=aiohttp.DummyCookieJar(),
-            timeout=aiohttp.ClientTimeout(total=response_seconds),
+            timeout=aiohttp.ClientTimeout(total=response_seconds, sock_connect=connect_seconds),
         )
 
     async def __aenter__(self) -> Self:
@@ -88,6 +89,8 @@ class Sender:
         """Send a request once, and return the response or the reason that there is none."""
         try:
             return await self._exchange(endpoint, method, path, content)
+        except aiohttp.ConnectionTimeoutError:
+            return Response(0, failure="connection timed out", is_unreachable=True)
         except TimeoutError:
             failure = f"no response within {self._response_seconds or 0:g}s"
             return Response(0, failure=failure, is_timeout=True)

@@ -30,6 +30,8 @@ LOG = logging.getLogger("ingressctl.run")
 
 REQUESTS_PER_SECOND = 200
 """The rate of all comparisons together, which leaves most of the event loop to reconciles."""
+CONNECT_SECONDS = 10.0
+"""A NetworkPolicy drops packets. Without this timeout, that would look like a slow start."""
 MAX_SMALL, MAX_SMALL_PER_NAMESPACE = 100, 25
 MAX_LARGE, MAX_LARGE_PER_NAMESPACE = 4, 2
 SMALL_RESPONSE_BYTES, LARGE_RESPONSE_BYTES = 64 << 10, 4 << 20
@@ -140,6 +142,7 @@ class GateComparer:
             (self._build_endpoint(job.stable, job), self._build_endpoint(job.canary, job)),
             response_seconds=spec.response_timeout.total_seconds(),
             max_bytes=SMALL_RESPONSE_BYTES if is_small else LARGE_RESPONSE_BYTES,
+            connect_seconds=CONNECT_SECONDS,
         )
 
         async def send(side: int, request: Request) -> Response:
@@ -156,7 +159,11 @@ class GateComparer:
         replay = Replay(send, criteria, bounds, self._worker)
         async with sender:
             verdict = await replay.run(requests, len(requests))
-        result = comparison_gate.summarize(verdict, replay.tally, criteria)
+        connections = [
+            comparison_gate.describe_connection(backend, has_sidecar=bool(self._mesh_proxy_port))
+            for backend in (job.stable, job.canary)
+        ]
+        result = comparison_gate.summarize(verdict, replay.tally, criteria, connections)
         return replace(result, summary=f"{result.summary}; {skipped}") if skipped else result
 
     async def _take_turn(self, namespace: str) -> None:

@@ -12,6 +12,7 @@ from ingressctl.cli.canary.compare.flags import CompareFlags
 from ingressctl.cli.canary.compare.report import Report
 from ingressctl.cli.canary.compare.sides import Side
 from ingressctl.cli.exit_status import Problem
+from ingressctl.cluster.comparison.replay import CANARY
 from ingressctl.cluster.comparison.sender import Endpoint
 from ingressctl.core import naming
 from ingressctl.core.routing import service_protocols
@@ -38,7 +39,7 @@ def explain_setup(
 ) -> Problem | None:
     """Return the likely mistake if the stable version answered no request."""
     cause, side = report.verdict.cause, report.sides[0]
-    if cause is None:
+    if cause is None or report.verdict.side == CANARY:
         return None
     stable, canary = report.tally.sides
     remedy = _REMEDIES[cause]
@@ -76,6 +77,11 @@ def list_warnings(report: Report, flags: CompareFlags) -> Iterator[str]:
             f"{stable.tag} answers the same request differently each time, so differences may not "
             "come from the canary; set temperature 0 and a seed in the requests, or use "
             "--tolerance, --ignore-field or --status-only"
+        )
+    if report.verdict.side == CANARY:
+        yield (
+            f"{report.sides[CANARY].tag} was not judged; if it is still starting, try again or "
+            "raise --response-timeout, and otherwise run ingressctl check"
         )
     is_inconclusive = report.verdict.result is Result.INCONCLUSIVE
     if is_inconclusive and 0 < tally.sides[0].successes < tally.compared:

@@ -12,7 +12,7 @@ from ingressctl.api.comparison.criteria import Criteria
 from ingressctl.api.comparison.listing import Listing, list_secrets
 from ingressctl.api.comparison.requests import describe_skipped
 from ingressctl.api.comparison.tally import Tally
-from ingressctl.api.comparison.verdict import Cause, Result
+from ingressctl.api.comparison.verdict import Result
 from ingressctl.cli import exit_status, options
 from ingressctl.cli.canary.compare import advice, endpoints, old_pods, report, sides
 from ingressctl.cli.canary.compare.difference_log import DifferenceLog
@@ -109,7 +109,7 @@ def _compare(
     if on_cluster and result.verdict.result is Result.PASSED:
         _require_unchanged(selection, sides.get_fingerprint(state, pair))
     problem = advice.explain_setup(result, state, addresses[0], next(iter(job.requests)))
-    if result.verdict.cause is not Cause.UNREACHABLE or result.tally.sides[1].has_responded:
+    if not problem or any(side.has_responded for side in result.tally.sides):
         report.print_report(result, output_format, printer)
     for warning in advice.list_warnings(result, flags):
         printer.warn(f"{printer.paint_stderr('yellow', 'warning:')} {warning}")

@@ -56,6 +56,24 @@ async def test_a_cold_start_counts_for_nothing(cold):
     assert found.result is Result.PASSED
 
 
+@pytest.mark.parametrize("cold", [Response(0, seconds=60, is_timeout=True), Response(504, b"", 60)])
+@pytest.mark.parametrize(("late", "name"), [(STABLE, "the stable version"), (CANARY, "the canary")])
+async def test_a_version_that_starts_after_the_warm_up_is_not_judged(cold, late, name):
+    found = await Versions(
+        lambda side, _, at: cold if side == late and at < 480 else RIGHT
+    ).compare()
+    assert (found.result, found.side) == (Result.INCONCLUSIVE, late)
+    assert found.reason.startswith(f"{name} could not be reached")
+
+
+async def test_a_canary_that_fails_only_the_first_request_is_judged():
+    versions = Versions(
+        lambda side, line, _: Response(502) if side == CANARY and not line else RIGHT
+    )
+    assert (await versions.compare()).result is Result.CANARY_FAILS
+    assert versions.tally.compared == 30
+
+
 @pytest.mark.parametrize("concurrency", [1, 64])
 @pytest.mark.parametrize(
     "refusal", [(429, {}), (429, {"retry-after": "1"}), (503, {"retry-after": "1"})]
@@ -90,7 +108,7 @@ async def test_nothing_is_sent_during_a_requested_wait():
 )
 async def test_an_endless_refusal_ends(status, wait, result):
     refusal = Response(status, headers={"retry-after": wait})
-    versions = Versions(lambda side, *_: refusal if side == CANARY else RIGHT)
+    versions = Versions(lambda side, line, _: refusal if side == CANARY and line else RIGHT)
     assert (await versions.compare(100)).result is result
     assert versions.calls[-1][2] < 30
 

@@ -89,3 +89,21 @@ chart was installed without `mesh.mode`.
 Fix: Set the chart value `mesh.mode`, which exempts the port. If you set `excludeInboundPorts`
 yourself, keep the webhook port in it.
 """
+
+COMPARISON_BLOCKED = define(
+    "IC5906",
+    "warning",
+    "policy blocks a rollout's comparison",
+    "the plan's comparison may not reach the model: {problem}",
+    "{remedy}",
+)
+"""Cause: A rollout plan has `compare`, and a policy on the path from the controller to the model
+blocks its requests or asks for credentials. Each attempt is then inconclusive, and no new model
+gets traffic. In Knative mode, the path usually leads through the activator. The level is lowered
+to `info` if the result depends on an `ipBlock` or on unknown labels.
+
+Example: Kubeflow's NetworkPolicies admit only its gateways to Knative's activator.
+
+Fix: Follow the `help` line. Do not exempt the activator from a policy that checks credentials,
+because it also forwards the requests of clients. See docs/reference/rollouts.md.
+"""

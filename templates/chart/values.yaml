@@ -385,6 +385,10 @@ networkPolicy:
   # -- NetworkPolicy peers (`from`) that may scrape the metrics of the controller, the activator and
   # the gateway, which name every team's services. Empty allows all sources.
   metricsFrom: []
+  # -- Admit the controller to Knative's own activator, for the comparisons of rollout plans. Null does
+  # so if Helm finds Kubeflow's policy for the activator. Set true only if another NetworkPolicy selects
+  # the activator, because the first one to do so blocks all other clients.
+  knativeActivator: null
 
 serviceMonitor:
   # -- Create a ServiceMonitor. Its CRD must be installed.

@@ -124,7 +124,7 @@ GIVEN_ONLY_WHERE_READ = {
     "providers/contour/provider.py",
     "reconcile/served/forwarding.py",
     # These turn off a setting that is in effect.
-    "plan/explain/checks/mesh_path.py",
+    "plan/traffic/checks/comparison_path.py",
     "sources/kserve/inferenceservice/in_cluster.py",
 }
 ADVICE = re.compile(

@@ -44,6 +44,15 @@ FILES = {
     "empty.yaml": "",
 }
 EXPECTED_FAILURES = {
+    **dict.fromkeys(
+        (
+            "activator-policy-blocks-plan",
+            "plan-behind-activator-false-denial",
+            "plan-needs-credentials",
+        ),
+        "once a Knative Service turns on the simulation of Serving, the component of a new service "
+        "with a plan loses its assumed status, so explain calls its model unknown",
+    ),
     "named-runtime-not-in-input": (
         "once the files have any runtime, a named one that they lack counts as misspelled"
     ),

@@ -9,7 +9,7 @@ import pytest
 from e2e import charts, terminal
 from e2e.addons import chart, istio, manifests
 from e2e.bed import bed as beds
-from e2e.bed import poll
+from e2e.bed import helm, poll
 from e2e.terminal import Terminal
 from ingressctl.api.kserve import configmaps
 
@@ -135,6 +135,29 @@ def test_the_chart_finds_kserve_in_kubeflows_namespace(bed, shell):
         shell.run(f"{instead} --set ignoreKServe=true")
     finally:
         shell.run("kubectl delete deployments,configmaps --all -n kubeflow")
+
+
+def test_the_chart_opens_knatives_activator_only_where_it_is_isolated(bed, shell):
+    values = helm.CHART / "values" / "rollouts.yaml"
+    render = f"helm template ingressctl {helm.CHART} -n ingressctl -f {values} --dry-run=server"
+    forced = f"{render} --set networkPolicy.knativeActivator=true"
+    metadata = {"name": "allow-istio-gateways-to-activator", "namespace": "knative-serving"}
+    policy = {"apiVersion": "networking.k8s.io/v1", "kind": "NetworkPolicy", "metadata": metadata}
+    bed.apply(
+        json.dumps(
+            {"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": "knative-serving"}}
+        )
+    )
+    assert "ingressctl-comparisons" not in shell.run(render)
+    assert "has no NetworkPolicy" in shell.run(f"! {forced} 2>&1")
+    bed.apply(
+        json.dumps({**policy, "spec": {"podSelector": {"matchLabels": {"app": "activator"}}}})
+    )
+    try:
+        assert "ingressctl-comparisons" in shell.run(render)
+        assert "ingressctl-comparisons" in shell.run(forced)
+    finally:
+        shell.run(f"kubectl delete networkpolicy {metadata['name']} -n knative-serving")
 
 
 def test_as_the_network_layer_of_knative(shell, install):

@@ -22,12 +22,21 @@ def is_in_path(namespace: str, revision: str, snapshot: Snapshot) -> bool | None
 
 def is_always_in_path(service: Ref, reader: Reader) -> bool:
     """Return whether a Service is that of a revision which gateways never connect to directly."""
+    return _get_burst_capacity(service, reader) in ("-1", "-1.0")
+
+
+def is_only_for_cold_starts(service: Ref, reader: Reader) -> bool:
+    """Return whether a revision's Service leads to its pods whenever it has any."""
+    return _get_burst_capacity(service, reader) in ("0", "0.0")
+
+
+def _get_burst_capacity(service: Ref, reader: Reader) -> str:
     owner = knative_services.find_revision_owner(service, reader.snapshot)
     if owner is None:
-        return False
+        return ""
     annotations = Annotations(annotations_of(get_mapping(owner, "spec", "template")))
     default = reader.config(reader.settings.knative_namespace, autoscaler_config.NAME, _CAPACITY)
-    return (annotations.get(_CAPACITY) or default or "").strip() in ("-1", "-1.0")
+    return (annotations.get(_CAPACITY) or default or "").strip()
 
 
 def format_path(uses_activator: bool | None) -> str:

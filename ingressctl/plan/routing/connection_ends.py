@@ -151,6 +151,14 @@ class Server(NamedTuple):
     port: Port
 
 
+def find_activator_server(reader: Reader) -> Server:
+    """Describe the activator as the receiver of a revision's HTTP requests."""
+    pods = find_activator(reader).pods
+    templates = pod_templates.find(pods.labels, reader, pods.namespace)
+    declared = _find_port(templates[0], ports.HTTP) if templates else None
+    return Server(pods, declared or Port(ports.HTTP))
+
+
 def list_servers(service: Ref, port: int, reader: Reader) -> list[Server]:
     """Describe each workload behind a Service, with the container port behind `port`."""
     namespace = service.namespace

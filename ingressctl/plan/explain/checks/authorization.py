@@ -120,6 +120,17 @@ def find_total_denial(pods: Workload, caller: str, reader: Reader, port: int = 0
         port=port,
         is_ambient=_is_ambient(pods, reader),
     )
+    return _find_denial(policies, call)
+
+
+def find_anonymous_denial(pods: Workload, call: RequestAttributes, reader: Reader) -> Ref | None:
+    """Return a policy that denies a call without credentials, or leaves it to an authorizer."""
+    policies = _list_policies(pods, reader)
+    external = (ref_of(policy) for policy, result in _evaluate(policies, "CUSTOM", call) if result)
+    return next(external, None) or _find_denial(policies, call)
+
+
+def _find_denial(policies: Attached, call: RequestAttributes) -> Ref | None:
     denials = [ref_of(policy) for policy, result in _evaluate(policies, "DENY", call) if result]
     if _is_allowed(policies, call) is False:
         denials += (ref for ref, _ in _list_requirements(policies))

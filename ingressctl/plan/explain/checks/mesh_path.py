@@ -16,7 +16,6 @@ from ingressctl.core.kinds import (
 )
 from ingressctl.core.model import WeightedBackend
 from ingressctl.core.results.outcome import Finding
-from ingressctl.core.routing import headless
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.checks import get_spec
 from ingressctl.extensions.second_hop import envoy_hop
@@ -31,7 +30,7 @@ from ingressctl.providers.istio.mesh import Pods
 from ingressctl.providers.istio.workloads import ROOT_NAMESPACE, Workload
 from ingressctl.reconcile.resources.kinds import INFERENCE_SERVICE
 
-_JOIN_MESH = "set the chart's mesh.mode to sidecar or ambient"
+JOIN_MESH = "set the chart's mesh.mode to sidecar or ambient"
 _USE_WAYPOINT = (
     "in ambient mode only a waypoint can match HTTP fields; attach the policy to one with "
     "targetRefs, or to the gateway's pods"
@@ -49,9 +48,9 @@ def check_istio_hop(
     service: Ref, split: WeightedBackend, caller: str, proxy: Workload, reader: Reader
 ) -> Iterator[Finding]:
     """Check the connection from an Istio proxy. `caller` is its namespace, or "" if unknown."""
-    pods = _find_pods(service, reader)
+    pods = find_pods(service, reader)
     if caller and not activator_path.is_always_in_path(service, reader):
-        yield from _check_authorization(pods, caller, "the gateway", reader)
+        yield from check_authorization(pods, caller, "the gateway", reader)
     host = naming.internal_host(service.name, service.namespace, reader.settings.cluster_domain)
     client = caller or ROOT_NAMESPACE
     rule = mesh.find_destination_rule(host, service.namespace, client, proxy, reader, split.subset)
@@ -71,12 +70,12 @@ def check_envoy_hop(service: Ref, reader: Reader) -> Iterator[Finding]:
     """Check the connection from the built-in gateway, which has a sidecar only as a second hop."""
     if activator_path.is_always_in_path(service, reader):
         return  # `check_activator_hops` covers the connections that are made instead
-    pods, is_second_hop = _find_pods(service, reader), envoy_hop.load(reader) is not None
-    gateways = _list_deployments("gateway", reader)
+    pods, is_second_hop = find_pods(service, reader), envoy_hop.load(reader) is not None
+    gateways = list_deployments("gateway", reader)
     if caller := find_envoy_caller(reader):
-        yield from _check_authorization(pods, caller, "the built-in gateway", reader)
+        yield from check_authorization(pods, caller, "the built-in gateway", reader)
     elif (gateways or not is_second_hop) and (policy := mesh.find_strict_policy(pods, reader)):
-        remedy = _JOIN_MESH if is_second_hop else _AVOID_SIDECAR
+        remedy = JOIN_MESH if is_second_hop else _AVOID_SIDECAR
         yield _report_plain_text(policy, "the built-in gateway", service, remedy)
 
 
@@ -89,7 +88,7 @@ def find_istio_caller(entry: str, reader: Reader) -> str:
 def find_envoy_caller(reader: Reader) -> str:
     """Return the namespace as which the built-in gateway calls pods, or "" outside the mesh."""
     modes = ("ambient", "sidecar") if envoy_hop.load(reader) else ("ambient",)
-    gateways = map(Pods.of, _list_deployments("gateway", reader))
+    gateways = map(Pods.of, list_deployments("gateway", reader))
     return next(
         (gateway.namespace for gateway in gateways if mesh.get_mode(gateway, reader) in modes), ""
     )
@@ -101,46 +100,27 @@ def check_activator_hops(revision: Ref, caller: str, reader: Reader) -> Iterator
     if activator is None:
         return
     ref, source = ref_of(activator), Pods.of(activator)
-    is_own = bool(_list_deployments("activator", reader))
-    target, mode = _find_pods(revision, reader), mesh.get_mode(source, reader)
+    is_own = bool(list_deployments("activator", reader))
+    target, mode = find_pods(revision, reader), mesh.get_mode(source, reader)
     if mode == "outside" and (policy := mesh.find_strict_policy(target, reader)):
-        remedy = _JOIN_MESH if is_own else f"enable sidecar injection in namespace {ref.namespace}"
+        remedy = JOIN_MESH if is_own else f"enable sidecar injection in namespace {ref.namespace}"
         yield _report_plain_text(policy, f"the activator ({ref})", revision, remedy)
     elif mode != "unknown":
         identity = "" if mode == "outside" else ref.namespace
-        yield from _check_authorization(target, identity, "the activator", reader)
+        yield from check_authorization(target, identity, "the activator", reader)
     if caller:
         remedy = f"add namespace {caller} to the chart's mesh.allowFrom" if is_own else ""
-        yield from _check_authorization(source, caller, "the gateway", reader, remedy, ports.HTTP)
-
-
-def check_comparison_hop(service: Ref, owner: Ref, reader: Reader) -> Iterator[Finding]:
-    """Check the connection from the controller to a Service that a rollout compares."""
-    target = _find_pods(service, reader)
-    for controller in map(Pods.of, _list_deployments("controller", reader)):
-        mode, client = mesh.get_mode(controller, reader), "the controller's comparison"
-        policy = mesh.find_strict_policy(target, reader)
-        if mode == "outside" and policy:
-            problem = f"the controller is outside the mesh, and {policy} requires mutual TLS"
-            yield Finding.of(
-                codes.COMPARISON_CANNOT_RUN, owner, policy, problem=problem, remedy=_JOIN_MESH
-            )
-        elif mode != "unknown":
-            identity = "" if mode == "outside" else controller.namespace
-            yield from _check_authorization(target, identity, client, reader)
-        if mode == "sidecar" and headless.is_headless(reader.get(service)):
-            problem = f"the controller's sidecar cannot forward requests to the headless {service}"
-            remedy = "set service.serviceClusterIPNone to false"
-            yield Finding.of(codes.COMPARISON_CANNOT_RUN, owner, problem=problem, remedy=remedy)
+        yield from check_authorization(source, caller, "the gateway", reader, remedy, ports.HTTP)
 
 
 def find_activator(reader: Reader) -> Raw | None:
     """Return the Deployment of the chart's activator, or else of Knative's."""
     knative = Ref(*DEPLOYMENT, reader.settings.knative_namespace, "activator")
-    return next(iter(_list_deployments("activator", reader)), None) or reader.get(knative)
+    return next(iter(list_deployments("activator", reader)), None) or reader.get(knative)
 
 
-def _list_deployments(component: str, reader: Reader) -> list[Raw]:
+def list_deployments(component: str, reader: Reader) -> list[Raw]:
+    """Return the Deployments of one of the chart's components."""
     return list(reader.list(DEPLOYMENT, None, controllers.build_labels(component)))
 
 
@@ -149,9 +129,10 @@ def _report_plain_text(policy: Ref, client: str, service: Ref, remedy: str) -> F
     return Finding.of(codes.CLIENT_OUTSIDE_STRICT_MESH, policy, policy=str(policy), **arguments)
 
 
-def _check_authorization(
+def check_authorization(
     pods: Pods, caller: str, client: str, reader: Reader, remedy: str = "", port: int = 0
 ) -> Iterator[Finding]:
+    """Report a policy that denies all predictions from a namespace, or "" for outside the mesh."""
     if mesh.get_mode(pods, reader) not in ("sidecar", "ambient"):
         return
     if policy := authorization.find_total_denial(pods.workload, caller, reader, port):
@@ -164,11 +145,11 @@ def _check_authorization(
             policy=str(policy),
             client=f"{client} in namespace {caller}" if caller else client,
             namespace=pods.namespace,
-            remedy=remedy or (allow if caller else _JOIN_MESH),
+            remedy=remedy or (allow if caller else JOIN_MESH),
         )
 
 
-def _find_pods(service: Ref, reader: Reader) -> Pods:
+def find_pods(service: Ref, reader: Reader) -> Pods:
     """Describe a Service's pods from their Deployment, or else from the spec that asks for them."""
     namespace, name = service.namespace, service.name
     selector = get_spec(reader.get(service) or {}).get("selector") or {}

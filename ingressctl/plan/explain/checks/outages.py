@@ -158,9 +158,21 @@ def _is_tunneled(
 def _check_connection(
     client: connection_ends.Client, service: Ref, port: int, reader: Reader
 ) -> Outage | None:
+    return check_servers(
+        client, connection_ends.list_servers(service, port, reader), service, reader
+    )
+
+
+def check_servers(
+    client: connection_ends.Client,
+    targets: list[connection_ends.Server],
+    service: Ref,
+    reader: Reader,
+) -> Outage | None:
+    """Evaluate the NetworkPolicies between a client and the pods that a Service leads to."""
     servers = [
         (pods, _TUNNEL_PORT if _is_tunneled(client, pods, reader) else pod_port)
-        for pods, pod_port in connection_ends.list_servers(service, port, reader)
+        for pods, pod_port in targets
     ]
     verdicts = [network_policies.evaluate(client.pods, *server, reader) for server in servers]
     if all(verdict.is_admitted for verdict in verdicts):

@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ingressctl.api.knative import names
-from ingressctl.api.kserve import inferenceservices, rollouts
 from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.core.kinds import DEPLOYMENT, KNATIVE_SERVICE, SERVICE
 from ingressctl.core.model import Service
@@ -25,7 +24,6 @@ def check(context: CheckContext) -> Iterator[Finding]:
         yield from _check_backends(context)
         yield from _check_revisions(context)
         yield from _check_webhooks(context)
-        yield from _check_comparisons(context)
 
 
 def _check_backends(context: CheckContext) -> Iterator[Finding]:
@@ -58,14 +56,6 @@ def _check_revisions(context: CheckContext) -> Iterator[Finding]:
         revision = Ref(*SERVICE, ref.namespace, latest or names.build_revision_name(ref.name))
         for caller in sorted(callers | _list_hop_callers(ref, context)):
             yield from mesh_path.check_activator_hops(revision, caller, reader)
-
-
-def _check_comparisons(context: CheckContext) -> Iterator[Finding]:
-    """The predictor stands for its canary, so that a plan is checked before it has one."""
-    for ref, obj in context.list_objects(inferenceservices.KIND):
-        if rollouts.read_compare(obj) and (model := inferenceservices.parse_lenient(obj)):
-            service = Ref(*SERVICE, ref.namespace, model.object_name("predictor"))
-            yield from mesh_path.check_comparison_hop(service, ref, context.reader)
 
 
 def _list_hop_callers(service: Ref, context: CheckContext) -> set[str]:

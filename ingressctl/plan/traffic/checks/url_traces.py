@@ -22,6 +22,7 @@ from ingressctl.plan.routing import predicted_routes, proxy_routes, references
 from ingressctl.plan.routing.host_tables import HostTables
 from ingressctl.plan.simulate.engine import Simulation
 from ingressctl.plan.traffic.checks import (
+    comparison_path,
     detached_policies,
     envoy_gateway_checks,
     exposed_services,
@@ -60,6 +61,7 @@ _SYMPTOM_CODES = frozenset({codes.REQUEST_FAILS, codes.BACKEND_NOT_IN_INPUT})
 
 _PATH_CHECKS = (
     mesh_checks.check,
+    comparison_path.check,
     envoy_gateway_checks.check,
     partial_protection.check,
     detached_policies.check,

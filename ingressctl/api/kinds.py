@@ -3,6 +3,7 @@
 CONFIG_MAP = ("", "ConfigMap")
 NAMESPACE = ("", "Namespace")
 POD = ("", "Pod")
+RESOURCE_QUOTA = ("", "ResourceQuota")
 SECRET = ("", "Secret")
 SERVICE = ("", "Service")
 DEPLOYMENT = ("apps", "Deployment")

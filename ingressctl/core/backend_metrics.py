@@ -58,8 +58,7 @@ def report_missing_prometheus(service: Ref, plan: Plan) -> Iterator[Finding]:
             service,
             path=PLAN_PATH,
             gate=gate.title,
-            problem="the controller has no --prometheus-url, so every check is inconclusive "
-            "and a healthy canary is rolled back",
+            problem="the controller has no --prometheus-url, so a new model gets no traffic",
             remedy="set the chart value prometheusUrl, or remove the gate",
         )
 

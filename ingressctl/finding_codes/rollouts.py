@@ -418,7 +418,7 @@ KSERVE_IGNORES_ROLLOUT = define(
     "IC7218",
     "warning",
     "KServe does not follow the rollout",
-    "the rollout has halted, because KServe has not acted on the request to {action}",
+    "the rollout has halted, after two minutes of waiting for {action}",
     "{remedy}",
 )
 """Cause: For two minutes, KServe has not applied the service's spec, its `canaryTrafficPercent` or

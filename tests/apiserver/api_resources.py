@@ -36,6 +36,7 @@ _OTHERS = (
     Kind("apps", "ReplicaSet", "replicasets", ("v1",)),
     Kind("coordination.k8s.io", "Lease", "leases", ("v1",)),
     Kind("", "Pod", "pods", ("v1",)),
+    Kind("", "ResourceQuota", "resourcequotas", ("v1",)),
     Kind("", "ServiceAccount", "serviceaccounts", ("v1",)),
     Kind("events.k8s.io", "Event", "events", ("v1",)),
     Kind("", "Secret", "secrets", ("v1",)),

@@ -292,6 +292,7 @@ INTERNAL_KEYS = frozenset(
         "port-name",
         "private-tags",
         "provisional-hosts",
+        "pinned-revision",
         "reconciling",
         "rollout-models",
         "rollout-progress",

@@ -9,7 +9,7 @@ from collections.abc import Callable, Mapping
 
 import msgspec
 
-from ingressctl.api.kserve.rollouts import MODELS_ANNOTATION, Progress, split_model
+from ingressctl.api.kserve.rollouts import MODELS_ANNOTATION, Progress, split_digest, split_model
 from ingressctl.api.records import replace
 
 MAX_ENTRIES = 10
@@ -33,6 +33,8 @@ class ModelRecord(msgspec.Struct, frozen=True, omit_defaults=True):
     """The values of the plan's `skip` that have been used."""
     suffixes: tuple[str, ...] = ()
     """Only the annotation has these. They are split off the models, so that 0.7.0 can read it."""
+    digests: tuple[str, ...] = ()
+    """The same for the parts that 0.8.0 does not know."""
 
     @property
     def models(self) -> tuple[str, ...]:
@@ -61,10 +63,30 @@ class ModelRecord(msgspec.Struct, frozen=True, omit_defaults=True):
         unambiguous = replace(self, accepted=accepted)
         return unambiguous.rename(lambda other: model if other == prefix else other)
 
+    def add_digest(self, model: str) -> ModelRecord:
+        """Give this model's digest to its entries that were stored without one."""
+        spec, _ = split_digest(model)
+        renamed = self.rename(lambda other: model if other == spec else other)
+        rejected = {(entry.model, entry.attempt): entry for entry in renamed.rejected}
+        accepted = tuple(dict.fromkeys(renamed.accepted))
+        return replace(self, accepted=accepted, rejected=tuple(rejected.values()))
+
+    def assume_digest(self, model: str, progress: Progress | None) -> str:
+        """Return the last known identity of a model whose image tags are not resolved yet."""
+        if model in self.accepted:
+            return model
+        rejected = (entry.model for entry in reversed(self.rejected))
+        known = (progress.model if progress else "", *reversed(self.accepted), *rejected)
+        return next((other for other in known if split_digest(other)[0] == model), model)
+
     def accept(self, model: str) -> ModelRecord:
         """Return the record with this model as the most recently accepted one."""
         accepted = (*(other for other in self.accepted if other != model), model)
-        rejected = tuple(entry for entry in self.rejected if entry.model != model)
+        rejected = tuple(
+            entry
+            for entry in self.rejected
+            if model not in (entry.model, split_digest(entry.model)[0])
+        )
         return replace(self, accepted=accepted[-MAX_ENTRIES:], rejected=rejected)
 
     def use_skip(self, skip: str) -> ModelRecord:
@@ -79,6 +101,8 @@ class ModelRecord(msgspec.Struct, frozen=True, omit_defaults=True):
             return self.accept(progress.model)
         if progress.phase != "RolledBack" or self.find_rejection(progress):
             return self
+        if progress.unstarted_spec:
+            return self  # the model itself was never judged
         entry = Rejection(progress.model, progress.attempt, progress.message[:_MAX_REASON_LENGTH])
         return replace(self, rejected=(*self.rejected, entry)[-MAX_ENTRIES:])
 
@@ -89,8 +113,13 @@ class ModelRecord(msgspec.Struct, frozen=True, omit_defaults=True):
 
     def encode(self) -> str:
         """Return the value of the annotation."""
-        suffixes = tuple(split_model(model)[1] for model in self.models)
-        stored = replace(self.rename(lambda model: split_model(model)[0]), suffixes=suffixes)
+        parts = [split_digest(model) for model in self.models]
+        digests = tuple(digest for _, digest in parts)
+        stored = replace(
+            self.rename(lambda model: split_model(model)[0]),
+            suffixes=tuple(split_model(model)[1] for model, _ in parts),
+            digests=digests if any(digests) else (),
+        )
         return msgspec.json.encode(stored).decode()
 
 
@@ -100,5 +129,6 @@ def parse(annotations: Mapping[str, object]) -> ModelRecord | None:
         stored = msgspec.json.decode(str(annotations[MODELS_ANNOTATION]), type=ModelRecord)
     except (KeyError, ValueError, RecursionError):
         return None
-    suffixes = iter(stored.suffixes)
-    return replace(stored.rename(lambda model: model + next(suffixes, "")), suffixes=())
+    suffixes, digests = iter(stored.suffixes), iter(stored.digests)
+    whole = stored.rename(lambda model: model + next(suffixes, "") + next(digests, ""))
+    return replace(whole, suffixes=(), digests=())

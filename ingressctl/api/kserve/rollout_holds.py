@@ -1,13 +1,21 @@
-"""The two fields of a component with which a rollout plan holds back KServe's latest revision."""
+"""Read and edit the state with which a rollout plan holds back KServe's latest revision.
+
+A pinned Route does that (`route_pins`). 0.8.0 used a *hold* instead: `canaryTrafficPercent` and a
+stamp in the spec. An upgrade finds those fields, and an uninstall leaves the first one behind.
+"""
 
 from __future__ import annotations
 
+import zlib
+
 from ingressctl.api.formats.mappings import get_mapping, get_text, omit_keys
+from ingressctl.api.knative import route_pins
 from ingressctl.api.kserve import rollouts
 from ingressctl.api.kserve.inferenceservices import COMPONENTS
 from ingressctl.api.kserve.rollouts import Progress
+from ingressctl.api.observed_generation import get_generation
 from ingressctl.api.records import replace
-from ingressctl.api.refs import Raw
+from ingressctl.api.refs import Raw, annotations_of
 from ingressctl.api.traffic import FULL_PERCENT
 
 PERCENT_FIELD = "canaryTrafficPercent"
@@ -22,7 +30,7 @@ def get_percent(obj: Raw, component: str) -> int | None:
 
 
 def get_stamp(obj: Raw, component: str) -> str:
-    """Return the mark of the component's last edit, or "" if it has had none under a plan."""
+    """Return the mark that 0.8.0 gave to the component's last edit, or ""."""
     return get_text(obj, "spec", component, "annotations", STAMP_ANNOTATION)
 
 
@@ -32,10 +40,48 @@ def is_held(obj: Raw, component: str) -> bool:
     return percent is not None and percent < FULL_PERCENT
 
 
-def would_return_to_previous(obj: Raw, component: str) -> bool:
-    """Return whether KServe could take the start of a hold for a rollback to an older revision."""
-    previous = get_mapping(obj, "status", "components", component).get(PREVIOUS_FIELD)
-    return bool(previous) and not is_held(obj, component)
+def has_own_percent(obj: Raw, component: str) -> bool:
+    """Return whether ingressctl has set the component's `canaryTrafficPercent` itself."""
+    if get_percent(obj, component) is None:
+        return False
+    progress = rollouts.read_progress(obj)
+    if progress is None or progress.kserve is None or progress.canary != component:
+        return bool(get_stamp(obj, component))
+    return progress.kserve.has_hold or not progress.kserve.edit
+
+
+def get_pinned(obj: Raw, component: str) -> str:
+    """Return the stable revision of a component whose Route is pinned, or ""."""
+    progress = rollouts.read_progress(obj)
+    pin = progress.kserve.pins.get(component) if progress and progress.kserve else None
+    return pin.stable if pin else ""
+
+
+def get_stable(obj: Raw, component: str) -> str:
+    """Return the stable revision, or "". KServe's own field goes stale under a pin."""
+    return get_pinned(obj, component) or get_text(
+        obj, "status", "components", component, STABLE_FIELD
+    )
+
+
+def build_stable_patch(component: str, stable: str) -> Raw:
+    """Return the patch that corrects that field.
+
+    It clears the previous revision, to which KServe would return at any share below 100.
+    """
+    return {"status": {"components": {component: {STABLE_FIELD: stable, PREVIOUS_FIELD: None}}}}
+
+
+def build_copy(stable: str | None, record: str | None) -> Raw:
+    """Return the patch that stores a pin and the record of models on a Knative Service."""
+    annotations = {route_pins.ANNOTATION: stable, rollouts.MODELS_ANNOTATION: record}
+    return {"metadata": {"annotations": annotations}}
+
+
+def identify_edit(obj: Raw) -> str:
+    """Return a value that changes with the service's spec and with its plan."""
+    plan = annotations_of(obj).get(rollouts.PLAN_ANNOTATION, "")
+    return f"{get_generation(obj)}-{zlib.crc32(plan.encode(errors='replace')):x}"
 
 
 def with_hold(obj: Raw, component: str, percent: int | None, stamp: str) -> Raw:
@@ -59,23 +105,22 @@ def read_current_progress(obj: Raw, component: str) -> Progress | None:
     progress = rollouts.read_progress(obj)
     if progress is None or progress.kserve is None or progress.canary != component:
         return None
+    if progress.kserve.edit:
+        return progress if progress.kserve.edit == identify_edit(obj) else None
     return progress if progress.kserve.stamp == get_stamp(obj, component) else None
 
 
 def is_releasable(obj: Raw, component: str) -> bool:
-    """Return whether the component's latest revision may get all traffic."""
-    status = get_mapping(obj, "status", "components", component)
-    if not (status.get(STABLE_FIELD) and is_held(obj, component)):
-        return True  # it gets all traffic anyway
+    """Return whether the model in the component's spec may get all traffic."""
     progress = read_current_progress(obj, component)
-    if progress is None or progress.kserve is None:
-        return False
-    revision = progress.kserve.revision
-    if revision != status.get("latestCreatedRevision"):
-        return False
-    if status.get("latestReadyRevision") not in (revision, status[STABLE_FIELD]):
-        return False  # until that revision is ready, Knative would route to an abandoned one
-    return progress.is_complete or progress.next_stable == revision
+    if get_pinned(obj, component):
+        return bool(
+            progress and progress.kserve and (progress.is_accepted or progress.kserve.is_skipping)
+        )
+    if not (get_stable(obj, component) and is_held(obj, component)):
+        return True  # it gets all traffic anyway
+    latest = get_text(obj, "status", "components", component, "latestCreatedRevision")
+    return bool(progress and progress.is_complete) and latest == get_stable(obj, component)
 
 
 def find_held_component(obj: Raw) -> str:
@@ -109,16 +154,23 @@ def release(obj: Raw, component: str, stable: Raw) -> Raw:
 
 def abort(progress: Progress, reason: str) -> Progress:
     """Return the progress that makes the controller roll the canary back."""
-    return replace(
-        progress, phase="RolledBack", weight=0, message=reason, shortcut="", next_stable=""
-    )
+    aborted = replace(progress, phase="RolledBack", weight=0, served=progress.share or None)
+    return replace(aborted, message=reason, shortcut="", next_stable="")
 
 
 def promote(progress: Progress) -> Progress:
     """Return the progress that makes the controller accept and promote the canary."""
     revision = progress.kserve.revision if progress.kserve else ""
+    if progress.kserve and not revision:
+        return replace(progress, kserve=replace(progress.kserve, is_skipping=True))
     comparison = None if progress.needs_comparison else progress.comparison
     accepted = replace(
-        progress, shortcut="Accepted", next_stable=revision, held=False, comparison=comparison
+        progress,
+        shortcut="Accepted",
+        next_stable=revision,
+        held=False,
+        comparison=comparison,
+        served=progress.share,
+        unstarted_spec="",
     )
     return replace(accepted, phase="Progressing", step=1, steps=1, weight=FULL_PERCENT, message="")

@@ -12,6 +12,7 @@ from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.formats.request_metrics import Series
 from ingressctl.api.kserve import rollout_plans
 from ingressctl.api.kserve.rollout_plans import Compare, Plan, PlanError
+from ingressctl.api.kserve.rollout_waits import STABLE_DOWN, Wait
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, annotations_of
 from ingressctl.api.traffic import FULL_PERCENT
@@ -23,6 +24,16 @@ MODELS_ANNOTATION = "ingressctl.dev/rollout-models"
 STATE_ANNOTATIONS = (PROGRESS_ANNOTATION, MODELS_ANNOTATION)
 
 Phase = Literal["Progressing", "Succeeded", "RolledBack"]
+Stage = Literal[
+    "Held",
+    "Comparing",
+    "Serving",
+    "Promoting",
+    "Succeeded",
+    "Bypassed",
+    "RollingBack",
+    "RolledBack",
+]
 _Time = Annotated[datetime, msgspec.Meta(tz=True)]
 
 
@@ -35,18 +46,39 @@ class Comparison(msgspec.Struct, frozen=True, omit_defaults=True):
     """Whether the requests could not be read, so that there are no responses to inspect."""
 
 
+class Pin(msgspec.Struct, frozen=True, omit_defaults=True, rename="camel"):
+    """A component whose Route a rollout pins."""
+
+    stable: str = ""
+    """The stable revision, or "" until the Route is pinned."""
+    source: str = ""
+    """The identity of the last model in the spec that KServe was seen to write."""
+    generation: int = 0
+    """The generation of the Knative Service that had that model."""
+    is_waiting: bool = False
+    """Whether a transformer or explainer has a new model that does not serve yet."""
+
+
 class Observed(msgspec.Struct, frozen=True, omit_defaults=True, rename="camel"):
     """The edit and the Revision that a rollout is about, if KServe creates the revisions."""
 
     stamp: str = ""
+    """Only 0.8.0 stores this, in place of `edit`."""
     revision: str = ""
-    """The Revision that has the stamp, or "" until it exists."""
+    """The Revision of the current spec, or "" until it exists."""
     source: str = ""
     """The identity of the model in the spec and its runtime."""
     is_skipping: bool = False
-    """Whether the plan's `skip` accepts that Revision's model once it exists."""
+    """Whether `skip` or `promote` has accepted that model, which has no Revision yet."""
     is_halted: bool = False
-    """Whether KServe is overdue with a write. Reporting that is a write too, so it is stored."""
+    """Whether KServe or Knative is overdue. Reporting that is a write too, so it is stored."""
+    edit: str = ""
+    """The service's generation, and a hash of its plan."""
+    pins: Mapping[str, Pin] = {}
+    has_hold: bool = False
+    """Whether the spec still has a `canaryTrafficPercent` that ingressctl has set."""
+    keeps_prev: bool = False
+    """Whether the tag `prev` had a host before the Route was pinned."""
 
 
 class Progress(msgspec.Struct, frozen=True, omit_defaults=True, rename="camel"):
@@ -66,11 +98,11 @@ class Progress(msgspec.Struct, frozen=True, omit_defaults=True, rename="camel"):
     waiting_since: _Time | None = None
     """The start of `readyTimeout`. A wait that has no timeout does not count toward a later one."""
     serving_since: _Time | None = None
-    """The start of the pause; None while the canary is unready or its weight is not routed."""
+    """The start of the pause; None until the canary is ready and its weight is routed."""
     checked_at: _Time | None = None
     """The time of this step's latest gate check."""
     failures: int = 0
-    """The number of this step's checks in which a gate failed."""
+    """The number of this step's checks in which a gate failed, and of its crashes."""
     inconclusive: int = 0
     """The number of checks after the pause in which a gate had no usable result."""
     comparison: Comparison | None = None
@@ -85,6 +117,72 @@ class Progress(msgspec.Struct, frozen=True, omit_defaults=True, rename="camel"):
     model_suffix: str = ""
     """Only the annotation has this. It is split off `model`, so that 0.7.0 can read the rest."""
     kserve: Observed | None = None
+    model_digest: str = ""
+    """Like `model_suffix`, for the part that 0.8.0 does not know."""
+    served: int | None = None
+    """The share that the routes give to the model, if that is not `weight`."""
+    wait: str = ""
+    """The `Reason` for which the rollout waits."""
+    is_stable_down: bool = False
+    started: str = ""
+    """The canary's Deployment or Revision, once one of its pods has been ready."""
+    crashes: int = 0
+    """The number of crashes in all steps."""
+    pod_crashes: Mapping[str, int] | None = None
+    """The crashes of each pod that are accounted for. None until the pods have been seen."""
+    recovered_at: _Time | None = None
+    """Since when the canary has served again after this step's latest crash."""
+    suspended_since: _Time | None = None
+    suspended_seconds: float = 0
+    """The time after `serving_since` that does not count toward the pause."""
+    waited_seconds: float = 0
+    """The part of `readyTimeout` that this step's earlier crashes have used up."""
+    unstarted_spec: str = ""
+    """After the rollback of a model that never started, a hash of the spec that it had."""
+
+    @property
+    def share(self) -> int:
+        """The percentage of the traffic that the model gets. `weight` is only the desired one."""
+        return self.weight if self.served is None else self.served
+
+    @property
+    def stage(self) -> Stage:
+        """The state that Events, metrics and commands report."""
+        if self.shortcut == "Unchecked":
+            return "Bypassed"
+        if self.phase == "RolledBack":
+            return "RollingBack" if self.share else "RolledBack"
+        if self.phase == "Succeeded":
+            return "Succeeded"
+        if self.is_accepted:
+            return "Promoting"
+        if self.needs_comparison and not self.wait:
+            return "Comparing"
+        return "Held" if self.held or (self.wait and not self.share) else "Serving"
+
+    @property
+    def summary(self) -> str:
+        """The message, with what still keeps clients from a working model."""
+        parts = [self.message]
+        if self.stage == "RollingBack":
+            parts.append(f"it still gets {self.share}% of the traffic")
+        if self.is_stable_down and self.phase == "RolledBack":  # a wait's message has this
+            parts.append(STABLE_DOWN)
+        return "; ".join(filter(None, parts))
+
+    @property
+    def is_next_stable(self) -> bool:
+        """Whether KServe's latest revision has nothing left to prove, and is to be promoted."""
+        return bool(self.kserve and self.next_stable and self.next_stable == self.kserve.revision)
+
+    @property
+    def is_accepted(self) -> bool:
+        """Whether no check can keep the model from its final weight any more."""
+        return bool(self.shortcut) or self.is_complete or self.is_next_stable
+
+    def has_started(self, backend: str) -> bool:
+        """Return whether a backend has had a ready pod. Up to 0.8.0, only a pause showed that."""
+        return backend == self.started if self.started else self.serving_since is not None
 
     @property
     def is_complete(self) -> bool:
@@ -137,8 +235,8 @@ class RolloutState(msgspec.Struct, frozen=True):
     """The values of the placeholders in gate queries."""
     is_updated: bool
     """Whether the canary runs no earlier model."""
-    waiting_for: str
-    """The reason the pause has not started, or "" if the canary is serving its weight."""
+    wait: Wait | None
+    """Why the pause is not running, or None if the canary is serving its weight."""
     series: tuple[Series, ...] = ()
     """The metrics of the canary's requests, for built-in gates."""
     stable_series: tuple[Series, ...] = ()
@@ -146,8 +244,24 @@ class RolloutState(msgspec.Struct, frozen=True):
     """The seconds after which a hanging request fails, and the built-in gates can count it."""
     comparison_job: ComparisonJob | None = None
     """Set while the rollout needs a comparison and both versions have a Service."""
-    kserve_status: Raw = {}
-    """A merge patch of KServe's own status fields, to be written together with the progress."""
+    idle_canary: ComparedBackend | None = None
+    """Set while the canary needs a request to start its first pod."""
+    has_started: bool = False
+    pod_crashes: Mapping[str, int] | None = None
+    """The crashes of each of the canary's pods, or None if it is unknown which pods those are."""
+    is_stable_down: bool = False
+    share: int | None = None
+    """The canary's percentage in the routes, or None to take the weight for it."""
+    is_share_final: bool = True
+    """Whether the gateways have those routes, so that no earlier share is served."""
+    is_split_by_routes: bool = False
+    """Whether the service's own routes have the share, instead of Knative's."""
+    spec_hash: str = ""
+    """Identifies the canary's whole spec, with its resources and its scheduling."""
+
+    def block(self, wait: Wait) -> RolloutState:
+        """Return the state with a wait that also keeps a held canary from its first step."""
+        return replace(self, wait=wait, is_updated=False)
 
 
 def split_model(model: str) -> tuple[str, str]:
@@ -156,9 +270,16 @@ def split_model(model: str) -> tuple[str, str]:
     return prefix, dot + suffix
 
 
+def split_digest(model: str) -> tuple[str, str]:
+    """Return the part of a model's identity that a spec has, and its images' with the `@`."""
+    spec, at, digest = model.partition("@")
+    return spec, at + digest
+
+
 def is_same_model(first: str, second: str) -> bool:
-    """Compare two identities. One that 0.7.0 stored has no suffix, and matches any."""
-    return first in (second, split_model(second)[0]) or second == split_model(first)[0]
+    """Compare two identities. One that lacks the suffix or the digest matches any."""
+    short, long = sorted((first, second), key=len)
+    return short in (long, split_model(long)[0], split_digest(long)[0])
 
 
 def start_step(plan: Plan, step: int, canary: str, revision: str) -> Progress:
@@ -168,7 +289,7 @@ def start_step(plan: Plan, step: int, canary: str, revision: str) -> Progress:
 
 
 def move_to_step(plan: Plan, step: int, progress: Progress) -> Progress:
-    """Start another step of the same rollout, which keeps the result of its comparison."""
+    """Start another step of the same rollout, which keeps its comparison and its crashes."""
     started = start_step(plan, step, progress.canary, progress.revision)
     return replace(
         started,
@@ -178,6 +299,22 @@ def move_to_step(plan: Plan, step: int, progress: Progress) -> Progress:
         shortcut=progress.shortcut,
         next_stable=progress.next_stable,
         kserve=progress.kserve,
+        started=progress.started,
+        crashes=progress.crashes,
+        pod_crashes=progress.pod_crashes,
+    )
+
+
+def reset_clocks(progress: Progress) -> Progress:
+    """Return the progress whose pause and `readyTimeout` have yet to start."""
+    return replace(
+        progress,
+        serving_since=None,
+        waiting_since=None,
+        recovered_at=None,
+        suspended_since=None,
+        suspended_seconds=0,
+        waited_seconds=0,
     )
 
 
@@ -216,7 +353,8 @@ def parse_progress(annotations: Mapping[str, object]) -> Progress | None:
         stored = msgspec.json.decode(text, type=Progress)
     except (ValueError, RecursionError):
         return None
-    return replace(stored, model=stored.model + stored.model_suffix, model_suffix="")
+    model = stored.model + stored.model_suffix + stored.model_digest
+    return replace(stored, model=model, model_suffix="", model_digest="")
 
 
 def with_progress(status: Mapping[str, Any], progress: Progress | None) -> Mapping[str, Any]:
@@ -226,8 +364,9 @@ def with_progress(status: Mapping[str, Any], progress: Progress | None) -> Mappi
         return status
     annotations = {key: text for key, text in current.items() if key != PROGRESS_ANNOTATION}
     if progress is not None:
-        prefix, suffix = split_model(progress.model)
-        stored = replace(progress, model=prefix, model_suffix=suffix)
+        model, digest = split_digest(progress.model)
+        prefix, suffix = split_model(model)
+        stored = replace(progress, model=prefix, model_suffix=suffix, model_digest=digest)
         annotations[PROGRESS_ANNOTATION] = msgspec.json.encode(stored).decode()
     rest = {key: value for key, value in status.items() if key != "annotations"}
     return {**rest, "annotations": annotations} if annotations else rest

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import logging
-from collections.abc import Callable
+from collections.abc import Callable, Mapping
 from http import HTTPStatus
 
 from yarl import URL
@@ -37,6 +37,7 @@ MAX_LARGE, MAX_LARGE_PER_NAMESPACE = 4, 2
 SMALL_RESPONSE_BYTES, LARGE_RESPONSE_BYTES = 64 << 10, 4 << 20
 SMALL_REQUESTS_BYTES = 1 << 20
 _REQUEST_OVERHEAD_BYTES = 200
+WAKE_INTERVAL_SECONDS = 10.0
 
 ReportWait = Callable[[str], None]
 """Receives what a comparison is waiting for, and "" when that wait is over."""
@@ -76,6 +77,16 @@ class GateComparer:
         keys = {"object": str(owner), "result": result.result, "summary": result.summary}
         LOG.info("compared a canary", extra={"keys": keys})
         return result
+
+    async def wake(self, namespace: str, backend: ComparedBackend) -> None:
+        """Send requests until cancelled, so that the activator starts a revision's first pod."""
+        endpoint = self._build_endpoint(backend, {})
+        endpoint = replace(endpoint, headers={**endpoint.headers, "Host": endpoint.host})
+        async with Sender((endpoint,), max_bytes=SMALL_RESPONSE_BYTES) as sender:
+            while True:
+                await self._take_turn(namespace)
+                await sender.fetch(endpoint, "GET", "/")
+                await asyncio.sleep(WAKE_INTERVAL_SECONDS)
 
     async def close(self) -> None:
         """End the process that parses large bodies."""
@@ -139,7 +150,10 @@ class GateComparer:
         if is_small and size > SMALL_REQUESTS_BYTES:
             raise _TooLargeError
         sender = Sender(
-            (self._build_endpoint(job.stable, job), self._build_endpoint(job.canary, job)),
+            (
+                self._build_endpoint(job.stable, job.paths),
+                self._build_endpoint(job.canary, job.paths),
+            ),
             response_seconds=spec.response_timeout.total_seconds(),
             max_bytes=SMALL_RESPONSE_BYTES if is_small else LARGE_RESPONSE_BYTES,
             connect_seconds=CONNECT_SECONDS,
@@ -183,12 +197,12 @@ class GateComparer:
             size, comparison_gate.load_requests, config_map, job.spec.status_only
         )
 
-    def _build_endpoint(self, backend: ComparedBackend, job: ComparisonJob) -> Endpoint:
+    def _build_endpoint(self, backend: ComparedBackend, paths: Mapping[str, str]) -> Endpoint:
         if self._mesh_proxy_port:  # the sidecar selects the Service by the Host header
             origin = URL.build(scheme="http", host="127.0.0.1", port=self._mesh_proxy_port)
         else:
             origin = URL.build(scheme="http", host=backend.address, port=backend.port)
-        return Endpoint(origin, f"{backend.host}:{backend.port}", job.paths, backend.headers)
+        return Endpoint(origin, f"{backend.host}:{backend.port}", paths, backend.headers)
 
 
 def _is_from_sidecar(response: Response) -> bool:

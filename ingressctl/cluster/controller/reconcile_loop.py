@@ -13,6 +13,7 @@ from collections.abc import Callable, Iterable, Iterator, Mapping
 from dataclasses import dataclass, field
 from datetime import datetime
 
+from ingressctl.api.kserve import rollouts
 from ingressctl.api.refs import Kind, Raw, Ref, labels_of
 from ingressctl.cluster.background_task import BackgroundTask
 from ingressctl.cluster.cache.cluster_cache import CacheObserver, ClusterCache
@@ -430,7 +431,7 @@ class Controller:
         self, obj: Raw, result: ReconcileResult, plan: planner.WritePlan
     ) -> planner.WritePlan:
         """Only the leader advances a rollout. Other replicas follow the stored progress."""
-        if result.outcome.rollout is None or not self._may_write():
+        if not (self._may_write() and rollouts.has_plan_or_state(obj)):
             self._rollouts.forget(result.ref)
             return plan
         context, now = self._build_apply_context(result), self._now()

@@ -9,8 +9,9 @@ from functools import partial
 from typing import NamedTuple, TypeVar
 
 from ingressctl.api.formats import request_metrics
+from ingressctl.api.kserve import rollouts
 from ingressctl.api.kserve.rollout_plans import Gate
-from ingressctl.api.kserve.rollouts import Comparison, ComparisonJob, RolloutState
+from ingressctl.api.kserve.rollouts import ComparedBackend, Comparison, ComparisonJob, RolloutState
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref
 from ingressctl.cluster.background_task import PerOwnerTask
@@ -20,6 +21,7 @@ from ingressctl.cluster.fairness import NestedLimiter
 from ingressctl.cluster.telemetry.rollout_metrics import RolloutCollector
 from ingressctl.core import waits
 from ingressctl.core.control_annotations import is_paused
+from ingressctl.finding_codes import codes
 from ingressctl.reconcile.pipeline import ReconcileResult
 from ingressctl.reconcile.writes import rollout_steps, rollout_writes
 from ingressctl.reconcile.writes.planner import WritePlan
@@ -43,7 +45,12 @@ class _PendingComparison(NamedTuple):
     waiting_for: str = ""
 
 
-class RolloutDriver(PerOwnerTask[_PendingCheck | _PendingComparison]):
+class _PendingWake(NamedTuple):
+    backend: ComparedBackend
+    task: asyncio.Task[None]
+
+
+class RolloutDriver(PerOwnerTask[_PendingCheck | _PendingComparison | _PendingWake]):
     """Adds rollout progress to write plans. `requeue` is called when a gate check finishes.
 
     Without a `comparer`, as in a dry run, no model is called and no comparison passes.
@@ -68,18 +75,30 @@ class RolloutDriver(PerOwnerTask[_PendingCheck | _PendingComparison]):
     ) -> WritePlan:
         """Return the plan with the next progress. Routes need `delay` more seconds to propagate."""
         ref, state = result.ref, result.outcome.rollout
+        is_bypassed = any(
+            item.code == codes.MODEL_BYPASSES_PLAN for item in result.outcome.findings
+        )
         if state is None or is_paused(obj):
             self.forget(ref)
+            self._metrics.record_bypass(ref, is_bypassed)
             return plan
-        state = rollout_writes.wait_for_routes(state, result, delay)
-        if state.comparison_job:
+        state, check = rollout_writes.wait_for_routes(state, result, delay), None
+        if state.idle_canary:
+            self._wake(ref, state.idle_canary)
+            decision = rollout_steps.decide(state, None, now)
+        elif state.comparison_job:
             decision = self._decide_by_comparison(ref, state, state.comparison_job, now)
         else:
-            decision = self._decide_by_gates(ref, state, now)
+            check = self._take_check(ref, state)
+            decision = self._decide_by_gates(ref, state, check, now)
         remaining = (decision.due - now).total_seconds() if decision.due else None
         requeue_after = waits.select_earliest(plan.requeue_after, delay, remaining)
-        progress = rollout_writes.wait_for_promotion(state, decision.progress)
-        plan = rollout_writes.add_progress(plan, obj, progress, state.kserve_status)
+        progress = rollout_writes.add_observations(
+            state, decision.progress, rollouts.read_progress(obj)
+        )
+        self._metrics.record(ref, progress, _list_values(state, check) if check else None)
+        self._metrics.record_bypass(ref, is_bypassed)
+        plan = rollout_writes.add_progress(plan, obj, progress)
         return replace(plan, requeue_after=requeue_after)
 
     def forget(self, ref: Ref) -> None:
@@ -104,6 +123,15 @@ class RolloutDriver(PerOwnerTask[_PendingCheck | _PendingComparison]):
         task.add_done_callback(lambda done: None if done.cancelled() else self._requeue(ref))
         return task
 
+    def _wake(self, ref: Ref, backend: ComparedBackend) -> None:
+        pending = self._owners.get(ref)
+        if self._comparer and not (
+            isinstance(pending, _PendingWake) and pending.backend == backend
+        ):
+            super().forget(ref)
+            task = self._start(ref, self._comparer.wake(ref.namespace, backend))
+            self._owners[ref] = _PendingWake(backend, task)
+
     def _decide_by_comparison(
         self, ref: Ref, state: RolloutState, job: ComparisonJob, now: datetime
     ) -> Decision:
@@ -121,7 +149,6 @@ class RolloutDriver(PerOwnerTask[_PendingCheck | _PendingComparison]):
             # A slow termination is not the canary's fault, so `readyTimeout` does not apply.
             message = f"waiting for {pending.waiting_for}"
             decision = Decision(replace(decision.progress, message=message))
-        self._metrics.record(ref, decision.progress, None)
         if decision.needs_check and pending is None and self._comparer:
             work = self._comparer.compare(ref, job, partial(self._report_wait, ref))
             self._owners[ref] = _PendingComparison(key, self._start(ref, work))
@@ -133,10 +160,10 @@ class RolloutDriver(PerOwnerTask[_PendingCheck | _PendingComparison]):
             self._owners[ref] = pending._replace(waiting_for=waiting_for)
             self._requeue(ref)
 
-    def _decide_by_gates(self, ref: Ref, state: RolloutState, now: datetime) -> Decision:
-        check = self._take_check(ref, state)
+    def _decide_by_gates(
+        self, ref: Ref, state: RolloutState, check: GateCheck | None, now: datetime
+    ) -> Decision:
         decision = rollout_steps.decide(state, check, now)
-        self._metrics.record(ref, decision.progress, _list_values(state, check) if check else None)
         if decision.needs_check and ref not in self._owners:
             task = self._start(ref, self._check_gates(ref.namespace, state, now))
             self._owners[ref] = _PendingCheck(state, task)

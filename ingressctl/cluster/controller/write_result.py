@@ -7,7 +7,6 @@ from dataclasses import dataclass, field
 from datetime import datetime
 from typing import Any
 
-from ingressctl.api.formats.merge_patch import apply_merge_patch
 from ingressctl.api.formats.timestamps import format_timestamp
 from ingressctl.api.refs import Raw, Ref
 from ingressctl.cluster.client.api_errors import ApiStatusError
@@ -62,14 +61,11 @@ class WriteResult:
 def select_status(
     plan: WritePlan, obj: Raw, result: WriteResult, now: datetime
 ) -> Mapping[str, Any] | None:
-    """Return the status to write. Beside KServe, only annotations and a promotion can differ."""
+    """Return the status to write. Beside KServe, only annotations can differ."""
     if not plan.shares_status:
         return _build_status(plan, obj, result, now)
     status = _build_status(plan, route_status.decode(obj, is_shared=True), result, now)
-    if status is None:
-        return None
-    encoded: Raw = apply_merge_patch(route_status.encode(obj, status), plan.kserve_status or {})
-    return encoded
+    return None if status is None else route_status.encode(obj, status)
 
 
 def _build_status(

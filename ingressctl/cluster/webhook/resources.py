@@ -6,7 +6,8 @@ from collections.abc import Collection, Mapping, Sequence
 
 from ingressctl import __version__
 from ingressctl.api.formats import field_paths
-from ingressctl.api.kserve import inferenceservices, rollout_holds
+from ingressctl.api.knative import route_pins
+from ingressctl.api.kserve import inferenceservices, rollout_holds, rollouts, route_labels
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, is_terminating, kind_of, labels_of, ref_of
 from ingressctl.cluster.cache.cluster_cache import ClusterCache
@@ -68,12 +69,23 @@ class ResourceWebhooks:
         return _to_response(decisions.review_object(obj, old, self._read_cache().over(fetched)))
 
     async def mutate_rollout(self, request: AdmissionRequest) -> AdmissionResponse:
-        """Set the fields with which a rollout plan holds back KServe's next revision."""
+        """Keep the fields with which 0.8.0 held back KServe's next revision, until they can go."""
         obj, old = request.obj, request.old
         if not self._was_or_is_managed(obj, old):
             return AdmissionResponse()
         stored, decision = decisions.hold_revisions(obj, old, self._read_cache())
         return replace(_to_response(decision), patch=tuple(json_patch.diff(obj, stored)))
+
+    async def mutate_route(self, request: AdmissionRequest) -> AdmissionResponse:
+        """Keep a Route's pin, unless its service is known to have no rollout here."""
+        route, owner = request.obj, route_labels.find_owner(request.obj)
+        service = self._read_cache().get(owner) if owner else None
+        if service and not (
+            rollouts.has_plan_or_state(service) and self._is_managed(service, None)
+        ):
+            return AdmissionResponse()
+        stored = route_pins.keep(route, request.old)
+        return AdmissionResponse(patch=tuple(json_patch.diff(route, stored)))
 
     async def validate_rollout(self, request: AdmissionRequest) -> AdmissionResponse:
         """Deny an edit that escapes a rollout plan, and warn of those that it cannot hold back."""

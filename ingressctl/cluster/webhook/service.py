@@ -99,6 +99,7 @@ class AdmissionService:
         }
         if config.settings.controller.drives_revisions:
             webhooks["/mutate-rollouts"] = resources.mutate_rollout
+            webhooks["/mutate-routes"] = resources.mutate_route
             webhooks["/validate-rollouts"] = resources.validate_rollout
         if config.mutates_pods:
             mutators = list(

@@ -107,7 +107,7 @@ class Patch(Value, frozen=True):
 
     ref: Ref
     body: Raw
-    subresource: Literal["", "scale"] = ""
+    subresource: Literal["", "scale", "status"] = ""
     version: str = ""
 
 

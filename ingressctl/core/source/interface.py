@@ -126,8 +126,6 @@ class RolloutAdmission(Record, kw_only=True):
     """Returns the object to store and the warnings, given the new and the stored version."""
     review: Callable[[Raw, Raw | None, Reader], Iterable[Finding]]
     """Finds the errors that deny the write."""
-    review_related: Callable[[Raw, Reader], Iterable[Finding]]
-    """Finds the warnings for a write of a related object."""
 
 
 class Admission(Record, kw_only=True):

@@ -18,13 +18,14 @@ COMPARING = "the canary has not passed its comparison yet"
 
 
 def describe(status: Mapping[str, Any]) -> str:
-    """Return why the model in the spec gets no traffic, or "" unless it was rolled back."""
+    """Return why the model in the spec loses its traffic, or "" unless it was rolled back."""
     progress = rollouts.read_progress({"status": status})
     if progress is None or progress.phase != "RolledBack":
         return ""
     if conditions.get_status(status, "Stopped") == "True":
         return ""
-    return f"the new model of {progress.canary} was rolled back: {progress.message}"
+    verb = "is being" if progress.stage == "RollingBack" else "was"
+    return f"the new model of {progress.canary} {verb} rolled back: {progress.summary}"
 
 
 def is_comparing(status: Mapping[str, Any]) -> bool:

@@ -107,8 +107,7 @@ def review_rollout(obj: Raw, old: Raw | None, reader: Reader) -> Decision:
     if source is not None and source.admission.rollouts is not None:
         errors = exceeded or tuple(source.admission.rollouts.review(obj, old, reader))
         return Decision(errors, warnings=() if errors else _check_write(obj, old, reader))
-    hooks = () if exceeded else filter(None, (item.admission.rollouts for item in registry.SOURCES))
-    return Decision(warnings=tuple(f for hook in hooks for f in hook.review_related(obj, reader)))
+    return Decision()
 
 
 def list_references(obj: Raw, reader: Reader) -> list[Ref]:

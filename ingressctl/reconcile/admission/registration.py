@@ -30,8 +30,8 @@ def list_config_namespaces(settings: Settings) -> frozenset[str]:
 def list_cached_resources(sources: Iterable[Source], settings: Settings) -> frozenset[Resource]:
     """Return the resources that admission reads, besides the configuration.
 
-    A source's own kind is included only if its objects refer to each other, or if the edit of a
-    related object can affect their rollouts.
+    A source's own kind is included only if its objects refer to each other, or if their
+    rollouts pin Routes.
     """
     found: set[Resource] = set()
     for source in sources:

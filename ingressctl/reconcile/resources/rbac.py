@@ -19,6 +19,7 @@ from ingressctl.core.kinds import (
     CONFIG_MAP,
     DEPLOYMENT,
     HPA,
+    KNATIVE_ROUTE,
     KNATIVE_SERVICE,
     OPENSHIFT_ROUTE,
     SCALED_OBJECT,
@@ -165,8 +166,13 @@ KSERVE_ROLLOUTS = Role(
     "rollouts",
     "everywhere",
     (
-        replace(_allow_write(inferenceservices.KIND), verbs=("patch",)),
+        *(
+            replace(_allow_write(kind), verbs=("patch",))
+            for kind in (inferenceservices.KIND, KNATIVE_SERVICE, KNATIVE_ROUTE)
+        ),
+        _allow_read(KNATIVE_ROUTE),
         permissions.allow_read(REVISION),
+        permissions.allow_read(kinds.QUOTAS),
     ),
     (ROLLOUTS,),
 )
@@ -365,7 +371,12 @@ def list_watched(
     all_roles: Iterable[Role], features: Iterable[Feature]
 ) -> tuple[tuple[Resource, RoleScope], ...]:
     """Return the resources to watch for the features, each with its scope."""
-    known = (kinds.LEASES, *kind_names.DESCENDANT_RESOURCES, *kinds.BY_IDENTITY.values())
+    known = (
+        kinds.LEASES,
+        kinds.QUOTAS,
+        *kind_names.DESCENDANT_RESOURCES,
+        *kinds.BY_IDENTITY.values(),
+    )
     by_plural = {(item.group, item.plural): item for item in known}
     found = (
         (by_plural[rule.group, rule.resource], role.scope)

@@ -2,6 +2,7 @@
 
 While a rollout is Progressing, `decide` takes the first of these that applies:
 
+    the canary has crashed         count a failed check, and go on with the next row
     a comparison is due            ask for it; `apply_comparison` records the result
     the canary or route is behind  wait, and roll back at the plan's ready timeout
     the plan has no gates          pause, then go to the next step
@@ -22,6 +23,7 @@ from ingressctl.api.formats import promql, request_metrics
 from ingressctl.api.formats.timestamps import format_timestamp
 from ingressctl.api.kserve import rollouts
 from ingressctl.api.kserve.rollout_plans import DEFAULT_PERCENTILE, DEFAULT_WINDOW, Gate, Plan
+from ingressctl.api.kserve.rollout_waits import STABLE_DOWN, Wait
 from ingressctl.api.kserve.rollouts import Comparison, Progress, RolloutState
 from ingressctl.api.records import replace
 from ingressctl.api.traffic import FULL_PERCENT
@@ -103,6 +105,7 @@ def evaluate_gate(gate: Gate, values: Sequence[float]) -> GateResult:
 
 def decide(state: RolloutState, check: GateCheck | None, now: datetime) -> Decision:
     """Return the next progress. `check` is the response to an earlier `needs_check`."""
+    state = replace(state, progress=_record_pods(state, now))
     plan, progress = state.plan, state.progress
     if progress.phase != "Progressing":
         return Decision(progress)
@@ -110,13 +113,46 @@ def decide(state: RolloutState, check: GateCheck | None, now: datetime) -> Decis
         return _wait_for_comparison(state, now)
     if progress.held and state.is_updated:
         return Decision(rollouts.move_to_step(plan, 1, progress))
-    if state.waiting_for:
-        return _wait(state, now)
+    if state.wait:
+        return _wait(state, state.wait, now)
+    if progress.is_next_stable:  # it is routed as the stable revision
+        return Decision(replace(_succeed(progress), next_stable=""))
+    return _pause(state, check, now)
+
+
+def _record_pods(state: RolloutState, now: datetime) -> Progress:
+    """Count each new crash as a failed check. Those before the rollout began do not count."""
+    progress, limit = state.progress, state.plan.failure_limit
+    if progress.phase != "Progressing" or progress.is_accepted:
+        return progress
+    if state.has_started:
+        progress = replace(progress, started=state.names["canary"])
+    if state.pod_crashes is None:
+        return progress
+    known = state.pod_crashes if progress.pod_crashes is None else progress.pod_crashes
+    new = sum(max(0, count - known.get(pod, 0)) for pod, count in state.pod_crashes.items())
+    progress = replace(progress, pod_crashes=state.pod_crashes)
+    if not new:
+        return progress
+    failures, crashes = progress.failures + new, progress.crashes + new
+    progress = replace(progress, failures=failures, crashes=crashes, recovered_at=now)
+    if max(failures, crashes) < limit:
+        return progress
+    message = f"the canary crashed (failed check {max(failures, crashes)} of {limit})"
+    return _roll_back(progress, message, "" if state.has_started else state.spec_hash)
+
+
+def _pause(state: RolloutState, check: GateCheck | None, now: datetime) -> Decision:
+    """Serve the step's weight for its pause, and for one interval after a crash."""
+    plan, progress = state.plan, _resume(state.progress, now)
     since = progress.serving_since or now
     pause = plan.steps[progress.step - 1].pause
     end = since + (max(pause, plan.interval) if plan.gates else pause)
+    end += timedelta(seconds=progress.suspended_seconds)
+    if progress.recovered_at:
+        end = max(end, progress.recovered_at + plan.interval)
     pausing = f"pausing until {format_timestamp(end)}"
-    if progress.serving_since is None or not plan.gates:
+    if progress.serving_since is None or state.progress.suspended_since or not plan.gates:
         progress = replace(progress, serving_since=since, waiting_since=None, message=pausing)
     if not plan.gates:
         return Decision(_advance(plan, progress)) if now >= end else Decision(progress, end)
@@ -147,8 +183,8 @@ def apply_comparison(state: RolloutState, comparison: Comparison, now: datetime)
 
 def _wait_for_comparison(state: RolloutState, now: datetime) -> Decision:
     """Ask for a comparison once both versions are ready, and again after an inconclusive one."""
-    if state.waiting_for:
-        return _wait(state, now)
+    if state.wait:
+        return _wait(state, state.wait, now)
     progress = replace(state.progress, waiting_since=None)
     if progress.checked_at and now < (due := progress.checked_at + state.plan.interval):
         return Decision(progress, due)
@@ -156,16 +192,50 @@ def _wait_for_comparison(state: RolloutState, now: datetime) -> Decision:
     return Decision(progress, needs_check=True)
 
 
-def _wait(state: RolloutState, now: datetime) -> Decision:
-    """Reset the pause, and roll back once the wait exceeds the plan's timeout."""
-    message, timeout = f"waiting for {state.waiting_for}", state.plan.ready_timeout
-    progress = replace(state.progress, serving_since=None, message=message)
-    if not timeout:
-        return Decision(replace(progress, waiting_since=None))
+def _wait(state: RolloutState, wait: Wait, now: datetime) -> Decision:
+    """Stop the pause, and roll back once the canary has been late for the plan's timeout."""
+    progress, timeout = state.progress, state.plan.ready_timeout
+    message = f"waiting for {wait.subject}"
+    # The routes that take a crashed canary's share away, or give it back, belong to its crash.
+    is_interrupted = progress.suspended_since or progress.recovered_at
+    if wait.is_start or (wait.restarts_pause and not is_interrupted):
+        progress = replace(rollouts.reset_clocks(progress), waiting_since=progress.waiting_since)
+    elif progress.serving_since:
+        progress = replace(progress, suspended_since=progress.suspended_since or now)
+    if state.is_stable_down:  # a rollback would help no client
+        return Decision(replace(_stop_timeout(progress, now), message=f"{message}; {STABLE_DOWN}"))
+    progress = replace(progress, message=message)
+    if progress.is_accepted or not (timeout and wait.times_out):
+        return Decision(_stop_timeout(progress, now))
     since = progress.waiting_since or now
-    if now >= since + timeout:
-        return Decision(_roll_back(state.progress, f"timed out {message}"))
-    return Decision(replace(progress, waiting_since=since), since + timeout)
+    deadline = since + timeout - timedelta(seconds=progress.waited_seconds)
+    if now < deadline:
+        return Decision(replace(progress, waiting_since=since), deadline)
+    is_unstarted = wait.is_start or not state.has_started
+    return Decision(
+        _roll_back(progress, f"timed out {message}", state.spec_hash if is_unstarted else "")
+    )
+
+
+def _stop_timeout(progress: Progress, now: datetime) -> Progress:
+    """A recovery from a crash does not give back the time that it took."""
+    waited = progress.waited_seconds
+    if progress.waiting_since and progress.recovered_at:
+        waited += (now - progress.waiting_since).total_seconds()
+    return replace(progress, waiting_since=None, waited_seconds=waited)
+
+
+def _resume(progress: Progress, now: datetime) -> Progress:
+    """End a wait. The pause is extended by the time in which the canary did not serve."""
+    if progress.serving_since and not progress.suspended_since:
+        return progress
+    suspended = (now - (progress.suspended_since or now)).total_seconds()
+    return replace(
+        _stop_timeout(progress, now),
+        suspended_since=None,
+        suspended_seconds=progress.suspended_seconds + suspended,
+        recovered_at=progress.recovered_at and now,
+    )
 
 
 def _apply_check(state: RolloutState, check: GateCheck, end: datetime) -> Progress:
@@ -207,11 +277,20 @@ def _finish_step(state: RolloutState, check: GateCheck) -> Progress:
 def _advance(plan: Plan, progress: Progress) -> Progress:
     if progress.step < len(plan.steps):
         return rollouts.move_to_step(plan, progress.step + 1, progress)
+    if progress.kserve and progress.weight == FULL_PERCENT:
+        revision = progress.kserve.revision
+        return replace(progress, next_stable=revision, message=f"promoting {revision}")
+    return _succeed(progress)
+
+
+def _succeed(progress: Progress) -> Progress:
     message = "the plan's steps were skipped" if progress.shortcut else "all steps completed"
     if progress.shortcut == "Accepted":
         message += ", because the model is already accepted"
     return replace(progress, phase="Succeeded", message=message)
 
 
-def _roll_back(progress: Progress, message: str) -> Progress:
-    return replace(progress, phase="RolledBack", weight=0, message=message)
+def _roll_back(progress: Progress, message: str, unstarted_spec: str = "") -> Progress:
+    return replace(
+        progress, phase="RolledBack", weight=0, message=message, unstarted_spec=unstarted_spec
+    )

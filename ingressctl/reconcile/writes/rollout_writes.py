@@ -3,8 +3,10 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from typing import Literal
 
 from ingressctl.api.kserve import rollouts
+from ingressctl.api.kserve.rollout_waits import STABLE_DOWN, Reason, Wait
 from ingressctl.api.kserve.rollouts import Progress, RolloutState
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, ref_of
@@ -22,64 +24,83 @@ def wait_for_routes(state: RolloutState, result: ReconcileResult, delay: float) 
     The propagation `delay` only postpones the start of a pause. A running pause continues while
     proxies reconnect to a restarted controller.
     """
-    if state.waiting_for or state.progress.kserve:  # KServe's split is in none of these routes
+    if state.progress.kserve:  # KServe's split is in none of these routes
         return state
-    unwritten = set(map(ref_of, (*result.changes.created, *result.changes.changed)))
-    if (
-        result.errors
-        or result.outcome.keep.names
-        or not unwritten.isdisjoint(map(ref_of, result.output.objects))
-        or conditions.get_status(result.status or {}, result.outcome.ready_condition) != "True"
-        or (delay and state.progress.serving_since is None)
-    ):
-        return replace(state, waiting_for="the weight to reach the gateway")
-    return state
+    changed = set(map(ref_of, (*result.changes.created, *result.changes.changed)))
+    is_kept = bool(result.errors or result.outcome.keep.names)
+    is_written = not is_kept and changed.isdisjoint(map(ref_of, result.output.objects))
+    if state.is_split_by_routes:
+        state = replace(state, is_share_final=is_written and not delay)
+    is_ready = conditions.get_status(result.status or {}, result.outcome.ready_condition) == "True"
+    is_paused = state.progress.serving_since and not state.progress.suspended_since
+    if state.wait or (is_written and is_ready and (is_paused or not delay)):
+        return state
+    return replace(state, wait=Wait(Reason.GATEWAY, "the weight to reach the gateway"))
 
 
-def wait_for_promotion(state: RolloutState, progress: Progress) -> Progress:
-    """Postpone the success of KServe's latest revision until it is the stable one."""
-    if progress.kserve is None or not progress.is_complete or state.progress.is_complete:
-        return progress
-    revision = state.names["canary"]
-    if revision == state.names["stable"]:
-        return replace(progress, next_stable="")
-    message = f"waiting for Knative to route {progress.weight}% to {revision}"
-    return replace(progress, phase="Progressing", message=message, next_stable=revision)
+def add_observations(state: RolloutState, progress: Progress, stored: Progress | None) -> Progress:
+    """Return the decided progress with what is served. A share falls only once it has gone."""
+    share = progress.weight if state.share is None else state.share
+    if not state.is_share_final and stored and stored.has_same_model(progress):
+        share = max(share, stored.share)
+    progress = replace(progress, served=None if share == progress.weight else share)
+    is_open = progress.phase == "Progressing" or progress.stage == "RollingBack"
+    return replace(
+        progress,
+        wait=state.wait.reason.value if state.wait and is_open else "",
+        is_stable_down=state.is_stable_down and not progress.is_accepted,
+    )
 
 
-def add_progress(
-    plan: WritePlan, obj: Raw, progress: Progress, kserve_status: Raw | None = None
-) -> WritePlan:
+def add_progress(plan: WritePlan, obj: Raw, progress: Progress) -> WritePlan:
     """Add the progress and its Events. Routes follow a new weight only once it is stored."""
     stored = rollouts.read_progress(obj)
-    if progress == stored and plan.status is None and not kserve_status:
+    if progress == stored and plan.status is None:
         return plan
     current = route_status.decode(obj, is_shared=plan.shares_status).get("status") or {}
     return replace(
         plan,
         status=rollouts.with_progress(plan.status or current, progress),
         events=(*plan.events, *_build_events(stored, progress)),
-        is_transient=plan.is_transient and progress == stored and not kserve_status,
-        kserve_status=kserve_status,
+        is_transient=plan.is_transient and progress == stored,
     )
 
 
 def _build_events(old: Progress | None, new: Progress) -> Iterator[Event]:
-    subject = f"Canary {new.canary}, step {new.step} of {new.steps}"
+    """The reconciler reports a bypass, which in Standard mode need not have a progress."""
+    if new.is_stable_down and not (old and old.is_stable_down):
+        yield _build_event("Warning", "RolloutStableDown", new, STABLE_DOWN)
     if old is not None and old.has_same_model(new) and _get_position(old) == _get_position(new):
-        if old.needs_comparison and new.comparison and not new.needs_comparison:
-            yield Event("Normal", "RolloutComparisonPassed", f"{subject}: {new.message}", _TOPIC)
-        elif new.failures > old.failures:
-            yield Event("Warning", "RolloutGateFailed", f"{subject}: {new.message}", _TOPIC)
-        elif new.inconclusive > old.inconclusive:
-            yield Event("Warning", "RolloutGateInconclusive", f"{subject}: {new.message}", _TOPIC)
-    elif new.phase == "RolledBack":
-        yield Event("Warning", "RolloutRolledBack", f"{subject}: {new.message}", _TOPIC)
-    elif new.phase == "Succeeded":
-        yield Event("Normal", "RolloutSucceeded", f"{subject}: {new.message}", _TOPIC)
-    elif not new.held:
-        yield Event("Normal", "RolloutStepStarted", f"{subject}: weight {new.weight}%", _TOPIC)
+        yield from _report_check(old, new)
+    elif new.stage == "RollingBack":
+        yield _build_event("Warning", "RolloutRollingBack", new)
+    elif new.stage == "RolledBack":
+        yield _build_event("Warning", "RolloutRolledBack", new)
+    elif new.stage == "Succeeded":
+        yield _build_event("Normal", "RolloutSucceeded", new)
+    elif new.phase == "Progressing" and not new.held:
+        yield _build_event("Normal", "RolloutStepStarted", new, f"weight {new.weight}%")
+
+
+def _report_check(old: Progress, new: Progress) -> Iterator[Event]:
+    if old.needs_comparison and new.comparison and not new.needs_comparison:
+        yield _build_event("Normal", "RolloutComparisonPassed", new)
+    elif new.crashes > old.crashes:
+        text = f"crash {new.crashes} counts as a failed check"
+        yield _build_event("Warning", "RolloutCanaryCrashed", new, text)
+    elif new.failures > old.failures:
+        yield _build_event("Warning", "RolloutGateFailed", new)
+    elif new.inconclusive > old.inconclusive:
+        yield _build_event("Warning", "RolloutGateInconclusive", new)
+
+
+def _build_event(
+    kind: Literal["Normal", "Warning"], reason: str, progress: Progress, text: str = ""
+) -> Event:
+    subject = f"Canary {progress.canary}, step {progress.step} of {progress.steps}"
+    return Event(kind, reason, f"{subject}: {text or progress.summary}", _TOPIC)
 
 
 def _get_position(progress: Progress) -> tuple[object, ...]:
-    return progress.phase, progress.step, progress.weight, progress.held
+    ending = progress.stage if progress.phase != "Progressing" else ""
+    return ending, progress.step, progress.weight, progress.held

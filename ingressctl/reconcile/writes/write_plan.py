@@ -105,8 +105,6 @@ class WritePlan(Value, frozen=True):
     """The seconds until the status must report that a gateway is silent, or 0."""
     additional_kinds: tuple[Kind, ...] = ()
     """The route kinds of additional providers, whose rejection does not end Ready."""
-    kserve_status: Raw | None = None
-    """A merge patch of KServe's own fields, which is written with a shared `status`."""
 
     def without_status(self) -> WritePlan:
         """Return the plan without status and Events, for a caller that will requeue soon."""

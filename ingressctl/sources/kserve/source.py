@@ -70,9 +70,8 @@ if TYPE_CHECKING:
     )
     from ingressctl.sources.kserve.inferenceservice.rollout.beside_kserve import (
         prediction,
-        runtime_edits,
     )
-    from ingressctl.sources.kserve.pods import download_failures, mutator
+    from ingressctl.sources.kserve.pods import mutator, pod_health
 else:
     canary_actions = DeferredModule("ingressctl.sources.kserve.canary_edits.actions")
     additional_hosts = DeferredModule("ingressctl.sources.kserve.common.additional_hosts")
@@ -86,10 +85,7 @@ else:
     prediction = DeferredModule(
         "ingressctl.sources.kserve.inferenceservice.rollout.beside_kserve.prediction"
     )
-    runtime_edits = DeferredModule(
-        "ingressctl.sources.kserve.inferenceservice.rollout.beside_kserve.runtime_edits"
-    )
-    download_failures = DeferredModule("ingressctl.sources.kserve.pods.download_failures")
+    pod_health = DeferredModule("ingressctl.sources.kserve.pods.pod_health")
     mutator = DeferredModule("ingressctl.sources.kserve.pods.mutator")
 
 _GROUP = "serving.kserve.io"
@@ -114,18 +110,17 @@ _POD_MUTATOR = PodMutator(
 _POD_PERMISSIONS = (
     *(PolicyRule("", item.plural, ("get",), (PODS,)) for item in _POD_MUTATOR.fetches),
     PolicyRule("", "configmaps", ("create", "patch"), (PODS,), names=(ca_bundle.COPY,)),
-    permissions.allow_read(Resource(*POD, "pods", ("v1",)), PODS, WORKLOADS),
     permissions.allow_read(_COLLECTORS, PODS, WORKLOADS),
     permissions.allow_write(_COLLECTORS, PODS, WORKLOADS),
     # For removing KServe's finalizer.
     PolicyRule(_GROUP, _SERVICES.plural, ("patch",), (PODS, WORKLOADS, WRITES)),
 )
 
-_COMPARISON_PERMISSIONS = (
+_ROLLOUT_PERMISSIONS = (
     PolicyRule("", "configmaps", ("get",), (WRITES,)),
-    PolicyRule("", "pods", ("list",), (WRITES, OBJECTS)),
+    permissions.allow_read(Resource(*POD, "pods", ("v1",))),
 )
-"""A rollout's comparison reads its requests, and checks which pods can answer them."""
+"""A rollout reads the requests of its comparison, and sees crashes in the models' pods."""
 
 
 def _build_traffic_cell(field: str, *, previous: bool) -> Cell:
@@ -206,7 +201,7 @@ INFERENCE_SERVICE = Source(
     permissions=(
         *permissions.allow_status(_SERVICES),
         permissions.allow_children(_SERVICES, OBJECTS),
-        *_COMPARISON_PERMISSIONS,
+        *_ROLLOUT_PERMISSIONS,
         *_POD_PERMISSIONS,
     ),
     inputs=Inputs(
@@ -228,7 +223,7 @@ INFERENCE_SERVICE = Source(
             ),
         ),
         watch_labels={POD: names.SERVICE_LABEL},
-        cache_transforms={POD: download_failures.trim_pod},
+        cache_transforms={POD: pod_health.trim_pod},
         reports_type_errors=True,
     ),
     writes=Writes(
@@ -251,7 +246,6 @@ INFERENCE_SERVICE = Source(
         rollouts=RolloutAdmission(
             mutate=rollout_admission.mutate,
             review=rollout_admission.review,
-            review_related=runtime_edits.review,
         ),
         find_implementations=_find_implementations,
         rules=dict.fromkeys((inferenceservices.KIND, *admission.RUNTIMES), admission.admit),

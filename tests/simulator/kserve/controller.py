@@ -8,7 +8,7 @@ import asyncio
 from typing import NamedTuple
 
 from ingressctl.api.formats.mappings import get_mapping, omit_empty, omit_keys
-from ingressctl.api.kserve import inferenceservices, rollout_holds
+from ingressctl.api.kserve import inferenceservices, rollout_holds, rollouts
 from ingressctl.api.kserve.inferenceservices import STOP_ANNOTATION
 from ingressctl.api.kserve.rollout_holds import PREVIOUS_FIELD, STABLE_FIELD
 from ingressctl.api.records import replace
@@ -19,6 +19,9 @@ from ingressctl.core.status import route_status
 from ingressctl.plan.simulate import engine, kserve_controller
 from ingressctl.reconcile import registry
 from ingressctl.sources.kserve.inferenceservice.workloads import knative_traffic
+from ingressctl.sources.kserve.inferenceservice.workloads.knative_services import (
+    SERVICE_ANNOTATIONS,
+)
 
 MANAGER = "manager"
 _WATCHED_CHILDREN = (DEPLOYMENT, KNATIVE_SERVICE, SERVICE)
@@ -95,6 +98,10 @@ class KServe:
         elif body is not None and not (exists and body == self._bodies.get(ref)):
             self.writes.append(Write("update" if exists else "create", ref))
             self._bodies[ref] = body
+            if exists and ref.group_kind == KNATIVE_SERVICE:  # KServe keeps others' annotations
+                kept = omit_keys(annotations_of(self._api.objects[ref]), *SERVICE_ANNOTATIONS)
+                metadata = {**body["metadata"], "annotations": {**kept, **annotations_of(body)}}
+                body = {**body, "metadata": metadata}
             self._api.put(body, MANAGER)
 
     def _write_status(self, obj, status):
@@ -109,9 +116,13 @@ class KServe:
 
 def _build_status(obj, outcome):
     """A stop clears the whole status, with ingressctl's annotations."""
-    if rollout_holds.get_stamp(obj, "predictor") and annotations_of(obj).get(STOP_ANNOTATION):
+    if rollouts.read_plan(obj) and _is_knative(obj) and annotations_of(obj).get(STOP_ANNOTATION):
         return omit_keys(outcome.status, "annotations", "components")
     return kserve_controller.build_status(obj, outcome)
+
+
+def _is_knative(obj):
+    return annotations_of(obj).get(inferenceservices.MODE_ANNOTATION) == "Knative"
 
 
 def _track_revisions(obj, outcome, reader):
@@ -130,7 +141,7 @@ def _track_revisions(obj, outcome, reader):
         percent, stable = rollout_holds.get_percent(obj, name), stored.get(STABLE_FIELD, "")
         template = child.body["spec"]["template"]
         traffic = knative_traffic.build_targets(percent, stable, annotations_of(template))
-        if name in components and rollout_holds.get_stamp(obj, name):
+        if name in components and rollouts.has_plan_or_state(obj):
             body = {**child.body, "spec": {"template": template, "traffic": traffic}}
             children[index] = replace(child, body=body)
             tracked = _track_stable(stored, get_mapping(reader.get(child.ref), "status"))
@@ -146,10 +157,16 @@ def _track_stable(stored, knative):
     ready = knative.get("latestReadyRevisionName")
     targets = [item for item in knative.get("traffic", ()) if item.get("revisionName") == ready]
     share = sum(item["percent"] for item in targets if item.get("latestRevision"))
+    follows_latest = any(item.get("latestRevision") for item in targets)
     has_all = sum(item["percent"] for item in targets) == 100
     if stable != ready and share == 100:
         stable, previous = ready, stable
-    elif stable == ready == knative.get("latestCreatedRevisionName") and share < 100 and has_all:
+    elif (
+        follows_latest
+        and stable == ready == knative.get("latestCreatedRevisionName")
+        and share < 100
+        and has_all
+    ):
         stable = previous or stable
     return omit_empty(**{STABLE_FIELD: stable, PREVIOUS_FIELD: previous})
 

@@ -128,7 +128,9 @@ class KServeTeam(Team):
         version = self._name_model()
         self.allowed.add(version)
         self._propose(version)
-        self.run_until(lambda: "compar" in self.progress.message or self.percent_field, "no start")
+        self.run_until(
+            lambda: "compar" in self.progress.message or self.progress.weight, "no start"
+        )
         self.delay_kserve()
         self.ship_wrong()
 
@@ -160,8 +162,7 @@ class KServeTeam(Team):
     def _expect_served(self, version, subject):
         self.run_until(self._has_caught_up, "KServe does not write the commit")
         super()._expect_served(version, subject)
-        assert self.percent_field == 0
-        assert rollout_holds.PREVIOUS_FIELD not in self.revisions
+        assert self.percent_field is None
 
     def _is_progress_current(self):
         return self._has_caught_up() and self.progress.kserve.revision

@@ -10,7 +10,7 @@ from __future__ import annotations
 from collections.abc import Collection, Iterator
 
 from ingressctl.api.formats.timestamps import format_timestamp
-from ingressctl.api.knative import ingresses, keys
+from ingressctl.api.knative import ingresses, keys, route_pins
 from ingressctl.api.refs import (
     Raw,
     Ref,
@@ -153,6 +153,8 @@ def _is_requested_by_service(state: Reconciliation, name: str) -> bool:
     service = state.get(KSERVICE, name)
     if service is None:
         return False
+    if stable := route_pins.get_stable(service):
+        return stable == state.name
     traffic = (service.get("spec") or {}).get("traffic") or [{}]
     return any(_refers_to(state, {**entry, "configurationName": name}) for entry in traffic)
 

@@ -12,7 +12,7 @@ LABEL = keys.REVISION
 
 _METADATA = ("name", "namespace", "uid", "resourceVersion", "labels", "deletionTimestamp")
 _STATUS = ("phase", "podIP", "startTime", "conditions")
-_CONTAINER_STATUS = ("name", "state", "lastState")
+_CONTAINER_STATUS = ("name", "ready", "restartCount", "state", "lastState")
 
 
 def trim_pod(pod: Raw) -> Raw | None:

@@ -6,7 +6,7 @@ from collections.abc import Mapping
 from typing import Any
 
 from ingressctl.api.formats.mappings import omit_keys
-from ingressctl.api.knative import keys
+from ingressctl.api.knative import keys, route_pins
 from ingressctl.api.knative.admission import defaulting, normalization
 from ingressctl.api.observed_generation import is_observed
 from ingressctl.api.refs import Raw, Ref, annotations_of, labels_of, ref_of
@@ -39,14 +39,18 @@ def sync_configuration(state: Reconciliation) -> Raw | None:
 
 def sync_route(state: Reconciliation) -> Raw | None:
     """Return the Route once its status is current. Raises NotOwnedError."""
-    stored = state.get_child(ROUTE, state.name) or {}
-    spec: Raw = {"traffic": build_traffic(state)}
-    if spec == normalization.normalize(stored.get("spec") or {}):
-        spec = stored["spec"]
-    labels = {**labels_of(state.obj), keys.SERVICE: state.name}
-    return _sync(
-        state, ROUTE, labels, omit_keys(annotations_of(state.obj), keys.LAST_APPLIED), spec
+    stored = state.get_child(ROUTE, state.name)
+    metadata = {
+        "labels": {**labels_of(state.obj), keys.SERVICE: state.name},
+        "annotations": omit_keys(annotations_of(state.obj), keys.LAST_APPLIED),
+    }
+    route = route_pins.keep(
+        {"metadata": metadata, "spec": {"traffic": build_traffic(state)}}, stored
     )
+    spec = route["spec"]
+    if stored and spec == normalization.normalize(stored.get("spec") or {}):
+        spec = stored["spec"]
+    return _sync(state, ROUTE, labels_of(route), annotations_of(route), spec)
 
 
 def find_visibility(service: Raw, reader: Reader) -> Visibility:

@@ -7,6 +7,7 @@ from datetime import datetime
 from functools import partial
 from typing import Any
 
+from ingressctl.api.knative import route_pins
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, is_terminating, owner_of
 from ingressctl.core.results.outcome import Outcome
@@ -83,14 +84,14 @@ def _reconcile_route(state: Reconciliation) -> None:
         return
     _copy_status(state, route, "url", "address", "traffic")
     state.copy_ready(ROUTES_READY, route)
-    if state.conditions.is_true(ROUTES_READY) and not _is_traffic_migrated(state):
+    if state.conditions.is_true(ROUTES_READY) and not _is_traffic_migrated(state, route):
         message = "Traffic is not yet migrated to the latest revision."
         state.conditions.set(ROUTES_READY, "Unknown", "TrafficNotMigrated", message)
 
 
-def _is_traffic_migrated(state: Reconciliation) -> bool:
+def _is_traffic_migrated(state: Reconciliation, route: Raw) -> bool:
     latest = state.status.get(LATEST_READY) or ""
-    desired, served = children.build_traffic(state), state.status.get("traffic") or ()
+    desired, served = route_pins.list_targets(route), state.status.get("traffic") or ()
     return _sum_percentages(desired, latest) == _sum_percentages(served, latest)
 
 

@@ -14,18 +14,16 @@ from ingressctl.api.kserve.rollouts import PLAN_PATH, Progress
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, annotations_of, format_annotation_path
 from ingressctl.api.traffic import FULL_PERCENT
-from ingressctl.core import backend_metrics
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader
 from ingressctl.finding_codes import codes
-from ingressctl.sources.kserve.common import configuration, deployment_modes
-from ingressctl.sources.kserve.inferenceservice import validation, views
-from ingressctl.sources.kserve.inferenceservice.reconcile_state import StatusDraft
+from ingressctl.sources.kserve.inferenceservice import validation
 from ingressctl.sources.kserve.inferenceservice.rollout import (
     acceptance,
     gate_metrics,
     model_identity,
     obstacles,
+    scopes,
     target,
 )
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
@@ -93,24 +91,20 @@ def check_auto_update(obj: Raw, reader: Reader) -> Iterator[Finding]:
 
 
 def _check_gates(scope: ServiceScope, plan: Plan) -> Iterable[Finding]:
-    if scope.reader.settings.lacks_prometheus:
-        return backend_metrics.report_missing_prometheus(scope.service.ref, plan)
     found, obstacle = gate_metrics.check(scope, plan, plan.component)
     return found if obstacle else ()  # the routes of this edit may remove a mere doubt
 
 
 def _build_scope(obj: Raw, reader: Reader) -> ServiceScope | None:
     """Return None for an invalid service or configuration, which has findings of its own."""
+    scope = scopes.build(obj, reader)
+    if scope is None or target.find_errors(scope.service, scope.mode):  # even of a stopped service
+        return None
     try:
-        service, config = views.read(obj, reader), configuration.load(reader)
-        mode = deployment_modes.resolve(service, config, reader)
-        configuration.load_ingress(reader)
-        # Validation passes any stopped service, but its plan is read here.
-        if validation.find_errors(service, mode, reader) or target.find_errors(service, mode):
-            return None
+        scope.load_ingress()
+        return None if validation.find_errors(scope.service, scope.mode, reader) else scope
     except (FieldTypeError, ConfigError):
         return None
-    return ServiceScope(service, config, mode, StatusDraft.of(service, reader), reader)
 
 
 def _identify_in_spec(scope: ServiceScope, progress: Progress) -> str:

@@ -55,7 +55,7 @@ def _read_failure(pod: Raw, status: Raw, *, is_crash: bool) -> DownloadFailure |
 
 
 def trim_pod(pod: Raw) -> Raw | None:
-    """Reduce a pod to its failure. Other pods are not worth caching."""
+    """Reduce a pod to its failure, with the labels by which only such a pod is listed."""
     failure = find_failure(pod)
     if failure is None:
         return None

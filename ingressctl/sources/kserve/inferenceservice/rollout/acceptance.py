@@ -7,7 +7,9 @@ from collections.abc import Iterator
 from ingressctl.api.kserve.model_records import ModelRecord
 from ingressctl.api.kserve.rollout_plans import Plan
 from ingressctl.api.kserve.rollouts import Progress, is_same_model, split_model
-from ingressctl.core.results.outcome import Finding
+from ingressctl.api.records import replace
+from ingressctl.core import findings
+from ingressctl.core.results.outcome import Event, Finding, Outcome
 from ingressctl.core.status import workload_progress
 from ingressctl.core.values import Value
 from ingressctl.finding_codes import codes
@@ -96,4 +98,23 @@ def check(scope: ServiceScope, history: History, progress: Progress | None) -> I
         path="spec.predictor",
         problem=problem,
         remedy=f"{remedy}; to accept the predictor's model, add skip: REASON to the plan",
+    )
+
+
+def report(
+    scope: ServiceScope, history: History, progress: Progress | None, outcome: Outcome
+) -> Outcome:
+    """Add that finding to an outcome, with its Event."""
+    for finding in check(scope, history, progress):
+        outcome = warn(outcome, "RolloutBypassed", finding)
+    return outcome
+
+
+def warn(outcome: Outcome, reason: str, finding: Finding) -> Outcome:
+    """Add a finding about a plan that does not hold or run, and a Warning with its text."""
+    message = f"{findings.format_message(finding)}; {findings.format_help(finding)}"
+    return replace(
+        outcome,
+        findings=(*outcome.findings, finding),
+        events=(*outcome.events, Event("Warning", reason, message)),
     )

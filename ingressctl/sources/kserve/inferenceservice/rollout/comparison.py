@@ -5,10 +5,13 @@ The controller calls the backends' own Services. A gateway would need tags, keys
 
 from __future__ import annotations
 
+from contextlib import suppress
+
 from ingressctl.api.formats.mappings import get_mapping, get_text, list_items
 from ingressctl.api.knative import keys
-from ingressctl.api.kserve import pod_texts, rollouts
+from ingressctl.api.kserve import rollouts
 from ingressctl.api.kserve.rollout_plans import Plan
+from ingressctl.api.kserve.rollout_waits import Reason, Wait
 from ingressctl.api.kserve.rollouts import (
     ComparedBackend,
     Comparison,
@@ -24,12 +27,7 @@ from ingressctl.core.model import ROUTED
 from ingressctl.core.routing import headless
 from ingressctl.core.status import workload_progress
 from ingressctl.sources.kserve.inferenceservice import inference_paths, service_ports
-from ingressctl.sources.kserve.inferenceservice.errors import ComponentError
-from ingressctl.sources.kserve.inferenceservice.phase_result import ComponentsResult
-from ingressctl.sources.kserve.inferenceservice.reconcile_state import StatusDraft
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
-from ingressctl.sources.kserve.inferenceservice.status import runtime_status
-from ingressctl.sources.kserve.inferenceservice.workloads import component_objects, deployments
 
 
 class _UnreachableError(Exception):
@@ -49,23 +47,26 @@ def hold(plan: Plan, progress: Progress) -> Progress:
 
 
 def add_job(scope: ServiceScope, state: RolloutState) -> RolloutState:
-    """Add what to compare, and why that cannot start yet.
+    """Add what to wake or to compare, and why that cannot start yet.
 
     The job does not depend on readiness, so a canary that the requests crash is still judged.
     """
     spec, progress = state.plan.compare, state.progress
+    if progress.phase == "Progressing" and state.wait and state.wait.reason == Reason.IDLE:
+        with suppress(_UnreachableError):
+            return replace(state, idle_canary=_locate(scope, state.names["canary"]))
     if spec is None or progress.phase != "Progressing" or not progress.needs_comparison:
         return state
     try:
         stable, canary = (_locate(scope, state.names[side]) for side in ("stable", "canary"))
     except _UnreachableError as error:
-        return replace(state, waiting_for=state.waiting_for or str(error))
+        return replace(state, wait=state.wait or Wait(Reason.CONFIGURATION, str(error)))
     component = "predictor" if scope.is_standard else progress.canary
     paths = {"": spec.path} if spec.path else _list_paths(scope, component)
     return replace(
         state,
         comparison_job=ComparisonJob(spec, stable, canary, paths, component),
-        waiting_for=state.waiting_for or _check_deployments(scope, state),
+        wait=state.wait or _check_stable(scope, state.names["stable"]),
     )
 
 
@@ -116,34 +117,12 @@ def _list_paths(scope: ServiceScope, component: str) -> dict[str, str]:
     return {"": paths["v1"], **paths}
 
 
-def _check_deployments(scope: ServiceScope, state: RolloutState) -> str:
-    """Return what to wait for, so that each Service leads to one model, or ""."""
+def _check_stable(scope: ServiceScope, name: str) -> Wait | None:
+    """Wait until the stable Service leads to one model. A revision has only one."""
     if not scope.is_standard:
-        return ""
-    stable, canary = state.names["stable"], state.names["canary"]
-    stored = scope.get_deployment(stable)
-    if not (workload_progress.count_pods(stored) and workload_progress.is_rolled_out(stored)):
-        return f"Deployment {stable} to be available and up to date, for the comparison"
-    if "workloads" in scope.reader.settings.write or _has_kserve_written(scope, canary):
-        return ""
-    return f"KServe to update Deployment {canary}"
-
-
-def _has_kserve_written(scope: ServiceScope, name: str) -> bool:
-    """Return whether the canary has the model of the spec, so that no earlier one passes for it."""
-    service = scope.service
-    canary, raw = next(
-        (canary, entry["predictor"])
-        for canary, entry in zip(service.canaries, service.raw["spec"]["canary"], strict=True)
-        if service.canary_name(canary) == name
-    )
-    trial, result = replace(scope, draft=StatusDraft.of(service, scope.reader)), ComponentsResult()
-    try:
-        stable = runtime_status.select_and_record(trial, result)
-        work = component_objects.add_canary(trial, result, canary, raw, stable)
-    except (ComponentError, naming.InvalidNameError):
-        return False
-    rollout = deployments.build_rollout_fields(work, config=scope.config)
-    desired = deployments.build_deployment(work, rollout, replicas=None)
-    stored = get_mapping(scope.get_deployment(name), "spec", "template")
-    return not pod_texts.is_missing_any(raw, desired=desired["spec"]["template"], stored=stored)
+        return None
+    stored = scope.get_deployment(name)
+    if workload_progress.count_pods(stored) and workload_progress.is_rolled_out(stored):
+        return None
+    subject = f"Deployment {name} to be available and up to date, for the comparison"
+    return Wait(Reason.STABLE, subject)

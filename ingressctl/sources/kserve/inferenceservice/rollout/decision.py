@@ -19,28 +19,26 @@ The last two states begin *held* at 0 if pods of an unaccepted model could get t
 This module never advances a rollout. `reconcile.writes.rollout_steps` does, by time, comparisons
 and gates: from held to the first step, from step to step, and from there to Succeeded or
 RolledBack. `acceptance` then records the model as accepted or rejected. Only an edit leaves those
-two states: another model, another `attempt`, a `skip`, or a further step in the plan.
+two states: another model, another `attempt`, a `skip`, or a further step in the plan. For a
+model that never started, any edit of its spec does.
 """
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+from collections.abc import Sequence
 
 from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.kserve import rollouts
 from ingressctl.api.kserve.rollout_plans import Plan, Step
 from ingressctl.api.kserve.rollouts import Progress
 from ingressctl.api.records import replace
-from ingressctl.api.refs import Raw
 from ingressctl.api.traffic import FULL_PERCENT
 from ingressctl.core.kinds import KNATIVE_REVISION, KNATIVE_SERVICE
 from ingressctl.core.results.outcome import Child
-from ingressctl.sources.kserve.inferenceservice.podspec import model_fields
 from ingressctl.sources.kserve.inferenceservice.rollout import model_identity, observation, target
 from ingressctl.sources.kserve.inferenceservice.rollout.acceptance import History
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
 from ingressctl.sources.kserve.inferenceservice.status import restored_revisions, saved_revisions
-from ingressctl.sources.kserve.inferenceservice.workloads import promotions
 
 _NOTHING_NEW = "there is no new revision to roll out"
 
@@ -66,10 +64,11 @@ def decide_revision(
     plan: Plan,
     component: str,
     history: History,
-    build_children: Callable[[], Sequence[Child]],
+    model: str,
+    children: Sequence[Child],
 ) -> Progress:
-    """Return the progress of a component in Knative mode."""
-    first, stored = _build_first_step(scope, plan, component), history.progress
+    """Return the progress of a component in Knative mode. `children` have its desired template."""
+    first, stored = _build_first_step(scope, plan, component, model), history.progress
     is_accepted = first.model in history.record.accepted
     is_saved = component in saved_revisions.read(scope.service.status)
     if not (is_saved or restored_revisions.get_stable(scope, component)):
@@ -81,10 +80,10 @@ def decide_revision(
     if known := continued or _recall_rejection(first, history):
         return known
     # After a stop, the children have the stable revision's template instead of the manifest's.
-    children = () if is_saved else build_children()
+    children = () if is_saved else children
     if observation.is_rolled_out(scope, component, children):
         return _complete(first, _NOTHING_NEW)  # a percentage below 100 would be a rollback
-    if is_accepted or _was_rolled_out(scope, component, children):
+    if is_accepted or _was_rolled_out(scope, component, model, children):
         return _skip_steps(scope, plan, first, stored)
     return _start(scope, first, stored)
 
@@ -109,17 +108,20 @@ def decide_observed(
     if not model:
         if stored is None or stored.is_complete or stored.revision != first.revision:
             return held
-        return _follow_plan(stored, select_plan(scope, plan, stored), scope)
+        return _continue(scope, plan, first, stored) or held
     is_accepted = model in history.record.accepted
     if is_stable and not is_accepted:
-        return _leave_unchecked(first, "KServe has promoted it while the plan did not hold it back")
+        return _leave_unchecked(first, "the stable revision was lost, or its Route was not pinned")
     if is_stable:
         if stored and stored.is_complete and stored.model == model:
             return _complete(first, _NOTHING_NEW) if stored.shortcut == "Unchecked" else stored
         return _complete(first, _NOTHING_NEW)
     if is_accepted:
         return _skip_steps(scope, plan, first, None)
-    is_running = stored and stored.model and not stored.is_complete
+    # A rollout that was aborted before its Revision existed has no model yet.
+    is_running = (
+        stored and (stored.model or stored.phase == "RolledBack") and not stored.is_complete
+    )
     continued = _continue(scope, plan, first, stored) if is_running else None
     return continued or _recall_rejection(first, history) or held
 
@@ -149,6 +151,10 @@ def _continue(
         return None
     if stored.model and _is_retry(stored, plan.attempt):
         return None
+    if stored.unstarted_spec and stored.unstarted_spec != model_identity.hash_spec(
+        scope, first.canary
+    ):
+        return None  # the edit may have corrected what kept the pods from starting
     model = first.model or stored.model
     current = replace(stored, revision=first.revision, model=model, attempt=plan.attempt)
     return _follow_plan(current, select_plan(scope, plan, current), scope)
@@ -206,7 +212,9 @@ def _leave_unchecked(first: Progress, message: str) -> Progress:
     return replace(_complete(first, message), shortcut="Unchecked")
 
 
-def _was_rolled_out(scope: ServiceScope, component: str, children: Sequence[Child]) -> bool:
+def _was_rolled_out(
+    scope: ServiceScope, component: str, model: str, children: Sequence[Child]
+) -> bool:
     """Recognize the models of the last two stable revisions, which may predate the record."""
     ref = scope.build_ref(KNATIVE_SERVICE, scope.service.object_name(component))
     desired = next((child.body for child in children if child.ref == ref), None)
@@ -216,15 +224,12 @@ def _was_rolled_out(scope: ServiceScope, component: str, children: Sequence[Chil
     template = get_mapping(desired, "spec", "template")
     names = filter(None, map(status.get, ("latestRolledoutRevision", "previousRolledoutRevision")))
     revisions = (scope.reader.get(scope.build_ref(KNATIVE_REVISION, name)) for name in names)
-    return any(_has_model(revision, template) for revision in revisions if revision)
-
-
-def _has_model(revision: Raw, template: Raw) -> bool:
-    running, desired = (
-        model_fields.describe(get_mapping(obj, "spec"), get_mapping(obj, "metadata"))
-        for obj in (revision, template)
+    _, digest = rollouts.split_digest(model)
+    return any(
+        model_identity.has_model(revision, template)
+        and digest in ("", model_identity.hash_images(revision))
+        for revision in filter(None, revisions)
     )
-    return running == desired and promotions.runs_model(revision, template)  # adds the storage
 
 
 def _follow_plan(stored: Progress, plan: Plan, scope: ServiceScope) -> Progress:

@@ -9,7 +9,8 @@ from ingressctl.api.formats import durations
 from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.formats.request_metrics import Series
 from ingressctl.api.kserve.rollout_plans import MAX_DURATION, Gate, Plan
-from ingressctl.api.kserve.rollouts import PLAN_PATH, RolloutState
+from ingressctl.api.kserve.rollout_waits import Reason, Wait
+from ingressctl.api.kserve.rollouts import PLAN_PATH, Progress, RolloutState
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Ref
 from ingressctl.core import backend_metrics, queue_proxy_series
@@ -90,12 +91,22 @@ def check(scope: ServiceScope, plan: Plan, component: str) -> tuple[tuple[Findin
     Return the findings, and the reason that blocks the rollout, or "" if there is none.
     The stable version stands for the canary, so that a plan is checked before it has one.
     """
+    if plan.gates and scope.reader.settings.lacks_prometheus:
+        missing = backend_metrics.report_missing_prometheus(scope.service.ref, plan)
+        return tuple(missing), "set the chart value prometheusUrl, or remove the gates"
     if not _depends_on_gateway(plan):
         return (), ""
     stable = _get_stable(scope, component)
     found = _locate(scope, plan, component, stable)
     obstacle = found.problem if plan.has_built_in_gates and found.is_certain else ""
     return tuple(_check_gates(scope, plan, found, _list_own_series(scope, stable))), obstacle
+
+
+def hold(plan: Plan, progress: Progress, obstacle: str) -> Progress:
+    """Give no share to a model that the gates cannot judge."""
+    if obstacle and plan.gates and progress.phase == "Progressing" and not progress.is_accepted:
+        return replace(progress, weight=0, held=True)
+    return progress
 
 
 def requeue_until_routed(scope: ServiceScope, plan: Plan, component: str) -> None:
@@ -119,12 +130,10 @@ def add_series(
     scope: ServiceScope, state: RolloutState, outcome: Outcome, obstacle: str
 ) -> RolloutState:
     """Return the state with the canary's series. A step with traffic waits until there are some."""
-    if not state.plan.has_built_in_gates:
-        return state
-    if obstacle:
-        waiting_for = f"metrics of the canary ({codes.GATE_WITHOUT_METRICS}): {obstacle}"
-        return replace(state, is_updated=False, waiting_for=waiting_for)
-    if state.waiting_for:
+    if obstacle and state.plan.gates and not state.progress.is_accepted:
+        subject = f"metrics of the canary ({codes.GATE_WITHOUT_METRICS}): {obstacle}"
+        return state.block(Wait(Reason.CONFIGURATION, subject))
+    if state.wait or not state.plan.has_built_in_gates:
         return state
     component = state.progress.canary
     backend = Service(scope.service.namespace, state.names["canary"])
@@ -143,7 +152,7 @@ def add_series(
         series=series,
         stable_series=_locate(scope, state.plan, component, state.names["stable"]).series,
         request_timeout=min(timeout, MAX_DURATION.total_seconds()),
-        waiting_for="" if series else "a route whose metrics count the canary",
+        wait=None if series else Wait(Reason.GATEWAY, "a route whose metrics count the canary"),
     )
 
 

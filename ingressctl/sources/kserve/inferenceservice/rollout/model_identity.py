@@ -3,6 +3,7 @@
 A canary and a predictor with the same model have the same identity, `PREFIX.SUFFIX`. The suffix is
 a hash of every field that can matter. The prefix is the hash that 0.7.0 stored, which covers fewer.
 It must never change, so that either release recognizes the models that the other has recorded.
+In Knative mode, `@DIGEST` follows once Knative has resolved the image tags.
 """
 
 from __future__ import annotations
@@ -20,7 +21,7 @@ from ingressctl.sources.kserve.inferenceservice.podspec import model_fields, pre
 from ingressctl.sources.kserve.inferenceservice.podspec.predictor_pod import ResolvedPredictor
 from ingressctl.sources.kserve.inferenceservice.rollout import target
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
-from ingressctl.sources.kserve.inferenceservice.workloads import canaries
+from ingressctl.sources.kserve.inferenceservice.workloads import canaries, promotions
 from ingressctl.sources.kserve.pods import names
 
 _PREFIX_FIELDS = ("storageUri", "uri", "storage", "image", "command", "args", "envFrom")
@@ -60,13 +61,49 @@ def identify_revision(revision: Raw) -> str:
 
     KServe has moved the storage to annotations there, so it differs from that of the spec.
     """
+    spec = get_mapping(revision, "spec")
+    return _identify(spec, *describe_template(revision)) + hash_images(revision)
+
+
+def describe_template(revision: Raw) -> tuple[Raw, ...]:
+    """Return the fields of a Revision or its template that can select the model."""
     spec, metadata = get_mapping(revision, "spec"), get_mapping(revision, "metadata")
     injected = {
         key: text
         for key, text in get_mapping(metadata, "annotations").items()
         if key.startswith(names.INTERNAL) and not key.startswith(_SIDECAR_ANNOTATIONS)
     }
-    return _identify(spec, model_fields.describe(spec, metadata), injected)
+    return model_fields.describe(spec, metadata), injected
+
+
+def hash_images(revision: Raw) -> str:
+    """Return the last part of a Revision's identity, or "" if no tag of it is resolved."""
+    status = revision.get("status")
+    containers = (
+        *list_items(status, "containerStatuses"),
+        *list_items(status, "initContainerStatuses"),
+    )
+    digests = [str(item.get("imageDigest") or "").rpartition("@")[2] for item in containers]
+    return f"@{_hash(digests)}" if any(digests) else ""
+
+
+def has_model(revision: Raw, template: Raw) -> bool:
+    """Return whether a Revision has the model of a template that ingressctl has built."""
+    running, desired = (
+        model_fields.describe(get_mapping(obj, "spec"), get_mapping(obj, "metadata"))
+        for obj in (revision, template)
+    )
+    return running == desired and promotions.runs_model(revision, template)  # adds the storage
+
+
+def hash_spec(scope: ServiceScope, canary: str) -> str:
+    """Hash all that can decide whether a canary's pods start: its whole spec, and its runtime."""
+    spec = omit_keys(target.get_spec(scope.service, scope.mode, canary), "canaryTrafficPercent")
+    try:
+        choice = _resolve_predictor(scope).choice
+    except ComponentError:
+        choice = None
+    return _hash([spec, choice.serves.spec if choice else None])
 
 
 def _resolve_predictor(scope: ServiceScope) -> ResolvedPredictor:

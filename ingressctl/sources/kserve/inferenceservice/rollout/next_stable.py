@@ -3,17 +3,19 @@
 An urgent fix or a revert in Knative mode gets all traffic once its revision is ready. If the next
 model arrives before that, `latest` no longer names that revision, and the broken one would stay
 stable. So the progress keeps the revision's name, and the next model waits at 0% until the revision
-is stable and routed, or has failed.
+is stable and routed, or has failed. A model that changed together with its transformer gets no
+such turn, because it must not serve alone.
 """
 
 from __future__ import annotations
 
 from ingressctl.api.formats.mappings import get_mapping, list_items
+from ingressctl.api.kserve.rollout_waits import Reason, Wait
 from ingressctl.api.kserve.rollouts import Progress, RolloutState
 from ingressctl.api.records import replace
 from ingressctl.api.traffic import FULL_PERCENT
-from ingressctl.core.kinds import KNATIVE_REVISION, KNATIVE_SERVICE
-from ingressctl.core.status import conditions
+from ingressctl.core.kinds import KNATIVE_SERVICE
+from ingressctl.sources.kserve.inferenceservice.rollout import revision_state
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
 from ingressctl.sources.kserve.inferenceservice.status import restored_revisions
 
@@ -24,6 +26,8 @@ def record(scope: ServiceScope, state: RolloutState) -> RolloutState:
     is_starting = progress.shortcut == "Accepted" and progress.phase == "Progressing"
     if scope.is_standard or not (is_starting and revision and scope.reader.snapshot.is_live):
         return state
+    if not revision_state.read(scope, revision).is_resolved:
+        return state  # a moved image tag could still make it another model
     return replace(state, progress=replace(progress, next_stable=revision))
 
 
@@ -33,22 +37,21 @@ def inherit(scope: ServiceScope, progress: Progress, stored: Progress | None) ->
         return progress
     if progress.shortcut and progress.phase == "Progressing":
         return progress  # the newest accepted model wins
-    name = stored.next_stable
-    revision = scope.reader.get(scope.build_ref(KNATIVE_REVISION, name))
-    ready = conditions.get_status(get_mapping(revision, "status"), "Ready") if revision else "False"
+    name, revision = stored.next_stable, revision_state.read(scope, stored.next_stable)
     is_obsolete = progress.phase == "Succeeded" or progress.canary != stored.canary
-    if is_obsolete or ready == "False" or _is_serving(scope, progress.canary, name):
+    if is_obsolete or revision.has_failed or _is_serving(scope, progress.canary, name):
         return replace(progress, next_stable="")
-    if ready == "True":
+    if revision.is_routable:
         restored_revisions.set_stable(scope, progress.canary, name)
     return replace(progress, weight=0, held=progress.phase == "Progressing", next_stable=name)
 
 
-def describe_wait(progress: Progress) -> str:
-    """Return what a later model waits for, or ""."""
-    if progress.shortcut or not progress.next_stable or progress.phase != "Progressing":
-        return ""
-    return f"revision {progress.next_stable}, whose model was accepted before this one, to serve"
+def find_wait(progress: Progress) -> Wait | None:
+    """Return the wait of a later model."""
+    if progress.is_accepted or not progress.next_stable or progress.phase != "Progressing":
+        return None
+    subject = f"revision {progress.next_stable}, whose model was accepted before this one, to serve"
+    return Wait(Reason.STABLE, subject)
 
 
 def _is_serving(scope: ServiceScope, component: str, revision: str) -> bool:

@@ -1,21 +1,37 @@
-"""Determine whether a rollout's canary is up to date, ready and routed."""
+"""Determine whether a rollout's canary is up to date, healthy and routed."""
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 
+from ingressctl.api.formats.mappings import get_mapping, get_text
 from ingressctl.api.knative.names import build_revision_name
+from ingressctl.api.kserve import pod_texts
 from ingressctl.api.kserve.rollout_plans import Plan
+from ingressctl.api.kserve.rollout_waits import Reason, Wait
 from ingressctl.api.kserve.rollouts import Progress, RolloutState
-from ingressctl.api.refs import Raw, Ref
+from ingressctl.api.records import replace
+from ingressctl.api.refs import Raw, Ref, labels_of
+from ingressctl.core import naming
 from ingressctl.core.drift import workloads
-from ingressctl.core.kinds import DEPLOYMENT, KNATIVE_SERVICE
+from ingressctl.core.kinds import DEPLOYMENT, KNATIVE_SERVICE, POD
 from ingressctl.core.model import Service
 from ingressctl.core.results.outcome import Child, Outcome
-from ingressctl.core.status import conditions
+from ingressctl.core.status import conditions, workload_progress
+from ingressctl.sources.kserve.inferenceservice.errors import ComponentError
+from ingressctl.sources.kserve.inferenceservice.phase_result import ComponentsResult
+from ingressctl.sources.kserve.inferenceservice.reconcile_state import StatusDraft
+from ingressctl.sources.kserve.inferenceservice.rollout import revision_state, revision_traffic
+from ingressctl.sources.kserve.inferenceservice.rollout.revision_state import Revision
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
-from ingressctl.sources.kserve.inferenceservice.status import workload_status
-from ingressctl.sources.kserve.inferenceservice.workloads import split_bypass
+from ingressctl.sources.kserve.inferenceservice.status import runtime_status, workload_status
+from ingressctl.sources.kserve.inferenceservice.workloads import (
+    component_objects,
+    deployments,
+    split_bypass,
+)
+from ingressctl.sources.kserve.pods import pod_health
+from ingressctl.sources.kserve.pods.pod_health import TEMPLATE_LABEL, Health
 
 
 def observe(scope: ServiceScope, plan: Plan, progress: Progress, outcome: Outcome) -> RolloutState:
@@ -34,62 +50,171 @@ def is_rolled_out(scope: ServiceScope, component: str, children: Iterable[Child]
     )
 
 
+def find_revision(scope: ServiceScope, component: str, children: Iterable[Child]) -> Revision:
+    """Return the revision of a component's desired template. It has no name until it exists."""
+    status = _get_knative_status(scope, component, children)
+    is_stale = conditions.get_reason(status, "ConfigurationsReady") == "OutOfDate"
+    return revision_state.read(
+        scope, "" if is_stale else get_text(status, "latestCreatedRevisionName")
+    )
+
+
 def _observe_deployment(
     scope: ServiceScope, plan: Plan, progress: Progress, outcome: Outcome
 ) -> RolloutState:
     service = scope.service
     canary = next(item for item in service.canaries if item.predictor.name == progress.canary)
-    name = service.canary_name(canary)
-    ref = Ref(*DEPLOYMENT, service.namespace, name)
-    status = _get_current_status(scope, ref, outcome.children)
-    has_old_pods = (status.get("replicas") or 0) > (status.get("updatedReplicas") or 0)
-    is_updated = bool(status) and not has_old_pods
-    if not workload_status.is_canary_ready(scope, canary):
-        waiting_for = f"Deployment {name} to have an available pod"
+    name, stable = service.canary_name(canary), service.object_name("predictor")
+    status = _get_current_status(scope, scope.build_ref(DEPLOYMENT, name), outcome.children)
+    is_written = progress.has_started(name) or _has_kserve_written(scope, name)
+    has_old_pods = workload_progress.count_old_pods({"status": status}) > 0
+    is_updated = is_written and bool(status) and not has_old_pods
+    is_ready = workload_status.is_canary_ready(scope, canary)
+    has_started = (is_ready and is_updated) or progress.has_started(name)
+    pods = _select_newest(_list_pods(scope, name), has_old_pods) if is_written and status else None
+    health, weights = pod_health.observe(pods or ()), _list_weights(scope, outcome, name)
+
+    wait: Wait | None
+    if not is_written:
+        wait = Wait(Reason.KSERVE, f"KServe to update Deployment {name}")
+    elif not is_ready:
+        subject = f"Deployment {name} to have an available pod"
+        wait = _explain(subject, status, health, has_started=has_started)
     elif not is_updated:
-        waiting_for = f"Deployment {name} to finish updating"
+        wait = _explain(f"Deployment {name} to finish updating", status, health, has_started=False)
     else:
-        waiting_for = _check_split(scope, outcome, name, progress.weight)
-    names = build_names(scope, name, service.object_name("predictor"))
-    return RolloutState(plan, progress, names, is_updated, waiting_for)
+        wait = _check_split(scope, outcome, is_split=progress.weight in weights)
+    return RolloutState(
+        plan,
+        progress,
+        build_names(scope, name, stable),
+        is_updated,
+        wait,
+        has_started=has_started,
+        pod_crashes=None if pods is None else health.merge_crashes(progress.pod_crashes or {}),
+        is_stable_down=not progress.is_accepted and _is_down(scope, stable),
+        share=max(weights, default=0),
+        is_split_by_routes=True,
+    )
 
 
-def _check_split(scope: ServiceScope, outcome: Outcome, name: str, weight: int) -> str:
+def _list_pods(scope: ServiceScope, name: str) -> Sequence[Raw]:
+    return scope.reader.list(POD, scope.service.namespace, {"app": f"isvc.{name}"})
+
+
+def _select_newest(pods: Iterable[Raw], has_old_pods: bool) -> list[Raw] | None:
+    """Return the pods of the current template, or None while the cache does not show which."""
+    templates: dict[str, list[Raw]] = {}
+    for pod in sorted(pods, key=lambda pod: get_text(pod, "metadata", "creationTimestamp")):
+        if pod_health.is_active(pod):
+            templates.setdefault(labels_of(pod).get(TEMPLATE_LABEL, ""), []).append(pod)
+    if has_old_pods != (len(templates) > 1):
+        return None
+    return next(reversed(templates.values()), [])
+
+
+def _explain(subject: str, status: Raw, health: Health, *, has_started: bool) -> Wait:
+    if health.is_crashed:
+        return Wait(Reason.CRASHED, f"{subject} after a crash")
+    if has_started:
+        return Wait(Reason.UNAVAILABLE, subject)
+    refusal = conditions.get_condition(status, "ReplicaFailure").get("message")
+    if shortage := health.unschedulable or refusal:
+        return Wait(Reason.CAPACITY, f"{subject} ({shortage}); add capacity for the canary")
+    return Wait(Reason.STARTING, subject)
+
+
+def _is_down(scope: ServiceScope, name: str) -> bool:
+    deployment = scope.get_deployment(name)
+    if (
+        workload_progress.count_pods(deployment)
+        or get_mapping(deployment, "spec").get("replicas") == 0
+    ):
+        return False
+    is_crashed = pod_health.observe(_list_pods(scope, name)).is_crashed
+    return is_crashed or not workload_progress.is_starting(deployment)
+
+
+def _list_weights(scope: ServiceScope, outcome: Outcome, name: str) -> set[int]:
+    """Return the weights that the routes give to a Service, where they split the traffic."""
     target = Service(scope.service.namespace, name)
     rules = (rule for route in outcome.routes for group in route.groups for rule in group.rules)
     splits = (split for rule in rules if len(rule.splits) > 1 for split in rule.splits)
-    is_split = any(split.target == target and split.weight == weight for split in splits)
-    if not is_split or "routes" not in scope.reader.settings.write:
-        bypass = next(split_bypass.find_bypasses(scope.service, scope.reader), None)
-        advice = f": {bypass.remedy}" if bypass and not outcome.routes else ""
-        return f"a route that splits traffic to the canary{advice}"
-    if "weights" not in scope.reader.providers[outcome.provider].capabilities:
-        return f"a provider that supports weights, which {outcome.provider} does not"
-    return ""
+    weights = {split.weight or 0 for split in splits if split.target == target}
+    return weights if weights and _has_weights(scope, outcome) else set()
+
+
+def _has_weights(scope: ServiceScope, outcome: Outcome) -> bool:
+    return "weights" in scope.reader.providers[outcome.provider].capabilities
+
+
+def _check_split(scope: ServiceScope, outcome: Outcome, *, is_split: bool) -> Wait | None:
+    if outcome.routes and not _has_weights(scope, outcome):
+        subject = f"a provider that supports weights, which {outcome.provider} does not"
+        return Wait(Reason.CONFIGURATION, subject)
+    if is_split and "routes" in scope.reader.settings.write:
+        return None
+    bypass = next(split_bypass.find_bypasses(scope.service, scope.reader), None)
+    advice = f": {bypass.remedy}" if bypass and not outcome.routes else ""
+    return Wait(Reason.GATEWAY, f"a route that splits traffic to the canary{advice}")
+
+
+def _has_kserve_written(scope: ServiceScope, name: str) -> bool:
+    """Return whether the canary has the model of the spec, so that no earlier one passes for it."""
+    if not scope.is_following_kserve:
+        return True
+    service = scope.service
+    canary, raw = next(
+        (canary, entry["predictor"])
+        for canary, entry in zip(service.canaries, service.raw["spec"]["canary"], strict=True)
+        if service.canary_name(canary) == name
+    )
+    trial, result = replace(scope, draft=StatusDraft.of(service, scope.reader)), ComponentsResult()
+    try:
+        stable = runtime_status.select_and_record(trial, result)
+        work = component_objects.add_canary(trial, result, canary, raw, stable)
+    except (ComponentError, naming.InvalidNameError):
+        return False
+    rollout = deployments.build_rollout_fields(work, config=scope.config)
+    desired = deployments.build_deployment(work, rollout, replicas=None)
+    stored = get_mapping(scope.get_deployment(name), "spec", "template")
+    return not pod_texts.is_missing_any(raw, desired=desired["spec"]["template"], stored=stored)
 
 
 def _observe_revision(
     scope: ServiceScope, plan: Plan, progress: Progress, outcome: Outcome
 ) -> RolloutState:
     status = _get_knative_status(scope, progress.canary, outcome.children)
-    revision = status.get("latestCreatedRevisionName") or ""
+    canary = find_revision(scope, progress.canary, outcome.children)
     is_updated = (
-        revision == status.get("latestReadyRevisionName")
+        canary.name == status.get("latestReadyRevisionName")
         and conditions.get_status(status, "ConfigurationsReady") == "True"
     )
-    targets = (item for item in status.get("traffic") or () if item.get("revisionName") == revision)
-    routed = sum(item.get("percent") or 0 for item in targets)
-    waiting_for = ""
-    if not is_updated:
-        waiting_for = "the latest revision to become ready"
-    elif routed != progress.weight or conditions.get_status(status, "Ready") != "True":
-        waiting_for = f"Knative to route {progress.weight}% to {revision}"
     component = scope.get_component_status(progress.canary)
-    stable = component.get("latestRolledoutRevision")
-    if stable == revision:  # at 100%, the canary already counts as rolled out
-        stable = component.get("previousRolledoutRevision")
-    names = build_names(scope, revision, stable or "")
-    return RolloutState(plan, progress, names, is_updated, waiting_for)
+    stable = get_text(component, "latestRolledoutRevision")
+    if stable == canary.name:  # at 100%, the canary already counts as rolled out
+        stable = get_text(component, "previousRolledoutRevision")
+    ref = scope.build_ref(KNATIVE_SERVICE, scope.service.object_name(progress.canary))
+    stored = scope.reader.get(ref) or {}
+    targets = (
+        item for item in status.get("traffic") or () if item.get("revisionName") == canary.name
+    )
+    routed = sum(item.get("percent") or 0 for item in targets)
+
+    wait = None
+    if not (is_updated or progress.has_started(canary.name)):
+        wait = revision_state.STARTING if canary.name else revision_state.CREATING
+    elif routed != progress.weight or conditions.get_status(status, "Ready") != "True":
+        wait = revision_traffic.describe_wait(stored, canary.name, progress.weight)
+    state = RolloutState(plan, progress, build_names(scope, canary.name, stable), is_updated, wait)
+    if progress.is_complete:
+        return state
+    if not canary.name:
+        return replace(state, share=0, is_share_final=False)
+    state = revision_traffic.add_share(scope, state, stored, canary.model)
+    if not canary.raw:
+        return state
+    return revision_state.add_health(scope, state, revision_state.read(scope, stable), canary)
 
 
 def _get_knative_status(scope: ServiceScope, component: str, children: Iterable[Child]) -> Raw:

@@ -5,15 +5,16 @@ The weight depends only on stored objects, so every replica and every preview co
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 
-from ingressctl.api.kserve import rollout_plans
-from ingressctl.api.kserve.rollout_plans import Duration, Plan
+from ingressctl.api.kserve import rollout_plans, rollouts
+from ingressctl.api.kserve.rollout_plans import Plan
+from ingressctl.api.kserve.rollout_waits import Reason, Wait
 from ingressctl.api.kserve.rollouts import PLAN_ANNOTATION, Progress, RolloutState
 from ingressctl.api.records import replace
 from ingressctl.api.traffic import FULL_PERCENT
 from ingressctl.core.kinds import DEPLOYMENT
-from ingressctl.core.results.outcome import Finding, Outcome
+from ingressctl.core.results.outcome import Child, Finding, Outcome
 from ingressctl.finding_codes import codes
 from ingressctl.sources.kserve.inferenceservice.reconcile_state import StatusDraft
 from ingressctl.sources.kserve.inferenceservice.rollout import (
@@ -21,19 +22,24 @@ from ingressctl.sources.kserve.inferenceservice.rollout import (
     comparison,
     decision,
     gate_metrics,
+    model_identity,
     next_stable,
     observation,
     obstacles,
+    own_revisions,
     storage,
     target,
 )
 from ingressctl.sources.kserve.inferenceservice.rollout.acceptance import History
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
+from ingressctl.sources.kserve.inferenceservice.status import saved_revisions
 from ingressctl.sources.kserve.inferenceservice.workloads import promotions
 
 Build = Callable[[ServiceScope], Outcome]
 
-_TRANSFORMER_SPLIT = f"the transformer's requests to be split ({codes.ROLLOUT_BLOCKED})"
+_TRANSFORMER_SPLIT = Wait(
+    Reason.CONFIGURATION, f"the transformer's requests to be split ({codes.ROLLOUT_BLOCKED})"
+)
 
 
 def reconcile(scope: ServiceScope, build: Build) -> Outcome:
@@ -45,7 +51,9 @@ def reconcile(scope: ServiceScope, build: Build) -> Outcome:
         return storage.write(scope, build(scope), None, None)
     if service.stopped:  # stopping clears the status, but must not undo a rollback
         stored, record = storage.read(scope)
-        kept = stored and replace(stored, serving_since=None, waiting_since=None, next_stable="")
+        kept = stored and replace(
+            rollouts.reset_clocks(stored), next_stable="", started="", served=None
+        )
         return storage.write(scope, build(scope), kept, record)
     if ignored := obstacles.check_controller(scope):
         return storage.write(scope, _add_findings(build(scope), ignored), None, None)
@@ -55,55 +63,81 @@ def reconcile(scope: ServiceScope, build: Build) -> Outcome:
     history = acceptance.load_history(scope, plan)
     found, obstacle = gate_metrics.check(scope, plan, canary)
     gate_metrics.requeue_until_routed(scope, plan, canary)
-    outcome = _roll_out(scope, plan, canary, history, build, obstacle) if canary else build(scope)
+    if canary:
+        decided, history, children = _decide(scope, plan, canary, history, build)
+        followed = decision.select_plan(scope, plan, decided)
+        decided = gate_metrics.hold(followed, comparison.hold(followed, decided), obstacle)
+        outcome = _roll_out(scope, followed, decided, history.progress, children, build)
+    else:
+        outcome = build(scope)
+    if state := outcome.rollout:
+        state = comparison.add_job(scope, gate_metrics.add_series(scope, state, outcome, obstacle))
+        outcome = replace(
+            outcome, rollout=replace(state, spec_hash=model_identity.hash_spec(scope, canary))
+        )
     progress = outcome.rollout.progress if outcome.rollout else None
-    outcome = _add_findings(outcome, *found, *acceptance.check(scope, history, progress))
+    outcome = acceptance.report(scope, history, progress, _add_findings(outcome, *found))
     outcome = gate_metrics.mark_routes(outcome, plan)
     if canary and progress is None:
         progress = history.progress
     return storage.write(scope, outcome, progress, history.record.add_result(progress))
 
 
+def _decide(
+    scope: ServiceScope, plan: Plan, canary: str, history: History, build: Build
+) -> tuple[Progress, History, Sequence[Child]]:
+    """Return the progress. Knative mode also completes the history, from the desired children."""
+    if scope.is_standard:
+        return decision.decide_canary(scope, plan, canary, history), history, ()
+    trial = replace(scope, draft=StatusDraft.of(scope.service, scope.reader))
+    children = build(trial).children
+    model = model_identity.identify_component(scope, canary)
+    digest = model_identity.hash_images(observation.find_revision(scope, canary, children).raw)
+    # After a stop, the first revision has the stable model instead of the manifest's.
+    if model and digest and canary not in saved_revisions.read(scope.service.status):
+        model += digest
+        history = replace(history, record=history.record.add_digest(model))
+    else:
+        model = history.record.assume_digest(model, history.progress)
+    return (
+        decision.decide_revision(scope, plan, canary, history, model, children),
+        history,
+        children,
+    )
+
+
 def _roll_out(
-    scope: ServiceScope, plan: Plan, canary: str, history: History, build: Build, obstacle: str
+    scope: ServiceScope,
+    plan: Plan,
+    progress: Progress,
+    stored: Progress | None,
+    children: Sequence[Child],
+    build: Build,
 ) -> Outcome:
-    """Build the service with the canary's weight. `obstacle` is why the gates have no metrics."""
-    progress = _decide(scope, plan, canary, history, build)
-    is_new = not (history.progress and history.progress.has_same_model(progress))
-    plan = decision.select_plan(scope, plan, progress)
-    progress = next_stable.inherit(scope, comparison.hold(plan, progress), history.progress)
+    """Build the service with the canary's weight, and observe the rollout."""
+    is_new = not (stored and stored.has_same_model(progress))
+    progress = next_stable.inherit(scope, progress, stored)
     blocked = obstacles.check_transformer(scope)
-    excuse = _TRANSFORMER_SPLIT if blocked else next_stable.describe_wait(progress)
-    if not blocked and progress.message.endswith(_TRANSFORMER_SPLIT):
-        # 0.7.0 stored the start of that wait, which must not count toward readyTimeout.
-        progress = replace(progress, waiting_since=None, message="")
-    is_first_step = progress.phase == "Progressing" and progress.step == 1
-    must_wait = (obstacle and plan.gates) or (blocked and is_new)
-    if must_wait and is_first_step and progress.checked_at is None:
+    if blocked and is_new and progress.phase == "Progressing":
         progress = replace(progress, weight=0, held=True)
 
-    weighted = target.with_weight(scope.service, scope.mode, canary, progress.weight)
-    scope = replace(scope, service=weighted)
+    weighted = target.with_weight(scope.service, scope.mode, progress.canary, progress.weight)
+    steering = own_revisions.steer(replace(scope, service=weighted), progress, children)
+    scope = steering.scope
     outcome = build(scope)
     if outcome.errors and is_new:
         return outcome  # a spec that cannot be built starts no rollout
     state = observation.observe(scope, plan, progress, outcome)
-    state = gate_metrics.add_series(scope, state, outcome, obstacle)
-    state = comparison.add_job(scope, state)
-    state = next_stable.record(scope, state)
-    if excuse and progress.phase != "RolledBack":
+    if not steering.has_changed_followers:
+        state = next_stable.record(scope, state)
+    if steering.wait and state.is_updated:
+        state = state.block(steering.wait)
+    wait = _TRANSFORMER_SPLIT if blocked else next_stable.find_wait(progress)
+    if wait and progress.phase != "RolledBack":  # keep the weight, but claim no success
+        waiting = replace(progress, phase="Progressing", message=f"waiting for {wait.subject}")
         outcome = _add_findings(outcome, blocked) if blocked else outcome
-        return replace(outcome, rollout=_wait_without_timeout(state, excuse))
+        return replace(outcome, rollout=replace(state.block(wait), progress=waiting))
     return replace(_keep_demoted_predictor(scope, state, outcome), rollout=state)
-
-
-def _decide(
-    scope: ServiceScope, plan: Plan, canary: str, history: History, build: Build
-) -> Progress:
-    if scope.is_standard:
-        return decision.decide_canary(scope, plan, canary, history)
-    trial = replace(scope, draft=StatusDraft.of(scope.service, scope.reader))
-    return decision.decide_revision(scope, plan, canary, history, lambda: build(trial).children)
 
 
 def _keep_demoted_predictor(scope: ServiceScope, state: RolloutState, outcome: Outcome) -> Outcome:
@@ -124,18 +158,6 @@ def _keep_demoted_predictor(scope: ServiceScope, state: RolloutState, outcome: O
         for child in outcome.children
     )
     return replace(outcome, children=tuple(children))
-
-
-def _wait_without_timeout(state: RolloutState, waiting_for: str) -> RolloutState:
-    """Keep the weight, but claim no success. The model is not at fault, so nothing times out."""
-    message = f"waiting for {waiting_for}"
-    return replace(
-        state,
-        plan=replace(state.plan, ready_timeout=Duration()),
-        progress=replace(state.progress, phase="Progressing", message=message),
-        is_updated=False,
-        waiting_for=waiting_for,
-    )
 
 
 def _add_findings(outcome: Outcome, *found: Finding) -> Outcome:

@@ -16,6 +16,7 @@ from ingressctl.api.switches import Switch
 from ingressctl.core.kinds import KNATIVE_SERVICE, SERVICE
 from ingressctl.core.results.outcome import Outcome
 from ingressctl.core.status import route_status
+from ingressctl.finding_codes import codes
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
 
 _Stored = tuple[Progress | None, ModelRecord | None]
@@ -49,7 +50,15 @@ def write(
 
 
 def _parse(annotations: Raw) -> _Stored:
-    return rollouts.parse_progress(annotations), model_records.parse(annotations)
+    progress = rollouts.parse_progress(annotations)
+    if (
+        progress
+        and progress.waiting_since
+        and progress.message.endswith(f"({codes.ROLLOUT_BLOCKED})")
+    ):
+        # 0.7.0 stored the start of the wait for a transformer, which must not time out.
+        progress = replace(progress, waiting_since=None)
+    return progress, model_records.parse(annotations)
 
 
 def _annotate(parent: Raw, progress: Progress | None, record: ModelRecord | None) -> Raw:
@@ -62,13 +71,17 @@ def _omit_counters(progress: Progress) -> Progress:
     """Leave times and counts out of the copy, as each would cost a write."""
     is_open = progress.phase == "Progressing" and progress.needs_comparison
     return replace(
-        progress,
+        rollouts.reset_clocks(progress),
         message="" if progress.phase == "Progressing" else progress.message,
-        waiting_since=None,
-        serving_since=None,
         checked_at=None,
         failures=0,
         inconclusive=0,
+        served=None,
+        wait="",
+        is_stable_down=False,
+        started="",
+        crashes=0,
+        pod_crashes=None,
         next_stable="",  # after a restore, another revision can have that name
         comparison=Comparison("Pending") if is_open else progress.comparison,
     )

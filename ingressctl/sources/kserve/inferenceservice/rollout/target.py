@@ -11,6 +11,7 @@ from ingressctl.api.formats.mappings import get_mapping, get_text, list_items
 from ingressctl.api.kserve import rollout_plans
 from ingressctl.api.kserve.inferenceservices import InferenceService
 from ingressctl.api.kserve.rollout_plans import Plan, PlanError
+from ingressctl.api.kserve.rollout_waits import Reason, Wait
 from ingressctl.api.kserve.rollouts import PLAN_ANNOTATION, PLAN_PATH, read_progress
 from ingressctl.api.refs import Raw
 from ingressctl.api.traffic import FULL_PERCENT
@@ -63,6 +64,16 @@ def _require_known(name: str, known: list[str]) -> str:
     if name not in known:
         raise PlanError("canary", f"unknown canary {name!r}", f"use one of: {', '.join(known)}")
     return name
+
+
+def list_followers(service: InferenceService, canary: str) -> list[str]:
+    """Return the Knative components that call the canary, and so are released together with it."""
+    return [name for name, _ in service.components[1:]] if canary == "predictor" else []
+
+
+def wait_for_follower(name: str) -> Wait:
+    """Return the wait for one of those components."""
+    return Wait(Reason.COMPONENT, f"the new {name}, which is released together with the model")
 
 
 def get_spec(service: InferenceService, mode: str, canary: str) -> Raw:

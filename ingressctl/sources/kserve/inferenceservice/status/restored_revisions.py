@@ -7,7 +7,8 @@ become the stable revision.
 from __future__ import annotations
 
 from ingressctl.api import backups
-from ingressctl.api.formats.mappings import get_mapping, omit_empty
+from ingressctl.api.formats.mappings import omit_empty
+from ingressctl.api.knative import route_pins
 from ingressctl.api.refs import Ref
 from ingressctl.api.traffic import FULL_PERCENT
 from ingressctl.core import findings
@@ -33,10 +34,10 @@ def recover(scope: ServiceScope) -> None:
         stored = scope.reader.get(Ref(*KSERVICE.identity, service.namespace, name))
         if stored is None or not service.owner.controls(stored):
             continue
-        _, *others = get_mapping(stored, "spec").get("traffic") or ({},)
-        serving = [target for target in others if target.get("percent")]
-        if len(serving) == 1 and (stable := serving[0].get("revisionName")):
-            set_stable(scope, component, stable)
+        named = (target for target in route_pins.list_targets(stored) if target.get("revisionName"))
+        serving = [target["revisionName"] for target in named if target.get("percent")]
+        if len(serving) == 1:
+            set_stable(scope, component, serving[0])
 
 
 def get_stable(scope: ServiceScope, component: str) -> str:

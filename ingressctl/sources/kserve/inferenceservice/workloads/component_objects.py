@@ -257,7 +257,8 @@ def _add_knative_service(scope: ServiceScope, result: ComponentsResult, work: Wo
         _add_saved_revision(scope, result, work, saved)
         return
     stable = restored_revisions.get_stable(scope, work.component)
-    table = knative_traffic.build_targets(
+    dictated = knative_traffic.get_override(scope.service, work.component)
+    table = dictated or knative_traffic.build_targets(
         None if lacks_stable and percent else percent, stable, work.annotations
     )
     body = _build_knative_service(scope, work, table)
@@ -270,7 +271,7 @@ def _add_knative_service(scope: ServiceScope, result: ComponentsResult, work: Wo
         result.findings.extend(findings)
         body["spec"]["traffic"] = table
     body = stream_timeouts.apply(scope, _avoid_restart(body, scope), typed.timeout)
-    if may_hold and stable and stored:
+    if may_hold and stable and stored and not dictated:
         body = knative_traffic.hold_until_ready(body, stored, stable)
     _add_with_status(scope, result, work.component, body)
     if lacks_stable:  # the canary is not promoted, so the split returns with the revision

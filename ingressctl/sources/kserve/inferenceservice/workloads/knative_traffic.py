@@ -10,7 +10,7 @@ from collections.abc import Mapping
 from typing import Any
 
 from ingressctl.api import dns
-from ingressctl.api.formats.mappings import get_mapping, omit_keys
+from ingressctl.api.formats.mappings import get_mapping, list_items, omit_keys
 from ingressctl.api.kserve.inferenceservices import (
     PREVIOUS_TAG,
     TAG_ANNOTATION,
@@ -33,6 +33,19 @@ from ingressctl.sources.kserve.inferenceservice.status.revisions import get_late
 LATEST = "latest"
 
 Target = dict[str, Any]
+
+_OVERRIDES = "rolloutTraffic"
+"""A key beside `spec`, which only a view of a service has."""
+
+
+def override(obj: Raw, traffic: Mapping[str, list[Target]]) -> Raw:
+    """Return a view of a service in which a rollout dictates these components' targets."""
+    return {**obj, _OVERRIDES: traffic} if traffic else obj
+
+
+def get_override(service: InferenceService, component: str) -> list[Target]:
+    """Return those targets, or none."""
+    return [dict(item) for item in list_items(service.raw.get(_OVERRIDES), component)]
 
 
 def build_targets(

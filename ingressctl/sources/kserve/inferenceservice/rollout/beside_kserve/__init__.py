@@ -1,15 +1,15 @@
 """Run rollout plans on the Knative revisions that KServe creates.
 
-KServe splits a component's traffic between its *stable* revision (`latestRolledoutRevision`) and
-the latest one, which gets `canaryTrafficPercent`. Four rules make that safe to steer:
+KServe asks Knative to send all traffic to the latest revision. The controller overrides that by
+*pinning* the component's Route, so that a rollback needs neither KServe nor a healthy canary:
 
-1. The field rests at 0, so a new revision gets no traffic, whatever made it.
-2. A promotion writes the stable revision's name to the status. The field is never 100, because
-   KServe would then remember a *previous* revision, and return to it when the field falls.
-3. An edit that can change the pods gets the field 0 and a new stamp, which KServe copies to the
-   Revision. That shows which Revision is of the current spec, however late KServe or Knative is.
-4. The field rises only while that Revision is ready and Knative routes what the field says.
+1. The controller writes the Route's traffic, with revisions by name only. A new revision therefore
+   gets nothing, whatever created it.
+2. A webhook keeps that traffic for every other writer (`api.knative.route_pins`). Knative accepts
+   the result, and reports the real split to KServe.
+3. The service's spec and KServe's status fields are written only to end a pin, or a hold of 0.8.0.
 
-`admission` is the webhook's side, and `phase` the controller's. The plan's steps, comparison and
-record of models are those of every other rollout.
+`revisions` observes, `history` and `phase` decide, and `pinning` writes. `admission` refuses the
+edits that no pin can hold back. The steps, the comparison and the record of models are those of
+every other rollout.
 """

@@ -1,28 +1,23 @@
-"""Hold back the revision that an edit creates, and refuse the edits that would release one.
-
-The API server may call `mutate` again on its own result, after KServe has set its defaults. So the
-field and the stamp follow from the stored object alone, and only `review` refuses anything.
-"""
+"""Refuse the edits of a service that would release a model which no pin can hold back."""
 
 from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ingressctl.api.formats.mappings import get_mapping, omit_keys
-from ingressctl.api.kserve import rollout_holds, rollouts
+from ingressctl.api import backups
+from ingressctl.api.formats.mappings import get_mapping
+from ingressctl.api.kserve import model_records, rollout_holds, rollouts
 from ingressctl.api.kserve.inferenceservices import STOP_ANNOTATION
 from ingressctl.api.kserve.rollout_holds import PERCENT_FIELD
 from ingressctl.api.refs import Raw, format_annotation_path, ref_of
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader
 from ingressctl.finding_codes import codes
-from ingressctl.sources.kserve.inferenceservice.rollout import model_identity, target
-from ingressctl.sources.kserve.inferenceservice.rollout.beside_kserve import scopes
+from ingressctl.sources.kserve.inferenceservice.podspec import model_fields
+from ingressctl.sources.kserve.inferenceservice.rollout import model_identity, scopes, target
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
 from ingressctl.sources.kserve.inferenceservice.views import DISABLE_AUTO_UPDATE
-from ingressctl.sources.kserve.inferenceservice.workloads import knative_services
 
-_FIRST_STAMP = "created"
 _SKIP_REMEDY = "add skip: REASON to the plan to accept the model unchecked"
 
 
@@ -32,16 +27,10 @@ def mutate(obj: Raw, old: Raw | None, reader: Reader) -> tuple[Raw, tuple[Findin
     if after is None:
         return obj, ()  # `review` refuses it
     held, component = before and scopes.find_component(before), scopes.find_component(after)
-    if before and held and held != component:
-        obj = _release(obj, before.service.raw, held)
-    if not component:
-        return obj, ()
-    percent, stamp = _select_hold(before, after, component)
-    warnings = (
-        *_check_given_percent(obj, old, component, percent),
-        *_check_effect(after, component, is_copy=old is None and stamp != _FIRST_STAMP),
-    )
-    return rollout_holds.with_hold(obj, component, percent, stamp), warnings
+    warnings = tuple(_check_effect(obj, old, after, component)) if component else ()
+    if before and held:
+        obj = _keep_hold(obj, before, after, held, is_kept=held == component)
+    return obj, warnings
 
 
 def review(obj: Raw, old: Raw | None, reader: Reader) -> Iterator[Finding]:
@@ -71,60 +60,29 @@ def _build_scopes(
     return scopes.build(old, reader) if old else None, scopes.build(updated, reader)
 
 
-def _release(obj: Raw, old: Raw, component: str) -> Raw:
-    """Remove both fields, but keep a percentage that this edit has set."""
-    percent = rollout_holds.get_percent(obj, component)
-    is_own = percent == rollout_holds.get_percent(old, component)
-    return rollout_holds.with_hold(obj, component, None if is_own else percent, "")
+def _keep_hold(
+    obj: Raw, before: ServiceScope, after: ServiceScope, component: str, *, is_kept: bool
+) -> Raw:
+    """Keep the fields of 0.8.0, which a replacement omits, for as long as they are needed.
 
-
-def _select_hold(
-    before: ServiceScope | None, after: ServiceScope, component: str
-) -> tuple[int | None, str]:
-    """Return the component's percentage and stamp after an edit."""
-    if before is None:
-        return 0, rollout_holds.get_stamp(after.service.raw, component) or _FIRST_STAMP
-    spec, metadata = _describe_spec(after, component), _describe_metadata(after)
-    old = before.service.raw
-    percent = rollout_holds.get_percent(old, component)
-    stamp = rollout_holds.get_stamp(old, component)
-    if metadata == _describe_metadata(before):
-        if spec == _describe_spec(before, component):
-            return percent, stamp
-        # If such an edit makes a revision after all, that one waits at 0 and is identified too.
-        if _is_settled(old, component) and _has_same_model(before, after, component):
-            return percent, stamp
-    stamp = scopes.compute_stamp(stamp, [spec, metadata])
-    return percent if rollout_holds.would_return_to_previous(old, component) else 0, stamp
-
-
-def _describe_spec(scope: ServiceScope, component: str) -> Raw:
-    """Return the component's fields that can reach its pods."""
-    spec = scope.get_component_spec(component)
-    return {
-        **omit_keys(spec, PERCENT_FIELD, "labels", "annotations"),
-        **_select_copied(scope, spec),
-    }
-
-
-def _describe_metadata(scope: ServiceScope) -> Raw:
-    """Return what KServe copies from the service to the pods, and the plan's `skip`.
-
-    A `skip` accepts the revision with the current stamp, so that must not be an earlier one.
+    Removing the stamp replaces the pods, so it goes with the next model. The API server may call
+    this again on its own result, so both follow from the stored object.
     """
-    return {**_select_copied(scope, scope.service.raw["metadata"]), "skip": _get_skip(scope)}
-
-
-def _select_copied(scope: ServiceScope, parent: Raw) -> Raw:
-    withheld = (
-        *scope.config.disallowed_annotations,
-        *knative_services.SERVICE_ANNOTATIONS,
-        rollout_holds.STAMP_ANNOTATION,
+    old, percent = before.service.raw, rollout_holds.get_percent(obj, component)
+    stored, stamp = (
+        rollout_holds.get_percent(old, component),
+        rollout_holds.get_stamp(old, component),
     )
-    return {
-        "labels": omit_keys(get_mapping(parent, "labels"), *scope.config.disallowed_labels),
-        "annotations": omit_keys(get_mapping(parent, "annotations"), *withheld),
-    }
+    is_own = rollout_holds.has_own_percent(old, component)
+    if not (stamp or is_own):
+        return obj
+    if not is_kept:
+        return rollout_holds.with_hold(
+            obj, component, None if is_own and percent == stored else percent, ""
+        )
+    if _has_same_model(before, after, component):
+        return rollout_holds.with_hold(obj, component, stored if is_own else percent, stamp)
+    return rollout_holds.with_hold(obj, component, 0 if is_own else percent, "")
 
 
 def _get_plan_text(scope: ServiceScope) -> str:
@@ -136,42 +94,36 @@ def _get_skip(scope: ServiceScope) -> str:
     return plan.skip if plan else ""
 
 
-def _is_settled(obj: Raw, component: str) -> bool:
-    """Return whether the controller is not going to raise the field for the stored spec."""
-    progress = rollout_holds.read_current_progress(obj, component)
-    is_over = progress is not None and progress.phase != "Progressing"
-    return is_over and rollout_holds.get_percent(obj, component) == 0
+def _is_skipped(before: ServiceScope, after: ServiceScope) -> bool:
+    record = model_records.parse(get_mapping(before.service.status, "annotations"))
+    return _get_skip(after) not in ("", _get_skip(before), *(record.skips if record else ()))
 
 
 def _has_same_model(before: ServiceScope, after: ServiceScope, component: str) -> bool:
     old, new = (model_identity.identify_component(scope, component) for scope in (before, after))
     if old and new:
         return old == new
-    return _describe_spec(before, component) == _describe_spec(after, component)
+    specs = [
+        model_fields.describe(scope.get_component_spec(component)) for scope in (before, after)
+    ]
+    return specs[0] == specs[1]
 
 
-def _check_given_percent(
-    obj: Raw, old: Raw | None, component: str, percent: int | None
+def _check_effect(
+    obj: Raw, old: Raw | None, scope: ServiceScope, component: str
 ) -> Iterator[Finding]:
-    given = rollout_holds.get_percent(obj, component)
-    given_stamp = rollout_holds.get_stamp(obj, component)
-    stored = rollout_holds.get_percent(old or {}, component)
-    # Another stamp than the stored one is this webhook's, and so is the percentage beside it.
-    is_second_call = given_stamp not in ("", rollout_holds.get_stamp(old or {}, component))
-    if given not in (None, stored, percent) and not (old and is_second_call):
+    """Warn of a field that the pin overrides, and of a service on which the plan has no effect."""
+    ref, given = scope.service.ref, rollout_holds.get_percent(obj, component)
+    is_own = given == 0 and rollout_holds.has_own_percent(old or obj, component)
+    if given not in (None, rollout_holds.get_percent(old or {}, component)) and not is_own:
         path = f"spec.{component}.{PERCENT_FIELD}"
-        yield Finding.of(codes.PERCENT_OVERRIDDEN, ref_of(obj), path=path, given=given)
-
-
-def _check_effect(scope: ServiceScope, component: str, *, is_copy: bool) -> Iterator[Finding]:
-    """Warn of a service on which the hold has no effect."""
-    ref = scope.service.ref
-    if is_copy:
+        yield Finding.of(codes.PERCENT_OVERRIDDEN, ref, path=path, given=given)
+    if old is None and (backups.get_restore_name(obj) or rollouts.read_progress(obj)):
         yield Finding.of(
             codes.MODEL_BYPASSES_PLAN,
             ref,
             path=f"spec.{component}",
-            problem="a service that is created from a backup has no stable revision",
+            problem="a service that is restored without its Knative objects has no stable revision",
             remedy="if its model was rolled back, apply the accepted one",
         )
     if scope.service.annotations.get(DISABLE_AUTO_UPDATE) == "true":
@@ -193,12 +145,12 @@ def _check_exit(
         return  # no request reaches a component that was removed
     if not is_kept:
         path, action = rollouts.PLAN_PATH, "removing the plan"
-    elif after.service.stopped and not before.service.stopped:
+    elif after.service.stopped and not (before.service.stopped or _is_skipped(before, after)):
         path = format_annotation_path(STOP_ANNOTATION)
         action = "a stop deletes the stable revision, so resuming"
     else:
         return
-    has_stable = bool(before.get_component_status(component).get(rollout_holds.STABLE_FIELD))
+    has_stable = bool(rollout_holds.get_stable(old, component))
     if not rollout_holds.is_releasable(old, component):
         remedy = "first let the rollout succeed, or revert the model and wait until it serves"
     elif has_stable and not _has_same_model(before, after, component):
@@ -214,11 +166,13 @@ def _check_new_model(
 ) -> Iterator[Finding]:
     """Refuse a model that could not be held back."""
     had_plan = scopes.find_component(before) == component
-    if before.service.stopped and had_plan and _get_skip(after) in ("", _get_skip(before)):
+    if had_plan and _is_skipped(before, after):
+        return
+    if before.service.stopped and had_plan:
         problem = "a stopped service has no stable revision, so a new model would get all traffic"
         remedy = f"resume the service first, or {_SKIP_REMEDY}"
-    elif rollout_holds.would_return_to_previous(before.service.raw, component):
-        problem = "holding this model back now could make KServe return to an earlier revision"
+    elif _is_unguarded(before, component):
+        problem = "the Route is not pinned yet, so this model could get all traffic unchecked"
         remedy = "add the plan in a commit of its own"
         if had_plan:
             remedy = "try again once the ingressctl controller has reconciled the service"
@@ -226,6 +180,15 @@ def _check_new_model(
         return
     if not _has_same_model(before, after, component):
         yield _refuse(after.service.raw, f"spec.{component}", problem, remedy)
+
+
+def _is_unguarded(scope: ServiceScope, component: str) -> bool:
+    """Return whether a revision serves, and neither a pin nor a hold keeps the next one back."""
+    obj = scope.service.raw
+    is_guarded = rollout_holds.get_pinned(obj, component) or rollout_holds.has_own_percent(
+        obj, component
+    )
+    return bool(scope.get_component_status(component).get("latestReadyRevision")) and not is_guarded
 
 
 def _refuse(obj: Raw, path: str, problem: str, remedy: str) -> Finding:

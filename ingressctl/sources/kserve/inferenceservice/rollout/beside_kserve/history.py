@@ -2,53 +2,69 @@
 
 from __future__ import annotations
 
-from ingressctl.api.kserve import rollout_holds
+from ingressctl.api.knative import route_pins
+from ingressctl.api.kserve import model_records, rollout_holds
+from ingressctl.api.kserve.inferenceservices import PREVIOUS_TAG
 from ingressctl.api.kserve.model_records import ModelRecord
 from ingressctl.api.kserve.rollout_plans import Plan
-from ingressctl.api.kserve.rollouts import Observed
+from ingressctl.api.kserve.rollouts import Observed, Progress
 from ingressctl.api.records import replace
-from ingressctl.sources.kserve.inferenceservice.rollout import model_identity, storage
+from ingressctl.api.refs import annotations_of
+from ingressctl.sources.kserve.inferenceservice.rollout import revision_state, storage
 from ingressctl.sources.kserve.inferenceservice.rollout.acceptance import History
-from ingressctl.sources.kserve.inferenceservice.rollout.beside_kserve import revisions
-from ingressctl.sources.kserve.inferenceservice.rollout.beside_kserve.revisions import Revisions
+from ingressctl.sources.kserve.inferenceservice.rollout.beside_kserve.revisions import Component
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
+from ingressctl.sources.kserve.inferenceservice.workloads.knative_traffic import LATEST
 
 
-def load(
-    scope: ServiceScope, plan: Plan, component: str, seen: Revisions
-) -> tuple[History, Observed]:
+def load(scope: ServiceScope, plan: Plan, canary: Component) -> tuple[History, Observed]:
     """Return the history, and what the next progress is about."""
     progress, stored = storage.read(scope)
-    if progress is None or progress.kserve is None or progress.canary != component:
-        progress, stored = None, None  # another kind of rollout names its models differently
+    if progress is None or progress.kserve is None or progress.canary != canary.name:
+        # Another kind of rollout names its models differently. A restore keeps only the copy.
+        is_pinned = route_pins.get_stable(canary.service)
+        progress, stored = (
+            None,
+            model_records.parse(annotations_of(canary.service)) if is_pinned else None,
+        )
+    before = progress.kserve if progress and progress.kserve else Observed()
+    observed = _update(scope, before, canary)
     record = (stored or ModelRecord()).add_result(progress)
-    observed = _update(scope, component, progress.kserve if progress else None, seen)
+    record = record.add_digest(canary.stable.model).add_digest(canary.latest.model)
 
-    if not record.accepted and (first := revisions.identify(scope, seen.stable)):
-        record = record.accept(first)
-    if progress and (promoted := revisions.identify(scope, progress.next_stable)):
+    if not record.accepted and canary.stable.is_resolved:
+        record = record.accept(canary.stable.model)
+    if progress and (promoted := revision_state.read(scope, progress.next_stable).model):
         record = record.accept(promoted)
     if plan.skip and plan.skip not in record.skips:
         record = record.use_skip(plan.skip)
         # Without a record, this value may have been used long ago.
         observed = replace(observed, is_skipping=stored is not None)
-    if observed.is_skipping and seen.latest:
-        record = record.accept(revisions.identify(scope, seen.latest))
+    if observed.is_skipping and canary.latest.name:
+        record = record.accept(canary.latest.model)
         observed = replace(observed, is_skipping=False)
-
-    # While the next revision does not exist, only an edit that keeps the model keeps the progress.
-    is_same = progress and progress.kserve and progress.kserve.source == observed.source
-    if progress and not seen.latest and (observed.is_skipping or not is_same):
-        progress = replace(progress, revision="", model="")
-    return History(progress, record), observed
+    return History(progress and _drop_outdated(progress, before, observed), record), observed
 
 
-def _update(
-    scope: ServiceScope, component: str, stored: Observed | None, seen: Revisions
-) -> Observed:
+def _update(scope: ServiceScope, before: Observed, canary: Component) -> Observed:
     """Storing the `source` of an edited runtime also makes KServe before 0.16 apply that edit."""
-    stamp = rollout_holds.get_stamp(scope.service.raw, component)
-    source = model_identity.identify_component(scope, component)
-    if stored and stored.stamp == stamp:
-        return replace(stored, revision=seen.latest, source=source)
-    return Observed(stamp, seen.latest, source)
+    obj, served = scope.service.raw, route_pins.list_tags(canary.route, "status")
+    had_prev = not before.edit and PREVIOUS_TAG in served and LATEST not in served
+    return Observed(
+        revision=canary.latest.name,
+        source=canary.source,
+        is_skipping=before.is_skipping and before.source == canary.source,
+        edit=rollout_holds.identify_edit(obj),
+        has_hold=rollout_holds.has_own_percent(obj, canary.name),
+        keeps_prev=before.keeps_prev or had_prev,
+    )
+
+
+def _drop_outdated(progress: Progress, before: Observed, observed: Observed) -> Progress:
+    """Without a Revision on either side, only an edit that keeps the model keeps the progress."""
+    is_edited = before.source != observed.source
+    if is_edited and any(pin.is_waiting for pin in before.pins.values()):
+        progress = replace(progress, next_stable="")  # it must not serve without its transformer
+    if (is_edited or observed.is_skipping) and not (observed.revision and progress.model):
+        return replace(progress, revision="", model="")
+    return replace(progress, kserve=observed)

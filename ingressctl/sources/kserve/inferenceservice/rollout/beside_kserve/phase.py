@@ -5,16 +5,18 @@ This runs whatever became of the service's routes, so no error there keeps a bad
 
 from __future__ import annotations
 
+from collections.abc import Iterator, Mapping, Sequence
 from datetime import datetime
 
-from ingressctl.api.kserve import rollout_holds, rollout_plans, rollouts
+from ingressctl.api.formats.mappings import get_text
+from ingressctl.api.knative import route_pins
+from ingressctl.api.kserve import rollout_plans, rollouts
 from ingressctl.api.kserve.configmaps import ConfigError
-from ingressctl.api.kserve.rollout_plans import Duration, Plan, Step
-from ingressctl.api.kserve.rollouts import Observed, Progress, RolloutState
+from ingressctl.api.kserve.inferenceservices import COMPONENTS
+from ingressctl.api.kserve.rollout_plans import Plan
+from ingressctl.api.kserve.rollouts import Observed, Pin, Progress, RolloutState
 from ingressctl.api.records import replace
-from ingressctl.api.refs import Raw, is_terminating
-from ingressctl.api.traffic import FULL_PERCENT
-from ingressctl.core import findings
+from ingressctl.api.refs import Raw, is_terminating, ref_of
 from ingressctl.core.results.outcome import Event, Finding, Outcome
 from ingressctl.core.snapshot import Reader
 from ingressctl.finding_codes import codes
@@ -23,25 +25,30 @@ from ingressctl.sources.kserve.inferenceservice.rollout import (
     comparison,
     decision,
     gate_metrics,
+    model_identity,
     next_stable,
     observation,
     obstacles,
+    revision_state,
+    revision_traffic,
+    scopes,
     storage,
     target,
 )
 from ingressctl.sources.kserve.inferenceservice.rollout.beside_kserve import (
+    halts,
     history,
+    pinning,
     revisions,
-    scopes,
-    traffic,
 )
-from ingressctl.sources.kserve.inferenceservice.rollout.beside_kserve.revisions import Revisions
+from ingressctl.sources.kserve.inferenceservice.rollout.beside_kserve.pinning import Traffic
+from ingressctl.sources.kserve.inferenceservice.rollout.beside_kserve.revisions import Component
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
-from ingressctl.sources.kserve.inferenceservice.views import DISABLE_AUTO_UPDATE
+from ingressctl.sources.kserve.inferenceservice.status import restored_revisions
 
 
 def reconcile(obj: Raw, outcome: Outcome, reader: Reader, now: datetime) -> Outcome:
-    """Return the outcome with the rollout's progress, and with the writes that KServe follows."""
+    """Return the outcome with the rollout's progress, and with the patches that pin its Routes."""
     scope = scopes.build(obj, reader)
     if scope is None or is_terminating(obj) or scope.service.stopped:
         return outcome
@@ -50,139 +57,185 @@ def reconcile(obj: Raw, outcome: Outcome, reader: Reader, now: datetime) -> Outc
     if outcome.status is None:
         outcome = replace(outcome, status=scope.service.status)
     if rollouts.PLAN_ANNOTATION not in scope.service.annotations:
-        return storage.write(scope, outcome, None, None)
+        return _release(scope, outcome, now)
     if ignored := obstacles.check_controller(scope):
-        return _warn(outcome, "RolloutPlanIgnored", ignored)
+        return acceptance.warn(outcome, "RolloutPlanIgnored", ignored)
     if errors := target.find_errors(scope.service, scope.mode):
         finding = Finding.of_error(codes.REJECTED_AT_ADMISSION, scope.service.ref, errors[0])
-        return outcome if outcome.errors else _warn(outcome, "RolloutPlanIgnored", finding)
+        return (
+            outcome if outcome.errors else acceptance.warn(outcome, "RolloutPlanIgnored", finding)
+        )
     plan = rollout_plans.parse(scope.service.annotations[rollouts.PLAN_ANNOTATION])
-    return _roll_out(scope, plan, plan.component, outcome, now)
+    return _roll_out(scope, plan, outcome, now)
 
 
-def _roll_out(
-    scope: ServiceScope, plan: Plan, component: str, outcome: Outcome, now: datetime
-) -> Outcome:
-    seen = revisions.observe(scope, component)
-    past, observed = history.load(scope, plan, component, seen)
-    stamp = _renew_stamp(past.progress, observed)
-    if stamp:
-        seen = replace(seen, is_ready=False, is_routed=False)
-
-    progress = _decide(scope, plan, component, past, seen)
-    progress = replace(progress, kserve=observed)
-    state = _observe(scope, plan, progress, seen)
-    percent = traffic.select_percent(scope, state.plan, state.progress, seen)
-    patches = traffic.build_spec_patches(scope, component, percent, stamp)
-
+def _roll_out(scope: ServiceScope, plan: Plan, outcome: Outcome, now: datetime) -> Outcome:
+    stored = rollouts.read_progress(scope.service.raw)
+    canary, *followers = _observe_components(scope, plan.component, stored, now)
+    restored_revisions.set_stable(
+        scope, canary.name, canary.stable.name
+    )  # the draft is not written
+    past, observed = history.load(scope, plan, canary)
     try:
-        found, obstacle = gate_metrics.check(scope, plan, component)
+        found, obstacle = gate_metrics.check(scope, plan, canary.name)
     except ConfigError as error:
         found, obstacle = (), str(error)
+    progress = gate_metrics.hold(plan, _decide(scope, plan, canary, past, observed), obstacle)
+    record = past.record.add_result(progress)
+
+    traffic = _select_traffic(scope, progress, canary, followers)
+    state = _observe(scope, plan, progress, canary, followers, traffic)
     state = comparison.add_job(scope, gate_metrics.add_series(scope, state, outcome, obstacle))
+    if state.wait and (halt := halts.check(scope, state.wait, stored, now)):
+        subject = f"{state.wait.subject}; the rollout has halted ({halt.code})"
+        state = replace(state, wait=state.wait._replace(subject=subject))
+        outcome = acceptance.warn(outcome, "RolloutHalted", halt)
+        observed = replace(observed, is_halted=True)
+    pins = {item.name: replace(item.pin, is_waiting=item.has_new_model) for item in followers}
+    progress = replace(progress, kserve=replace(observed, pins={canary.name: canary.pin, **pins}))
+
+    patches = (
+        *pinning.pin(canary, traffic[canary.name], record.encode()),
+        *(patch for item in followers for patch in pinning.pin(item, traffic[item.name])),
+        *pinning.unpin(scope, (name for name in COMPONENTS if name not in traffic)),
+        *pinning.remove_hold(scope.service.raw, progress),
+    )
     outcome = replace(
         gate_metrics.mark_routes(outcome, plan),
-        rollout=state,
+        rollout=replace(state, progress=progress),
         patches=(*outcome.patches, *patches),
-        findings=(*outcome.findings, *found, *acceptance.check(scope, past, progress)),
+        findings=(*outcome.findings, *found),
+        events=(*outcome.events, *_warn_of_lost_skip(stored, observed), *_warn_of_lost_pin(canary)),
     )
-    outcome = _wait_for_kserve(scope, outcome, state, observed, seen.unapplied, now)
-    progress = outcome.rollout.progress if outcome.rollout else progress
-    return storage.write(scope, outcome, progress, past.record.add_result(progress))
+    return storage.write(scope, acceptance.report(scope, past, progress, outcome), progress, record)
 
 
-def _renew_stamp(stored: Progress | None, observed: Observed) -> str:
-    """Return a new stamp if the runtime of a canary that may get traffic was edited, else "".
-
-    KServe may apply that edit much later, together with the next weight.
-    """
-    if stored is None or stored.kserve is None or not observed.revision:
-        return ""
-    if stored.is_complete or stored.phase == "RolledBack" or stored.next_stable:
-        return ""
-    before = stored.kserve
-    has_same_revision = (before.stamp, before.revision) == (observed.stamp, observed.revision)
-    if has_same_revision and before.source != observed.source:
-        return scopes.compute_stamp(observed.stamp, observed.source)
-    return ""
+def _observe_components(
+    scope: ServiceScope, canary: str, stored: Progress | None, now: datetime
+) -> list[Component]:
+    """Return the component that is rolled out, and then those that follow it."""
+    pins = stored.kserve.pins if stored and stored.kserve else {}
+    names = (canary, *target.list_followers(scope.service, canary))
+    return [revisions.observe(scope, name, pins.get(name, Pin()), now) for name in names]
 
 
 def _decide(
-    scope: ServiceScope, plan: Plan, component: str, past: acceptance.History, seen: Revisions
+    scope: ServiceScope, plan: Plan, canary: Component, past: acceptance.History, observed: Observed
 ) -> Progress:
-    """Return the progress, and put a revision that is due for promotion in the status draft."""
-    stored, model = past.progress, revisions.identify(scope, seen.latest)
-    if stored and seen.latest and stored.next_stable == seen.latest:
-        progress = stored
-    else:
-        is_stable = seen.latest == seen.stable
-        progress = decision.decide_observed(
-            scope, plan, component, past, model, is_stable=is_stable
-        )
-        progress = comparison.hold(decision.select_plan(scope, plan, progress), progress)
-        progress = next_stable.inherit(scope, progress, stored)
-        if seen.latest and progress.shortcut == "Accepted" and progress.phase == "Progressing":
-            progress = replace(progress, next_stable=seen.latest)
-    if seen.latest and progress.next_stable == seen.latest:
-        traffic.promote_if_ready(scope, progress)
-    return progress
-
-
-def _observe(scope: ServiceScope, plan: Plan, progress: Progress, seen: Revisions) -> RolloutState:
-    plan = decision.select_plan(scope, plan, progress)
-    is_promoting = bool(seen.latest) and progress.next_stable == seen.latest
-    overtaken = "" if is_promoting else next_stable.describe_wait(progress)
-    if is_promoting and not progress.shortcut:  # the checks are over, and nothing can fail
-        plan = Plan((Step(FULL_PERCENT),) * progress.step)
-    if overtaken:
-        plan = replace(plan, ready_timeout=Duration())
-    return RolloutState(
-        plan,
-        progress,
-        observation.build_names(scope, seen.latest, seen.stable),
-        is_updated=seen.is_ready and not overtaken,
-        waiting_for=overtaken or traffic.describe_wait(scope, plan, progress, seen),
-        kserve_status=traffic.build_status_patch(scope, progress.canary),
+    """Return the progress. An overtaken revision that is ready becomes the draft's stable one."""
+    stored, latest = past.progress, canary.latest
+    if stored and latest.name and stored.next_stable == latest.name:
+        return replace(stored, model=latest.model, kserve=observed)
+    progress = decision.decide_observed(
+        scope, plan, canary.name, past, latest.model, is_stable=latest.name == canary.stable.name
     )
+    progress = comparison.hold(decision.select_plan(scope, plan, progress), progress)
+    progress = next_stable.inherit(scope, progress, stored)
+    if latest.name and progress.shortcut == "Accepted" and progress.phase == "Progressing":
+        progress = replace(progress, next_stable=latest.name)
+    return replace(progress, kserve=observed)
 
 
-def _wait_for_kserve(
+def _find_late(followers: Sequence[Component]) -> Component | None:
+    late = (item for item in followers if item.has_new_model and not item.latest.is_available)
+    return next(late, None)
+
+
+def _select_traffic(
+    scope: ServiceScope, progress: Progress, canary: Component, followers: Sequence[Component]
+) -> dict[str, Traffic]:
+    """Promote an accepted model together with its followers, once all of them can serve."""
+    are_ready = _find_late(followers) is None
+    stable = revision_state.read(scope, restored_revisions.get_stable(scope, canary.name))
+    if progress.is_next_stable and are_ready and canary.latest.can_serve(progress):
+        stable = canary.latest
+    is_released = are_ready and stable.name in ("", canary.latest.name)
+    traffic = {canary.name: pinning.route_canary(scope, canary, progress, stable)}
+    for item in followers:
+        traffic[item.name] = pinning.route_follower(scope, item, progress, is_released=is_released)
+    return traffic
+
+
+def _observe(
     scope: ServiceScope,
-    outcome: Outcome,
-    state: RolloutState,
-    observed: Observed,
-    unapplied: str,
-    now: datetime,
-) -> Outcome:
-    """Report a write that KServe does not follow. The model is not at fault, so nothing fails."""
-    if state.kserve_status and not unapplied:
-        unapplied = "keep the stable revision"
-    is_halted = bool(unapplied) and (observed.is_halted or traffic.is_overdue(scope, now))
-    progress = replace(state.progress, kserve=replace(observed, is_halted=is_halted))
-    state = replace(state, progress=progress)
-    if unapplied:
-        state = replace(state, plan=replace(state.plan, ready_timeout=Duration()))
-    if not is_halted:
-        return replace(outcome, rollout=state)
-    remedy = "check that KServe's controller runs, and read its log and the service's Events"
-    if scope.service.annotations.get(DISABLE_AUTO_UPDATE) == "true":
-        remedy = f"remove the annotation {DISABLE_AUTO_UPDATE}"
-    finding = Finding.of(
-        codes.KSERVE_IGNORES_ROLLOUT,
-        scope.service.ref,
-        path=f"spec.{progress.canary}.{rollout_holds.PERCENT_FIELD}",
-        action=unapplied,
-        remedy=remedy,
+    plan: Plan,
+    progress: Progress,
+    canary: Component,
+    followers: Sequence[Component],
+    traffic: Mapping[str, Traffic],
+) -> RolloutState:
+    """Return the state for the step machine. Each wait here replaces the one before it."""
+    latest, names = (
+        canary.latest,
+        observation.build_names(scope, canary.latest.name, canary.stable.name),
     )
-    waiting_for = f"KServe to {unapplied}; the rollout has halted ({finding.code})"
-    state = replace(state, is_updated=False, waiting_for=waiting_for)
-    return _warn(replace(outcome, rollout=state), "RolloutHalted", finding)
+    state = RolloutState(decision.select_plan(scope, plan, progress), progress, names, True, None)
+    if progress.is_complete:
+        return state
+    state = replace(state, spec_hash=model_identity.hash_spec(scope, canary.name))
+    state = revision_traffic.add_share(scope, state, canary.route, progress.model)
+    switched = [item for item in followers if progress.is_next_stable and item.latest.is_available]
+    for item in (*switched, canary):
+        if not revision_traffic.is_routed(item.route, traffic[item.name].targets):
+            wait = revision_traffic.describe_wait(item.route, item.latest.name, progress.weight)
+            state = replace(state, wait=wait)
+    if progress.phase == "RolledBack":
+        return replace(state, is_stable_down=canary.stable.is_down)
+    if late := _find_late(followers):
+        is_created = bool(late.latest.name)
+        state = state.block(
+            target.wait_for_follower(late.name)
+            if is_created
+            else halts.wait_for_revision(scope, late)
+        )
+    if latest.name:
+        state = revision_state.add_health(scope, state, canary.stable, latest)
+    else:
+        state = state.block(halts.wait_for_revision(scope, canary))
+    overtaken = next_stable.find_wait(progress)
+    return state.block(overtaken) if overtaken else state
 
 
-def _warn(outcome: Outcome, reason: str, finding: Finding) -> Outcome:
-    message = f"{findings.format_message(finding)}; {findings.format_help(finding)}"
-    return replace(
-        outcome,
-        findings=(*outcome.findings, finding),
-        events=(*outcome.events, Event("Warning", reason, message)),
+def _release(scope: ServiceScope, outcome: Outcome, now: datetime) -> Outcome:
+    """End the pins of a removed plan, once that gives no traffic to a model which it held back."""
+    stored, record = storage.read(scope)
+    objects = (obj for name in COMPONENTS for obj in revisions.read_objects(scope, name))
+    if not (stored and stored.kserve and any(map(route_pins.get_stable, objects))):
+        return storage.write(scope, outcome, None, None)
+    patches = list(pinning.unpin(scope, COMPONENTS))
+    if not stored.is_complete and scope.get_component_spec(stored.canary):
+        canary, *_ = _observe_components(scope, stored.canary, stored, now)
+        is_wanted = (
+            stored.is_accepted or stored.kserve.is_skipping or canary.source != stored.kserve.source
+        )
+        ready = get_text(canary.service, "status", "latestReadyRevisionName")
+        if not (
+            is_wanted and canary.latest.name and ready in (canary.latest.name, canary.stable.name)
+        ):
+            patches = list(
+                pinning.pin(
+                    canary, pinning.route_alone(canary), record.encode() if record else None
+                )
+            )
+    return storage.write(
+        scope, replace(outcome, patches=(*outcome.patches, *patches)), stored, record
     )
+
+
+def _warn_of_lost_skip(stored: Progress | None, observed: Observed) -> Iterator[Event]:
+    before = stored.kserve if stored else None
+    if before and before.is_skipping and before.source != observed.source:
+        message = (
+            "the model that skipped the plan was replaced before it had a Revision, so it never "
+            "served; to serve it, apply it again with a new value of skip"
+        )
+        yield Event("Warning", "RolloutSkipUnused", message)
+
+
+def _warn_of_lost_pin(canary: Component) -> Iterator[Event]:
+    if route_pins.get_stable(canary.route) and not route_pins.is_pinned(canary.route):
+        message = (
+            f"another writer has replaced the traffic of {ref_of(canary.route)}, so the latest "
+            "revision can get requests; restore ingressctl's webhook for Routes with helm upgrade"
+        )
+        yield Event("Warning", "RolloutPinLost", message)

@@ -24,7 +24,7 @@ from ingressctl.api.kserve.rollouts import Observed, Progress, RolloutState
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, annotations_of, kind_of, uid_of
 from ingressctl.api.traffic import FULL_PERCENT
-from ingressctl.core.kinds import CLUSTER_SERVING_RUNTIME, KNATIVE_SERVICE, SERVING_RUNTIME
+from ingressctl.core.kinds import KNATIVE_SERVICE
 from ingressctl.core.results.outcome import Finding, Outcome
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.interface import Reconcile
@@ -35,12 +35,11 @@ from ingressctl.sources.kserve.inferenceservice.rollout import (
     gate_metrics,
     model_identity,
     observation,
+    scopes,
     storage,
 )
 from ingressctl.sources.kserve.inferenceservice.rollout.beside_kserve import (
     admission,
-    runtime_edits,
-    scopes,
 )
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
 from ingressctl.sources.kserve.inferenceservice.status import restored_revisions
@@ -52,8 +51,7 @@ _AFTER = "any after "
 def admit(obj: Raw, old: Raw | None, reader: Reader) -> tuple[Raw, tuple[Finding, ...]]:
     """Return an edit's result, and the webhooks' findings. `reader` has the state before it."""
     if kind_of(obj) != inferenceservices.KIND:
-        is_runtime = kind_of(obj) in (SERVING_RUNTIME, CLUSTER_SERVING_RUNTIME)
-        return obj, tuple(runtime_edits.review(obj, reader)) if is_runtime else ()
+        return obj, ()
     if not any(rollouts.PLAN_ANNOTATION in annotations_of(item) for item in (obj, old or obj)):
         return obj, ()
     if old and not old.get("status"):  # a manifest, whose simulated history the input has
@@ -141,7 +139,7 @@ def reconcile(
     stable = restored_revisions.get_stable(scope, component)
     if scope.assumes_ready:
         reader.requeue_after(1)  # the view depends on the revisions that this outcome reports
-    state = RolloutState(plan, progress, observation.build_names(scope, "", stable), False, "")
+    state = RolloutState(plan, progress, observation.build_names(scope, "", stable), False, None)
     bypass = acceptance.check(scope, acceptance.History(progress, ModelRecord()), progress)
     outcome = replace(outcome, rollout=state, findings=(*outcome.findings, *bypass))
     return storage.write(scope, outcome, progress, record)

@@ -1,107 +1,159 @@
-"""Observe how far KServe and Knative have followed a component's spec."""
+"""Observe a component's Knative objects, and whether they have the model of the current spec.
+
+KServe's copy of their status is not used, because it stops while KServe cannot reconcile.
+"""
 
 from __future__ import annotations
 
-from ingressctl.api.formats.mappings import get_mapping, get_text, list_items
-from ingressctl.api.kserve import rollout_holds
-from ingressctl.api.kserve.rollout_holds import STAMP_ANNOTATION
-from ingressctl.api.refs import Raw, annotations_of
-from ingressctl.api.traffic import FULL_PERCENT
+from datetime import datetime
+
+from ingressctl.api.formats.mappings import get_mapping, get_text
+from ingressctl.api.knative import route_pins
+from ingressctl.api.kserve import pod_texts, rollout_holds
+from ingressctl.api.kserve.configmaps import ConfigError
+from ingressctl.api.kserve.rollouts import Pin
+from ingressctl.api.observed_generation import get_generation, is_observed
+from ingressctl.api.records import replace
+from ingressctl.api.refs import (
+    Raw,
+    annotations_of,
+    controller_of,
+    is_terminating,
+    labels_of,
+    owner_of,
+    ref_of,
+)
 from ingressctl.core.drift import spec_comparison
-from ingressctl.core.kinds import KNATIVE_REVISION, KNATIVE_SERVICE
+from ingressctl.core.kinds import KNATIVE_ROUTE, KNATIVE_SERVICE
 from ingressctl.core.status import conditions
 from ingressctl.core.values import Value
-from ingressctl.sources.kserve.inferenceservice.rollout import model_identity
+from ingressctl.sources.kserve.inferenceservice import components_phase
+from ingressctl.sources.kserve.inferenceservice.reconcile_state import StatusDraft
+from ingressctl.sources.kserve.inferenceservice.rollout import model_identity, revision_state
+from ingressctl.sources.kserve.inferenceservice.rollout.revision_state import Revision
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
-from ingressctl.sources.kserve.inferenceservice.status import restored_revisions
-from ingressctl.sources.kserve.inferenceservice.status.revisions import get_latest_percent
+from ingressctl.sources.kserve.pods import names
 
 
-class Revisions(Value, frozen=True):
-    """The stable and the latest revision of a component."""
+class Component(Value, frozen=True):
+    """A component's Knative Service and Route, which are empty if missing, and its revisions."""
 
-    stable: str
-    latest: str
-    """The Revision of the current spec and runtime, or "" until it exists."""
-    is_ready: bool
-    """Whether `latest` is the revision that Knative would give the field's share to."""
-    is_routed: bool
-    """Whether Knative routes to these two revisions as the field says."""
-    unapplied: str
-    """What KServe has yet to do, to complete "waiting for KServe to", or ""."""
+    name: str
+    service: Raw
+    route: Raw
+    stable: Revision
+    latest: Revision
+    """The revision of the current spec and runtime. It has no name until it exists."""
+    source: str
+    """The identity of the model in the spec."""
+    is_written: bool
+    """Whether KServe has written that model to the Knative Service."""
+    pin: Pin
 
-
-def observe(scope: ServiceScope, component: str) -> Revisions:
-    """Read the component's Knative Service and its latest Revision."""
-    obj, stable = scope.service.raw, restored_revisions.get_stable(scope, component)
-    ref = scope.build_ref(KNATIVE_SERVICE, scope.service.object_name(component))
-    service = scope.reader.get(ref) or {}
-    stamp = rollout_holds.get_stamp(obj, component)
-    if not service or _get_stamp(get_mapping(service, "spec", "template")) != stamp:
-        unapplied = f"write the current spec to Knative Service {ref.name}"
-        return Revisions(stable, "", is_ready=False, is_routed=False, unapplied=unapplied)
-
-    status, percent = get_mapping(service, "status"), rollout_holds.get_percent(obj, component)
-    latest = _find_latest(scope, service)
-    is_ready = bool(latest) and latest == status.get("latestReadyRevisionName")
-    is_ready &= conditions.get_status(status, "ConfigurationsReady") != "False"
-    unapplied = _find_unapplied_split(service, percent, stable)
-    is_routed = _is_observed(service) and conditions.get_status(status, "Ready") == "True"
-    is_routed &= is_ready and not unapplied and _has_split(status, percent, latest, stable)
-    return Revisions(stable, latest, is_ready, is_routed, unapplied)
+    @property
+    def has_new_model(self) -> bool:
+        """Whether the spec's model may differ from the stable revision's."""
+        return bool(self.stable.raw) and self.latest.model != self.stable.model
 
 
-def get_revision(scope: ServiceScope, name: str) -> Raw:
-    """Return a Revision, or an empty mapping."""
-    return (name and scope.reader.get(scope.build_ref(KNATIVE_REVISION, name))) or {}
+def observe(scope: ServiceScope, name: str, stored: Pin, now: datetime) -> Component:
+    """Return a component's state. `stored` is its entry in the progress."""
+    service, route = read_objects(scope, name)
+    source = identify_source(scope, name)
+    current = Pin(source=source, generation=get_generation(service))
+    is_written = bool(service) and _is_written(scope, name, service, (stored, current), now)
+    return Component(
+        name,
+        service,
+        route,
+        revision_state.read(scope, _find_stable(scope, name, service, route)),
+        _find_latest(scope, service if is_written else {}),
+        source,
+        is_written,
+        replace(current if is_written else stored, stable=route_pins.get_stable(route)),
+    )
 
 
-def identify(scope: ServiceScope, name: str) -> str:
-    """Return the identity of a Revision's model, or "" if there is no such Revision."""
-    revision = get_revision(scope, name)
-    return model_identity.identify_revision(revision) if revision else ""
+def read_objects(scope: ServiceScope, name: str) -> tuple[Raw, Raw]:
+    """Return a component's Knative Service and Route, unless they have another owner."""
+    service, route = (
+        scope.reader.get(scope.build_ref(kind, scope.service.object_name(name))) or {}
+        for kind in (KNATIVE_SERVICE, KNATIVE_ROUTE)
+    )
+    # A restore drops owner references.
+    if labels_of(service).get(names.SERVICE_LABEL) != scope.service.name or is_terminating(service):
+        return {}, {}
+    is_foreign = controller_of(route) and not owner_of(service).controls(route)
+    return service, {} if is_foreign or is_terminating(route) else route
 
 
-def _get_stamp(obj: Raw) -> str:
-    return annotations_of(obj).get(STAMP_ANNOTATION, "")
+def identify_source(scope: ServiceScope, name: str) -> str:
+    """Identify the model in the spec. Without its runtime, any edit may have changed it."""
+    return model_identity.identify_component(scope, name) or model_identity.hash_spec(scope, name)
 
 
-def _is_observed(service: Raw) -> bool:
-    observed = get_mapping(service, "status").get("observedGeneration") or 0
-    return bool(observed >= (service["metadata"].get("generation") or 0))
+def _find_stable(scope: ServiceScope, name: str, service: Raw, route: Raw) -> str:
+    """Return the pinned revision, or else the one that KServe treats as rolled out."""
+    if route_pins.is_pinned(route):
+        return route_pins.get_stable(route)
+    known = [route_pins.get_stable(route), route_pins.get_stable(service)]
+    if service and rollout_holds.is_held(scope.service.raw, name):
+        known.append(get_text(scope.service.status, "components", name, rollout_holds.STABLE_FIELD))
+    known += (target.get("revisionName") or "" for target in route_pins.list_targets(service))
+    existing = (item for item in known if revision_state.read(scope, item).raw)
+    return next(existing, get_text(service, "status", "latestReadyRevisionName"))
 
 
-def _find_latest(scope: ServiceScope, service: Raw) -> str:
-    """Return the name of the Revision that has the Knative Service's template, or ""."""
-    name = get_text(service, "status", "latestCreatedRevisionName")
-    revision, template = get_revision(scope, name), get_mapping(service, "spec", "template")
-    if not revision or _get_stamp(revision) != _get_stamp(template):
-        return ""
-    status = get_mapping(service, "status")
-    if _is_observed(service) and conditions.get_status(status, "ConfigurationsReady") == "True":
-        return name
-    # A runtime's edit changes the template but not the stamp, and Knative may not have seen it yet.
-    has_annotations = annotations_of(template).items() <= annotations_of(revision).items()
-    has_spec = spec_comparison.is_subset(template.get("spec"), revision.get("spec"))
-    return name if has_annotations and has_spec else ""
+def _is_written(
+    scope: ServiceScope, name: str, service: Raw, pins: tuple[Pin, Pin], now: datetime
+) -> bool:
+    """KServe does not report which generation it has seen, so compare with what it would write.
+
+    Releases and forks write other templates. So once KServe has written anything since the last
+    match, it is enough that the template has the values that the user chose for the model.
+    """
+    stored, current = pins
+    is_rewritten = stored.generation != current.generation
+    if stored.source == current.source and not is_rewritten:
+        return True
+    actual, expected = (
+        get_mapping(service, "spec", "template"),
+        _predict_template(scope, service, now),
+    )
+    if not expected:
+        return is_rewritten
+    if not is_rewritten:
+        return expected == model_identity.describe_template(actual)
+    chosen = scope.get_component_spec(name)
+    return not pod_texts.is_missing_any(chosen, desired=expected, stored=actual)
 
 
-def _find_unapplied_split(service: Raw, percent: int | None, stable: str) -> str:
-    if percent is None or not stable:
-        return ""
-    if get_latest_percent(service) != percent:
-        return f"apply {rollout_holds.PERCENT_FIELD}: {percent}"
-    targets = list_items(service.get("spec"), "traffic")
-    if percent < FULL_PERCENT and all(item.get("revisionName") != stable for item in targets):
-        return f"route to the stable revision {stable}"
-    return ""
+def _predict_template(scope: ServiceScope, service: Raw, now: datetime) -> tuple[Raw, ...]:
+    """Return what identifies the model in KServe's next template, or nothing after an error."""
+    trial = replace(scope, draft=StatusDraft.of(scope.service, scope.reader))
+    try:
+        children = components_phase.reconcile(trial, now).children
+    except ConfigError:
+        return ()
+    body = next((child.body for child in children if child.ref == ref_of(service)), None)
+    return model_identity.describe_template(get_mapping(body, "spec", "template")) if body else ()
 
 
-def _has_split(status: Raw, percent: int | None, latest: str, stable: str) -> bool:
-    """Return whether the status has the targets of the split, which may both be one revision."""
-    shares = {True: 0, False: 0}
-    for target in list_items(status, "traffic"):
-        is_latest = bool(target.get("latestRevision"))
-        if target.get("revisionName") == (latest if is_latest else stable):
-            shares[is_latest] += target.get("percent") or 0
-    return percent is not None and shares == {True: percent, False: FULL_PERCENT - percent}
+def _find_latest(scope: ServiceScope, service: Raw) -> Revision:
+    """Return the Revision that has the Knative Service's template, once its images are resolved."""
+    status, template = get_mapping(service, "status"), get_mapping(service, "spec", "template")
+    revision = revision_state.read(scope, get_text(status, "latestCreatedRevisionName"))
+    is_confirmed = (
+        is_observed(service) and conditions.get_status(status, "ConfigurationsReady") == "True"
+    )
+    if revision.is_resolved and (is_confirmed or _has_template(revision.raw, template)):
+        return revision
+    return revision_state.read(scope, "")
+
+
+def _has_template(revision: Raw, template: Raw) -> bool:
+    return (
+        annotations_of(template).items() <= annotations_of(revision).items()
+        and spec_comparison.is_subset(template.get("spec"), revision.get("spec"))
+        and model_identity.describe_template(template) == model_identity.describe_template(revision)
+    )

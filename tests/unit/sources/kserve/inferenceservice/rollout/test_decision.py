@@ -6,9 +6,13 @@ from ingressctl.api.kserve import rollout_plans, rollouts
 from ingressctl.api.kserve.model_records import ModelRecord, Rejection
 from ingressctl.api.kserve.rollouts import Comparison, Progress
 from ingressctl.api.records import replace
-from ingressctl.sources.kserve.inferenceservice.rollout import comparison, decision, model_identity
+from ingressctl.sources.kserve.inferenceservice.rollout import (
+    comparison,
+    decision,
+    model_identity,
+    scopes,
+)
 from ingressctl.sources.kserve.inferenceservice.rollout.acceptance import History
-from ingressctl.sources.kserve.inferenceservice.rollout.beside_kserve import scopes
 from tests.unit.sources.kserve.inferenceservice import builders
 
 STEPS = "steps: [{weight: 10}, {weight: 50}, {weight: 100}]\n"

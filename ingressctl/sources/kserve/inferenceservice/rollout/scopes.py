@@ -2,10 +2,6 @@
 
 from __future__ import annotations
 
-import hashlib
-
-import msgspec
-
 from ingressctl.api.kserve import rollouts
 from ingressctl.api.kserve.configmaps import ConfigError
 from ingressctl.api.kserve.inferenceservices import LEGACY_SUFFIX, FieldTypeError, InferenceService
@@ -47,8 +43,3 @@ def find_component(scope: ServiceScope) -> str:
     if not scope.reader.settings.selector.selects(labels_of(obj)):
         return ""
     return plan.component if plan.component in dict(scope.service.components) else ""
-
-
-def compute_stamp(previous: str, change: object) -> str:
-    """Return the stamp after a change. A revert gets a new one, as its revision is new too."""
-    return hashlib.sha256(msgspec.json.encode([previous, change], order="sorted")).hexdigest()[:16]

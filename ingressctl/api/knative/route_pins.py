@@ -1,0 +1,67 @@
+"""A pinned Route names its revisions, whatever traffic its Knative Service asks for.
+
+The annotation marks the pin, and names the stable revision. The Knative Service has it too, and
+Knative copies it from there, so a Route that is created again is pinned from its first moment.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+from typing import Any
+
+from ingressctl.api.formats.mappings import get_mapping, list_items
+from ingressctl.api.refs import Raw, annotations_of, labels_of
+from ingressctl.api.traffic import FULL_PERCENT
+
+ANNOTATION = "ingressctl.dev/pinned-revision"
+
+Target = dict[str, Any]
+
+
+def get_stable(obj: Raw) -> str:
+    """Return the stable revision of a pinned Route or of its Knative Service, or ""."""
+    return annotations_of(obj).get(ANNOTATION, "")
+
+
+def list_targets(obj: Raw, part: str = "spec") -> list[Raw]:
+    """Return the traffic targets in the spec or the status of a Route or a Knative Service."""
+    return list(list_items(obj.get(part), "traffic"))
+
+
+def list_tags(obj: Raw, part: str = "spec") -> list[str]:
+    """Return the tags of those targets."""
+    return [target["tag"] for target in list_targets(obj, part) if target.get("tag")]
+
+
+def is_pinned(route: Raw) -> bool:
+    """Return whether a Route has the mark, and no target that follows the latest revision."""
+    has_names = all(target.get("revisionName") for target in list_targets(route))
+    return bool(get_stable(route)) and has_names
+
+
+def build_targets(revision: str, percent: int, tags: Collection[str] = ()) -> list[Target]:
+    """Return the targets of one revision. Each tag needs one, and the first has the share."""
+    target = {"revisionName": revision, "latestRevision": False, "percent": 0}
+    first, *others = [{**target, "tag": tag} for tag in tags] or [target]
+    return [{**first, "percent": percent}, *others]
+
+
+def keep(route: Raw, stored: Raw | None) -> Raw:
+    """Return what to store when anyone but the rollout's controller writes a Route."""
+    stable = get_stable(stored or {}) or get_stable(route)
+    if not stable:
+        return route
+    if stored is None or not is_pinned(stored):
+        traffic: list[Raw] = [*build_targets(stable, FULL_PERCENT, list_tags(route))]
+    elif labels_of(route) == labels_of(stored):
+        traffic = list_targets(stored)
+    else:  # a revision that is still starting would keep Knative from closing a host
+        traffic = [item for item in list_targets(stored) if item.get("percent") or item.get("tag")]
+    metadata = {**route["metadata"], "annotations": {**annotations_of(route), ANNOTATION: stable}}
+    spec = {**get_mapping(route, "spec"), "traffic": traffic}
+    return {**route, "metadata": metadata, "spec": spec}
+
+
+def build_mark(stable: str | None) -> Raw:
+    """Return the merge patch that sets the annotation, or with None removes it."""
+    return {"metadata": {"annotations": {ANNOTATION: stable}}}

@@ -1,0 +1,62 @@
+"""The reasons for which a rollout waits, and what each means for its clocks."""
+
+from __future__ import annotations
+
+from enum import StrEnum
+from typing import NamedTuple
+
+STABLE_DOWN = (
+    "the stable model is down; to serve the new one unchecked, run ingressctl canary promote, or "
+    "add skip: REASON to the plan"
+)
+
+
+class Reason(StrEnum):
+    """The values are stored in the progress, and exported as a label."""
+
+    STARTING = "Starting"
+    """The canary's new pods are not ready yet."""
+    IDLE = "Idle"
+    """The canary is scaled to zero, and has never had a pod."""
+    CAPACITY = "Capacity"
+    """No node or quota has room for the canary's first pod."""
+    DRAINING = "Draining"
+    """Pods of an earlier model have yet to terminate."""
+    CRASHED = "Crashed"
+    UNAVAILABLE = "Unavailable"
+    """The canary has lost its pods without a crash, as in an eviction."""
+    GATEWAY = "Gateway"
+    """The routes that ingressctl writes do not have the weight yet."""
+    KSERVE = "KServe"
+    KNATIVE = "Knative"
+    STABLE = "Stable"
+    """The stable version is down, or is being replaced."""
+    COMPONENT = "Component"
+    """A transformer or explainer that changes with the model is not ready."""
+    CONFIGURATION = "Configuration"
+    """The plan cannot run until the user changes it or the installation."""
+
+
+_STARTS = (Reason.STARTING, Reason.IDLE, Reason.CAPACITY)
+
+
+class Wait(NamedTuple):
+    """Why a rollout does not proceed. `subject` completes "waiting for"."""
+
+    reason: Reason
+    subject: str
+
+    @property
+    def is_start(self) -> bool:
+        """Whether the awaited pods have never been ready."""
+        return self.reason in _STARTS
+
+    @property
+    def times_out(self) -> bool:
+        """Whether `readyTimeout` applies. No model is rejected for another part's delay."""
+        return self.is_start or self.reason in (Reason.CRASHED, Reason.GATEWAY)
+
+    @property
+    def restarts_pause(self) -> bool:
+        """Whether the gates' series may count other pods afterwards. Other waits suspend it."""
+        return self.is_start or self.reason == Reason.GATEWAY

@@ -1,0 +1,145 @@
+"""Withhold traffic from the revisions of the Knative Services that ingressctl itself writes.
+
+A step is an ordinary `canaryTrafficPercent`. That gives its share to the latest *ready* revision,
+whatever has become of its pods, so a canary that cannot serve needs other targets. So does a
+transformer or explainer that changes together with the model.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from ingressctl.api.formats.mappings import get_mapping, get_text
+from ingressctl.api.knative import route_pins
+from ingressctl.api.knative.route_pins import Target
+from ingressctl.api.kserve.inferenceservices import PREVIOUS_TAG
+from ingressctl.api.kserve.rollout_waits import Wait
+from ingressctl.api.kserve.rollouts import Progress
+from ingressctl.api.records import replace
+from ingressctl.api.refs import Raw
+from ingressctl.api.traffic import FULL_PERCENT
+from ingressctl.core.kinds import KNATIVE_SERVICE
+from ingressctl.core.results.outcome import Child
+from ingressctl.core.values import Value
+from ingressctl.sources.kserve.common import visibility
+from ingressctl.sources.kserve.inferenceservice.rollout import (
+    model_identity,
+    observation,
+    revision_state,
+    revision_traffic,
+    target,
+)
+from ingressctl.sources.kserve.inferenceservice.rollout.revision_state import Revision
+from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
+from ingressctl.sources.kserve.inferenceservice.status import restored_revisions, workload_status
+from ingressctl.sources.kserve.inferenceservice.workloads import knative_traffic
+
+
+class Steering(Value, frozen=True):
+    """The scope in which to build the service, and the state of the components that follow."""
+
+    scope: ServiceScope
+    has_changed_followers: bool = False
+    wait: Wait | None = None
+
+
+class _Component(Value, frozen=True):
+    name: str
+    stored: Raw
+    desired: Raw
+    stable: Revision
+    latest: Revision
+
+
+def steer(scope: ServiceScope, progress: Progress, children: Sequence[Child]) -> Steering:
+    """`scope` has the rollout's weight, and `children` the templates of the current spec."""
+    if scope.is_standard or progress.is_complete:
+        return Steering(scope)
+    canary = _observe(scope, progress.canary, children)
+    if not (canary.stable.name and canary.desired):
+        return Steering(scope)
+    names = target.list_followers(scope.service, progress.canary)
+    followers = [_observe(scope, name, children) for name in names]
+    changed = list(filter(_has_new_model, followers))
+    traffic, wait = {}, None
+    if scope.reader.snapshot.is_live:
+        late = (item.name for item in changed if not item.latest.is_available)
+        wait = next(map(target.wait_for_follower, late), None)
+        is_ready = canary.latest.can_serve(progress) and not (wait and progress.is_accepted)
+        is_released = progress.is_accepted and is_ready and not progress.held
+        # A lone accepted model takes over once it is ready, even if the controller is down then.
+        is_automatic = progress.is_accepted and not changed and _is_latest_harmless(canary)
+        if canary.stable.raw and not (is_ready or is_automatic):
+            traffic[canary.name] = _withhold_canary(scope, canary, progress)
+    else:  # a preview shows the end of a start, but keeps what the controller has withheld
+        is_released = progress.is_accepted
+        stored = [dict(item) for item in route_pins.list_targets(canary.stored)]
+        is_withheld = progress.served == 0 or not any(item.get("latestRevision") for item in stored)
+        if stored and is_withheld and canary.latest.name:
+            traffic[canary.name] = stored
+    for follower in () if is_released else changed:
+        traffic[follower.name] = _withhold(scope, follower, progress, ())
+    service = scope.service.with_raw(knative_traffic.override(scope.service.raw, traffic))
+    return Steering(replace(scope, service=service), bool(changed), wait)
+
+
+def _observe(scope: ServiceScope, name: str, children: Sequence[Child]) -> _Component:
+    ref = scope.build_ref(KNATIVE_SERVICE, scope.service.object_name(name))
+    stored = scope.reader.get(ref)
+    if scope.reader.snapshot.is_live:  # a revision may have been rolled out since the last status
+        workload_status.track_rollout(scope, name, stored)
+    return _Component(
+        name,
+        stored or {},
+        next((child.body for child in children if child.ref == ref), {}),
+        revision_state.read(scope, restored_revisions.get_stable(scope, name)),
+        observation.find_revision(scope, name, children),
+    )
+
+
+def _has_new_model(component: _Component) -> bool:
+    if not (component.stored and component.desired):
+        return False
+    if component.stable.name in ("", component.latest.name):
+        return False
+    template = get_mapping(component.desired, "spec", "template")
+    return not model_identity.has_model(component.stable.raw, template)
+
+
+def _is_latest_harmless(component: _Component) -> bool:
+    """Return whether `latestRevision` neither freezes the Route nor keeps a retired revision."""
+    ready = get_text(component.stored, "status", "latestReadyRevisionName")
+    if ready == component.latest.name:
+        return component.latest.is_available
+    return ready == component.stable.name
+
+
+def _withhold_canary(scope: ServiceScope, canary: _Component, progress: Progress) -> list[Target]:
+    previous = get_text(scope.get_component_status(canary.name), "previousRolledoutRevision")
+    if previous and canary.stable.name == canary.latest.name and not progress.is_accepted:
+        # At a step of 100, the canary already counts as rolled out.
+        canary = replace(canary, stable=revision_state.read(scope, previous))
+        restored_revisions.set_stable(scope, canary.name, previous)
+    tags = (PREVIOUS_TAG,) if progress.weight < FULL_PERCENT else ()
+    return _withhold(scope, canary, progress, tags)
+
+
+def _withhold(
+    scope: ServiceScope, component: _Component, progress: Progress, tags: Sequence[str]
+) -> list[Target]:
+    """Return targets that give the stable revision all traffic, and keep the component's tags."""
+    tags = list(dict.fromkeys((*tags, *route_pins.list_tags(component.desired))))
+    if _is_latest_harmless(component) or not component.stable.raw:
+        latest, *_ = route_pins.list_targets(component.desired)
+        others = [tag for tag in tags if tag != latest.get("tag")]
+        stable = route_pins.build_targets(component.stable.name, FULL_PERCENT, others)
+        return [{**latest, "percent": 0}, *stable]
+    targets = revision_traffic.split(component.stable.name, "", 0, tags)
+    # A frozen Route would keep the public hosts of a service that has just become private.
+    if progress.phase == "RolledBack" or visibility.has_local_workloads(
+        scope.service, scope.reader
+    ):
+        return targets
+    return revision_traffic.add_standby(
+        component.stored, targets, component.stable, [component.latest]
+    )

@@ -1,0 +1,139 @@
+"""Observe whether a Knative revision can serve, and what its rollout waits for if it cannot."""
+
+from __future__ import annotations
+
+from ingressctl.api.formats.mappings import get_mapping
+from ingressctl.api.knative import keys
+from ingressctl.api.kserve.rollout_waits import Reason, Wait
+from ingressctl.api.kserve.rollouts import Progress, RolloutState
+from ingressctl.api.records import replace
+from ingressctl.api.refs import Raw, annotations_of, is_terminating, labels_of
+from ingressctl.api.traffic import FULL_PERCENT
+from ingressctl.core.kinds import KNATIVE_REVISION, POD
+from ingressctl.core.status import conditions
+from ingressctl.core.values import Value
+from ingressctl.sources.kserve.inferenceservice.rollout import model_identity
+from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
+from ingressctl.sources.kserve.pods import pod_health
+from ingressctl.sources.kserve.pods.pod_health import Health
+
+CREATING = Wait(Reason.KNATIVE, "Knative to create the latest revision")
+STARTING = Wait(Reason.STARTING, "the latest revision to become ready")
+
+_MIN_SCALE = "autoscaling.knative.dev/min-scale"
+
+
+class Revision(Value, frozen=True):
+    """A Revision and its pods. `raw` is empty if it does not exist."""
+
+    name: str
+    raw: Raw
+    pods: Health
+    has_ready_pod: bool
+
+    @property
+    def model(self) -> str:
+        """The identity of its model, or "" if it does not exist."""
+        return model_identity.identify_revision(self.raw) if self.raw else ""
+
+    @property
+    def ready_condition(self) -> Raw:
+        """Knative's verdict, which lags behind the pods, and can be True without any."""
+        return conditions.get_condition(get_mapping(self.raw, "status"), "Ready")
+
+    @property
+    def is_routable(self) -> bool:
+        """Knative stops updating a Route that names any other revision, even at 0%."""
+        return self.ready_condition.get("status") == "True"
+
+    @property
+    def has_failed(self) -> bool:
+        """Whether it is missing, or Knative has given up on it for now."""
+        return not self.raw or self.ready_condition.get("status") == "False"
+
+    @property
+    def is_resolved(self) -> bool:
+        """Whether Knative has tried to resolve its image tags, which completes `model`."""
+        has_digests = bool(get_mapping(self.raw, "status").get("containerStatuses"))
+        return has_digests or self.ready_condition.get("status") in ("True", "False")
+
+    @property
+    def is_available(self) -> bool:
+        """Whether it has a ready pod, or may scale to zero and is not known to fail."""
+        scales_to_zero = annotations_of(self.raw).get(_MIN_SCALE, "0") == "0"
+        can_start = scales_to_zero and not (self.pods.is_crashed or self.pods.unschedulable)
+        return self.is_routable and (self.has_ready_pod or can_start)
+
+    @property
+    def is_down(self) -> bool:
+        """Whether its requests fail."""
+        return not self.has_ready_pod and (self.has_failed or self.pods.is_crashed)
+
+    def has_started(self, progress: Progress) -> bool:
+        """Return whether one of its pods has been ready during a rollout."""
+        return (self.is_routable and self.has_ready_pod) or progress.has_started(self.name)
+
+    def can_serve(self, progress: Progress) -> bool:
+        """Return whether it may have a rollout's share. An accepted model has run before."""
+        return self.is_available and (progress.is_accepted or self.has_started(progress))
+
+
+def read(scope: ServiceScope, name: str) -> Revision:
+    """Return the state of a revision, which need not exist or have a name."""
+    raw = scope.reader.get(scope.build_ref(KNATIVE_REVISION, name)) if name else None
+    if raw is None or is_terminating(raw):
+        return Revision(name, {}, pod_health.observe(()), has_ready_pod=False)
+    pods = scope.reader.list(POD, scope.service.namespace, {keys.REVISION: name})
+    health = pod_health.observe(pods)
+    # A command may not have read the pods.
+    ready = health.ready if pods else get_mapping(raw, "status").get("actualReplicas")
+    return Revision(name, raw, health, bool(ready))
+
+
+def add_health(
+    scope: ServiceScope, state: RolloutState, stable: Revision, canary: Revision
+) -> RolloutState:
+    """Add the crashes of a canary that exists, and a wait if either revision cannot serve."""
+    progress = state.progress
+    state = replace(
+        state,
+        has_started=canary.has_started(progress),
+        pod_crashes=canary.pods.merge_crashes(progress.pod_crashes or {}),
+        is_stable_down=bool(stable.name) and stable.is_down and not progress.is_accepted,
+    )
+    if not canary.can_serve(progress):
+        return state.block(_explain(scope, stable, canary, has_started=state.has_started))
+    if state.is_stable_down and progress.weight < FULL_PERCENT:
+        return state.block(Wait(Reason.STABLE, f"the stable revision {stable.name} to recover"))
+    return state
+
+
+def _explain(scope: ServiceScope, stable: Revision, canary: Revision, *, has_started: bool) -> Wait:
+    if canary.pods.is_crashed:
+        return Wait(Reason.CRASHED, f"revision {canary.name} to recover from a crash")
+    shortage = canary.pods.unschedulable
+    if canary.ready_condition.get("reason") in ("FailedCreate", "Unschedulable"):
+        shortage = shortage or canary.ready_condition.get("message") or "no pod was created"
+    if has_started:
+        cause = f": {shortage}" if shortage else ""
+        return Wait(Reason.UNAVAILABLE, f"revision {canary.name} to be ready again{cause}")
+    if canary.is_available:
+        subject = f"a request to start the first pod of {canary.name}; minReplicas: 1 does so too"
+        return Wait(Reason.IDLE, subject)
+    if not shortage:
+        return STARTING
+    service = labels_of(canary.raw).get(keys.SERVICE, "")
+    if retired := find_retired(scope, service, stable.name, canary.name):
+        return Wait(Reason.DRAINING, f"the pods of revision {retired} to make room")
+    return Wait(
+        Reason.CAPACITY,
+        f"room for a pod of {canary.name} ({shortage}); add capacity for a second model, or add "
+        f"skip: REASON to the plan and delete Revision {stable.name}, which interrupts the service",
+    )
+
+
+def find_retired(scope: ServiceScope, service: str, *needed: str) -> str:
+    """Return a revision of a Knative Service that still has pods but is not `needed`, or ""."""
+    pods = scope.reader.list(POD, scope.service.namespace, {keys.SERVICE: service})
+    running = (pod for pod in pods if pod_health.is_active(pod) or is_terminating(pod))
+    return min({labels_of(pod).get(keys.REVISION, "") for pod in running} - {*needed}, default="")

@@ -1,0 +1,110 @@
+"""Read from a backend's pods whether it can serve, and how often it has crashed.
+
+A Deployment's or Revision's conditions lag behind its pods, and do not show an eviction.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterable, Mapping
+
+from ingressctl.api.formats.mappings import get_mapping, get_text, list_items
+from ingressctl.api.formats.merge_patch import apply_merge_patch
+from ingressctl.api.knative import keys
+from ingressctl.api.refs import Raw, is_terminating, labels_of, ref_of
+from ingressctl.core.status import conditions
+from ingressctl.core.values import Value
+from ingressctl.sources.kserve.pods import download_failures, names
+
+TEMPLATE_LABEL = "pod-template-hash"
+
+_METADATA = "name namespace uid resourceVersion creationTimestamp deletionTimestamp".split()
+_LABELS = (names.SERVICE_LABEL, keys.SERVICE, keys.REVISION, "app", TEMPLATE_LABEL)
+_CONDITIONS = ("Ready", "PodScheduled", "DisruptionTarget")
+_CONTAINER_FIELDS = ("name", "ready", "restartCount", "state", "lastState")
+_NODE_FAILURES = ("Unknown", "ContainerStatusUnknown")
+"""The reasons with which a container ends if its node restarts."""
+
+
+class Health(Value, frozen=True):
+    """The state of the pods that are not being evicted or deleted."""
+
+    ready: frozenset[str]
+    crashes: Mapping[str, int]
+    """The count of each pod that has crashed."""
+    unschedulable: str
+    """The scheduler's message for a pod that fits no node, or ""."""
+
+    @property
+    def is_crashed(self) -> bool:
+        """Whether a crash has left no pod ready."""
+        return bool(self.crashes) and not self.ready
+
+    def merge_crashes(self, stored: Mapping[str, int]) -> dict[str, int]:
+        """Return the counts to store. One can dip while the kubelet restarts the container."""
+        return {
+            name: count if name in self.ready else max(count, stored.get(name, 0))
+            for name, count in sorted(self.crashes.items())
+        }
+
+
+def observe(pods: Iterable[Raw]) -> Health:
+    """Summarize some pods."""
+    ready, crashes, unschedulable = set(), {}, ""
+    for pod in filter(is_active, pods):
+        name, status = ref_of(pod).name, get_mapping(pod, "status")
+        if conditions.get_status(status, "Ready") == "True":
+            ready.add(name)
+        containers = list_items(status, "containerStatuses")
+        if count := max((_count_crashes(item, status) for item in containers), default=0):
+            crashes[name] = count
+        scheduled = conditions.get_condition(status, "PodScheduled")
+        if scheduled.get("status") == "False":
+            unschedulable = scheduled.get("message") or "Unschedulable"
+    return Health(frozenset(ready), crashes, unschedulable)
+
+
+def is_active(pod: Raw) -> bool:
+    """Return whether a pod is meant to run, so that the end of a container is a crash."""
+    status = get_mapping(pod, "status")
+    is_evicted = conditions.get_status(status, "DisruptionTarget") == "True"
+    return not (is_terminating(pod) or is_evicted or status.get("phase") in ("Failed", "Succeeded"))
+
+
+def _count_crashes(container: Raw, pod_status: Raw) -> int:
+    """Count the restarts, and the failure that the kubelet has yet to count as one."""
+    state, last = get_mapping(container, "state"), get_mapping(container, "lastState", "terminated")
+    ended = get_mapping(state, "terminated") or last
+    if ended.get("reason") in _NODE_FAILURES:
+        return 0
+    is_down = _has_lost_readiness(container, pod_status) if "running" in state else bool(ended)
+    return int(container.get("restartCount") or 0) + (is_down and not container.get("ready"))
+
+
+def _has_lost_readiness(container: Raw, pod_status: Raw) -> bool:
+    """A server that hangs fails its probes without exiting."""
+    ready = conditions.get_condition(pod_status, "Ready")
+    started = get_text(container, "state", "running", "startedAt")
+    return ready.get("status") == "False" and "" < started < get_text(ready, "lastTransitionTime")
+
+
+def trim_pod(pod: Raw) -> Raw | None:
+    """Reduce a model's pod to its health, and to its failure to load if it has one."""
+    if names.SERVICE_LABEL not in labels_of(pod):
+        return None
+    status = get_mapping(pod, "status")
+    metadata = {**_select(pod["metadata"], _METADATA), "labels": _select(labels_of(pod), _LABELS)}
+    containers = list_items(status, "containerStatuses")
+    kept = {
+        **_select(status, ("phase",)),
+        "conditions": [
+            item for item in list_items(status, "conditions") if item.get("type") in _CONDITIONS
+        ],
+        "containerStatuses": [_select(item, _CONTAINER_FIELDS) for item in containers],
+    }
+    health = {"apiVersion": "v1", "kind": "Pod", "metadata": metadata, "status": kept}
+    trimmed: Raw = apply_merge_patch(download_failures.trim_pod(pod) or {}, health)
+    return trimmed
+
+
+def _select(fields: Raw, wanted: Collection[str]) -> Raw:
+    return {name: fields[name] for name in wanted if name in fields}

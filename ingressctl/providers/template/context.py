@@ -163,6 +163,24 @@ def resolve_target_port(reader: Reader, namespace: str, service: str, port: int)
     return port
 
 
+def resolve_shared_port(reader: Reader, splits: list[dict[str, Any]]) -> int | str:
+    """Return a name or pod port that selects the port of all backends, or else of the first.
+
+    KServe names a port after its Service, so a canary usually shares only the number.
+    """
+    ports = [
+        item
+        for split in splits
+        for item in list_ports(reader.get(Ref("", "Service", split["namespace"], split["service"])))
+        if item.get("port") == split["port"]
+    ]
+    names, numbers = ({item.get(key) for item in ports} for key in ("name", "targetPort"))
+    if len(names) > 1 and len(numbers) == 1 and isinstance(number := numbers.pop(), int):
+        return number
+    first = splits[0]
+    return resolve_target_port(reader, first["namespace"], first["service"], first["port"])
+
+
 def resolve_service_port(
     reader: Reader, namespace: str, service: str, target: int | str
 ) -> int | str:

@@ -175,6 +175,7 @@ def _build_globals(reader: Reader) -> dict[str, Any]:
     return {
         "settings": {"clusterDomain": reader.settings.cluster_domain},
         "targetPort": partial(context.resolve_target_port, reader),
+        "sharedPort": partial(context.resolve_shared_port, reader),
         "servicePort": partial(context.resolve_service_port, reader),
     }
 

@@ -93,6 +93,11 @@ def _format_null(value: Any) -> Any:
     return "null" if value is None else value
 
 
+def _reject_value(value: object) -> None:
+    """Fail `tojson`. Formatting an undefined value raises an error with the field's name."""
+    raise TypeError(f"{value} cannot be written as JSON")
+
+
 def create_environment(filters: Mapping[str, Callable[..., Any]]) -> jinja2.Environment:
     """Return a sandbox with the allowed filters and tests, plus `filters`."""
     env = _Environment(
@@ -106,6 +111,7 @@ def create_environment(filters: Mapping[str, Callable[..., Any]]) -> jinja2.Envi
     env.filters = {name: env.filters[name] for name in _FILTERS}
     env.tests = {name: test for name, test in env.tests.items() if name in _TESTS}
     env.filters.update(filters)
+    env.policies["json.dumps_kwargs"] = {"sort_keys": True, "default": _reject_value}
     env.filters["_metered"] = _count_iterations
     env.filters["_bounded"] = _check_size
     env.globals = {

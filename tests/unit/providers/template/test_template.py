@@ -34,6 +34,17 @@ def backends(hop: Hop | NoRoute) -> dict[str, int | None]:
     return {f"{part.target.name}:{part.port}": part.weight for part in hop.rule.splits}  # type: ignore[union-attr]
 
 
+def test_an_openshift_route_selects_a_port_that_the_canary_has_too() -> None:
+    """The router drops the endpoints whose port has neither that name nor that number."""
+    services = [
+        routes.service(name) | {"spec": {"ports": [{"name": name, "port": 80, "targetPort": 8080}]}}
+        for name in ("iris-predictor", "iris-v2-predictor")
+    ]
+    output = SHIPPED["openshift"].emit((routes.ROUTE,), reads=routes.reads(*services))
+    splits = [obj["spec"] for obj in output.objects if "alternateBackends" in obj["spec"]]
+    assert {spec["port"]["targetPort"] for spec in splits} == {8080}
+
+
 @pytest.mark.parametrize("name", SHIPPED)
 def test_canary_weights_survive(name: str) -> None:
     hop = answer(SHIPPED[name], "iris-team-a.example.com", "/v1/models/iris:predict")

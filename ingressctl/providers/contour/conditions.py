@@ -36,6 +36,8 @@ def build(match: Match) -> Iterator[list[dict[str, Any]]]:
 def _build_header(header: HeaderMatch) -> dict[str, Any]:
     if header.kind == "prefix":
         return {"name": header.name, "regex": f"{re.escape(header.value)}.*"}
+    if header.kind == "exact" and not header.value:  # Contour ignores an empty condition
+        return {"name": header.name, "regex": "^$"}
     return {"name": header.name, header.kind: header.kind == "present" or header.value}
 
 

@@ -11,7 +11,7 @@ from collections.abc import Iterable, Iterator
 from ingressctl.api import dns
 from ingressctl.api.formats.mappings import omit_empty
 from ingressctl.api.refs import Raw, Ref, ref_of
-from ingressctl.core.model import ACME_PATH
+from ingressctl.core.model import ACME_PATH, Route, Service
 from ingressctl.core.results.shared_objects import SharedChanges
 from ingressctl.core.snapshot import Reader
 from ingressctl.extensions.second_hop import envoy_hop
@@ -27,6 +27,19 @@ def name_service(service: Ref, reader: Reader) -> str:
     """
     is_hop = envoy_hop.is_hop(service, reader)
     return f"{service.namespace}/{service.name}" if is_hop else service.name
+
+
+def find_unreachable(routes: Iterable[Route], reader: Reader) -> Ref | None:
+    """Return a backend in another namespace that is not the second hop."""
+    foreign = (
+        split.target.ref
+        for route in routes
+        for group in route.groups
+        for rule in group.rules
+        for split in (*rule.splits, *rule.mirrors)
+        if isinstance(split.target, Service) and split.target.namespace != route.ref.namespace
+    )
+    return next((ref for ref in foreign if not envoy_hop.is_hop(ref, reader)), None)
 
 
 def delegate(proxies: Iterable[Raw], reader: Reader) -> tuple[tuple[Raw, ...], SharedChanges]:

@@ -86,6 +86,8 @@ class Contour(Extensions):
                 f"several components have the host {host}; Contour allows one HTTPProxy per host"
             )
             return reject_routes(owner, message)
+        if service := forwarding.find_unreachable(lowered, reads):
+            return reject_routes(owner, f"an HTTPProxy cannot reach {service} in another namespace")
         try:
             proxies = [proxy for route in lowered for proxy in emit.build_proxies(route, reads)]
         except ConfigError as error:

@@ -133,6 +133,7 @@ class GatewayAPI(Extensions):
 def _adapt_to_gateways(route: Route, reader: Reader, findings: list[Finding]) -> Route:
     """Apply the settings that depend on what the Gateways offer, and add their findings."""
     for adapt in (
+        _check_precedence,
         _drop_sticky_rules,
         cors.drop_if_unsupported,
         https_redirect.apply,
@@ -141,6 +142,16 @@ def _adapt_to_gateways(route: Route, reader: Reader, findings: list[Finding]) ->
         route, found = adapt(route, reader)
         findings += found
     return route
+
+
+def _check_precedence(route: Route, reader: Reader) -> tuple[Route, tuple[Finding, ...]]:
+    """Gateways rank regexes above or below all prefixes, so no catch-all is last on all of them."""
+    for group in route.groups:
+        kinds = {match.path and match.path.kind for rule in group.rules for match in rule.matches}
+        if kinds >= {"prefix", "regex", None}:
+            what = f"the order of prefix, regex and default rules at {group.hosts[0].name}"
+            return route, (emitting.loss(route, "gateway_api", what, "use the istio provider"),)
+    return route, ()
 
 
 def _load_implementation(group: HostGroup, reader: Reader) -> Implementation:

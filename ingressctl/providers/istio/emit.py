@@ -178,7 +178,7 @@ def _build_http_route(rule: Rule, groups: list[HostGroup], reader: Reader) -> di
         http["mirrors"] = [_build_mirror(mirror, reader) for mirror in rule.mirrors]
     rewrite = rule.filter(RewritePath)
     if rewrite is not None:
-        http["rewrite"] = _build_rewrite(rewrite)
+        http["rewrite"] = _build_rewrite(rewrite, rule.matches)
     if rule.timeout:
         http["timeout"] = rule.timeout
     if rule.retries is not None:
@@ -224,7 +224,11 @@ def _build_uri_matches(path: PathMatch) -> list[dict[str, str]]:
     return [{"prefix": bare + "/"}, {"exact": bare}]
 
 
-def _build_rewrite(rewrite: RewritePath) -> dict[str, Any]:
+def _build_rewrite(rewrite: RewritePath, matches: tuple[Match, ...]) -> dict[str, Any]:
+    if rewrite.kind == "prefix" and not rewrite.value.endswith("/"):
+        # `uri` would also replace the slash that `_build_uri_matches` appends to the prefix.
+        prefixes = (re.escape(match.path.value.rstrip("/")) for match in matches if match.path)
+        rewrite = RewritePath("regex", rewrite.value, f"^(?:{'|'.join(prefixes)})")
     if rewrite.kind == "regex":
         return {"uriRegexRewrite": {"match": rewrite.pattern, "rewrite": rewrite.value}}
     return {"uri": rewrite.value}

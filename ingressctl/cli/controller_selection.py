@@ -11,7 +11,7 @@ from ingressctl.core.provider import Provider
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Kind
 from ingressctl.core.source.interface import Reconcile
-from ingressctl.reconcile import pipeline
+from ingressctl.reconcile import pipeline, registry
 from ingressctl.reconcile.resources import rbac
 from ingressctl.sources import registry as source_registry
 
@@ -41,9 +41,14 @@ def _check_watchable(provider: Provider) -> None:
     try:
         rbac.build_provider_role(provider)
     except KeyError as missing:
+        group, kind = missing.args[0]
+        if provider in registry.load_providers().values():
+            resource = f'Resource("{group}", "{kind}", "PLURAL", ("VERSION",))'
+            remedy = f"in the provider's class, set resources = (ingressctl.core.kinds.{resource},)"
+        else:
+            remedy = "add the kind's version to provider.yaml"
         raise CommandError.of(
-            f"provider {provider.name} writes {missing}, a kind that cannot be watched",
-            "add the kind's version to provider.yaml, or use the provider with ingressctl render",
+            f"provider {provider.name} uses {kind} ({group}), a kind that cannot be watched", remedy
         ) from None
 
 

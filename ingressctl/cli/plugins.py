@@ -7,6 +7,7 @@ from pathlib import Path
 
 from ingressctl.api.refs import Raw
 from ingressctl.cli import templates
+from ingressctl.core.extensions import list_resources
 from ingressctl.core.model import Route
 from ingressctl.core.provider import Provider, ProviderOutput, Readiness
 from ingressctl.core.snapshot import Reader
@@ -32,7 +33,10 @@ def load_providers(folder: Path | None = None) -> Mapping[str, Provider]:
         provider.name: provider for provider in bundled if not taken & set(provider.kinds)
     }
     templated.update((provider.name, provider) for provider in custom)
-    return {**templated, **registry.load_providers()}
+    installed = registry.load_providers()
+    for plugin in installed.values():
+        kinds.register(list_resources(plugin))
+    return {**templated, **installed}
 
 
 def _load_custom(template_set: TemplateSet) -> Provider:

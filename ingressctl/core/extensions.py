@@ -8,6 +8,7 @@ from types import MappingProxyType
 from ingressctl.api.refs import Kind, Raw, kind_of
 from ingressctl.core import route_format
 from ingressctl.core.backend_metrics import Meter
+from ingressctl.core.kinds import Resource
 from ingressctl.core.provider import Traits
 from ingressctl.core.route_format import RouteFormat
 
@@ -20,6 +21,8 @@ class Extensions:
 
     traits: Traits = Traits()
     """Facts about the gateway. Read them with `provider.get_traits`."""
+    resources: tuple[Resource, ...] = ()
+    """The versions and plurals of those of its kinds that ingressctl does not know."""
     route_formats: Mapping[Kind, RouteFormat] = MappingProxyType({})
     """The format in which the stored objects of each kind are read and edited."""
     meter: Meter | None = None
@@ -35,6 +38,14 @@ def get_extensions(provider: object) -> Extensions:
         if hasattr(provider, member):
             setattr(extensions, member, getattr(provider, member))
     return extensions
+
+
+def list_resources(provider: object) -> list[Resource]:
+    """Return the valid `resources`. An older plugin may have an unrelated member of that name."""
+    declared = get_extensions(provider).resources
+    items = declared if isinstance(declared, tuple | list) else ()
+    resources = (item for item in items if isinstance(item, Resource))
+    return [item for item in resources if item.versions and isinstance(item.versions, tuple)]
 
 
 def get_format(obj: Raw, providers: Mapping[str, object]) -> RouteFormat:

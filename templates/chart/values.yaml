@@ -2,7 +2,7 @@
 # each kind of installation; see docs/install/helm.md.
 
 # -- Routing providers the controller may use: istio, ingress, gateway_api, envoy, contour,
-# openshift, traefik, and the names in templateProviders. Each adds a ClusterRole.
+# openshift, traefik, and the names in templateProviders and pluginProviders. Each adds a ClusterRole.
 providers: [istio]
 
 # -- Provider for both deployment modes, overriding KServe's configuration. Must be listed in
@@ -12,6 +12,11 @@ provider: ""
 # -- Custom template providers by name. Each has `files`, a map from file name to content, and
 # optionally `extraRules`, RBAC rules in addition to those for the kinds in its provider.yaml.
 templateProviders: {}
+
+# -- Python providers in the controller's image, by name. Each has the `kinds` that it writes, with
+# their `group`, `kind` and irregular `plural`. It may also have `extraReads`, kinds that it only
+# reads, and `extraRules`. See docs/gateways/custom.md.
+pluginProviders: {}
 
 # -- What the controller manages: routes, workloads and rollouts. Include workloads only if KServe
 # does not manage them, and rollouts to run plans on the revisions of a KServe in Knative mode.

@@ -32,7 +32,7 @@ PUBLIC_MODULES = {
     "api": "admission dns refs",
     "cli": "plugins",
     "core": (
-        "backend_metrics emitting lowering model naming passes provider results.outcome "
+        "backend_metrics emitting kinds lowering model naming passes provider results.outcome "
         "route_format settings snapshot table values"
     ),
     "plan": "explain",

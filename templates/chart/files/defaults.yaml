@@ -12,6 +12,7 @@ runtimes:
     xgboost: docker.io/kserve/xgbserver:v0.21.0
     huggingface: docker.io/kserve/huggingfaceserver:v0.21.0
 templateProviders: {}
+pluginProviders: {}
 webhook:
   enabled: false
   failurePolicy: Fail

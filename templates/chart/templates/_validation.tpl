@@ -29,18 +29,20 @@
 {{- end -}}
 
 {{- define "ingressctl.check.providers" -}}
-{{- $known := keys .Values.templateProviders -}}
+{{- $known := keys .Values.templateProviders .Values.pluginProviders -}}
 {{- range (.Files.Get "rights.yaml" | fromYaml).roles -}}
 {{- range .when }}{{ if hasPrefix "provider:" . }}{{ $known = append $known (trimPrefix "provider:" .) }}{{ end }}{{ end -}}
 {{- end -}}
 {{- range .Values.providers -}}
 {{- if not (has . $known) -}}
-{{- fail (printf "providers: unknown provider %q; choose from %s, or define it in templateProviders" . (uniq $known | sortAlpha | join ", ")) -}}
+{{- fail (printf "providers: unknown provider %q; choose from %s, or define it in templateProviders or pluginProviders" . (uniq $known | sortAlpha | join ", ")) -}}
 {{- end -}}
 {{- end -}}
-{{- range $name, $_ := .Values.templateProviders -}}
+{{- range $key := list "templateProviders" "pluginProviders" -}}
+{{- range $name, $_ := get $.Values $key -}}
 {{- if not (has $name $.Values.providers) -}}
-{{- fail (printf "templateProviders.%s is not among providers: add it to that list" $name) -}}
+{{- fail (printf "%s.%s is not among providers: add it to that list" $key $name) -}}
+{{- end -}}
 {{- end -}}
 {{- end -}}
 {{- $providerByClass := include "ingressctl.providerByClass" . | fromYaml -}}
@@ -62,8 +64,8 @@
 {{- if or (eq .Values.provider "envoy") (has "kourier" .Values.knative.ingressClasses) -}}
 {{- fail "gateway.secondHop.enabled makes the built-in gateway private, but provider envoy and the kourier class publish through it: disable the second hop, which they do not need" -}}
 {{- end -}}
-{{- if not (or (has "istio" .Values.providers) (has "gateway_api" .Values.providers) (has "contour" .Values.providers)) -}}
-{{- fail "gateway.secondHop.enabled needs istio, gateway_api or contour among providers, because no other can forward to it" -}}
+{{- if not (or (has "istio" .Values.providers) (has "gateway_api" .Values.providers) (has "contour" .Values.providers) .Values.pluginProviders) -}}
+{{- fail "gateway.secondHop.enabled needs istio, gateway_api or contour among providers, or a plugin, because no other can forward to it" -}}
 {{- end -}}
 {{- if and .Values.tls.enabled (not .Values.gatewayResource.create) -}}
 {{- fail "a second hop terminates no TLS: disable tls.enabled and configure HTTPS on your own gateway, or set gatewayResource.create" -}}

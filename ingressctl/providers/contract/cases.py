@@ -1,4 +1,4 @@
-"""The cases: a route for each capability, and the routes of whole services.
+"""The cases: a route for each capability, the routes of whole services, and each field.
 
 Each has requests that use a feature, and requests that nearly do.
 """
@@ -10,21 +10,18 @@ from functools import lru_cache
 from urllib.parse import urlsplit
 
 from ingressctl.api.records import Record, replace
-from ingressctl.api.refs import Owner, Ref
 from ingressctl.core import model
 from ingressctl.core.model import HeaderMatch, Host, HostGroup, Match, PathMatch, Route, Rule
 from ingressctl.core.provider import Capability
 from ingressctl.core.table import Request
 from ingressctl.providers.contract import recorded, reference
+from ingressctl.providers.contract.fields import catalog
+from ingressctl.providers.contract.fields.specimens import LOCAL, OWNER, PUBLIC, REF
 from ingressctl.providers.contract.probes import LOCAL_GATEWAY, Gateway, Probe
 
 HOST, PRIVATE_HOST = "iris.example.com", "iris.models.svc.cluster.local"
 STABLE, CANARY = "stable.models:80", "canary.models:80"
-PUBLIC = model.GatewayRef("gateway", "gateways/public")
-LOCAL = model.GatewayRef("gateway", "gateways/local", reach="local")
 
-_REF = Ref("serving.kserve.io", "InferenceService", "models", "iris")
-_OWNER = Owner(_REF, "iris-uid", "serving.kserve.io/v1beta1")
 _STABLE = model.WeightedBackend(model.Service("models", "stable"), 80)
 _CANARY = model.WeightedBackend(model.Service("models", "canary"), 80, role="canary")
 _DEFAULT = Rule("predict", (_STABLE,))
@@ -48,6 +45,8 @@ class Case(Record):
     other_routes: tuple[Route, ...] = ()
     is_combined: bool = False
     """Whether the routes are a real service's. `needs` is empty, because any feature may occur."""
+    field: str = ""
+    """The field of the route model that the case varies. Its requests depend on the provider."""
 
     @property
     def routes(self) -> tuple[Route, ...]:
@@ -69,14 +68,15 @@ def combine(name: str, routes: tuple[Route, ...]) -> Case:
     return Case(name, (), routes[0], probes, written, other_routes=routes[1:], is_combined=True)
 
 
-def _build_neighbor(name: str) -> Route:
-    ref = _REF._replace(name=name)
-    route = _route(_DEFAULT, hosts=(Host(f"{name}.example.edu"),))
-    return replace(route, ref=ref, owner=_OWNER._replace(ref=ref, uid=f"{name}-uid"))
+def _build_neighbor(namespace: str, name: str) -> Route:
+    ref = REF._replace(namespace=namespace, name=name)
+    backend = replace(_STABLE, target=model.Service(namespace, "stable"))
+    route = _route(Rule("predict", (backend,)), hosts=(Host(f"{name}.example.edu"),))
+    return replace(route, ref=ref, owner=OWNER._replace(ref=ref, uid=f"{namespace}-{name}-uid"))
 
 
 def _route(*rules: Rule, hosts: tuple[Host, ...] = (Host(HOST),)) -> Route:
-    return Route(_REF, _OWNER, (HostGroup(hosts, (PUBLIC,), rules),))
+    return Route(REF, OWNER, (HostGroup(hosts, (PUBLIC,), rules),))
 
 
 def _match_prefix(prefix: str) -> Match:
@@ -94,7 +94,7 @@ def _split(percent: int, canary: model.WeightedBackend = _CANARY) -> Route:
 
 def _add_private_host(*gateways: model.GatewayRef) -> Route:
     private = HostGroup((_PRIVATE,), gateways, (Rule("private", (_CANARY,)),), "local")
-    return Route(_REF, _OWNER, (private, *_route(_DEFAULT).groups))
+    return Route(REF, OWNER, (private, *_route(_DEFAULT).groups))
 
 
 def _expect(
@@ -131,8 +131,12 @@ PLAIN = Case(
     (_expect("/v1/iris:predict?raw=1", STABLE), _expect(f"//x{HOST}/", status=404)),
 )
 
-NEIGHBORS = (_build_neighbor("before"), _build_neighbor("after"))
-"""The routes of other services in the namespace, whose output is merged with that of each case."""
+NEIGHBORS = (_build_neighbor("models", "before"), _build_neighbor("team", "iris"))
+"""The routes of other services, whose output is merged with that of each case."""
+NEIGHBOR_PROBES = (
+    _expect("//before.example.edu/", STABLE),
+    _expect("//iris.example.edu/", "stable.team:80"),
+)
 
 _HOSTS = (
     PLAIN,
@@ -320,4 +324,8 @@ CASES = (
     *_BACKENDS,
     *(replace(case, needs_finding=False) for case in _UNREPORTED),
     *(combine(name, routes) for name, routes in recorded.ROUTES.items()),
+    *(
+        Case(name, (), field.specimens[0][0], (), field=name)
+        for name, field in catalog.FIELDS.items()
+    ),
 )

@@ -2,17 +2,15 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 
-from ingressctl.api.refs import Raw
-from ingressctl.core.model import RewriteHost, Service
+from ingressctl.api.refs import Raw, Ref
+from ingressctl.core.model import RewriteHost, Route, Rule, Service
+from ingressctl.core.route_format import parse_service
 from ingressctl.providers.contract import cases
 
 _GROUP = "gateway.networking.k8s.io"
-_PORTS = [
-    {"name": "http", "port": 80, "targetPort": 8080},
-    {"name": "grpc", "port": 9000, "targetPort": 9000, "appProtocol": "kubernetes.io/h2c"},
-]
+_GRPC = {"name": "grpc", "port": 9000, "targetPort": 9000, "appProtocol": "kubernetes.io/h2c"}
 _ANY_NAMESPACE = {"allowedRoutes": {"namespaces": {"from": "All"}}}
 _LISTENERS = [
     {"name": "http", "port": 80, "protocol": "HTTP", **_ANY_NAMESPACE},
@@ -29,21 +27,45 @@ def _build(version: str, kind: str, namespace: str, name: str, spec: Raw) -> Raw
     return {"apiVersion": version, "kind": kind, "metadata": metadata, "spec": spec}
 
 
-def _iter_service_names() -> Iterator[str]:
-    """Yield the backends, and the Service that Knative creates for each rewritten Host."""
-    groups = (group for case in cases.CASES for route in case.routes for group in route.groups)
-    for rule in (rule for group in groups for rule in group.rules):
-        targets = (split.target for split in (*rule.splits, *rule.mirrors))
-        yield from (target.name for target in targets if isinstance(target, Service))
-        if rewrite := rule.filter(RewriteHost):
-            yield rewrite.host.partition(".")[0]
+def _iter_backends(rule: Rule, namespace: str) -> Iterator[tuple[Ref, int]]:
+    """Yield the backends, and the Service that Knative creates for a rewritten Host."""
+    for split in (*rule.splits, *rule.mirrors):
+        target = split.target
+        ref = target.ref if isinstance(target, Service) else parse_service(target.host, namespace)
+        yield ref, split.port
+    if rewrite := rule.filter(RewriteHost):
+        yield Service(namespace, rewrite.host.partition(".")[0]).ref, 80
 
 
-_NAMES = sorted(set(_iter_service_names()))
+def _build_ports(service: str, numbers: set[int]) -> list[Raw]:
+    """KServe names the HTTP port after its Service, so a canary's has another name."""
+    first, *others = sorted(numbers - {_GRPC["port"]}) or [80]
+    further = ({"name": f"http-{number}", "port": number} for number in others)
+    return [{"name": service, "port": first, "targetPort": 8080}, _GRPC, *further]
 
-OBJECTS = (
-    *(_build("v1", "Service", "models", name, {"ports": _PORTS}) for name in _NAMES),
-    _build("v1", "Service", "gateways", "local", {"ports": _PORTS}),
-    _build(f"{_GROUP}/v1", "Gateway", "gateways", "public", {"listeners": _LISTENERS}),
-    _build(f"{_GROUP}/v1beta1", "ReferenceGrant", "gateways", "models", _GRANT),
+
+def build_objects(routes: Iterable[Route]) -> Iterator[Raw]:
+    """Yield the Services and Gateways of the routes, and the grants to use those Services."""
+    ports: dict[Ref, set[int]] = {}
+    gateways: set[str] = set()
+    for route in routes:
+        for group in route.groups:
+            gateways.update(entry.name for entry in group.entries if entry.reach == "public")
+            for rule in group.rules:
+                for ref, port in _iter_backends(rule, route.ref.namespace):
+                    ports.setdefault(ref, set()).add(port)
+    for ref, numbers in ports.items():
+        yield _build(
+            "v1", "Service", ref.namespace, ref.name, {"ports": _build_ports(ref.name, numbers)}
+        )
+    for namespace in sorted({ref.namespace for ref in ports}):
+        yield _build(f"{_GROUP}/v1beta1", "ReferenceGrant", namespace, "models", _GRANT)
+    for namespace, _, name in (gateway.partition("/") for gateway in sorted(gateways)):
+        yield _build(f"{_GROUP}/v1", "Gateway", namespace, name, {"listeners": _LISTENERS})
+
+
+_ROUTES = (
+    *cases.NEIGHBORS,
+    *(route for case in cases.CASES if not case.field for route in case.routes),
 )
+OBJECTS = tuple(build_objects(_ROUTES))

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping
 from itertools import islice
 from typing import Literal
 
@@ -15,12 +15,14 @@ Gateway = Literal["public", "local", "mesh"]
 
 LOCAL_GATEWAY = "local.gateways:80"
 _SUFFIX = ".svc.cluster.local"
+_ENDLESS_SECONDS = 7 * 86400
+"""A gateway that cannot disable its timeout may set one of at least this length."""
 
 
 class Probe(Record):
-    """A request at one kind of gateway. `expected` has some of the keys that `observe` returns."""
+    """A request at a gateway. `expected` has some of the keys that `observe` returns."""
 
-    gateway: Gateway
+    gateway: str
     request: Request
     expected: Mapping[str, object]
 
@@ -43,11 +45,35 @@ def observe(result: Hop | NoRoute) -> dict[str, object]:
         "backends": compute_percents(result),
         "host": result.host,
         "path": result.path,
-        "timeout": durations.parse_seconds(rule.timeout),
+        "timeout": _parse_timeout(rule.timeout),
+        "start timeout": durations.parse_seconds(rule.start_timeout),
         "retries": rule.retries,
-        "mirrors": {format_address(split): round(100 * share) for split, share in rule.mirrors},
+        "mirrors": {
+            format_address(split): round(100 * share) for split, share in rule.mirrors if share
+        },
         **{f"header {name}": value for name, value in result.headers.items()},
     }
+
+
+def _parse_timeout(text: str) -> float | None:
+    """Return the seconds, 0 for no timeout, or None for the gateway's default."""
+    if not text:
+        return None
+    seconds = durations.parse_seconds(text) or 0
+    return seconds if seconds < _ENDLESS_SECONDS else 0
+
+
+def compare(probe: Probe, result: Hop | NoRoute) -> Iterator[str]:
+    """Yield a line if the result is not the expected one."""
+    observed = observe(result)
+    wrong = {key: value for key, value in probe.expected.items() if observed.get(key) != value}
+    if not wrong:
+        return
+    if failure := explain_failure(result):
+        yield f"{probe}: expected {wrong.get('backends', wrong)}, got {failure}"
+    else:
+        relevant = {key: observed[key] for key in wrong if key in observed}
+        yield f"{probe}: expected {wrong}, got {relevant or observed}"
 
 
 def explain_failure(result: Hop | NoRoute) -> str:

@@ -7,8 +7,17 @@ from collections.abc import Callable, Iterable, Iterator, Mapping
 from typing import TypeVar, get_args
 
 from ingressctl.api.records import replace
-from ingressctl.core import table
-from ingressctl.core.model import GatewayRef, HostGroup, Match, Route, Rule
+from ingressctl.core import cors, table
+from ingressctl.core.model import (
+    ACME_PATH,
+    GatewayRef,
+    HeaderMatch,
+    HostGroup,
+    Match,
+    Redirect,
+    Route,
+    Rule,
+)
 from ingressctl.core.table import NoRoute, Request, Table, TableMatch, TableRule, VirtualHost
 from ingressctl.providers.contract import probes
 from ingressctl.providers.contract.probes import Gateway, Probe
@@ -28,18 +37,38 @@ _SELECTORS = (
     *({"cookie": f"a=b; variant={name}"} for name in _VARIANTS),
     {"knative-serving-tag": "green", "cookie": "variant=blue"},
 )
+_REDIRECTED = TableMatch(
+    Match(headers=(HeaderMatch(":scheme", "exact", "http"),)),
+    without=(HeaderMatch(":path", "prefix", ACME_PATH),),
+)
 
 
-def build_table(routes: Iterable[Route]) -> Table:
-    """Return the routes as a table whose gateways are named "public", "local" and "mesh"."""
+def build_table(
+    routes: Iterable[Route], name_gateway: Callable[[GatewayRef], Iterable[str]] | None = None
+) -> Table:
+    """Return the routes as a table. By default, its gateways are "public", "local" and "mesh"."""
     hosts = []
     for route in routes:
         for group in route.groups:
             rules = tuple(_convert_rule(route, rule) for rule in group.rules)
-            for host, entry in itertools.product(group.hosts, group.entries):
-                if host.reach == "public" or entry.reach == "local":
-                    hosts.append(VirtualHost((_classify(entry),), (host.name,), rules))
+            for entry in group.entries:
+                is_local = entry.reach == "local"
+                names = tuple(
+                    host.name for host in group.hosts if is_local or host.reach == "public"
+                )
+                served = rules if is_local else _add_public_policies(route, rules)
+                gateways = name_gateway(entry) if name_gateway else (_classify(entry),)
+                hosts += [VirtualHost((gateway,), names, served) for gateway in gateways]
     return Table("reference", tuple(hosts))
+
+
+def _add_public_policies(route: Route, rules: tuple[TableRule, ...]) -> tuple[TableRule, ...]:
+    if route.cors:
+        origins = tuple(cors.match_origins(route.cors))
+        rules = tuple(replace(rule, cors_origins=origins) for rule in rules)
+    if route.https_redirect:
+        return (TableRule(route.ref, "redirect", (_REDIRECTED,), (), (Redirect("https"),)), *rules)
+    return rules
 
 
 def _classify(entry: GatewayRef) -> Gateway:
@@ -54,6 +83,7 @@ def _convert_rule(route: Route, rule: Rule) -> TableRule:
         rule.splits,
         rule.filters,
         rule.timeout,
+        start_timeout=rule.start_timeout,
         retries=rule.retries.attempts if rule.retries else None,
         mirrors=tuple((mirror, (mirror.weight or 0) / 100) for mirror in rule.mirrors),
     )

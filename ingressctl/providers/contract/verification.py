@@ -9,17 +9,24 @@ from functools import partial
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, ref_of
 from ingressctl.core import lowering
-from ingressctl.core.kinds import SERVICE
-from ingressctl.core.model import GatewayRef, Route, Rule
-from ingressctl.core.passes import visibility
-from ingressctl.core.provider import Provider, ProviderOutput, get_traits
-from ingressctl.core.settings import Settings
-from ingressctl.core.snapshot import Reader, Snapshot
+from ingressctl.core.model import Route
+from ingressctl.core.provider import Provider, ProviderOutput
+from ingressctl.core.snapshot import Snapshot
 from ingressctl.core.table import Hop, NoRoute, Request, Table
 from ingressctl.finding_codes import codes
-from ingressctl.providers.contract import cases, environment, ordering, probes, reference
+from ingressctl.providers.contract import (
+    cases,
+    claims,
+    environment,
+    ordering,
+    probes,
+    reference,
+    translation,
+)
 from ingressctl.providers.contract.cases import Case
+from ingressctl.providers.contract.field_check import FieldCheck
 from ingressctl.providers.contract.probes import Probe
+from ingressctl.providers.contract.translation import emit
 
 _MAX_LINES = 10
 
@@ -30,51 +37,31 @@ class ContractError(AssertionError):
 
 def verify(provider: Provider, case: Case, *, objects: Iterable[Raw] = ()) -> None:
     """Raise ContractError unless the provider passes. It can look up the additional `objects`."""
+    if case.field:
+        _report(provider, case, FieldCheck(provider, case.field, objects).find_violations())
+        return
     stored = Snapshot.of(environment.OBJECTS).overlay(objects)
     for variant in _list_variants(provider, case):
-        lines = list(dict.fromkeys(_find_violations(provider, variant, stored)))
-        if len(lines) > _MAX_LINES:
-            lines[_MAX_LINES:] = [f"and {len(lines) - _MAX_LINES} more"]
-        if lines:
-            raise ContractError("\n  ".join((f'{provider.name} fails the case "{case}":', *lines)))
+        _report(provider, case, _find_violations(provider, variant, stored))
+
+
+def _report(provider: Provider, case: Case, violations: Iterable[str]) -> None:
+    lines = list(dict.fromkeys(violations))
+    if len(lines) > _MAX_LINES:
+        lines[_MAX_LINES:] = [f"and {len(lines) - _MAX_LINES} more"]
+    if lines:
+        raise ContractError("\n  ".join((f'{provider.name} fails the case "{case}":', *lines)))
 
 
 def _list_variants(provider: Provider, case: Case) -> list[Case]:
     """Repeat a combined case with only the declared features, so that no loss excuses another."""
     if not case.is_combined:
         return [case]
-    routes = tuple(_drop_unreported_features(provider, route) for route in case.routes)
+    routes = tuple(claims.drop_unreported_features(provider, route) for route in case.routes)
     limits = lowering.Limits(provider.name, provider.capabilities, remedy="")
     supported = tuple(route for route in lowering.lower(routes, limits)[0] if route.groups)
     distinct = dict.fromkeys(filter(None, (routes, supported)))
     return [cases.combine(case.name, variant) for variant in distinct]
-
-
-def _drop_unreported_features(provider: Provider, route: Route) -> Route:
-    """Remove what a provider may lack without a finding, and what `lower` leaves in place."""
-
-    def strip(rule: Rule) -> Rule:
-        if "mirror" not in provider.capabilities:
-            rule = replace(rule, mirrors=())
-        if "retries-off" not in provider.capabilities:
-            rule = replace(rule, retries=None)
-        if "response-headers" not in provider.capabilities:
-            splits = (replace(split, response_headers=(), cookie="") for split in rule.splits)
-            rule = replace(rule, splits=tuple(splits))
-        return rule
-
-    def is_usable(entry: GatewayRef) -> bool:
-        return entry.kind != "mesh" or "mesh" in provider.capabilities
-
-    groups = (
-        replace(
-            group,
-            entries=tuple(filter(is_usable, group.entries)),
-            rules=tuple(map(strip, group.rules)),
-        )
-        for group in route.groups
-    )
-    return route.with_groups(tuple(groups))
 
 
 def _find_violations(provider: Provider, case: Case, stored: Snapshot) -> Iterator[str]:
@@ -84,54 +71,30 @@ def _find_violations(provider: Provider, case: Case, stored: Snapshot) -> Iterat
         return
     yield from _check_stability(provider, case, output, stored)
     before, after = (emit(provider, (route,), stored) for route in cases.NEIGHBORS)
-    yield from _check_metadata(provider, output, case.route, before)
+    yield from translation.check_metadata(provider, output, case.route)
+    yield from translation.check_metadata(provider, after, cases.NEIGHBORS[1])
+    for ref in sorted({*map(ref_of, output.objects)} & {*map(ref_of, before.objects)}):
+        yield f"{ref} is also emitted for another service; derive the name from the route's"
 
     emitted = provider.merge([before, output, after]).objects
-    table = _read(provider, emitted, stored)
+    table = translation.read(provider, emitted, stored)
     if table.unknown:  # the results of the requests would only hide the cause
         yield from (f"read failed for {item.source}: {item.reason}" for item in table.unknown)
         return
     public = _find_public_gateways(provider, stored)
     yield from _check_privacy(case, table, public)
     yield from _check_requests(provider, case, output, table, public)
-
-
-def emit(provider: Provider, routes: tuple[Route, ...], stored: Snapshot) -> ProviderOutput:
-    """Translate routes as the pipeline does: for their kind of gateway, and after the safeguard."""
-    if get_traits(provider).has_ingress_classes:
-        routes = tuple(map(_use_ingress_class, routes))
-    reader = _create_reader(provider, stored)
-    routes, _ = visibility.apply(routes, reader)
-    return provider.emit(routes, reads=reader)
-
-
-def _use_ingress_class(route: Route) -> Route:
-    classes = {cases.PUBLIC: GatewayRef("class", "public")}
-    groups = (
-        replace(group, entries=tuple(classes.get(entry, entry) for entry in group.entries))
-        for group in route.groups
-    )
-    return route.with_groups(tuple(groups))
+    for probe in cases.NEIGHBOR_PROBES:
+        yield from probes.compare(probe, _send(probe, table, public))
 
 
 def _translate(provider: Provider, routes: tuple[Route, ...], stored: Snapshot) -> Sequence[Raw]:
     return provider.merge([emit(provider, routes, stored)]).objects
 
 
-def _create_reader(provider: Provider, stored: Snapshot) -> Reader:
-    return Reader(stored, Settings(provider=provider.name), providers={provider.name: provider})
-
-
-def _read(provider: Provider, emitted: Sequence[Raw], stored: Snapshot) -> Table:
-    if not provider.kinds:  # its output is a proxy's configuration, which no cluster stores
-        return provider.read(emitted, reads=_create_reader(provider, stored))
-    applied = stored.overlay(emitted)
-    return provider.read(applied, reads=_create_reader(provider, applied))
-
-
 def _find_public_gateways(provider: Provider, stored: Snapshot) -> list[str]:
     """Each provider names its gateways in its own way, so find those that serve a public route."""
-    table = _read(provider, _translate(provider, cases.PLAIN.routes, stored), stored)
+    table = translation.read(provider, _translate(provider, cases.PLAIN.routes, stored), stored)
     names = table.entries or ("",)
     requests = (Request("POST", cases.HOST, "/", entry=name) for name in names)
     return [request.entry for request in requests if table.find_hop(request)] or list(names)
@@ -148,22 +111,6 @@ def _check_stability(
             yield f"the order of {field} depends on hashes; sort it, or keep the order of the route"
 
 
-def _check_metadata(
-    provider: Provider, output: ProviderOutput, route: Route, neighbor: ProviderOutput
-) -> Iterator[str]:
-    kinds = provider.kinds or (SERVICE,)  # even a proxy needs the Service of `Route.alias`
-    refs = [ref_of(obj) for obj in output.objects]
-    for ref, obj in zip(refs, output.objects, strict=True):
-        if ref.group_kind not in kinds:
-            yield f"{ref} is not among the provider's kinds"
-        if ref.namespace != route.ref.namespace or not route.owner.controls(obj):
-            yield f"{ref} needs the route's namespace and owner reference"
-        if refs.count(ref) > 1:
-            yield f"{ref} is emitted twice"
-        if ref in map(ref_of, neighbor.objects):
-            yield f"{ref} is also emitted for another service; derive the name from the route's"
-
-
 def _check_privacy(case: Case, table: Table, public: Sequence[str]) -> Iterator[str]:
     private = (
         host.name for route in case.routes for host in route.hosts() if host.reach == "local"
@@ -177,7 +124,7 @@ def _check_requests(
     provider: Provider, case: Case, output: ProviderOutput, table: Table, public: Sequence[str]
 ) -> Iterator[str]:
     results = [(probe, _send(probe, table, public)) for probe in case.probes]
-    differences = [text for probe, result in results for text in _compare(probe, result)]
+    differences = [text for probe, result in results for text in probes.compare(probe, result)]
     emitted = str(provider.merge([output]).objects).lower()
     differences += (f"no object contains {text}" for text in case.written if text not in emitted)
     is_reported = any(finding.code == codes.UNSUPPORTED_FEATURE for finding in output.findings)
@@ -202,18 +149,6 @@ def _send(probe: Probe, table: Table, public: Sequence[str]) -> Hop | NoRoute:
     if not requests:
         return NoRoute("", 404, ())
     return next(filter(None, map(table.find_hop, requests)), None) or table.match(requests[0])
-
-
-def _compare(probe: Probe, result: Hop | NoRoute) -> Iterator[str]:
-    observed = probes.observe(result)
-    wrong = {key: value for key, value in probe.expected.items() if observed.get(key) != value}
-    if not wrong:
-        return
-    if failure := probes.explain_failure(result):
-        yield f"{probe}: expected {wrong.get('backends', wrong)}, got {failure}"
-    else:
-        relevant = {key: observed[key] for key in wrong if key in observed}
-        yield f"{probe}: expected {wrong}, got {relevant or observed}"
 
 
 def _check_fallback(probe: Probe, result: Hop | NoRoute, intended: Table) -> Iterator[str]:

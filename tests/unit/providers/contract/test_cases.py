@@ -26,7 +26,11 @@ for provider in plugins.load_providers().values():
 """
 
 
-@pytest.mark.parametrize("case", contract.CASES, ids=str)
+@pytest.mark.parametrize(
+    "case",
+    [pytest.param(case, marks=pytest.mark.slow if case.field else ()) for case in contract.CASES],
+    ids=str,
+)
 @pytest.mark.parametrize("provider", PROVIDERS)
 def test_contract(provider, case):
     contract.verify(PROVIDERS[provider], case)

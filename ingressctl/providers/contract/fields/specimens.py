@@ -1,0 +1,170 @@
+"""The routes whose fields are varied.
+
+Lists have a first, a middle and a last item, which are not in alphabetical order. No two items have
+the same value, so that one in the wrong place is noticed.
+"""
+
+from __future__ import annotations
+
+from ingressctl.api.records import replace
+from ingressctl.api.refs import Owner, Ref
+from ingressctl.core import model
+from ingressctl.core.model import (
+    GatewayRef,
+    HeaderMatch,
+    Host,
+    HostGroup,
+    Match,
+    PathMatch,
+    Route,
+    Rule,
+)
+
+Routes = tuple[Route, ...]
+
+REF = Ref("serving.kserve.io", "InferenceService", "models", "iris")
+OWNER = Owner(REF, "iris-uid", "serving.kserve.io/v1beta1")
+PUBLIC = GatewayRef("gateway", "gateways/public")
+LOCAL = GatewayRef("gateway", "gateways/local", reach="local")
+
+_ITEMS = "bca"
+
+
+def build_pairs(name: str, items: str = _ITEMS) -> model.Pairs:
+    """Return a header, label or annotation for each of the items."""
+    return tuple((f"x-{name}{item}", f"Value{item}{name}") for item in items)
+
+
+def build_rule(name: str, *paths: str) -> Rule:
+    """Return a rule that sends these prefixes, or else every request, to a Service of its own."""
+    matches = tuple(Match(PathMatch("prefix", path)) for path in paths)
+    return Rule(name, (_build_backend(name),), matches or model.ANY)
+
+
+def _build_backend(name: str, weight: int | None = None) -> model.WeightedBackend:
+    return model.WeightedBackend(model.Service(REF.namespace, f"to{name}"), 80, weight)
+
+
+def _build_backends(name: str) -> tuple[model.WeightedBackend, ...]:
+    stable, *others = map(_build_backend, (name + item for item in _ITEMS), (31, 52, 17))
+    return (stable, *(replace(other, role="canary") for other in others))
+
+
+def build_group(name: str, reach: model.Visibility = "public", items: str = _ITEMS) -> HostGroup:
+    """Return a group with a host and a gateway for each of the items."""
+    domain = "example.com" if reach == "public" else "models.svc.cluster.local"
+    origin: model.Origin = "template" if reach == "public" else "internal"
+    hosts = (Host(f"{name}{item}host.{domain}", "exact", reach, origin) for item in items)
+    entries = (
+        GatewayRef("gateway", f"{name}{item}ns/{name}{item}gw", reach=reach) for item in items
+    )
+    return HostGroup(tuple(hosts), tuple(entries), (build_rule(name),), name)
+
+
+def add_certificates(route: Route) -> Route:
+    """Return the route with a certificate for the public hosts of each group."""
+    tls = (
+        model.Tls(names, f"{group.rules[0].name}cert")
+        for group in route.groups
+        if (names := tuple(host.name for host in group.hosts if host.reach == "public"))
+    )
+    return replace(route, tls=tuple(tls))
+
+
+def share_gateways(routes: Routes) -> Routes:
+    """Return the routes with one public and one local gateway for all groups."""
+
+    def bind(group: HostGroup) -> HostGroup:
+        return replace(group, entries=(PUBLIC if group.has_public_entry else LOCAL,))
+
+    return tuple(route.with_groups(tuple(map(bind, route.groups))) for route in routes)
+
+
+def _build_route(name: str, *groups: HostGroup) -> Route:
+    return add_certificates(Route(REF._replace(name=name), OWNER, groups))
+
+
+def _serve(*rules: Rule) -> Routes:
+    return (Route(REF, OWNER, (HostGroup((Host("iris.example.com"),), (PUBLIC,), rules),)),)
+
+
+def _build_split_rule(name: str, timeout: str, *paths: str) -> Rule:
+    filters = (model.SetHeaders(build_pairs(name)),)
+    return replace(
+        build_rule(name, *paths), splits=_build_backends(name), filters=filters, timeout=timeout
+    )
+
+
+def _build_rewrite(name: str, path: PathMatch, *filters: model.Filter) -> Rule:
+    rule = _build_split_rule(name, "45s")
+    return replace(rule, matches=(Match(path),), filters=(*filters, *rule.filters))
+
+
+_MAIN = _build_route(
+    "iris", build_group("one"), build_group("two", "local"), build_group("end", items="a")
+)
+_OTHER = _build_route("iris-predictor", build_group("six", items="a"))
+_CONDITIONS = tuple(HeaderMatch(f"X-If-{item}", "exact", f"V1.{item}") for item in _ITEMS)
+_CORS = model.Cors(
+    tuple(f"https://{item}.example.org" for item in _ITEMS),
+    ("PATCH", "PUT", "DELETE"),
+    tuple(f"x-sent{item}" for item in _ITEMS),
+    tuple(f"x-shown{item}" for item in _ITEMS),
+    max_age=1237,
+)
+_JWT = model.Jwt("https://issuer.example.org", ("audb", "audc", "auda"), jwks_secret="signers")
+_ACCESS = model.Access(REF, "clients", _JWT, model.RateLimit(7001, 1), model.RateLimit(3001, 1))
+_EXTERNAL = model.WeightedBackend(model.External("local.gateways.svc.cluster.local"), 80)
+_INTERCEPTED = HostGroup(
+    (Host("tomesh.models.svc.cluster.local", reach="local", origin="internal"),),
+    (replace(model.MESH, port=80),),
+    (build_rule("mesh"),),
+)
+
+HOSTS = (_MAIN, _OTHER)
+ALIASES = tuple(replace(route, alias="local.gateways.svc.cluster.local") for route in HOSTS)
+ROUTE = ALIASES[:1]
+ONE_GATEWAY = (_OTHER,)
+SHARED_GATEWAYS = share_gateways(HOSTS)
+CORS = (replace(_MAIN, cors=_CORS), _OTHER)
+ACCESS = (replace(_MAIN, access=_ACCESS),)
+MESH = (Route(REF, OWNER, (_INTERCEPTED,), regex_paths=False),)
+MATCHES = _serve(
+    replace(
+        build_rule("tagged"),
+        matches=(
+            Match(PathMatch("prefix", "/Tag.b"), _CONDITIONS),
+            Match(PathMatch("prefix", "/Tag.a"), _CONDITIONS[:1], "PUT"),
+        ),
+    ),
+    build_rule("paths", *(f"/Path.{item}" for item in _ITEMS)),
+    build_rule("rest"),
+)
+SPLITS = _serve(
+    _build_split_rule("one", "30s", "/one/more", "/more"),
+    build_rule("two", "/one"),
+    _build_split_rule("end", "90s"),
+)
+REWRITES = _serve(
+    _build_rewrite("full", PathMatch("exact", "/full"), model.RewritePath("full", "/Whole")),
+    _build_rewrite(
+        "regex",
+        PathMatch("regex", "^/re/(b.)/(a.)$"),
+        model.RewritePath("regex", r"/\2/\1", "^/re/(b.)/(a.)$"),
+    ),
+    _build_rewrite("prefix", PathMatch("prefix", "/pre.fix"), model.RewritePath("prefix", "/")),
+    _build_rewrite(
+        "both",
+        PathMatch("prefix", "/both"),
+        model.RewriteHost("both.internal"),
+        model.RewritePath("prefix", "/"),
+    ),
+    _build_rewrite("host", PathMatch("prefix", "/host"), model.RewriteHost("host.internal")),
+)
+EXTERNAL = _serve(
+    replace(build_rule("one", "/one"), splits=(_EXTERNAL,)), Rule("end", (_EXTERNAL,))
+)
+MIRRORS = _serve(
+    replace(_build_split_rule("one", "", "/one"), mirrors=_build_backends("copy")),
+    replace(build_rule("end"), mirrors=(_build_backend("shadow", 40),)),
+)

@@ -1,0 +1,66 @@
+"""Call a provider as the pipeline does, and check the metadata of its objects."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+
+from ingressctl.api import dns
+from ingressctl.api.records import replace
+from ingressctl.api.refs import Raw, ref_of
+from ingressctl.core.extensions import list_resources
+from ingressctl.core.kinds import SERVICE
+from ingressctl.core.model import GatewayRef, Route
+from ingressctl.core.passes import visibility
+from ingressctl.core.provider import Provider, ProviderOutput, get_traits
+from ingressctl.core.settings import Settings
+from ingressctl.core.snapshot import Reader, Snapshot
+from ingressctl.core.table import Table
+
+
+def emit(provider: Provider, routes: tuple[Route, ...], stored: Snapshot) -> ProviderOutput:
+    """Translate routes as the pipeline does: for their kind of gateway, and after the safeguard."""
+    if get_traits(provider).has_ingress_classes:
+        routes = tuple(map(_use_ingress_class, routes))
+    reader = _create_reader(provider, stored)
+    routes, _ = visibility.apply(routes, reader)
+    return provider.emit(routes, reads=reader)
+
+
+def _use_ingress_class(route: Route) -> Route:
+    def convert(entry: GatewayRef) -> GatewayRef:
+        name = entry.name.removeprefix("gateways/").replace("/", "-")
+        return GatewayRef("class", name) if entry.reach == "public" else entry
+
+    groups = (replace(group, entries=tuple(map(convert, group.entries))) for group in route.groups)
+    return route.with_groups(tuple(groups))
+
+
+def _create_reader(provider: Provider, stored: Snapshot) -> Reader:
+    return Reader(stored, Settings(provider=provider.name), providers={provider.name: provider})
+
+
+def read(provider: Provider, emitted: Sequence[Raw], stored: Snapshot) -> Table:
+    """Return the route table once the objects are stored."""
+    if not provider.kinds:  # its output is a proxy's configuration, which no cluster stores
+        return provider.read(emitted, reads=_create_reader(provider, stored))
+    applied = stored.overlay(emitted)
+    return provider.read(applied, reads=_create_reader(provider, applied))
+
+
+def check_metadata(provider: Provider, output: ProviderOutput, route: Route) -> Iterator[str]:
+    """Yield what would keep the controller from writing, finding or pruning the objects."""
+    versions = {item.identity: item.versions for item in list_resources(provider)}
+    kinds = provider.kinds or (SERVICE,)  # even a proxy needs the Service of `Route.alias`
+    refs = [ref_of(obj) for obj in output.objects]
+    for ref, obj in zip(refs, output.objects, strict=True):
+        if ref.group_kind not in kinds:
+            yield f"{ref} is not among the provider's kinds"
+        if ref.namespace != route.ref.namespace or not route.owner.controls(obj):
+            yield f"{ref} needs the route's namespace and owner reference"
+        if refs.count(ref) > 1:
+            yield f"{ref} is emitted twice"
+        if dns.subdomain_fault(ref.name):
+            yield f"{ref} has an invalid name"
+        version = obj["apiVersion"].rpartition("/")[2]
+        if version not in versions.get(ref.group_kind, (version,)):
+            yield f"{ref} has the version {version}, which is not among those in `resources`"

@@ -1,78 +1,109 @@
-"""The manual's Python provider works, and an error in a plugin names the plugin."""
+"""The example provider works in the commands, and an error in a plugin names the plugin."""
 
-import re
-import sys
-from pathlib import Path
+from unittest import mock
 
 import pytest
 import yaml
 
+from ingressctl.cli import controller_selection, plugins
 from ingressctl.core import installed, lowering
-from ingressctl.providers import contract
+from ingressctl.reconcile.resources import kinds, rbac
 from tests.cli.cli_runner import run
+from tests.unit.providers.contract import example, minimal_plugin
 
-ROOT = Path(__file__).parents[2]
-PAGE = (ROOT / "docs/gateways/custom.md").read_text()
-[EXAMPLE, CONTRACT_TEST] = re.findall(r"```python\n(.*?)```", PAGE, re.DOTALL)
-FLAGS = ("-f", str(ROOT / "examples/model.yaml"), "--against", "none", "--provider", "my_gateway")
+EXAMPLES = example.FOLDER.parent
+FLAGS = ("-f", str(EXAMPLES / "model.yaml"), "--against", "none", "--provider", "my_gateway")
+TARGET, MINIMAL = "my_gateway:provider", f"{minimal_plugin.__name__}:provider"
 
 
 @pytest.fixture
 def install(tmp_path, monkeypatch):
-    def write(source, target="my_package:provider"):
-        (tmp_path / "my_package.py").write_text(source)
-        (folder := tmp_path / "my_package-1.dist-info").mkdir()
-        (folder / "METADATA").write_text("Name: my_package\nVersion: 1\n")
+    def write(old="", new="", target=TARGET):
+        example.copy(tmp_path, old, new)
+        (folder := tmp_path / "my_gateway-1.dist-info").mkdir()
+        (folder / "METADATA").write_text("Name: my_gateway\nVersion: 1\n")
         (folder / "entry_points.txt").write_text(f"[{installed.GROUP}]\nmy_gateway = {target}\n")
         monkeypatch.syspath_prepend(tmp_path)
         installed.load_providers.cache_clear()
 
-    yield write
-    sys.modules.pop("my_package", None)
+    with mock.patch.dict(kinds.BY_IDENTITY):
+        yield write
+    example.unload()
     installed.load_providers.cache_clear()
 
 
-def test_the_example_writes_routes_that_can_be_checked_and_explained(install):
-    install(EXAMPLE)
+@pytest.mark.parametrize(
+    ("target", "suffix", "gateway"),
+    [(TARGET, ".public", "kserve/kserve-ingress-gateway"), (MINIMAL, "", "my-gateway")],
+)
+def test_a_plugin_writes_routes_that_can_be_checked_and_explained(install, target, suffix, gateway):
+    install(target=target)
     rendered = yaml.safe_load(run("render", *FLAGS).out)["items"]
     mappings = [obj for obj in rendered if obj["kind"] == "Mapping"]
-    assert {obj["metadata"]["name"] for obj in mappings} == {"iris", "iris-predictor"}
+    names = {obj["metadata"]["name"] for obj in mappings}
+    assert names == {f"iris{suffix}", f"iris-predictor{suffix}"}
     assert not (done := run("check", *FLAGS)).code, done.out + done.err
     host = min(host for obj in mappings for host in obj["spec"]["hosts"])
     out = run("explain", f"http://{host}/v1/models/iris:predict", *FLAGS).out
-    assert "at my-gateway (my_gateway)" in out
+    assert f"at {gateway} (my_gateway)" in out
     assert "100 %  iris-predictor." in out
 
 
-def test_the_example_passes_the_contract_test_of_the_manual(install):
-    install(EXAMPLE)
-    module = {}
-    exec(CONTRACT_TEST, module)
-    for case in contract.CASES:
-        module["test_contract"](case)
+def test_the_example_serves_knative_mode(install):
+    install()
+    flags = ("-f", str(EXAMPLES / "knative-model.yaml"), *FLAGS[2:])
+    rendered = yaml.safe_load(run("render", *flags).out)["items"]
+    names = {(obj["kind"], obj["metadata"]["name"]) for obj in rendered}
+    assert names >= {("Mapping", "iris.public"), ("Mapping", "iris.local"), ("Service", "iris")}
+    assert not (done := run("check", *flags, "--fail-on", "warning")).code, done.out + done.err
 
 
-def test_the_example_reports_the_weights_that_it_drops(install):
-    install(EXAMPLE)
-    done = run("check", "-f", str(ROOT / "examples/canary.yaml"), *FLAGS[2:], "-o", "json")
+def test_the_controller_watches_the_declared_resources(install):
+    install()
+    selected = controller_selection.select_providers(plugins.load_providers(), "", "my_gateway")
+    role = rbac.build_provider_role(selected["my_gateway"])
+    assert {rule.resource for rule in role.rules} == {"mappings", "services"}
+
+
+@pytest.mark.parametrize(
+    "edit",
+    [
+        ("resources = (MAPPING,)", ""),
+        ("= (MAPPING,)", "= MAPPING"),
+        ("= (MAPPING,)", "= ['mappings']"),
+        ('("v1",)', '"v1"'),
+    ],
+)
+def test_without_valid_resources_a_plugin_renders_and_run_shows_the_declaration(install, edit):
+    install(*edit)
+    assert run("render", *FLAGS).code == 0
+    done = run("run", "--provider", "my_gateway", "--kubeconfig", "/nonexistent")
+    assert done.code == 2
+    assert 'Resource("gateway.example.org", "Mapping",' in " ".join(done.err.split())
+    assert "provider.yaml" not in done.err
+
+
+def test_a_plugin_reports_the_weights_that_it_drops(install):
+    install(target=MINIMAL)
+    done = run("check", "-f", str(EXAMPLES / "canary.yaml"), *FLAGS[2:], "-o", "json")
     findings = yaml.safe_load(done.out)["findings"]
     losses = [finding["message"] for finding in findings if finding["code"] == "IC4001"]
     assert any(map(lowering.is_lost_split, losses)), losses
 
 
 @pytest.mark.parametrize(
-    ("source", "target", "error"),
+    ("edit", "target", "error"),
     [
-        (EXAMPLE.replace("route.ref.name,", "route.name,"), "my_package:provider", "Attribute"),
-        (EXAMPLE.replace("def emit", "def emits"), "my_package:provider", "Attribute"),
-        ("1 / 0", "my_package:provider", "ZeroDivision"),
-        (EXAMPLE, "my_package:absent", "Attribute"),
-        (EXAMPLE, "my_absent_package:provider", "ModuleNotFound"),
+        (("route.ref.name,", "route.name,"), TARGET, "Attribute"),
+        (("def emit", "def emits"), TARGET, "Attribute"),
+        (("MyGateway()", "1 / 0"), TARGET, "ZeroDivision"),
+        ((), "my_gateway:absent", "Attribute"),
+        ((), "my_absent_package:provider", "ModuleNotFound"),
     ],
     ids=["in a method", "missing method", "on import", "missing instance", "missing module"],
 )
-def test_an_error_names_the_plugin(install, source, target, error):
-    install(source, target)
+def test_an_error_names_the_plugin(install, edit, target, error):
+    install(*edit, target=target)
     done = run("render", *FLAGS)
     assert done.code == 2
     assert f"provider plugin my_gateway ({target}) failed: {error}Error" in done.err

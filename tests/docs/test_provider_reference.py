@@ -1,9 +1,11 @@
 """The author of a provider finds every value in the reference, and needs only public modules."""
 
+import ast
 import re
 
 import pytest
 
+from ingressctl import __version__
 from ingressctl.api.records import replace
 from ingressctl.core import model
 from ingressctl.providers import contract
@@ -61,8 +63,15 @@ def test_the_pages_name_only_public_modules():
         public |= {module, f"{module}.{name}"}
     text = REFERENCE + GUIDE
     named = set(re.findall(r"`(ingressctl(?:\.\w+)+)", text))
-    for module, names in re.findall(r"from (ingressctl\S*) import (.*)", text):
-        named |= {f"{module}.{name}" for name in names.split(", ")}
+    for path in (ROOT / "examples/my-gateway").rglob("*.py"):
+        for node in ast.parse(path.read_text("utf-8")).body:
+            if isinstance(node, ast.ImportFrom) and node.module.startswith("ingressctl"):
+                named |= {f"{node.module}.{alias.name}" for alias in node.names}
     assert len(named) > 10
-    assert named - public == set()
-    assert re.findall(r"\w+/\w+\.py", text) == []
+    # The record has only classes and functions, so a constant or alias is public with its module.
+    assert named - public == {"ingressctl.api.refs.Raw", "ingressctl.core.provider.EVERYTHING"}
+    assert re.findall(r"\w+/\w+\.py", re.sub("<!--.*-->", "", text)) == []
+
+
+def test_the_guide_builds_on_the_image_of_this_version():
+    assert f"BASE=registry.example.com/ingressctl:{__version__} " in GUIDE

@@ -2,7 +2,7 @@
 
     <!-- generated: NAME -->  ...  <!-- end -->
 
-NAME is a key of TABLES, ``file PATH`` for a manifest, ``object KIND/NAME ARGS`` for one object of
+NAME is a key of TABLES, ``file PATH`` for an example, ``object KIND/NAME ARGS`` for one object of
 ``ingressctl render ARGS``, or ``run ARGS`` for the output of ``ingressctl ARGS`` on a terminal and
 its exit code. The Mode column of the configuration reference is generated too, and so are the links
 from finding codes to their reference. With arguments, only those pages are regenerated.
@@ -32,6 +32,7 @@ CONFIGURATION = ROOT / "docs" / "reference" / "configuration.md"
 BLOCK = re.compile(r"<!-- generated: (?P<name>.+?) -->\n(?P<body>.*?)<!-- end -->", re.DOTALL)
 # A dumb terminal gets no progress line, whose content depends on the time.
 TERMINAL_SETTINGS = {"TERM": "dumb", "NO_COLOR": "1", "COLUMNS": "100"}
+LANGUAGES = {".py": "python", ".toml": "toml", ".yaml": "yaml", "Containerfile": "dockerfile"}
 
 TABLES = {
     "always": doc_tables.format_fixed_differences,
@@ -50,8 +51,9 @@ def generate(name: str) -> str:
     if name.startswith("run "):
         return run_command(shlex.split(name.removeprefix("run ")))
     if name.startswith("file "):
-        text = (ROOT / name.removeprefix("file ")).read_text("utf-8")
-        return f"```yaml\n{text.rstrip()}\n```\n"
+        path = ROOT / name.removeprefix("file ")
+        text = path.read_text("utf-8")
+        return f"```{LANGUAGES[path.suffix or path.name]}\n{text.rstrip()}\n```\n"
     if name.startswith("object "):
         return render_object(*shlex.split(name.removeprefix("object ")))
     return TABLES[name]()

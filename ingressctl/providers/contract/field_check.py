@@ -14,7 +14,7 @@ from ingressctl.api.refs import Raw, is_alias, ref_of
 from ingressctl.core.model import GatewayRef, Route
 from ingressctl.core.provider import Provider, ProviderOutput
 from ingressctl.core.snapshot import Snapshot
-from ingressctl.core.table import Hop, NoRoute, Request, Table
+from ingressctl.core.table import NoRoute, Request, Table
 from ingressctl.finding_codes import codes
 from ingressctl.providers.contract import claims, environment, probes, reference, translation
 from ingressctl.providers.contract.fields import catalog, placement, sampling, specimens, variants
@@ -114,27 +114,26 @@ class FieldCheck:
         intended = reference.build_table(result.routes, self._send_plain)
         both = tuple(dict.fromkeys((*result.routes, *base.routes)))
         entries = (entry for route in both for group in route.groups for entry in group.entries)
-        gateways = {name: hop for entry in entries for name, hop in self._send_plain(entry).items()}
-        for sample, (gateway, plain) in product(sampling.list_requests(both), gateways.items()):
-            yield from _compare(replace(sample, entry=gateway), intended, table, plain)
+        gateways = dict(item for entry in entries for item in self._send_plain(entry).items())
+        for sample, (gateway, defaults) in product(sampling.list_requests(both), gateways.items()):
+            yield from _compare(replace(sample, entry=gateway), intended, table, defaults)
 
-    def _send_plain_request(self, entry: GatewayRef) -> dict[str, Hop]:
-        """Return the provider's names for a gateway, each with a hop that shows its defaults."""
+    def _send_plain_request(self, entry: GatewayRef) -> dict[str, Raw]:
+        """Return the provider's names for a gateway, each with the defaults that it applies."""
         group = replace(specimens.build_group("plain", entry.reach, "a"), entries=(entry,))
         result = self._translate((Route(specimens.REF, specimens.OWNER, (group,)),))
         table = translation.read(self._provider, result.objects, result.stored)
         request = Request("POST", group.hosts[0].name, "/", port=80)
         hops = (table.find_hop(replace(request, entry=name)) for name in table.entries or ("",))
-        return {hop.entry: hop for hop in hops if hop}
+        return {hop.entry: probes.observe(hop) for hop in hops if hop}
 
 
-def _compare(request: Request, intended: Table, table: Table, plain: Hop) -> Iterator[str]:
+def _compare(request: Request, intended: Table, table: Table, defaults: Raw) -> Iterator[str]:
     desired, actual = intended.find_hop(request), table.find_hop(request)
     if desired is None and actual is None:
         return
     expected = probes.observe(desired or NoRoute(request.entry, 404, ()))
     if "backends" in expected:
-        defaults = probes.observe(plain)
         expected |= {key: defaults.get(key) for key in _DEFAULTED if expected[key] is None}
         expected = {f"header {name}": None for name in request.headers} | expected
     elif expected.get("location"):

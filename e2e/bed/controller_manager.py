@@ -17,6 +17,7 @@ CONTROLLERS = (
     "endpointslice-mirroring-controller",  # Knative writes Endpoints for its own Services
     "garbage-collector-controller",
     "namespace-controller",
+    "resourcequota-controller",
     "serviceaccount-controller",
     "root-ca-certificate-publisher-controller",
     "horizontal-pod-autoscaler-controller",

@@ -68,6 +68,8 @@ class Pod(PodState):
         return [*self.inits, *self.containers]
 
     async def _run_containers(self) -> None:
+        if self.is_unschedulable():
+            return
         await self._bind()
         self.sandbox = await self.context.node.add(self.name, namespace=self.namespace)
         self.folder.mkdir(parents=True, exist_ok=True)  # may remain from a crashed kubelet

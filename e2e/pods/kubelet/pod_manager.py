@@ -14,7 +14,7 @@ from typing import Any
 
 from e2e.pods import api
 from e2e.pods.kubelet import pod as pods
-from e2e.pods.kubelet.pod_state import NodeContext
+from e2e.pods.kubelet.pod_state import NODE_CPUS, NodeContext
 
 LOG = logging.getLogger(__name__)
 PODS = "/api/v1/pods"
@@ -78,7 +78,7 @@ async def register(client: api.Client, name: str, address: str) -> None:
     }
     with contextlib.suppress(api.ApiError):  # it already exists
         await client.create("/api/v1/nodes", body)
-    capacity = {"cpu": "64", "memory": "256Gi", "pods": "1000"}
+    capacity = {"cpu": str(NODE_CPUS), "memory": "256Gi", "pods": "1000"}
     status = {
         "addresses": [{"type": "InternalIP", "address": address}],
         "capacity": capacity,

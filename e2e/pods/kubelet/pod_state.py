@@ -12,6 +12,9 @@ from typing import Any
 from e2e.pods import api
 from e2e.pods.images import table
 from e2e.pods.network import namespaces
+from ingressctl.api.formats import quantities
+
+NODE_CPUS = 64
 
 
 def now() -> str:
@@ -60,6 +63,13 @@ class PodState:
         self.initialized = False
         self.conditions: dict[str, Mapping[str, Any]] = {}
         self._dirty = asyncio.Event()
+
+    def is_unschedulable(self) -> bool:
+        """Return whether the pod is unbound, and alone requests more CPU than the node has."""
+        spec = self.obj["spec"]
+        requests = (item.get("resources", {}).get("requests", {}) for item in spec["containers"])
+        cpus = sum(quantities.parse_quantity(request.get("cpu")) or 0 for request in requests)
+        return not spec.get("nodeName") and cpus > NODE_CPUS
 
     def mark_dirty(self) -> None:
         """Schedule a status update."""

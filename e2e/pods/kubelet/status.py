@@ -8,9 +8,17 @@ from typing import Any
 from e2e.pods.kubelet.pod_state import ContainerState, PodState, now
 from e2e.pods.network import addresses
 
+_UNSCHEDULABLE = {
+    "reason": "Unschedulable",
+    "message": "0/1 nodes are available: 1 Insufficient cpu.",
+}
+
 
 def build_status(pod: PodState) -> dict[str, Any]:
     """Return the status patch. It omits other writers' conditions, which the merge keeps."""
+    if pod.is_unschedulable():
+        condition = _update_condition(pod, "PodScheduled", False) | _UNSCHEDULABLE
+        return {"phase": "Pending", "conditions": [condition]}
     status: dict[str, Any] = {
         "phase": compute_phase(pod),
         "startTime": pod.started,

@@ -128,8 +128,27 @@
   severity: warning
   expr: >-
     count by (namespace, exported_namespace, name)
-    (ingressctl_rollout_weight{CONTROLLER, phase="RolledBack"}) > 0
+    (ingressctl_rollout_stage{CONTROLLER, stage="RolledBack"}) > 0
   summary: A canary was rolled back.
+  description: >-
+    `ingressctl canary {{ $labels.name }} status -n {{ $labels.exported_namespace }}`
+    shows the reason.
+
+- alert: IngressctlRollbackStuck
+  severity: critical
+  for: 2m
+  expr: >-
+    count by (namespace, exported_namespace, name)
+    (ingressctl_rollout_stage{CONTROLLER, stage="RollingBack"}) > 0
+  summary: A rejected model still gets traffic.
+  description: >-
+    `ingressctl canary {{ $labels.name }} status -n {{ $labels.exported_namespace }}`
+    shows its share.
+
+- alert: IngressctlRolloutBypassed
+  severity: warning
+  expr: max by (namespace, exported_namespace, name) (ingressctl_rollout_bypassed{CONTROLLER}) > 0
+  summary: A model serves that its rollout plan has not accepted.
   description: >-
     `ingressctl canary {{ $labels.name }} status -n {{ $labels.exported_namespace }}`
     shows the reason.

@@ -11,6 +11,9 @@ roles:
     - apiGroups: [serving.kserve.io]
       resources: [inferenceservices]
       verbs: [get, list, watch]
+    - apiGroups: ['']
+      resources: [pods]
+      verbs: [get, list, watch]
     - apiGroups: [serving.kserve.io]
       resources: [servingruntimes]
       verbs: [get, list, watch]
@@ -35,9 +38,6 @@ roles:
     - apiGroups: [serving.kserve.io]
       resources: [inferenceservices/finalizers]
       verbs: [update]
-    - apiGroups: ['']
-      resources: [pods]
-      verbs: [list]
     - apiGroups: [serving.kserve.io]
       resources: [inferencegraphs/status]
       verbs: [patch]
@@ -63,9 +63,6 @@ roles:
   - when: [pods, workloads]
     namespaced: true
     rules:
-    - apiGroups: ['']
-      resources: [pods]
-      verbs: [get, list, watch]
     - apiGroups: [opentelemetry.io]
       resources: [opentelemetrycollectors]
       verbs: [get, list, watch]
@@ -410,11 +407,23 @@ roles:
     - apiGroups: [serving.kserve.io]
       resources: [inferenceservices]
       verbs: [patch]
+    - apiGroups: [serving.knative.dev]
+      resources: [services]
+      verbs: [patch]
+    - apiGroups: [serving.knative.dev]
+      resources: [routes]
+      verbs: [patch]
   - when: []
     namespaced: true
     rules:
     - apiGroups: [serving.knative.dev]
+      resources: [routes]
+      verbs: [get, list, watch]
+    - apiGroups: [serving.knative.dev]
       resources: [revisions]
+      verbs: [get, list, watch]
+    - apiGroups: ['']
+      resources: [resourcequotas]
       verbs: [get, list, watch]
 - name: provider-contour
   place: everywhere

@@ -15,26 +15,30 @@ from ingressctl.reconcile.resources import rbac
 LOG = logging.getLogger("ingressctl.webhook")
 
 _ROOT = "/apis/admissionregistration.k8s.io/v1"
-_RESOURCES = ("validatingwebhookconfigurations", "mutatingwebhookconfigurations")
+_VALIDATING, _MUTATING = "validatingwebhookconfigurations", "mutatingwebhookconfigurations"
 
 
 class CaBundleWriter:
     """Maintains the caBundle of the webhooks that call this installation's Service."""
 
-    def __init__(self, client: RestClient, configuration: str, namespace: str) -> None:
+    def __init__(
+        self, client: RestClient, configuration: str, namespace: str, *, pins_routes: bool
+    ) -> None:
         self._client = client
-        self._configuration = configuration
+        self._configurations = [(_VALIDATING, configuration), (_MUTATING, configuration)]
+        if pins_routes:
+            self._configurations.append((_MUTATING, configuration + rbac.ROUTE_PINS_SUFFIX))
         self._service = (namespace, rbac.WEBHOOK_SERVICE)
 
     async def publish(self, authorities: bytes, *, keep_others: bool) -> bool:
         """Add these PEM certificates to each bundle. Return False if another writer interfered.
 
         A missing configuration is skipped: there may be no mutating one beside KServe, and an
-        administrator may delete both. Raises ApiStatusError or TransportError.
+        administrator may delete them. Raises ApiStatusError or TransportError.
         """
-        for resource in _RESOURCES:
+        for resource, name in self._configurations:
             try:
-                await self._update(resource, authorities, keep_others)
+                await self._update(resource, name, authorities, keep_others)
             except ApiStatusError as error:
                 if error.status == api_errors.CONFLICT:
                     return False
@@ -42,8 +46,10 @@ class CaBundleWriter:
                     raise
         return True
 
-    async def _update(self, resource: str, authorities: bytes, keep_others: bool) -> None:
-        path = f"{_ROOT}/{resource}/{self._configuration}"
+    async def _update(
+        self, resource: str, name: str, authorities: bytes, keep_others: bool
+    ) -> None:
+        path = f"{_ROOT}/{resource}/{name}"
         stored = await self._client.get(path)
         webhooks = stored.get("webhooks") or []
         desired = [self._with_bundle(webhook, authorities, keep_others) for webhook in webhooks]
@@ -53,7 +59,7 @@ class CaBundleWriter:
         body = {"metadata": metadata, "webhooks": desired}
         query = {"fieldManager": "ingressctl-certificates"}
         await self._client.send("PATCH", path, query, body, MERGE_PATCH)
-        keys = {"resource": resource, "name": self._configuration}
+        keys = {"resource": resource, "name": name}
         LOG.info("caBundle updated", extra={"keys": keys})
 
     def _with_bundle(self, webhook: Raw, authorities: bytes, keep_others: bool) -> Raw:

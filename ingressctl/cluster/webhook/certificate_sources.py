@@ -59,6 +59,8 @@ class SecretSource:
         namespace: str,
         configuration: str,
         clock: Callable[[], float] = time.monotonic,
+        *,
+        pins_routes: bool = False,
     ) -> None:
         self._rotator = rotation.CertificateRotator(
             client,
@@ -68,7 +70,7 @@ class SecretSource:
             on_change=self._store,
             profile=PROFILE,
         )
-        self._writer = CaBundleWriter(client, configuration, namespace)
+        self._writer = CaBundleWriter(client, configuration, namespace, pins_routes=pins_routes)
         self._clock = clock
         self._data: Mapping[str, bytes] = {}
         self._published = b""

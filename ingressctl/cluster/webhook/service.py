@@ -133,8 +133,12 @@ class AdmissionService:
         if options.cert_dir is not None:
             source = certificate_sources.FileSource(options.cert_dir)
         else:
-            namespace = self._config.own_namespace
-            source = certificate_sources.SecretSource(client, namespace, options.configuration)
+            source = certificate_sources.SecretSource(
+                client,
+                self._config.own_namespace,
+                options.configuration,
+                pins_routes=self._config.settings.controller.drives_revisions,
+            )
         await certificate_sources.keep_current(
             source, self._certificate, self._metrics, options.poll_seconds
         )

@@ -65,6 +65,8 @@ XDS_SERVICE = "ingressctl-xds"
 WEBHOOK_SERVICE = "ingressctl-webhook"
 """The Service that the API server calls. The webhook's certificate is issued for it."""
 WEBHOOK_CERTIFICATES = "ingressctl-webhook-certificates"
+ROUTE_PINS_SUFFIX = "-route-pins"
+"""Appended to the name of the webhook configurations, for the one that keeps Routes pinned."""
 
 LEADER: Feature = "leader"
 ISSUES_WEBHOOK_CERTIFICATES: Feature = "webhook-certificates"

@@ -10,6 +10,9 @@ metadata:
   annotations:
     ingressctl.dev/keeps-image-names: "true" # see ingressctl.modelImage
     ingressctl.dev/components: {{ include "ingressctl.components" . | quote }} # see ingressctl.check.removals
+    {{- if has "rollouts" .Values.write }}
+    ingressctl.dev/pins-routes: "true" # 0.8.0 has the same flags, but cannot move a pin
+    {{- end }}
     {{- with include "ingressctl.gateway.listedNamespaces" . }}
     ingressctl.dev/secret-namespaces: {{ quote . }} # for `ingressctl check`
     {{- end }}

@@ -1,4 +1,4 @@
-{{/* Building blocks of the two webhook configurations. */}}
+{{/* Building blocks of the webhook configurations. */}}
 
 {{- define "ingressctl.webhook.metadata" -}}
 name: {{ include "ingressctl.outsideName" . }}

@@ -3,6 +3,9 @@
 {{/* Fixed across releases because the webhook's certificate is issued for this name. */}}
 {{- define "ingressctl.webhook.service" -}}ingressctl-webhook{{- end -}}
 
+{{/* The configuration of the webhook for Routes. The controller derives the same name. */}}
+{{- define "ingressctl.webhook.routePins" -}}{{ include "ingressctl.outsideName" . }}-route-pins{{- end -}}
+
 {{- define "ingressctl.webhook.enabled" -}}
 {{- include "ingressctl.applyDefaults" . -}}
 {{- if .Values.webhook.enabled }}true{{ end -}}

@@ -10,10 +10,6 @@ webhooks:
 {{- include "ingressctl.webhook.resources" (dict "root" . "path" "/validate") }}
 {{- if has "rollouts" .Values.write }}
 {{ include "ingressctl.webhook.rollouts" (dict "root" . "path" "/validate-rollouts") }}
-# Optional, because it only warns.
-{{ include "ingressctl.webhook.entry" (dict "root" . "name" "rollout-runtimes" "path" "/validate-rollouts" "optional" true) }}
-  rules:
-  - {apiGroups: [serving.kserve.io], apiVersions: [v1alpha1], resources: [servingruntimes, clusterservingruntimes], operations: [CREATE, UPDATE]}
 # Helm runs no hook of this chart in a rollback, so this warns of the services that stay held.
 {{ include "ingressctl.webhook.entry" (dict "root" . "name" "rollout-controller" "path" "/validate-rollouts" "optional" true "namespaces" (list .Release.Namespace)) }}
   rules:
@@ -22,8 +18,9 @@ webhooks:
     matchLabels:
       {{- include "ingressctl.selector" (dict "root" . "component" "controller") | nindent 6 }}
   matchConditions:
-  - name: stops-running-rollouts
+  - name: stops-pinning-routes
     expression: >-
+      !(has(object.metadata.annotations) && 'ingressctl.dev/pins-routes' in object.metadata.annotations) ||
       !object.spec.template.spec.containers.exists(container, has(container.args) &&
       container.args.exists(arg, arg.startsWith('--write=') && arg.contains('rollouts')))
 {{- end }}

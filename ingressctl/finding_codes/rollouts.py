@@ -302,16 +302,16 @@ MODEL_ROLLED_BACK = define(
     "IC7211",
     "warning",
     "model was rolled back",
-    "the model of {canary} was rolled back and gets no traffic: {reason}",
+    "the model of {canary} was rolled back {effect}: {reason}",
     "revert or replace the model, or raise attempt in the plan to try it again",
 )
-"""Cause: The manifest asks for a model that its rollout plan has rejected, so an earlier one
-serves.
+"""Cause: The manifest asks for a model that its rollout plan has rejected. An earlier one
+serves once the routes have followed, and until then the message gives the rejected model's share.
 
 Example: A model fails its comparison, and stays in the manifest.
 
 Fix: Revert the model, which needs no rollout, or replace it. To retry it, raise `attempt` in the
-plan.
+plan. A model that never started is also retried after an edit of its spec, such as its resources.
 """
 
 TRAFFIC_RETURNS_TO_PREDICTOR = define(
@@ -370,28 +370,28 @@ EDIT_ESCAPES_PLAN = define(
     "{problem}",
     "{remedy}",
 )
-"""Cause: Beside KServe in Knative mode, a plan keeps traffic on the stable revision. The webhook
-refuses an edit after which KServe would give all traffic to another revision, without the plan's
-checks. See docs/reference/rollouts.md.
+"""Cause: Beside KServe in Knative mode, a plan pins Knative's Route to the stable revision. The
+webhook refuses an edit that would serve an unaccepted model anyway: one that removes the plan, that
+deletes the stable revision by stopping the service, or that brings a model before the pin exists.
 
 Example: A model was rolled back, and the next commit removes the plan or stops the service.
 
 Fix: Put the model that serves back in the manifest, wait until its rollout has succeeded, and
-repeat the edit. To accept the model instead, add `skip: REASON` to the plan.
+repeat the edit. To accept the model instead, add `skip: REASON` to the plan. Add a new plan in a
+commit that does not change the model.
 """
 
 PERCENT_OVERRIDDEN = define(
     "IC7216",
     "warning",
     "canaryTrafficPercent is overridden",
-    "the value {given} has no effect, because the rollout plan sets this field",
+    "the value {given} has no effect, because the rollout plan sets the traffic",
     "remove the field from the manifest; to end a rollout, use ingressctl canary abort or promote",
 )
-"""Cause: Beside KServe in Knative mode, the controller sets `canaryTrafficPercent` from the plan,
-and the webhook undoes every other write of it. A value in Git also shows as drift in Argo CD, and
-makes a server-side apply fail with a conflict unless it is forced.
+"""Cause: Beside KServe in Knative mode, the controller writes the plan's weights to Knative's
+Route. That overrides the split which KServe derives from `canaryTrafficPercent`.
 
-Example: During a rollout, `kubectl patch` sets the field to 0, and it stays at 50.
+Example: During a rollout, `kubectl patch` sets the field to 0, and the canary keeps its 50%.
 
 Fix: Leave the field out of the manifest. `ingressctl canary abort` and `promote` end a rollout.
 """
@@ -404,31 +404,29 @@ RUNTIME_EDIT_REACHES_CANARY = define(
     "unchecked until the controller has reset the rollout",
     "edit the runtime after that rollout has ended, or abort it first",
 )
-"""Cause: Beside KServe in Knative mode, a step's share goes to whichever revision is the latest.
-An edit of the service resets that share in the same write, but an edit of its runtime cannot. The
-controller resets it a moment later, which is too late if it is not running.
+"""Cause: Only the webhook of 0.8.0 reports this. That release gives a step's share to whichever
+revision is the latest, including one that an edit of the runtime creates.
 
 Example: A ServingRuntime gets a new image while one of its services is at a step of 50%.
 
-Fix: Edit the runtime while none of its services has a canary with traffic. Each service then rolls
-the edit out by its plan.
+Fix: Upgrade ingressctl. Its controller names each revision that gets traffic.
 """
 
 KSERVE_IGNORES_ROLLOUT = define(
     "IC7218",
     "warning",
-    "KServe does not follow the rollout",
+    "KServe or Knative does not follow the rollout",
     "the rollout has halted, after two minutes of waiting for {action}",
     "{remedy}",
 )
-"""Cause: For two minutes, KServe has not applied the service's spec, its `canaryTrafficPercent` or
-its stable revision to the Knative Service. Its controller may be down or unable to build the pods,
-or a new release may no longer follow these fields. The weight does not rise meanwhile.
+"""Cause: For two minutes, KServe has not written the service's model to the Knative Service, or
+Knative has not created its Revision or applied the Route's split. The weight does not rise
+meanwhile. A rollback needs Knative, but not KServe.
 
-Example: A service with a plan has the annotation `serving.kserve.io/disable-auto-update`.
+Example: The namespace's quota has no room for another pod, so Knative refuses KServe's update.
 
-Fix: Remove that annotation, or fix what KServe's log and Events report. The rollout then continues.
-Also make sure that `serviceAnnotationDisallowedList` does not list `ingressctl.dev/rollout-stamp`.
+Fix: Start the controller that the message names, or fix what its log and the service's Events
+report. Remove `serving.kserve.io/disable-auto-update` if it is set. The rollout then continues.
 """
 
 SERVICE_STRANDED = define(
@@ -447,6 +445,39 @@ Example: ingressctl was rolled back to 0.7.0, or its objects were deleted withou
 
 Fix: Install ingressctl with rollouts again, or remove the field as the `help` line says. That gives
 all traffic to the latest revision, so first replace a model that was rolled back.
+"""
+
+STABLE_MODEL_DOWN = define(
+    "IC7220",
+    "warning",
+    "stable model is down",
+    "the stable model is down, and the rollout plan gives the new model of {canary} only {share}%",
+    "to serve the new model unchecked, run ingressctl canary {name} promote -n {namespace}{skip}",
+)
+"""Cause: The stable model cannot answer, so its share of the requests fails. The plan still holds
+the new model back, and has nothing to compare it with.
+
+Example: The stable model's files were deleted, and its pod restarts. A corrected model waits at 0%.
+
+Fix: Run `ingressctl canary NAME promote`. In Knative mode, you can add `skip: REASON` to the plan
+instead. Both accept the new model without the plan's checks.
+"""
+
+COMPONENTS_MISMATCHED = define(
+    "IC7221",
+    "warning",
+    "components of different versions call each other",
+    "the model and the {component} change together, but {effect}",
+    "{remedy}",
+)
+"""Cause: One change edits both the model and its transformer or explainer, and a rollout plan moves
+their traffic at different times. Requests fail if the two versions expect different inputs.
+
+Example: A model gets a fifth feature, which its new transformer adds. During the plan's steps, the
+old transformer sends four features to the new model.
+
+Fix: Make the two changes compatible with both versions, and apply them one after the other. In
+Knative mode, `skip: REASON` in a predictor's plan switches both components once both are ready.
 """
 
 ABANDONED_REVISION_GAINS_TRAFFIC = define(

@@ -138,9 +138,10 @@ def test_check_reports_a_mesh_that_refuses_the_controller(mode, labels, policy, 
 
 def test_no_command_predicts_that_a_comparison_passes():
     result = run_offline("canary", "m", "status", objects=[build_service()])
-    assert "Rollout: Progressing, step 1 of 2, blue at 0%\nComparison: Pending" in result.out, (
-        result
-    )
+    assert (
+        "Rollout: Progressing, step 1 of 2, blue at 0% (Comparing)\nComparison: Pending"
+        in result.out
+    ), result
 
 
 def build_compared(phase, result, **fields):

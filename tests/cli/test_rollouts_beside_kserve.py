@@ -11,7 +11,7 @@ import yaml
 
 from ingressctl.api.formats.merge_patch import apply_merge_patch
 from ingressctl.api.kserve import rollouts
-from ingressctl.api.kserve.rollout_holds import STAMP_ANNOTATION
+from ingressctl.api.records import replace
 from ingressctl.api.refs import ref_of
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Reader
@@ -174,6 +174,17 @@ def find_service(objects):
     return next(obj for obj in objects if ref_of(obj) == SERVICE)
 
 
+def find_knative(objects, kind, name="m-predictor"):
+    key = ("serving.knative.dev", kind, SERVICE.namespace, name)
+    return next(obj for obj in objects if ref_of(obj) == key)
+
+
+def edit_progress(objects, **fields):
+    service = find_service(objects)
+    progress = replace(rollouts.read_progress(service), **fields)
+    service["status"] = rollouts.with_progress(service["status"], progress)
+
+
 def wait(tmp_path, objects):
     flags = ("--against", write(tmp_path / "dump.yaml", *objects), "-n", SERVICE.namespace)
     return run("wait", f"isvc/{SERVICE.name}", "--for=rollout", *flags)
@@ -191,7 +202,7 @@ def test_wait_reports_the_rollout(tmp_path, state, code, text):
 @pytest.mark.parametrize("state", ["rest", "rejected"])
 def test_wait_does_not_take_the_result_of_an_earlier_edit(tmp_path, state):
     objects, _ = load(state, *ROLLOUTS)
-    find_service(objects)["spec"]["predictor"]["annotations"]["ingressctl.dev/rollout-stamp"] = "b"
+    find_service(objects)["metadata"]["generation"] += 1
     result = wait(tmp_path, objects)
     assert (result.code, "will not be" in result.err) == (3, False), result.err
 
@@ -208,14 +219,18 @@ def test_wait_does_not_take_the_crash_of_an_earlier_model(tmp_path, is_seen):
     objects, _ = load("step", *ROLLOUTS)
     fail_model(objects)
     if not is_seen:
-        find_service(objects)["spec"]["predictor"]["annotations"][STAMP_ANNOTATION] = "b"
+        find_service(objects)["metadata"]["generation"] += 1
     result = wait(tmp_path, objects)
     assert (result.code, "will not be" in result.err) == (3, False), result.err
 
 
-@pytest.mark.parametrize(("number", "is_terminal"), [("00003", True), ("00002", False)])
-def test_wait_ends_when_the_awaited_revision_crashes(tmp_path, number, is_terminal):
+@pytest.mark.parametrize(
+    ("number", "shortcut", "is_terminal"),
+    [("00003", "Accepted", True), ("00003", "", False), ("00002", "Accepted", False)],
+)
+def test_wait_ends_on_a_crash_that_the_plan_does_not_count(tmp_path, number, shortcut, is_terminal):
     objects, _ = load("step", *ROLLOUTS)
+    edit_progress(objects, shortcut=shortcut)
     find_service(objects)["status"]["conditions"] = [{"type": "Ready", "status": "Unknown"}]
     for obj in (item for item in objects if number in item["metadata"]["name"]):
         if obj["kind"] == "Revision":
@@ -229,8 +244,7 @@ def test_wait_ends_when_the_awaited_revision_crashes(tmp_path, number, is_termin
 
 def test_a_model_that_came_after_the_uninstall_has_no_verdict(tmp_path):
     objects, _ = load("rest", *ROLLOUTS)
-    component = find_service(objects)["status"]["components"]["predictor"]
-    component["latestCreatedRevision"] = "m-predictor-00009"
+    find_knative(objects, "Service")["status"]["latestCreatedRevisionName"] = "m-predictor-00009"
     result = wait(tmp_path, objects)
     assert (result.code, "to see the latest edit" in result.err) == (3, True), result.err
 
@@ -262,7 +276,7 @@ def test_the_controller_follows_an_abort_and_a_promotion():
         assert (team.reached, team.progress.phase) == ({"v1"}, "RolledBack")
         assert "was rolled back" in edit_rollout(team, "promote").warnings[0]
         team.run_until(lambda: team.progress.is_complete, "the promotion has no effect")
-        assert (team.reached, team.percent_field) == ({"v2"}, 0)
+        assert (team.reached, team.percent_field) == ({"v2"}, None)
 
 
 @pytest.mark.parametrize("action", ["abort", "promote"])

@@ -82,6 +82,21 @@ async def test_abort_overrides_other_sources_of_weights(server, kubeconfig, cli,
         assert json.loads((await cli("canary m -o json")).out)["variants"][1]["configured"] == 0
 
 
+async def test_abort_of_a_plan_succeeds_only_once_the_route_shows_it(server, kubeconfig, cli):
+    annotate(server, PLAN_ANNOTATION, "steps: [{weight: 50}]", "m")
+    async with running_replica(kubeconfig):
+        assert (await cli(f"{WAIT} 30s")).code == 0
+    stalled = await cli("canary m abort --timeout 3s")
+    assert (stalled.code, stalled.out) == (3, "")
+    assert "two still has 50% of the traffic" in stalled.err
+    watches = server.counts["watch", "httproutes"]
+    aborting = asyncio.ensure_future(cli("canary m abort"))
+    await eventually("watching", lambda: server.counts["watch", "httproutes"] > watches)
+    async with running_replica(kubeconfig):
+        done = await aborting
+    assert (done.code, "traffic returns to" in done.out) == (0, True), done.err
+
+
 async def test_abort_does_not_raise_an_externally_managed_weight(server, kubeconfig, cli):
     async with running_replica(kubeconfig):
         assert (await cli(f"{WAIT} 30s")).code == 0

@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Collection
 from typing import Any
 
-from ingressctl.api.formats.mappings import get_mapping, list_items
+from ingressctl.api.formats.mappings import get_mapping, list_items, omit_keys
 from ingressctl.api.refs import Raw, annotations_of, labels_of
 from ingressctl.api.traffic import FULL_PERCENT
 
@@ -60,6 +60,20 @@ def keep(route: Raw, stored: Raw | None) -> Raw:
     metadata = {**route["metadata"], "annotations": {**annotations_of(route), ANNOTATION: stable}}
     spec = {**get_mapping(route, "spec"), "traffic": traffic}
     return {**route, "metadata": metadata, "spec": spec}
+
+
+def apply(service: Raw, route: Raw | None = None) -> Raw:
+    """Return a Knative Service with its pin's traffic. Without the Route, its status shows that."""
+    if not (stable := get_stable(service)):
+        return service
+    served = list_targets(route or {}, "status") or list_targets(service, "status")
+    desired = list_targets(route or {}) or [omit_keys(target, "url") for target in served]
+    traffic = desired or build_targets(stable, FULL_PERCENT)
+    return {
+        **service,
+        "spec": {**get_mapping(service, "spec"), "traffic": traffic},
+        "status": {**get_mapping(service, "status"), "traffic": served},
+    }
 
 
 def build_mark(stable: str | None) -> Raw:

@@ -41,9 +41,9 @@ ACTIONS = {
     "abort": Action(
         "NAME abort [CANARY]...",
         "Set canaries to 0%.",
-        _EDITS,
+        f"{_EDITS} Under a rollout plan, it waits for the routes to follow, or exits with 3.",
         ("ingressctl canary model abort  # needs a kubeconfig",),
-        _EDIT_FLAGS,
+        (*_EDIT_FLAGS, "--timeout"),
     ),
     "tags": Action(
         "NAME tags",

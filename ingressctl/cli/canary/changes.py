@@ -271,9 +271,8 @@ def require_unchanged(target: Target, current: Raw) -> None:
 def _get_edit_inputs(obj: Raw) -> tuple[object, ...]:
     """Return what an edit depends on. Status updates also change the resourceVersion."""
     progress = rollouts.read_progress(obj)
-    if progress and progress.kserve:  # the controller edits the weight in the spec
-        return uid_of(obj), progress.kserve, annotations_of(obj)
-    return uid_of(obj), obj.get("spec"), annotations_of(obj)
+    model = progress.kserve.source if progress and progress.kserve else ""  # covers the runtime
+    return uid_of(obj), obj.get("spec"), annotations_of(obj), model
 
 
 def report(target: Target, edit: Edit, output_format: str, printer: Printer) -> None:

@@ -51,7 +51,7 @@ def predict(obj: Raw, target: Target) -> Prediction:
     result = pipeline.reconcile_one(
         review.stored, reconcile, snapshot, settings, now=context.now, providers=context.providers
     )
-    progress = rollout_state.get_progress(obj, result)
+    progress = rollout_state.get_progress(obj, result, context.read(snapshot))
     errors = tuple(
         Problem(error.message, f"correct {error.path or 'the spec'}") for error in result.errors
     )

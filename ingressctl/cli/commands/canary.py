@@ -11,9 +11,10 @@ from typing import Annotated, Literal
 
 import typer
 
+from ingressctl.api.kserve import rollouts
 from ingressctl.api.records import Record, replace
 from ingressctl.cli import diagnostics, name_completion, options
-from ingressctl.cli.canary import actions, changes, promotion, status, tags, target
+from ingressctl.cli.canary import actions, changes, promotion, rollback, status, tags, target
 from ingressctl.cli.canary.compare.flags import CompareFlags
 from ingressctl.cli.canary.metrics import MetricsFlags
 from ingressctl.cli.canary.target import Target
@@ -49,7 +50,7 @@ class CanaryFlags:
         typer.Option(
             "--timeout",
             metavar="DURATION",
-            help="Maximum time [default: 1h for compare, 10m for the new pods of promote].",
+            help="Maximum time [default: 1h for compare, 10m for promote, 1m for abort].",
         ),
     ] = ""
 
@@ -211,6 +212,7 @@ def _edit(
     printer: Printer,
 ) -> None:
     """Preview a change of weights, or save it to the cluster or, without one, to the file."""
+    seconds = flags.get_timeout(0)  # an invalid value must change nothing
     edit = changes.prepare(service, request, printer, on_cluster=cluster is not None)
     if edit.staged_canary and cluster is None:
         request, edit = promotion.select_file_edit(service, request, edit, printer)
@@ -221,9 +223,12 @@ def _edit(
         return
     if edit.staged_canary and cluster is not None:
         staged = promotion.ClusterPromotion(service, request, cluster, printer)
-        staged.run(edit.staged_canary, flags.get_timeout(promotion.DEFAULT_TIMEOUT_SECONDS))
+        staged.run(edit.staged_canary, seconds or promotion.DEFAULT_TIMEOUT_SECONDS)
     elif edit.obj != service.obj:
         changes.save(service, request, cluster)
+    if request.action == "abort" and cluster is not None and rollouts.read_progress(service.obj):
+        changes.check_effective(service, edit)
+        rollback.wait(service, edit, cluster, printer, seconds or rollback.DEFAULT_TIMEOUT_SECONDS)
     changes.report(service, edit, flags.output_format, printer)
     if request.action == "abort":
         changes.check_effective(service, edit)

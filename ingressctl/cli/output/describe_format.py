@@ -273,7 +273,7 @@ def rollout_to_json(progress: Progress | None) -> dict[str, Any] | None:
     """Convert the progress of a rollout to JSON values."""
     if progress is None:
         return None
-    keys = ("canary", "phase", "step", "steps", "weight", "message")
+    keys = ("canary", "phase", "step", "steps", "weight", "message", "share", "stage", "wait")
     values = {key: getattr(progress, key) for key in keys}
     if comparison := progress.comparison:
         values["comparison"] = {"result": comparison.result, "summary": comparison.summary}

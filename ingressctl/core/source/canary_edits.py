@@ -49,6 +49,8 @@ class Edit(Record):
     """The backends that get the traffic after a rollback, each with its model."""
     staged_canary: str = ""
     """The promoted canary, if its share would fall to the old model without the earlier stages."""
+    stable_revisions: Mapping[str, str] = {}
+    """After a rollback in Knative mode, the revision that gets each component's traffic."""
 
 
 def format_split(weights: Mapping[str, int]) -> str:

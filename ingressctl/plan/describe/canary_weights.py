@@ -72,16 +72,21 @@ def _list_revision_weights(
     service: InferenceService, planned: Mapping[str, int], status: Mapping[str, Any]
 ) -> Iterator[Weight]:
     """Yield the weights in Knative mode, where the canary is the newest revision, ready or not."""
+    progress = rollouts.parse_progress(get_mapping(status, "annotations"))
+    pins = progress.kserve.pins if progress and progress.kserve else {}
     for name, spec in service.components:
         component = get_mapping(get_mapping(status, "components"), name)
         newest = component.get("latestCreatedRevision")
         desired = planned.get(name, spec.canaryTrafficPercent)
-        if desired is None or component.get("latestRolledoutRevision") in (None, "", newest):
-            continue
+        stable = pins[name].stable if name in pins else component.get("latestRolledoutRevision")
         targets = list_items(component, "traffic")
         served = sum(
             target.get("percent") or 0 for target in targets if target.get("revisionName") == newest
         )
+        if progress and progress.kserve and name == progress.canary:  # KServe's copy may be stale
+            newest, served = progress.kserve.revision, progress.share
+        if desired is None or stable in (None, "", newest):
+            continue
         prefix = "" if name == "predictor" else f"{name}/"
         latest = Weight(f"{prefix}latest", desired, served)
         yield _build_remainder(f"{prefix}prev", [latest])

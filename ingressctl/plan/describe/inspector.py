@@ -251,7 +251,7 @@ def describe(
         urls = tuple(_mark_unrouted(url, by_host) for url in urls)
 
     # Find the traffic shares, and the edits that have not reached them yet.
-    progress = rollout_state.get_progress(obj, result)
+    progress = rollout_state.get_progress(obj, result, reader)
     untagged = (row for row in rows if all(tag.header or tag.host != row.host for tag in tags))
     splits = traffic_splits.find(_predict_traffic(node, reader), untagged, reader, progress)
     node = traffic_splits.mark_starting_canaries(node, splits)
@@ -263,11 +263,16 @@ def describe(
     outage = ""
     if state.is_live or uid_of(state.root):
         outage = installation_outages.find(node.ref.namespace, snapshot, uses_gateway=bool(tables))
+    cause = _find_cause(node, splits, reported, own_result, is_partial=is_partial)
+    if down := next((item for item in reported if item.code == codes.STABLE_MODEL_DOWN), None):
+        cause = replace(
+            cause or RootCause.from_finding(down, node.ref), help=table.format_help(down)
+        )
     return Description(
         obj=obj,
         node=node,
         owners=tuple(_list_owner_nodes(obj, shown)),
-        cause=_find_cause(node, splits, reported, own_result, is_partial=is_partial),
+        cause=cause,
         urls=urls,
         splits=splits,
         rows=rows,

@@ -4,48 +4,56 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-from ingressctl.api.formats.mappings import get_text
+from ingressctl.api.formats.mappings import get_mapping, get_text, list_items
 from ingressctl.api.kinds import KNATIVE_SERVICE
+from ingressctl.api.knative import route_pins
 from ingressctl.api.kserve import rollout_holds, rollouts
 from ingressctl.api.kserve.rollouts import Progress
 from ingressctl.api.refs import Raw, annotations_of
 from ingressctl.core import control_annotations
 from ingressctl.core.kinds import DEPLOYMENT
 from ingressctl.core.settings import Settings
+from ingressctl.core.snapshot import Reader
 from ingressctl.core.status import conditions, stored_routes
 from ingressctl.plan.describe import ready_state, update_failures
 from ingressctl.plan.describe.owner_chain import OwnerNode
 from ingressctl.plan.describe.traffic_splits import Share
 from ingressctl.reconcile.pipeline import ReconcileResult
+from ingressctl.sources.kserve.inferenceservice.rollout import served_state
 
 _UNSEEN = "waiting for the controller to see the latest edit"
 
 
-def get_progress(obj: Raw, result: ReconcileResult | None) -> Progress | None:
+def get_progress(obj: Raw, result: ReconcileResult | None, reader: Reader) -> Progress | None:
     """Return the progress of the current spec. The stored one may be for an earlier model."""
     if rollouts.PLAN_ANNOTATION not in annotations_of(obj):
         return None
-    computed = rollouts.read_progress({"status": result.status}) if result else None
     stored = rollouts.read_progress(obj)
-    if stored is None or stored.kserve is None:
-        return computed or stored
-    # Only the controller follows KServe's revisions. An edit has already reset the weight.
-    # The stamp changes only while the webhook runs, so the revision is compared too.
-    latest = get_text(obj, "status", "components", stored.canary, "latestCreatedRevision")
-    has_same_revision = stored.kserve.revision in ("", latest) or not latest
-    if has_same_revision and rollout_holds.read_current_progress(obj, stored.canary):
-        return stored
-    return Progress(stored.canary, "Progressing", 1, stored.steps, 0, _UNSEEN)
+    progress = (rollouts.read_progress({"status": result.status}) if result else None) or stored
+    if stored and stored.kserve:  # only the controller follows KServe's revisions
+        service = served_state.read_service(obj, stored.canary, reader)
+        latest = get_text(service, "status", "latestCreatedRevisionName")
+        has_same_revision = stored.kserve.revision in ("", latest) or not latest
+        if not (has_same_revision and rollout_holds.read_current_progress(obj, stored.canary)):
+            share = 0 if stored.is_accepted else stored.share
+            return Progress(
+                stored.canary, "Progressing", 1, stored.steps, share, _UNSEEN, held=not share
+            )
+        progress = stored
+    return progress and served_state.update(obj, progress, reader)
 
 
 def format_progress(progress: Progress) -> str:
-    """Format ``Progressing, step 2 of 3, blue at 50%: message``."""
-    if progress.shortcut == "Unchecked":
-        return f"Bypassed, {progress.canary} at {progress.weight}%: {progress.message}"
+    """Format ``Progressing, step 2 of 3, blue at 50% (Serving): message``."""
+    share = f"{progress.canary} at {progress.share}%"
+    if progress.stage == "Bypassed":
+        return f"Bypassed, {share}: {progress.message}"
     step = f"step {progress.step} of {progress.steps}"
-    text = f"{progress.phase}, {step}, {progress.canary} at {progress.weight}%"
-    if progress.message:
-        text += f": {progress.message}"
+    text = f"{progress.stage}, {step}, {share}"
+    if progress.phase == "Progressing":
+        text = f"Progressing, {step}, {share} ({progress.stage})"
+    if progress.summary:
+        text += f": {progress.summary}"
     earlier = progress.comparison
     if earlier and earlier.result == "Inconclusive" and earlier.summary not in text:
         text += f" (the last attempt was inconclusive: {earlier.summary})"
@@ -67,8 +75,9 @@ def list_pending(
 ) -> Iterator[str]:
     """Yield the reasons why a ready service's traffic has not reached its final split."""
     obj = node.obj or {}
-    if len(shares) > 1 and not control_annotations.is_external(obj) and _is_routed(shares, result):
+    if len(shares) > 1 and not control_annotations.is_external(obj) and is_routed(shares, result):
         yield from _compare_shares(shares)
+    yield from (f"the new {name} does not serve yet" for name in _list_late_followers(obj))
     idle = {share.backend for share in shares if share.desired == 0}
     desired = {child.ref: child.body for child in result.outcome.children} if result else {}
     for child in node.children:
@@ -85,8 +94,32 @@ def list_pending(
         yield settled.text or "old backends are still draining"
 
 
-def _is_routed(shares: Sequence[Share], result: ReconcileResult | None) -> bool:
-    """A cluster-local service in Standard mode may have no route that could carry its weights."""
+def _list_late_followers(obj: Raw) -> Iterator[str]:
+    """One with a `canaryTrafficPercent` of its own is not meant to become the stable one."""
+    progress = rollouts.read_progress(obj)
+    for name, pin in progress.kserve.pins.items() if progress and progress.kserve else ():
+        if pin.is_waiting and not rollout_holds.is_held(obj, name):
+            yield name
+
+
+def has_outdated_copy(node: OwnerNode) -> bool:
+    """Return whether pinned Knative Services are ready, but KServe has not copied their status.
+
+    It cannot while it is down, or while the namespace's quota is full.
+    """
+    services = [child for child in node.children if child.ref.group_kind == KNATIVE_SERVICE]
+    pinned = [child.obj for child in services if child.obj and route_pins.get_stable(child.obj)]
+    components = get_mapping(node.obj, "status", "components").values()
+    copies = [list_items(component, "traffic") for component in components]
+    return (
+        bool(get_text(node.obj, "status", "url"))
+        and all(child.state.status == "True" for child in services)
+        and any(list_items(obj.get("status"), "traffic") not in copies for obj in pinned)
+    )
+
+
+def is_routed(shares: Sequence[Share], result: ReconcileResult | None) -> bool:
+    """Return whether a route carries the weights. A cluster-local service may have none."""
     if result is None or not all(share.role for share in shares):
         return True
     backends = (

@@ -2,7 +2,7 @@
 
 In Standard mode, the desired split comes from `spec.canary` and the actual one from the routes that
 a gateway accepted. In Knative mode, they come from each Knative Service's `spec.traffic` and
-`status.traffic`.
+`status.traffic`, or from those of its Route if a rollout plan has pinned it.
 """
 
 from __future__ import annotations
@@ -12,13 +12,14 @@ from typing import Any
 
 from ingressctl.api.formats.mappings import get_text
 from ingressctl.api.kinds import KNATIVE_SERVICE
-from ingressctl.api.knative import ingresses
+from ingressctl.api.knative import ingresses, route_pins
+from ingressctl.api.kserve import rollout_holds
 from ingressctl.api.kserve.configmaps import LEGACY_MODES
 from ingressctl.api.kserve.inferenceservices import KIND as INFERENCE_SERVICE
 from ingressctl.api.kserve.inferenceservices import PREVIOUS_TAG, FieldTypeError, InferenceService
 from ingressctl.api.kserve.rollouts import Progress
 from ingressctl.api.records import Record, replace
-from ingressctl.api.refs import Raw, Ref, ref_of
+from ingressctl.api.refs import Raw, Ref, controller_ref, ref_of
 from ingressctl.api.traffic import FULL_PERCENT
 from ingressctl.core.kinds import DEPLOYMENT, POD
 from ingressctl.core.model import Service
@@ -291,19 +292,42 @@ def _list_status_shares(service: InferenceService, progress: Progress | None) ->
     if progress and progress.canary == "predictor":
         canary = progress.weight
     for entry in component.get("traffic") or ():
-        latest = bool(entry.get("latestRevision"))
+        is_newest = entry.get("revisionName") == component.get("latestCreatedRevision")
+        is_pinned = bool(rollout_holds.get_pinned(service.raw, "predictor"))
+        latest = is_newest if is_pinned else bool(entry.get("latestRevision"))
         desired = None if canary is None else canary if latest else FULL_PERCENT - canary
         yield _build_share(entry, desired, entry.get("percent") or 0, ready_state.UNREPORTED)
 
 
 def list_revision_shares(obj: Raw, snapshot: Snapshot) -> tuple[Share, ...]:
     """Return the traffic targets, and the newest revision if it is not ready to become one."""
+    obj = route_pins.apply(obj, snapshot.get(Ref(*ROUTE, *ref_of(obj)[2:])))
     shares = tuple(_list_knative_shares(obj, snapshot))
-    newest = {"revisionName": (obj.get("status") or {}).get("latestCreatedRevisionName")}
+    name = get_text(obj, "status", "latestCreatedRevisionName")
+    newest = {"revisionName": name}
     state = _get_revision_state(obj, newest, snapshot)
-    if not state.is_unready or any(item.backend == newest["revisionName"] for item in shares):
+    is_steered = bool(name) and _is_steered(obj)
+    if (state.is_unready or is_steered) and all(item.backend != name for item in shares):
+        shares = (*shares, _build_share(newest, 0, 0, state))
+    if not is_steered:
         return shares
-    return (*shares, _build_share(newest, 0, 0, state))
+    heaviest = max(shares, key=lambda share: share.desired or 0)
+    return tuple(_name_variants(shares, route_pins.get_stable(obj) or heaviest.backend, name))
+
+
+def _is_steered(obj: Raw) -> bool:
+    """Return whether a rollout plan names every revision of a component's Knative Service."""
+    owner, targets = controller_ref(obj), route_pins.list_targets(obj)
+    is_component = owner is not None and owner.group_kind == INFERENCE_SERVICE
+    return is_component and bool(targets) and all(item.get("revisionName") for item in targets)
+
+
+def _name_variants(shares: tuple[Share, ...], stable: str, newest: str) -> Iterator[Share]:
+    """Call untagged revisions latest and prev, as they are called without a plan."""
+    variants, tags = {stable: PREVIOUS_TAG, newest: "latest"}, {share.tag for share in shares}
+    for share in sorted(shares, key=lambda share: share.backend != newest):
+        variant = variants.get(share.backend, share.variant)
+        yield share if share.tag or variant in tags else replace(share, variant=variant)
 
 
 def _list_knative_shares(obj: Raw, snapshot: Snapshot) -> Iterator[Share]:

@@ -15,6 +15,7 @@ from ingressctl.api.kinds import KNATIVE_SERVICE
 from ingressctl.api.kserve import inferencegraphs, rollouts
 from ingressctl.api.kserve.inferenceservices import KIND as INFERENCE_SERVICE
 from ingressctl.api.kserve.inferenceservices import STOP_ANNOTATION
+from ingressctl.api.kserve.rollout_waits import Reason
 from ingressctl.api.records import Record, replace
 from ingressctl.api.refs import (
     Ref,
@@ -88,6 +89,10 @@ _CONFIRMING_REASONS = {
 
 FAILED_MODELS = frozenset(("InvalidSpec", "BlockedByFailedLoad"))
 """The `modelStatus.transitionStatus` values of a model that cannot load."""
+
+_CRASH_REASONS = ("CrashLoopBackOff", "ModelLoadFailed", "BlockedByFailedLoad")
+_OUTSIDE_WAITS = (Reason.CAPACITY, Reason.DRAINING, Reason.UNAVAILABLE, Reason.KSERVE)
+"""Waits that are no fault of the model, and that the plan explains better than any status."""
 
 _FOR = re.compile(r"condition=(?P<type>[A-Za-z0-9./_-]+)(?:=(?P<status>True|False|Unknown))?")
 
@@ -195,13 +200,43 @@ def _list_open_routes(description: Description) -> list[Ref]:
 
 
 def _evaluate_rollout(description: Description, settings: Settings) -> WaitStatus:
+    """Leave the verdict on a canary to its plan, for as long as that can still reach one."""
+    progress = description.rollout
+    if progress is None:
+        return _evaluate_traffic(description, settings, None)
+    plan = RootCause(description.ref, "", rollout_state.format_progress(progress))
+    if progress.is_stable_down:
+        plan = replace(plan, help=description.cause.help if description.cause else "")
+        return WaitStatus(False, plan, is_terminal=progress.phase == "RolledBack")
+    if progress.phase == "RolledBack":
+        return WaitStatus(False, plan, is_terminal=progress.stage == "RolledBack")
+    status = _evaluate_traffic(description, settings, plan)
+    if progress.phase != "Progressing" or status.cause is None:
+        return status
+    reason = status.cause.reason
+    is_crash = reason in _CRASH_REASONS or reason.startswith("ExitCode")
+    is_about_pods = is_crash or reason == "ProgressDeadlineExceeded"
+    if progress.wait in _OUTSIDE_WAITS and (is_about_pods or not status.is_terminal):
+        return WaitStatus(False, plan)
+    return replace(status, is_terminal=False) if is_crash and _counts_crashes(progress) else status
+
+
+def _counts_crashes(progress: rollouts.Progress) -> bool:
+    """0.8.0 counted none. Nor does a plan count those of an accepted model or of a follower."""
+    is_legacy = progress.kserve is not None and not progress.kserve.edit
+    return not (is_legacy or progress.is_accepted or progress.wait == Reason.COMPONENT)
+
+
+def _evaluate_traffic(
+    description: Description, settings: Settings, plan: RootCause | None
+) -> WaitStatus:
     """Wait for readiness, the rollout plan, the variants and their weights."""
     ref, progress = description.ref, description.rollout
-    plan = RootCause(ref, "", rollout_state.format_progress(progress)) if progress else None
-    if progress and progress.phase == "RolledBack":
-        return WaitStatus(False, plan, is_terminal=True)
     ready = evaluate(description, WaitCondition(), settings)
-    if not ready.met:
+    is_stale = description.node.state.is_unready and rollout_state.has_outdated_copy(
+        description.node
+    )
+    if ready.is_terminal or not (ready.met or is_stale):
         return ready
     for error in description.step.errors if description.step else ():
         if error.where == "admission":  # the last valid spec is still being served

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from functools import partial
 
+from ingressctl.api.kserve import rollouts
 from ingressctl.api.refs import Kind, Raw, Ref, controller_ref, labels_of, ref_of, uid_of
 from ingressctl.core.kinds import KNATIVE_CONFIGURATION, KNATIVE_ROUTE, KNATIVE_SERVICE
 from ingressctl.core.results.outcome import Finding
@@ -16,6 +17,10 @@ from ingressctl.sources.knative.common import resolution
 
 _FIX_TARGET = "point the target at a ready Revision, or give its share to the other targets"
 _FIX_MODEL = "put the model that should serve in the spec, and remove canaryTrafficPercent"
+_FIX_PLANNED = (
+    "put the model that should serve in the spec; if the stable one is down, also add "
+    "skip: REASON to the rollout plan, or run ingressctl canary NAME promote"
+)
 _FIX_TEMPLATE = "fix the cause and apply the corrected template, which creates a new Revision"
 
 
@@ -58,8 +63,9 @@ def _check_route(route: Raw, subject: Ref, snapshot: Snapshot) -> Iterator[Findi
     find = partial(_find, snapshot, subject.namespace)
     is_served = bool((route.get("status") or {}).get("traffic"))
     service = labels_of(route).get(resolution.SERVICE_LABEL)
-    is_component = controller_ref(snapshot.get(subject) or {}) is not None
-    fix_target = _FIX_MODEL if is_component else _FIX_TARGET
+    fix_target = _FIX_TARGET
+    if owner := controller_ref(snapshot.get(subject) or {}):
+        fix_target = _FIX_PLANNED if rollouts.read_plan(snapshot.get(owner) or {}) else _FIX_MODEL
     for target in get_spec(route).get("traffic") or ():
         error = resolution.resolve((target,), find, service=service).error
         if error is None or not error.is_failure:

@@ -46,7 +46,7 @@ def apply(obj: Raw, service: InferenceService, request: Request, reader: Reader)
         canary_weights.resolve_name(word, (LATEST,))
     steered = steered_rollouts.find_component(service, reader)
     if steered and request.component in ("", steered):
-        return steered_rollouts.apply(obj, service, steered, request)
+        return steered_rollouts.apply(obj, service, steered, request, reader)
     if request.action == "abort":
         active += (
             name
@@ -135,7 +135,8 @@ def _add_rollback_target(
     """Name the revision that gets a component's traffic at 0%, and warn if it may be wrong."""
     target = rollback_target.find(service, component, request.find_model, reader)
     if target.revision:
-        edit = replace(edit, returns_to=(*edit.returns_to, str(target)))
+        stable = {**edit.stable_revisions, component: target.revision}
+        edit = replace(edit, returns_to=(*edit.returns_to, str(target)), stable_revisions=stable)
     if target.is_abandoned:
         warning = f"the abandoned revision {target} gets all traffic"
     elif target.revision:

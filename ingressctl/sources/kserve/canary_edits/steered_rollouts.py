@@ -1,14 +1,15 @@
 """Abort or promote a rollout on the revisions that KServe creates.
 
-The webhook undoes an edit of `canaryTrafficPercent` there, and refuses to remove the plan. So the
-edit is to the stored progress, and the controller then moves the traffic.
+The pinned Route overrides `canaryTrafficPercent` there, and an edit of the spec would need KServe's
+webhook. So the edit is to the stored progress, and the controller then moves the traffic.
 """
 
 from __future__ import annotations
 
-from ingressctl.api.formats.mappings import get_mapping, get_text
+from ingressctl.api.formats.mappings import get_text
 from ingressctl.api.kserve import rollout_holds, rollouts
 from ingressctl.api.kserve.inferenceservices import InferenceService
+from ingressctl.api.kserve.rollout_waits import STABLE_DOWN, Reason
 from ingressctl.api.kserve.rollouts import Progress
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, uid_of
@@ -17,6 +18,8 @@ from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.canary_edits import CanaryError, Edit, Request
 from ingressctl.sources.kserve.canary_edits import overrides
 from ingressctl.sources.kserve.canary_edits.rollback_target import RollbackTarget
+from ingressctl.sources.kserve.inferenceservice.rollout import scopes, served_state
+from ingressctl.sources.kserve.inferenceservice.rollout.beside_kserve import revisions
 
 _REVERT = "put the earlier model in the spec, which needs no rollout"
 
@@ -31,7 +34,9 @@ def find_component(service: InferenceService, reader: Reader) -> str:
     return ""
 
 
-def apply(obj: Raw, service: InferenceService, component: str, request: Request) -> Edit:
+def apply(
+    obj: Raw, service: InferenceService, component: str, request: Request, reader: Reader
+) -> Edit:
     """Return the service with the progress of an abort or a promotion. Raises CanaryError."""
     if request.deployed is not None or not uid_of(service.raw):
         remedy = _REVERT if request.action == "abort" else "add skip: REASON to the plan"
@@ -39,39 +44,57 @@ def apply(obj: Raw, service: InferenceService, component: str, request: Request)
             f"a manifest cannot {request.action} a rollout plan beside KServe",
             f"run the command without -f, or {remedy}",
         )
-    progress = rollout_holds.read_current_progress(obj, component)
-    if progress is None or progress.kserve is None or not progress.kserve.revision:
+    progress = _read_progress(obj, component, reader)
+    if progress is None or progress.kserve is None:
         raise CanaryError(
-            f"the {component}'s latest edit has no revision yet, and so no traffic",
-            f"try again in a moment, or see ingressctl canary {service.name} status",
+            f"the controller has not seen the {component}'s latest model, so it has no rollout yet",
+            "try again in a moment, or run ingressctl check to see whether the controller runs",
         )
-    status, latest = get_mapping(obj, "status", "components", component), progress.kserve.revision
-    stable = get_text(status, rollout_holds.STABLE_FIELD)
     if request.action == "promote":
-        return _promote(obj, progress, latest, is_ready=latest == status.get("latestReadyRevision"))
-    if progress.shortcut or stable in ("", latest) or progress.next_stable == latest:
+        return _promote(obj, progress, progress.kserve.revision, reader)
+    stable = rollout_holds.get_stable(obj, component)
+    if progress.is_accepted or stable in ("", progress.kserve.revision):
         raise CanaryError(
-            f"there is no rollout to abort: the model of {latest} is already accepted",
+            f"there is no rollout to abort: the {component}'s model is already accepted",
             f"to go back, {_REVERT}",
         )
+    aborted = replace(progress, kserve=replace(progress.kserve, is_skipping=False))
     if progress.phase != "RolledBack":
-        aborted = rollout_holds.abort(progress, "aborted with ingressctl canary abort")
+        aborted = rollout_holds.abort(aborted, "aborted with ingressctl canary abort")
+    if aborted != progress:  # an earlier, accepted model keeps its turn
         obj = _with_progress(obj, replace(aborted, next_stable=progress.next_stable))
-    target = RollbackTarget(stable, request.find_model(stable))
-    return Edit(obj, f"prev 100%, latest 0% ({component})", returns_to=(str(target),))
+    return Edit(
+        obj,
+        f"prev 100%, latest 0% ({component})",
+        warnings=(STABLE_DOWN,) if progress.is_stable_down else (),
+        returns_to=(str(RollbackTarget(stable, request.find_model(stable))),),
+        stable_revisions={component: stable},
+    )
 
 
-def _promote(obj: Raw, progress: Progress, latest: str, *, is_ready: bool) -> Edit:
+def _read_progress(obj: Raw, component: str, reader: Reader) -> Progress | None:
+    """Return the progress of the spec's model, even if the controller has missed another edit."""
+    stored, scope = rollouts.read_progress(obj), scopes.build(obj, reader)
+    source = revisions.identify_source(scope, component) if scope else None
+    if stored and stored.kserve and (stored.canary, stored.kserve.source) == (component, source):
+        return stored
+    return rollout_holds.read_current_progress(obj, component)
+
+
+def _promote(obj: Raw, progress: Progress, latest: str, reader: Reader) -> Edit:
     summary = f"promoted latest ({progress.canary})"
-    if progress.is_complete or progress.next_stable == latest:
+    if progress.is_complete or progress.is_next_stable:
         return Edit(obj, summary)
     warnings = []
     if risk := overrides.describe_risk(progress):
         warnings.append(f"canary latest ({progress.canary}) {risk}")
-    if not is_ready:
+    service = served_state.read_service(obj, progress.canary, reader)
+    is_ready = latest == get_text(service, "status", "latestReadyRevisionName")
+    if not latest:
+        warnings.append("the model has no revision yet, and gets its traffic once one is ready")
+    elif not is_ready or progress.wait in (Reason.CRASHED, Reason.UNAVAILABLE):
         warnings.append(f"the newest revision {latest} is not ready, and has no traffic yet")
-    promoted = replace(rollout_holds.promote(progress), comparison=None)
-    return Edit(_with_progress(obj, promoted), summary, tuple(warnings))
+    return Edit(_with_progress(obj, rollout_holds.promote(progress)), summary, tuple(warnings))
 
 
 def _with_progress(obj: Raw, progress: Progress) -> Raw:

@@ -10,15 +10,15 @@ from ingressctl.api.refs import Raw
 from ingressctl.core.deferred import DeferredModule
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader
-from ingressctl.finding_codes import codes
 from ingressctl.sources.kserve import admission
 from ingressctl.sources.kserve.checks.context import KServeContext
 from ingressctl.sources.kserve.inferenceservice.rollout import target
 
 if TYPE_CHECKING:
-    from ingressctl.sources.kserve.checks import rollout_edits
+    from ingressctl.sources.kserve.checks import rollout_edits, rollout_results
 else:
     rollout_edits = DeferredModule("ingressctl.sources.kserve.checks.rollout_edits")
+    rollout_results = DeferredModule("ingressctl.sources.kserve.checks.rollout_results")
 
 _review = rollout_edits.review  # named here, so that the webhook loads it at startup
 
@@ -37,14 +37,9 @@ def check(context: KServeContext) -> Iterator[Finding]:
         yield from rollout_edits.check_auto_update(obj, context.reader)
         step = context.steps.get(service.ref)
         state = step.outcome.rollout if step else None
-        if state and state.progress.phase == "RolledBack":
-            yield Finding.of(
-                codes.MODEL_ROLLED_BACK,
-                service.ref,
-                path=rollouts.PLAN_PATH,
-                canary=state.progress.canary,
-                reason=state.progress.message,
-            )
+        if state:
+            current = context.snapshot.get(service.ref) or obj
+            yield from rollout_results.check(current, state.progress, context.reader)
 
 
 def check_write(obj: Raw, old: Raw | None, reader: Reader) -> Iterable[Finding]:

@@ -73,10 +73,14 @@ def add_share(scope: ServiceScope, state: RolloutState, route: Raw, model: str) 
         if name == state.names["canary"]
         or (model and revision_state.read(scope, name).model == model)
     )
-    condition = _get_condition(route)
+    return replace(state, share=share, is_share_final=is_settled(route))
+
+
+def is_settled(route: Raw) -> bool:
+    """Return whether the gateways serve the split in the status, and no earlier one."""
+    condition, targets = _get_condition(route), route_pins.list_targets(route, "status")
     is_frozen = condition.get("reason") == _FROZEN and bool(targets)
-    is_final = condition.get("status") == "True" or is_frozen
-    return replace(state, share=share, is_share_final=is_final and is_observed(route))
+    return (condition.get("status") == "True" or is_frozen) and is_observed(route)
 
 
 def describe_wait(route: Raw, revision: str, percent: int) -> Wait:

@@ -1,0 +1,57 @@
+"""Wait until the routes show that an aborted rollout has lost its traffic."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+import typer
+
+from ingressctl.cli import exit_status, options
+from ingressctl.cli.canary.target import Target
+from ingressctl.cli.exit_status import Problem
+from ingressctl.cli.inputs import cluster_watch
+from ingressctl.cli.output.console import Printer
+from ingressctl.core.snapshot import Snapshot
+from ingressctl.core.source.canary_edits import Edit
+from ingressctl.plan.describe import rollout_state
+from ingressctl.sources.kserve.inferenceservice.rollout import served_state
+
+DEFAULT_TIMEOUT_SECONDS = 60.0
+
+
+def wait(
+    target: Target, edit: Edit, cluster: options.BaselineFlags, printer: Printer, seconds: float
+) -> None:
+    """Return once a saved abort is served. Raises CommandError, or exits after `seconds`."""
+    ref, pending = target.ref, "its routes could not be read"
+
+    def handle(snapshot: Snapshot) -> bool:
+        nonlocal pending
+        pending = next(_list_pending(target, edit, snapshot), "")
+        return not pending
+
+    printer.info("waiting for the traffic to leave the canary")
+    cluster_watch.watch(ref, target.context, cluster, printer, handle, seconds=seconds)
+    if pending:
+        cause = f"{ref}: the abort is saved, but after {seconds:g}s {pending}"
+        describe = f"ingressctl describe isvc/{ref.name} -n {ref.namespace}"
+        remedy = f"check that the controllers run, and see {describe}"
+        printer.print_error(Problem(cause, remedy))
+        raise typer.Exit(exit_status.NOT_READY)
+
+
+def _list_pending(target: Target, edit: Edit, snapshot: Snapshot) -> Iterator[str]:
+    for component, revision in edit.stable_revisions.items():
+        if not served_state.has_all_traffic(
+            edit.obj, component, revision, target.context.read(snapshot)
+        ):
+            yield f"Knative does not route all traffic to {revision}"
+    if edit.stable_revisions:
+        return
+    state = target.describe(snapshot)
+    shares = [share for split in state.splits for share in split.shares]
+    for share in (item for item in shares if item.role == "canary" and not item.desired):
+        if share.served:
+            yield f"{share.variant} still has {share.served:g}% of the traffic"
+        elif share.served is None and rollout_state.is_routed(shares, state.step):
+            yield f"no accepted route shows the share of {share.variant}"

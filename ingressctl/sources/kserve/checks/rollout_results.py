@@ -1,0 +1,83 @@
+"""Report a rollout that leaves clients without the model of the spec."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from datetime import datetime, timedelta
+
+from ingressctl.api.formats.mappings import get_text
+from ingressctl.api.formats.timestamps import parse_timestamp
+from ingressctl.api.kserve import rollout_holds
+from ingressctl.api.kserve.rollouts import PLAN_PATH, Progress
+from ingressctl.api.refs import Raw
+from ingressctl.core.results.outcome import Finding
+from ingressctl.core.snapshot import Reader
+from ingressctl.finding_codes import codes
+from ingressctl.sources.kserve.inferenceservice.rollout import (
+    revision_state,
+    scopes,
+    served_state,
+    target,
+)
+from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
+
+_ONE_EDIT = timedelta(seconds=10)
+"""Revisions of two components that are created this close together come from one edit."""
+
+
+def check(obj: Raw, progress: Progress, reader: Reader) -> Iterator[Finding]:
+    """Report a stable model that is down, and a model that was rolled back."""
+    scope = None if progress.is_accepted else scopes.build(obj, reader)
+    if scope is None:
+        return
+    ref, progress = scope.service.ref, served_state.update(obj, progress, reader)
+    if progress.is_stable_down:
+        yield Finding.of(
+            codes.STABLE_MODEL_DOWN,
+            ref,
+            path=PLAN_PATH,
+            canary=progress.canary,
+            share=progress.share,
+            name=ref.name,
+            namespace=ref.namespace,
+            skip="" if scope.is_standard else ", or add skip: REASON to the plan",
+        )
+    if progress.phase != "RolledBack":
+        return
+    remaining = f"but still gets {progress.share}% of the traffic"
+    yield Finding.of(
+        codes.MODEL_ROLLED_BACK,
+        ref,
+        path=PLAN_PATH,
+        canary=progress.canary,
+        effect=remaining if progress.share else "and gets no traffic",
+        reason=progress.message,
+    )
+    for name in _list_released_followers(scope, progress.canary):
+        yield Finding.of(
+            codes.COMPONENTS_MISMATCHED,
+            ref,
+            path=f"spec.{name}",
+            component=name,
+            effect=f"only the model was rolled back, so the new {name} calls the old model",
+            remedy=f"revert the {name} together with the model",
+        )
+
+
+def _list_released_followers(scope: ServiceScope, canary: str) -> Iterator[str]:
+    """Yield the components that serve a part of the rejected edit, as 0.8.0 let them."""
+    latest = get_text(scope.get_component_status(canary), "latestCreatedRevision")
+    rejected_at = _get_creation(revision_state.read(scope, latest).raw)
+    for name in target.list_followers(scope.service, canary):
+        stable = revision_state.read(scope, rollout_holds.get_stable(scope.service.raw, name))
+        status = scope.get_component_status(name)
+        previous = revision_state.read(scope, get_text(status, rollout_holds.PREVIOUS_FIELD))
+        is_latest = stable.name == status.get("latestCreatedRevision")
+        is_changed = is_latest and previous.model not in ("", stable.model)
+        created_at = _get_creation(stable.raw)
+        if is_changed and created_at and rejected_at and abs(created_at - rejected_at) <= _ONE_EDIT:
+            yield name
+
+
+def _get_creation(revision: Raw) -> datetime | None:
+    return parse_timestamp(get_text(revision, "metadata", "creationTimestamp"))

@@ -1,0 +1,59 @@
+"""Read from Knative's objects what a rollout serves, for the commands that report it.
+
+The stored progress is only as recent as the controller, and 0.8.0 stored no served share.
+"""
+
+from __future__ import annotations
+
+from ingressctl.api.formats.mappings import get_text
+from ingressctl.api.knative import route_pins
+from ingressctl.api.kserve import rollout_holds
+from ingressctl.api.kserve.rollouts import Progress
+from ingressctl.api.records import replace
+from ingressctl.api.refs import Raw, uid_of
+from ingressctl.core.snapshot import Reader
+from ingressctl.sources.kserve.inferenceservice.rollout import (
+    revision_state,
+    revision_traffic,
+    scopes,
+)
+from ingressctl.sources.kserve.inferenceservice.rollout.beside_kserve import revisions
+
+
+def read_service(obj: Raw, component: str, reader: Reader) -> Raw:
+    """Return a component's Knative Service with the traffic that applies, or {}."""
+    scope = scopes.build(obj, reader)
+    service, route = revisions.read_objects(scope, component) if scope else ({}, {})
+    return route_pins.apply(service, route)
+
+
+def update(obj: Raw, progress: Progress, reader: Reader) -> Progress:
+    """Return the progress with the share that Knative reports, and the stable model's health."""
+    scope = scopes.build(obj, reader) if uid_of(obj) and not progress.is_accepted else None
+    if scope is None or scope.mode != "Knative":
+        return progress
+    service = read_service(obj, progress.canary, reader)
+    stable = revision_state.read(scope, rollout_holds.get_stable(obj, progress.canary))
+    latest = get_text(service, "status", "latestCreatedRevisionName")
+    if stable.name in ("", latest):
+        return progress
+    if stable.raw:  # a command may not have read the Revisions
+        progress = replace(progress, is_stable_down=stable.is_down)
+    targets = route_pins.list_targets(service, "status")
+    is_created = progress.kserve is None or progress.kserve.revision == latest
+    if not (targets and is_created):
+        return progress
+    share = sum(item.get("percent") or 0 for item in targets if item.get("revisionName") == latest)
+    if progress.served and not has_all_traffic(obj, progress.canary, stable.name, reader):
+        share = max(share, progress.served)  # an earlier revision may have the same model
+    return replace(progress, served=None if share == progress.weight else share)
+
+
+def has_all_traffic(obj: Raw, component: str, revision: str, reader: Reader) -> bool:
+    """Return whether no other revision of a component has a share, or is about to get one."""
+    scope = scopes.build(obj, reader)
+    service, route = revisions.read_objects(scope, component) if scope else ({}, {})
+    service = route if route_pins.is_pinned(route) else route_pins.apply(service)
+    targets = (*route_pins.list_targets(service), *route_pins.list_targets(service, "status"))
+    serving = {target.get("revisionName") for target in targets if target.get("percent")}
+    return serving == {revision} and revision_traffic.is_settled(service)

@@ -3,7 +3,9 @@
 import pytest
 
 from ingressctl.api.formats import selectors
-from ingressctl.api.kserve import inferenceservices, rollout_holds
+from ingressctl.api.knative import route_pins
+from ingressctl.api.kserve import inferenceservices, rollout_holds, rollouts
+from ingressctl.api.kserve.rollouts import Observed, Pin
 from ingressctl.api.records import replace
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Reader, Snapshot
@@ -11,7 +13,14 @@ from ingressctl.reconcile import pipeline
 from ingressctl.reconcile.admission import decisions
 from tests.apiserver import builders, replica
 from tests.webhook.harness import running_webhooks
-from tests.webhook.rollout_objects import STAMP, build_manifest, build_stored, get_hold
+from tests.webhook.rollout_objects import (
+    FIRST,
+    SECOND,
+    STAMP,
+    build_manifest,
+    build_stored,
+    get_hold,
+)
 
 SETTINGS = Settings(write=frozenset({"rollouts"}), beside_kserve=True)
 STOP = {"serving.kserve.io/stop": "true"}
@@ -28,8 +37,32 @@ def admit(obj, old, settings=SETTINGS):
     return get_hold(stored), {finding.code for finding in (*first.warnings, *review.errors)}
 
 
-def test_a_new_service_starts_at_zero():
-    assert admit(build_manifest(), None) == ((0, "created"), set())
+def build_pinned(phase):
+    """Return the service that `build_stored` has in the form of 0.8.0."""
+    obj = rollout_holds.with_hold(build_stored(phase), "predictor", None, "")
+    pins = {"predictor": Pin(SECOND if phase == "Succeeded" else FIRST)}
+    observed = Observed(revision=SECOND, edit=rollout_holds.identify_edit(obj), pins=pins)
+    progress = replace(rollouts.read_progress(obj), kserve=observed)
+    return {**obj, "status": rollouts.with_progress(obj["status"], progress)}
+
+
+@pytest.mark.parametrize("old", [None, build_pinned("Progressing"), build_pinned("RolledBack")])
+def test_the_manifest_is_stored_as_it_is(old):
+    assert admit(build_manifest("v3"), old) == ((None, ""), set())
+
+
+@pytest.mark.parametrize("plan", [{}, {"plan": ""}])
+def test_a_new_model_waits_for_the_first_pin(plan):
+    old = build_manifest(**plan)
+    assert admit(build_manifest("v3"), old)[1] == set()  # nothing serves yet
+    old["status"] = {"components": {"predictor": {"latestReadyRevision": FIRST}}}
+    assert admit(build_manifest("v3"), old)[1] == {"IC7215"}
+    assert admit(build_manifest(), old)[1] == set()
+
+
+def test_a_skip_allows_a_stop():
+    obj = build_manifest(plan="{steps: [{weight: 100}], skip: INC-1}", **STOP)
+    assert admit(obj, build_pinned("RolledBack"))[1] == set()
 
 
 def test_a_service_from_a_backup_draws_a_warning():
@@ -50,52 +83,38 @@ def test_a_replacement_keeps_the_step(annotations):
     assert admit(build_manifest(**annotations), build_stored("Progressing")) == ((50, STAMP), set())
 
 
-@pytest.mark.parametrize("obj", [build_manifest("v3"), build_manifest(note="copied to the pods")])
-def test_an_edit_of_the_pods_ends_the_step(obj):
-    (percent, stamp), found = admit(obj, build_stored("Progressing"))
-    assert (percent, found) == (0, set())
-    assert stamp not in ("", STAMP)
-
-
-def test_defaults_that_kserve_adds_after_the_first_call_keep_the_step():
-    old, reader = (
-        build_stored("Progressing"),
-        Reader(Snapshot.of([builders.config()]), SETTINGS, providers={}),
-    )
-    bare = build_manifest()
-    container = bare["spec"]["predictor"]["containers"][0]
-    old["spec"]["predictor"]["containers"][0]["resources"] = {"limits": {"cpu": "1"}}
-    first, _ = decisions.hold_revisions(bare, old, reader)
-    assert get_hold(first)[0] == 0
-    container["resources"] = {"limits": {"cpu": "1"}}
-    assert admit(first, old) == ((50, STAMP), set())
+def test_the_stamp_goes_with_the_next_model():
+    assert admit(build_manifest("v3"), build_stored("Progressing")) == ((0, ""), set())
 
 
 @pytest.mark.parametrize("given", [0, 100])
-def test_a_manual_percentage_is_undone_with_a_warning(given):
-    old = build_stored("Progressing")
-    obj = rollout_holds.with_hold(old, "predictor", given, STAMP)
-    assert admit(obj, old) == ((50, STAMP), {"IC7216"})
+def test_a_manual_percentage_draws_a_warning(given):
+    old = build_pinned("Progressing")
+    obj = rollout_holds.with_hold(old, "predictor", given, "")
+    assert admit(obj, old) == ((given, ""), {"IC7216"})
 
 
+@pytest.mark.parametrize("build", [build_stored, build_pinned])
 @pytest.mark.parametrize("phase", ["Progressing", "RolledBack"])
 @pytest.mark.parametrize(
     "obj",
     [build_manifest(plan=""), build_manifest("v1", plan=""), build_manifest(**STOP)],
     ids=["removal", "removal with a revert", "stop"],
 )
-def test_an_unaccepted_model_cannot_escape(obj, phase):
-    assert admit(obj, build_stored(phase))[1] == {"IC7215"}
+def test_an_unaccepted_model_cannot_escape(obj, phase, build):
+    assert admit(obj, build(phase))[1] == {"IC7215"}
 
 
-def test_an_accepted_model_is_released_with_its_plan():
-    old = build_stored("Succeeded")
+@pytest.mark.parametrize("build", [build_stored, build_pinned])
+def test_an_accepted_model_is_released_with_its_plan(build):
+    old = build("Succeeded")
     assert admit(build_manifest(plan=""), old) == ((None, ""), set())
     assert admit(build_manifest("v3", plan=""), old)[1] == {"IC7215"}
 
 
 def test_progress_that_predates_the_last_edit_releases_nothing():
-    old = rollout_holds.with_hold(build_stored("Succeeded"), "predictor", 0, "later")
+    old = build_pinned("Succeeded")
+    old["metadata"]["generation"] = 9
     assert admit(build_manifest(plan=""), old)[1] == {"IC7215"}
 
 
@@ -128,6 +147,11 @@ async def test_the_server_answers_at_the_paths_of_the_chart(server, kubeconfig):
         assert get_hold(stored) == (0, STAMP)
         response = await webhooks.review("/validate-rollouts", build_manifest(plan=""), old)
         assert "IC7215" in response["status"]["message"]
+
+        metadata = {"name": "m-predictor", "annotations": {route_pins.ANNOTATION: FIRST}}
+        route = {"apiVersion": "serving.knative.dev/v1", "kind": "Route", "metadata": metadata}
+        pinned = await webhooks.mutate(route, None, "/mutate-routes")
+        assert pinned["spec"]["traffic"] == route_pins.build_targets(FIRST, 100)
 
         metadata = {"name": "ingressctl", "namespace": "kserve"}
         controller = {"apiVersion": "apps/v1", "kind": "Deployment", "metadata": metadata}

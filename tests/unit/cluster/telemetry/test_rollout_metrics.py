@@ -20,8 +20,8 @@ async def test_gate_values_last_until_the_rollout_is_forgotten(monkeypatch):
     async def query(*_, **__):
         return [prometheus.Sample({}, 0.25)]
 
-    def advance(progress):
-        state = replace(result.outcome.rollout, progress=progress)
+    def advance(progress, share=10):
+        state = replace(result.outcome.rollout, progress=progress, share=share)
         current = replace(result, outcome=replace(result.outcome, rollout=state))
         plan = driver.advance(obj, current, WritePlan(), delay=0, now=NOW + timedelta(minutes=1))
         return rollouts.read_progress({"status": plan.status})
@@ -45,7 +45,16 @@ async def test_gate_values_last_until_the_rollout_is_forgotten(monkeypatch):
         None,
     )
     await checked.wait()
-    advance(advance(serving))
+    checked.clear()
+    serving = replace(serving, model="another")
+    assert advance(serving).failures == 0  # the finished check was about the earlier model
+    await checked.wait()
+    rejected = advance(serving)
+    assert (read("weight", phase="RolledBack"), read("stage", stage="RollingBack", wait="")) == (
+        10,
+        1,
+    )
+    advance(rejected, share=0)
     assert (read("weight", phase="RolledBack"), read("failed_checks")) == (0, 1)
     assert read("gate_value", gate="error-rate") == 0.25
     driver.step_down()

@@ -10,8 +10,7 @@ from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.reconcile.admission import decisions
 from ingressctl.reconcile.writes import rollout_steps
-from ingressctl.sources.kserve.inferenceservice.rollout import gate_metrics
-from ingressctl.sources.kserve.inferenceservice.rollout.beside_kserve import scopes
+from ingressctl.sources.kserve.inferenceservice.rollout import gate_metrics, scopes
 from tests.unit.plan.simulate.rollout_states import PLAN
 from tests.unit.plan.simulate.simulation import NOW, service
 
@@ -47,9 +46,9 @@ def list_warnings(obj, reader):
 def build_last_query(obj, reader):
     plan = rollout_plans.parse(obj["metadata"]["annotations"]["ingressctl.dev/rollout"])
     names = {"namespace": "team-a", "name": "iris", "canary": "iris-2", "stable": "iris-1"}
-    state = RolloutState(plan, start_step(plan, 1, "predictor", ""), names, True, "")
+    state = RolloutState(plan, start_step(plan, 1, "predictor", ""), names, True, None)
     state = gate_metrics.add_series(scopes.build(obj, reader), state, Outcome(), "")
-    assert not state.waiting_for
+    assert not state.wait
     return rollout_steps.build_query(plan.gates[-1], state, NOW)
 
 

@@ -6,12 +6,14 @@ import pytest
 
 from ingressctl.api.formats import request_metrics
 from ingressctl.api.kserve import rollout_plans, rollouts
+from ingressctl.api.kserve.rollout_waits import Reason, Wait
 from ingressctl.api.records import replace
 from ingressctl.reconcile.writes.rollout_steps import GateCheck, GateResult, build_query, decide
 
 START = datetime(2030, 1, 1, tzinfo=UTC)
 STEPS = "steps: [{weight: 10, pause: 100s}, {weight: 100}]\n"
 GATED = STEPS + "gates: [{name: errors, query: up, max: 1e-3}]\n"
+STARTING = Wait(Reason.STARTING, "pods")
 
 
 def simulate(text, verdict=lambda _: "passed", unready=(), timeout=0, idle=()):
@@ -20,7 +22,9 @@ def simulate(text, verdict=lambda _: "passed", unready=(), timeout=0, idle=()):
     progress, weights = rollouts.start_step(plan, 1, "blue", "a"), {}
     for second in range(600):
         now = START + timedelta(seconds=second)
-        state = rollouts.RolloutState(plan, progress, {}, True, "pods" * (second in unready))
+        state = rollouts.RolloutState(
+            plan, progress, {}, True, STARTING if second in unready else None
+        )
         state = replace(state, request_timeout=timeout)
         decision = decide(state, None, now)
         if decision.needs_check:
@@ -76,7 +80,7 @@ def test_a_wait_without_a_timeout_does_not_count_toward_a_later_one():
     timed, untimed = rollout_plans.parse(STEPS + "readyTimeout: 1m"), rollout_plans.parse(STEPS)
     progress, phases = rollouts.start_step(timed, 1, "blue", "a"), []
     for second, plan in ((0, timed), (30, untimed), (300, timed), (359, timed), (360, timed)):
-        state = rollouts.RolloutState(plan, progress, {}, True, "pods")
+        state = rollouts.RolloutState(plan, progress, {}, True, STARTING)
         progress = decide(state, None, START + timedelta(seconds=second)).progress
         phases.append(progress.phase)
     assert phases == [*["Progressing"] * 4, "RolledBack"]
@@ -87,7 +91,75 @@ def test_built_in_gate_reads_no_further_back_than_its_step(served, window):
     plan = rollout_plans.parse(STEPS + "gates: [{metric: latency, max: 1s, percentile: 95}]")
     progress = replace(rollouts.start_step(plan, 1, "blue", "a"), serving_since=START)
     series = (request_metrics.select_envoy_cluster("a"),)
-    state = rollouts.RolloutState(plan, progress, {}, True, "", series)
+    state = rollouts.RolloutState(plan, progress, {}, True, None, series)
     query = build_query(plan.gates[0], state, START + timedelta(seconds=served))
     assert query.startswith("histogram_quantile(0.95,")
     assert window in query
+
+
+def run_outages(text, starts, seconds, reason=Reason.CRASHED, old_crashes=0, **facts):
+    """Return the last progress and its second. The canary is down for `seconds` from each start."""
+    plan = rollout_plans.parse(text)
+    progress = rollouts.start_step(plan, 1, "blue", "a")
+    for second in range(600):
+        is_down = any(0 <= second - start < seconds for start in starts)
+        crashes = sum(start <= second for start in starts) * (reason == Reason.CRASHED)
+        wait = Wait(reason, "it") if is_down else None
+        state = rollouts.RolloutState(
+            plan, progress, {"canary": "blue"}, True, wait, spec_hash="spec"
+        )
+        state = replace(
+            state, **{"has_started": True, **facts}, pod_crashes={"a": old_crashes + crashes}
+        )
+        progress = decide(state, None, START + timedelta(seconds=second)).progress
+        if progress.phase != "Progressing":
+            break
+    return progress, second
+
+
+@pytest.mark.parametrize(
+    ("text", "crashes", "seconds", "expected"),
+    [
+        pytest.param(STEPS, (), 0, ("Succeeded", 101), id="earlier crashes do not count"),
+        pytest.param(STEPS, (10, 50), 20, ("Succeeded", 141), id="the pause is suspended"),
+        pytest.param(STEPS, (95,), 20, ("Succeeded", 146), id="an interval must follow"),
+        pytest.param(STEPS, (95,), 0, ("Succeeded", 126), id="other pods keep serving"),
+        pytest.param(STEPS, (10, 50, 90), 20, ("RolledBack", 90), id="the limit"),
+        pytest.param(STEPS + "failureLimit: 1", (10,), 0, ("RolledBack", 10), id="a lower limit"),
+        pytest.param(STEPS, (10, 20, 101), 0, ("RolledBack", 101), id="all steps together"),
+        pytest.param(
+            STEPS + "readyTimeout: 1m", (10, 60), 40, ("RolledBack", 80), id="one timeout"
+        ),
+    ],
+)
+def test_a_crash_is_a_failed_check_and_resets_nothing(text, crashes, seconds, expected):
+    progress, second = run_outages(text, crashes, seconds, old_crashes=5)
+    assert (progress.phase, second, progress.unstarted_spec) == (*expected, "")
+
+
+@pytest.mark.parametrize("reason", Reason)
+def test_only_the_canarys_own_delay_times_out(reason):
+    timed = {"Starting": "spec", "Idle": "spec", "Capacity": "spec", "Crashed": "", "Gateway": ""}
+    progress, second = run_outages(STEPS + "readyTimeout: 1m", (10,), 200, reason)
+    expected = ("RolledBack", 70, timed[reason]) if reason in timed else ("Succeeded", 301, "")
+    assert (progress.phase, second, progress.unstarted_spec) == expected
+
+
+def test_crashes_before_the_first_ready_pod_do_not_judge_the_model():
+    progress, _ = run_outages(STEPS, (1, 2, 3), 600, has_started=False)
+    assert (progress.phase, progress.unstarted_spec, progress.started) == ("RolledBack", "spec", "")
+
+
+def test_a_fix_does_not_time_out_while_the_stable_model_is_down():
+    progress, _ = run_outages(
+        STEPS + "readyTimeout: 1m", (0,), 600, Reason.GATEWAY, is_stable_down=True
+    )
+    assert (progress.phase, "skip: REASON" in progress.message) == ("Progressing", True)
+
+
+def test_nothing_rolls_an_accepted_model_back():
+    plan = rollout_plans.parse(STEPS + "readyTimeout: 1m")
+    progress = rollouts.start_step(plan, 2, "blue", "a")
+    progress = replace(progress, shortcut="Accepted", pod_crashes={}, waiting_since=START)
+    state = rollouts.RolloutState(plan, progress, {}, False, STARTING, pod_crashes={"a": 9})
+    assert decide(state, None, START + timedelta(hours=1)).progress.stage == "Promoting"

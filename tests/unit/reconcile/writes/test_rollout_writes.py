@@ -19,6 +19,10 @@ STORED = rollouts.Progress("blue", "Progressing", step=1, steps=2, weight=10)
         ({"inconclusive": 1}, ["RolloutGateInconclusive"]),
         ({"step": 2, "weight": 100}, ["RolloutStepStarted"]),
         ({"phase": "RolledBack", "weight": 0}, ["RolloutRolledBack"]),
+        ({"phase": "RolledBack", "weight": 0, "served": 10}, ["RolloutRollingBack"]),
+        ({"failures": 1, "crashes": 1}, ["RolloutCanaryCrashed"]),
+        ({"is_stable_down": True}, ["RolloutStableDown"]),
+        ({"phase": "Succeeded", "shortcut": "Unchecked"}, []),
         ({"phase": "Succeeded"}, ["RolloutSucceeded"]),
     ],
 )
@@ -26,3 +30,28 @@ def test_each_change_of_progress_has_its_event(changes, reasons):
     owner = {**OWNER, "status": rollouts.with_progress({}, STORED)}
     plan = rollout_writes.add_progress(WritePlan(), owner, replace(STORED, **changes))
     assert [event.reason for event in plan.events] == reasons
+
+
+@pytest.mark.parametrize(
+    ("routed", "is_final", "revision", "share"),
+    [
+        (10, True, "", 10),
+        (0, False, "", 10),
+        (50, False, "", 50),
+        (0, True, "", 0),
+        (0, False, "b", 0),
+    ],
+)
+def test_a_share_falls_only_once_the_gateways_have_the_route(routed, is_final, revision, share):
+    rejected = replace(STORED, phase="RolledBack", weight=0, revision=revision)
+    state = rollouts.RolloutState(
+        None, rejected, {}, True, None, share=routed, is_share_final=is_final
+    )
+    assert rollout_writes.add_observations(state, rejected, STORED).share == share
+
+
+def test_the_end_of_a_rollback_has_its_own_event():
+    rejected = replace(STORED, phase="RolledBack", weight=0)
+    owner = {**OWNER, "status": rollouts.with_progress({}, replace(rejected, served=10))}
+    (event,) = rollout_writes.add_progress(WritePlan(), owner, rejected).events
+    assert (event.type, event.reason) == ("Warning", "RolloutRolledBack")

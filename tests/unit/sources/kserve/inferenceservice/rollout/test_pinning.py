@@ -1,0 +1,231 @@
+"""The Route that the controller writes beside KServe, in each state of a rollout."""
+
+import pytest
+
+from ingressctl.api.knative import route_pins
+from ingressctl.api.kserve import rollout_holds, rollouts
+from ingressctl.api.records import replace
+from tests.unit.sources.kserve.inferenceservice.rollout.knative_objects import (
+    API,
+    CRASHED,
+    READY,
+    UNSCHEDULABLE,
+    Service,
+)
+
+ALONE, STANDBY, HALVES = {"v1": 100}, {"v1": 100, "v2": 0}, {"v1": 50, "v2": 50}
+REJECTED = {"phase": "RolledBack", "weight": 0}
+ROUTE, KNATIVE_SERVICE = ("Route", "iris-predictor"), ("Service", "iris-predictor")
+
+
+@pytest.fixture
+def service():
+    """A service whose canary `v2` serves half of the traffic."""
+    service = Service(predictor="v1")
+    service.commit(predictor="v2")
+    assert service.settle() == STANDBY
+    service.store(held=False, weight=50, started="v2")
+    assert service.settle() == HALVES
+    assert (service.state.wait, service.state.share) == (None, 50)
+    return service
+
+
+def get_reason(service):
+    return service.state.wait and service.state.wait.reason
+
+
+@pytest.mark.parametrize(
+    ("started", "ready", "pod", "min_scale", "reason"),
+    [
+        ("v2", "True", CRASHED, "1", "Crashed"),
+        ("v2", "True", CRASHED, "0", "Crashed"),
+        ("v2", "False", READY, "1", "Unavailable"),
+        ("v2", "True", None, "1", "Unavailable"),
+        ("v2", "True", UNSCHEDULABLE, "0", "Unavailable"),
+        ("v2", "True", None, "0", None),
+        ("v2", "True", {}, "0", None),
+        ("", "True", None, "0", "Idle"),
+        ("other", "True", None, "0", "Idle"),
+        ("", "Unknown", {}, "1", "Starting"),
+        ("", "False", UNSCHEDULABLE, "1", "Capacity"),
+    ],
+)
+def test_a_canary_has_its_share_only_while_it_can_serve(
+    service, started, ready, pod, min_scale, reason
+):
+    service.store(started=started)
+    service.set_health("v2", ready, pod, min_scale)
+    assert service.reconcile() == service.reconcile() == (ALONE if reason else HALVES)
+    assert (get_reason(service), service.state.share) == (reason, 50)
+    assert service.state.is_updated == (reason is None)
+    assert service.settle() == (STANDBY if reason else HALVES)
+
+
+@pytest.mark.parametrize("route", ["True", "Unknown", "False"])
+def test_a_rollback_waits_for_nothing(service, route):
+    service.objects[ROUTE]["status"]["conditions"] = [{"type": "Ready", "status": route}]
+    service.store(**REJECTED)
+    assert service.reconcile() == ALONE
+    assert (service.state.share, service.state.is_share_final) == (50, route == "True")
+    assert (service.settle(), service.state.share) == (ALONE, 0)
+
+
+@pytest.mark.parametrize("is_written", [False, True])
+@pytest.mark.parametrize("plan", ["", "skip: INC-1"])
+def test_the_revision_of_an_earlier_edit_is_not_the_canary(service, is_written, plan):
+    service.edit(plan, predictor="v3")
+    if is_written:
+        service.write_template("predictor", "v3")
+    assert (service.settle(), get_reason(service)) == (ALONE, "Knative" if is_written else "KServe")
+    service.commit(predictor="v3")
+    assert service.settle() == ({"v3": 100} if plan else {"v1": 100, "v3": 0})
+
+
+def test_a_skip_accepts_no_later_model(service):
+    service.edit("skip: INC-1", predictor="v3")
+    service.reconcile()
+    service.commit(predictor="v4")
+    service.reconcile()
+    assert [event.reason for event in service.outcome.events] == ["RolloutSkipUnused"]
+    assert service.settle() == {"v1": 100, "v4": 0}
+
+
+def test_a_late_write_of_an_earlier_edit_is_not_the_current_one(service):
+    service.commit(predictor="v3")
+    service.edit("skip: INC-1", predictor="v4")
+    assert (service.settle(), get_reason(service)) == (ALONE, "KServe")
+
+
+def test_a_full_quota_is_named(service):
+    service.put(
+        "v1", "ResourceQuota", "gpus", status={"hard": {"pods": "2"}, "used": {"pods": "2"}}
+    )
+    service.edit(predictor="v3")
+    assert (service.settle(), get_reason(service)) == (ALONE, "Draining")
+    service.set_health("v2", "True", None)
+    service.reconcile()
+    assert "ResourceQuota gpus (pods: 2 of 2); raise" in service.state.wait.subject
+
+
+def test_a_wait_for_the_pods_of_an_earlier_canary_does_not_time_out(service):
+    service.commit(predictor="v3")
+    service.set_health("v3", "False", UNSCHEDULABLE)
+    service.settle()
+    assert (get_reason(service), service.state.wait.times_out) == ("Draining", False)
+
+
+def test_tags_keep_a_rejected_revision_until_the_spec_changes(service):
+    def get_tags():
+        service.settle()
+        targets = route_pins.list_targets(service.objects[ROUTE])
+        return {item["tag"]: item["revisionName"] for item in targets if "tag" in item}
+
+    assert get_tags() == {}
+    service.put(API, *KNATIVE_SERVICE, spec={"traffic": [{"percent": 100, "tag": "latest"}]})
+    service.store(**REJECTED)
+    assert get_tags() == {"prev": "v1", "latest": "v2"}
+    service.edit(predictor="v1")
+    assert get_tags() == {"prev": "v1", "latest": "v1"}
+
+
+@pytest.mark.parametrize(
+    ("changes", "shares", "reason"),
+    [
+        ({}, HALVES, "Stable"),
+        ({"step": 2, "weight": 100}, {"v2": 100}, None),
+        ({"shortcut": "Accepted", "next_stable": "v2"}, {"v2": 100}, None),
+    ],
+)
+def test_a_dead_stable_revision_blocks_only_a_split(service, changes, shares, reason):
+    service.set_health("v1", "False", CRASHED)
+    service.store(**changes)
+    assert (service.settle(), get_reason(service)) == (shares, reason)
+
+
+def test_an_accepted_model_is_promoted_only_once_it_can_serve(service):
+    service.edit("skip: INC-1")
+    service.set_health("v2", "True", CRASHED)
+    assert service.settle() == STANDBY
+    service.set_health("v2", "True", READY)
+    assert service.settle() == {"v2": 100}
+    assert route_pins.get_stable(service.objects[KNATIVE_SERVICE]) == "v2"
+
+
+def test_gates_without_prometheus_give_no_share(service):
+    service.settings = replace(service.settings, lacks_prometheus=True)
+    service.edit("gates: [{name: errors, query: up, max: 1}]")
+    assert (service.settle(), get_reason(service)) == (STANDBY, "Configuration")
+    assert not service.state.is_updated
+
+
+def test_another_digest_is_another_model():
+    service = Service(predictor="v1")
+    for name in ("v1", "moved"):
+        status = {**READY, "actualReplicas": 1, "containerStatuses": [{"imageDigest": f"m@{name}"}]}
+        service.put(
+            API, "Revision", name, spec=service.objects["Revision", "v1"]["spec"], status=status
+        )
+    service.put(API, *KNATIVE_SERVICE, status={"latestCreatedRevisionName": "moved"})
+    assert service.settle() == {"v1": 100, "moved": 0}
+
+
+@pytest.mark.parametrize(("has_started", "phase"), [(True, "RolledBack"), (False, "Progressing")])
+def test_an_edit_retries_only_a_model_that_never_started(service, has_started, phase):
+    service.store(**REJECTED, unstarted_spec="" if has_started else service.state.spec_hash)
+    assert service.settle() == ALONE
+    service.obj["spec"]["predictor"]["nodeSelector"] = {"pool": "large"}
+    service.settle()
+    assert service.state.progress.phase == phase
+
+
+def test_a_transformer_is_released_together_with_its_model():
+    service = Service(predictor="v1", transformer="t1")
+    service.commit(predictor="v2", transformer="t2")
+    assert service.settle() == STANDBY | {"t1": 100, "t2": 0}
+    service.store(**REJECTED)
+    assert service.settle() == {"v1": 100, "t1": 100}
+    service.edit("skip: INC-1")
+    service.set_health("t2", "Unknown", {})
+    assert (service.settle(), get_reason(service)) == (STANDBY | {"t1": 100, "t2": 0}, "Component")
+    service.set_health("t2", "True", READY)
+    assert service.reconcile() == {"v2": 100, "t2": 100}
+    service.commit(transformer="t3")
+    assert service.settle() == {"v2": 100, "t3": 100}
+
+
+@pytest.mark.parametrize(("followers", "stable"), [({}, "v2"), ({"transformer": "t2"}, "v1")])
+def test_an_overtaken_fix_serves_first_unless_it_needs_its_transformer(followers, stable):
+    service = Service(predictor="v1", transformer="t1")
+    service.commit("skip: INC-1", predictor="v2", **followers)
+    service.set_health("v2", "Unknown", {})
+    service.settle()
+    service.commit(predictor="v3")
+    service.settle()
+    service.set_health("v2", "True", READY)
+    assert {name for name, share in service.settle().items() if share} == {stable, "t1"}
+
+
+def test_a_restore_without_the_status_and_the_pin_keeps_the_rejection(service):
+    service.store(**REJECTED)
+    service.settle()
+    del service.obj["status"], service.objects[ROUTE]
+    service.put(API, *ROUTE, spec={"traffic": [{"percent": 100}]})
+    assert (service.reconcile(), service.state.progress.phase) == (ALONE, "RolledBack")
+
+
+def test_a_removed_plan_keeps_its_pin_until_the_model_is_replaced(service):
+    def settle_without_plan():
+        annotations = service.obj["metadata"]["annotations"]
+        plan = annotations.pop(rollouts.PLAN_ANNOTATION)
+        service.settle()
+        service.obj["metadata"]["annotations"][rollouts.PLAN_ANNOTATION] = plan
+        return [route_pins.get_stable(service.objects[key]) for key in (ROUTE, KNATIVE_SERVICE)]
+
+    assert (settle_without_plan(), service.get_shares()) == (["v1", "v1"], ALONE)
+    service.edit(predictor="v3")
+    assert settle_without_plan() == ["v1", "v1"]
+    service.commit(predictor="v3")
+    assert settle_without_plan() == ["", ""]
+    assert service.obj["status"] == {
+        "components": {"predictor": {rollout_holds.STABLE_FIELD: "v1"}}
+    }

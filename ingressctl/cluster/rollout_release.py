@@ -1,33 +1,46 @@
 """Hand the traffic of services with a rollout plan back to KServe, once no controller steers it.
 
-A field left at 0 would keep every later model from serving, and one that is removed gives the
-latest revision all traffic. So it is removed only where that revision is an accepted one.
+A pin or a hold that stays keeps every later model from serving, and removing it gives the latest
+revision all traffic. So where that revision is not accepted, the service ends with a hold at 0.
 """
 
 from __future__ import annotations
 
 import asyncio
-from collections.abc import Collection
+import time
+from collections.abc import Callable, Collection, Sequence
 from functools import partial
 
-from ingressctl.api.formats.mappings import get_mapping, list_items
+from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.formats.selectors import Selector
-from ingressctl.api.kserve import inferenceservices, rollout_holds
+from ingressctl.api.knative import route_pins
+from ingressctl.api.kserve import (
+    inferenceservices,
+    pin_handover,
+    rollout_holds,
+    rollouts,
+    route_labels,
+)
+from ingressctl.api.kserve.pin_handover import Pinned
+from ingressctl.api.kserve.rollout_holds import PERCENT_FIELD
 from ingressctl.api.records import Record
-from ingressctl.api.refs import Raw, Ref, labels_of, ref_of
+from ingressctl.api.refs import Kind, Raw, Ref, is_terminating, labels_of, ref_of
+from ingressctl.api.traffic import FULL_PERCENT
 from ingressctl.cluster.client import api_errors, codec, object_patch, retries
 from ingressctl.cluster.client.api_errors import ApiStatusError
-from ingressctl.cluster.client.rest import RestClient, get_if_exists
+from ingressctl.cluster.client.rest import MERGE_PATCH, RestClient, get_if_exists
 from ingressctl.cluster.telemetry.events import EventRecorder
-from ingressctl.core.kinds import KNATIVE_REVISION
+from ingressctl.cluster.webhook import pin_configurations
+from ingressctl.cluster.webhook.pin_configurations import PinConfiguration
+from ingressctl.core.kinds import KNATIVE_REVISION, KNATIVE_ROUTE, KNATIVE_SERVICE
 from ingressctl.core.results.outcome import Event
 from ingressctl.reconcile.resources import kinds
 
 MANAGER = "ingressctl-release"
 MAX_CONCURRENT_SERVICES = 8
-
-_CONFIGURATIONS = "/apis/admissionregistration.k8s.io/v1/mutatingwebhookconfigurations"
-_WEBHOOK = "rollouts.ingressctl.dev"
+POLL_SECONDS = 1.0
+TIMEOUT_SECONDS = 40.0
+"""How long to wait while no service advances. The hook's four attempts fit in Helm's timeout."""
 
 
 class Release(Record):
@@ -38,65 +51,196 @@ class Release(Record):
     has_failed: bool = False
 
 
+class _BlockedError(Exception):
+    """A pin cannot be removed safely."""
+
+
 async def is_installed(client: RestClient, configuration: str) -> bool:
     """Return whether a webhook configuration still has the webhook for rollouts."""
-    stored = await get_if_exists(client, f"{_CONFIGURATIONS}/{configuration}")
-    return any(webhook.get("name") == _WEBHOOK for webhook in list_items(stored, "webhooks"))
+    stored = await get_if_exists(client, f"{pin_configurations.PATH}/{configuration}")
+    return pin_configurations.runs_rollouts(stored or {})
 
 
 async def release_all(
-    client: RestClient, namespaces: Collection[str], selector: Selector
+    client: RestClient,
+    namespaces: Collection[str],
+    selector: Selector,
+    configurations: Sequence[PinConfiguration] = (),
 ) -> list[Release]:
     """Release every held service. Raises ApiStatusError or TransportError if a list fails."""
-    held = [
-        obj
-        for namespace in namespaces or ("",)
-        for obj in await _list_services(client, namespace)
-        if selector.selects(labels_of(obj)) and rollout_holds.find_held_component(obj)
-    ]
-    recorder = EventRecorder(client, controller=MANAGER, instance=MANAGER, may_write=lambda: True)
-    slots = asyncio.Semaphore(MAX_CONCURRENT_SERVICES)
-
-    async def release_one(obj: Raw) -> Release:
-        async with slots:
-            try:
-                problem = await _release(client, obj)
-            except ApiStatusError as error:
-                is_deleted = error.status == api_errors.NOT_FOUND
-                return Release(ref_of(obj), "" if is_deleted else error.message, not is_deleted)
-            if problem:
-                await recorder.write(obj, Event("Warning", "RolloutStranded", problem))
-            return Release(ref_of(obj), problem)
-
-    return await asyncio.gather(*map(release_one, held))
+    pins, releaser = await _list_pins(client, namespaces), _Releaser(client)
+    releases = []
+    for obj in await _list(client, inferenceservices.KIND, namespaces):
+        names = pins.get(ref_of(obj), set())
+        owners = [item for item in configurations if item.runs_rollouts and item.covers(obj)]
+        is_stranded = not owners and rollout_holds.find_held_component(obj)
+        if selector.selects(labels_of(obj)) and (names or is_stranded):
+            releases.append(releaser.release(obj, names, owners))
+    return await asyncio.gather(*releases)
 
 
-async def _list_services(client: RestClient, namespace: str) -> list[Raw]:
-    path = _get_path(Ref(*inferenceservices.KIND, namespace, "")).removesuffix("/")
-    try:
-        pages = client.list_pages(path, codec.decode_object, retry=retries.send)
-        return [obj async for page, _ in pages for obj in page]
-    except ApiStatusError as error:
-        if error.status == api_errors.NOT_FOUND:  # KServe was uninstalled first
-            return []
-        raise
+async def delete_if_unused(client: RestClient, configuration: PinConfiguration) -> bool:
+    """Delete a webhook configuration unless its release has a pin left, and return which."""
+    pins = await _list_pins(client, configuration.namespaces)
+    services = await _list(client, inferenceservices.KIND, configuration.namespaces) if pins else []
+    if pins.keys() - {ref_of(obj) for obj in services if not configuration.covers(obj)}:
+        return False
+    await client.send("DELETE", f"{pin_configurations.PATH}/{configuration.name}")
+    return True
 
 
-async def _release(client: RestClient, obj: Raw) -> str:
-    """Remove the field or set it to 0, and return why it is 0, or ""."""
-    ref, component = ref_of(obj), rollout_holds.find_held_component(obj)
-    name = get_mapping(obj, "status", "components", component).get(rollout_holds.STABLE_FIELD)
-    path = _get_path(Ref(*KNATIVE_REVISION, ref.namespace, str(name)))
-    stable = await get_if_exists(client, path) if name else None
-    transform = partial(rollout_holds.release, component=component, stable=stable or {})
-    stored = await object_patch.patch(client, _get_path(ref), transform, manager=MANAGER)
-    if not rollout_holds.is_held(stored, component):
+class _Releaser:
+    """Releases services concurrently. One that waits for KServe delays no other."""
+
+    def __init__(self, client: RestClient) -> None:
+        self._client = client
+        self._recorder = EventRecorder(
+            client, controller=MANAGER, instance=MANAGER, may_write=lambda: True
+        )
+        self._slots = asyncio.Semaphore(MAX_CONCURRENT_SERVICES)
+        self._advanced_at = time.monotonic()
+
+    async def release(
+        self, obj: Raw, pins: Collection[str], owners: Sequence[PinConfiguration]
+    ) -> Release:
+        """Release a service. `pins` names its pinned Routes, and `owners` run its plan."""
+        ref = ref_of(obj)
+        if any(owner.pins_routes for owner in owners):
+            problem = "a controller still runs its plan; uninstall that first, or remove the plan"
+            return Release(ref, problem, has_failed=True)
+        prefix = "its Route stays pinned, so no new model gets traffic: " if pins else ""
+        try:
+            held = await (self._unpin(ref, pins, bool(owners)) if pins else self._end_hold(obj))
+            result = Release(ref, _describe_holds(held))
+        except _BlockedError as error:
+            result = Release(ref, f"{prefix}{error}", has_failed=True)
+        except ApiStatusError as error:
+            if error.status == api_errors.NOT_FOUND and not await self._get(ref):
+                return Release(ref)
+            result = Release(ref, prefix + error.message, has_failed=True)
+        if result.problem:
+            await self._recorder.write(obj, Event("Warning", "RolloutStranded", result.problem))
+        return result
+
+    async def _end_hold(self, obj: Raw) -> Collection[str]:
+        """Remove the field of 0.8.0 or set it to 0, and return the components that stay held."""
+        ref, component = ref_of(obj), rollout_holds.find_held_component(obj)
+        name = rollout_holds.get_stable(obj, component)
+        async with self._slots:
+            stable = await self._get(Ref(*KNATIVE_REVISION, ref.namespace, name)) if name else {}
+            stored = await self._edit(
+                ref, lambda now: rollout_holds.release(now, component, stable)
+            )
+        return [component] if rollout_holds.is_held(stored, component) else []
+
+    async def _unpin(self, ref: Ref, pins: Collection[str], is_steered: bool) -> Collection[str]:
+        """Remove a service's pins, and return the components whose hold the user must remove."""
+        async with self._slots:
+            obj = await self._client.get(_get_path(ref))
+            components = await self._read_components(ref, pins)
+            used = [item for item in components if get_mapping(obj, "spec", item.name)]
+            held = pin_handover.select_held(obj, used)
+            await self._hold(ref, used, held)
+        await self._wait(ref, [ref_of(item.service).name for item in used], held, is_steered)
+        async with self._slots:
+            await self._edit(ref, partial(pin_handover.downgrade_progress, held=held), "/status")
+            for item in components:  # Knative would copy the annotation back to the Route
+                await self._merge(item.service, rollout_holds.build_copy(None, None))
+                await self._merge(item.route, rollout_holds.build_copy(None, None))
+        plan = rollouts.read_plan(obj)
+        return held - {plan.component} if plan and is_steered else held
+
+    async def _hold(self, ref: Ref, components: Sequence[Pinned], held: frozenset[str]) -> None:
+        """Take the share from the unaccepted revisions, and then ask KServe for the same split."""
+        unaccepted = [item for item in components if item.name in held]
+        for item in unaccepted:
+            tags = route_pins.list_tags(item.route)
+            traffic = route_pins.build_targets(item.stable, FULL_PERCENT, tags)
+            await self._merge(item.route, {"spec": {"traffic": traffic}})
+        if not all(item.can_be_held for item in unaccepted):
+            raise _BlockedError(
+                f"its name is too long for the host that {PERCENT_FIELD} adds; install ingressctl "
+                "again, and leave once the model in the spec is an accepted one"
+            )
+        await self._edit(
+            ref, lambda obj: pin_handover.correct_status(obj, components, held), "/status"
+        )
+        await self._edit(ref, lambda obj: pin_handover.set_holds(obj, components, held))
+
+    async def _wait(
+        self, ref: Ref, pins: Collection[str], held: frozenset[str], is_steered: bool
+    ) -> None:
+        while True:
+            async with self._slots:
+                waits = [
+                    pin_handover.find_wait(item, is_held=item.name in held, is_steered=is_steered)
+                    for item in await self._read_components(ref, pins)
+                ]
+            if not any(waits):
+                return
+            if time.monotonic() - self._advanced_at >= TIMEOUT_SECONDS:
+                raise _BlockedError(next(filter(None, waits)))
+            await asyncio.sleep(POLL_SECONDS)
+
+    async def _read_components(self, owner: Ref, pins: Collection[str]) -> list[Pinned]:
+        """Return the predictor last, as a second run needs its pin to judge the others."""
+        found = []
+        for name in sorted(pins):
+            service = await self._get(Ref(*KNATIVE_SERVICE, owner.namespace, name))
+            route = await self._get(Ref(*KNATIVE_ROUTE, owner.namespace, name))
+            found.append(Pinned(labels_of(service).get("component", ""), service, route))
+        pinned = (item for item in found if item.service and item.stable)
+        return sorted(pinned, key=lambda item: item.name == "predictor")
+
+    async def _get(self, ref: Ref) -> Raw:
+        return await retries.send(partial(get_if_exists, self._client, _get_path(ref))) or {}
+
+    async def _edit(self, ref: Ref, transform: Callable[[Raw], Raw], subresource: str = "") -> Raw:
+        path = _get_path(ref) + subresource
+        stored = await object_patch.patch(self._client, path, transform, manager=MANAGER)
+        self._advanced_at = time.monotonic()
+        return stored
+
+    async def _merge(self, obj: Raw, body: Raw) -> None:
+        if obj:
+            path, query = _get_path(ref_of(obj)), {"fieldManager": MANAGER}
+            await retries.send(partial(self._client.send, "PATCH", path, query, body, MERGE_PATCH))
+
+
+def _describe_holds(components: Collection[str]) -> str:
+    if not components:
         return ""
+    names = sorted(components)
+    fields = " and ".join(f"spec.{name}.{PERCENT_FIELD}" for name in names)
     return (
-        f"the latest revision of the {component} was not accepted, so it and every later one stay "
-        f"at 0%; put a good model in the manifest, and once that is ready, remove "
-        f"spec.{component}.{rollout_holds.PERCENT_FIELD}"
+        f"the latest revision of the {' and the '.join(names)} was not accepted, so it and every "
+        "later one stay at 0%; put a good model in the manifest, and once that is ready, "
+        f"remove {fields}"
     )
+
+
+async def _list_pins(client: RestClient, namespaces: Collection[str]) -> dict[Ref, set[str]]:
+    """Return the names of each InferenceService's pinned Knative Services and Routes."""
+    pins: dict[Ref, set[str]] = {}
+    for kind in (KNATIVE_SERVICE, KNATIVE_ROUTE):
+        for obj in await _list(client, kind, namespaces):
+            owner = route_labels.find_owner(obj)
+            if owner and route_pins.get_stable(obj) and not is_terminating(obj):
+                pins.setdefault(owner, set()).add(ref_of(obj).name)
+    return pins
+
+
+async def _list(client: RestClient, kind: Kind, namespaces: Collection[str]) -> list[Raw]:
+    found: list[Raw] = []
+    try:
+        for namespace in namespaces or ("",):
+            path = _get_path(Ref(*kind, namespace, "")).removesuffix("/")
+            async for page, _ in client.list_pages(path, codec.decode_object, retry=retries.send):
+                found += page
+    except ApiStatusError as error:
+        if error.status != api_errors.NOT_FOUND:  # KServe or Knative was uninstalled first
+            raise
+    return found
 
 
 def _get_path(ref: Ref) -> str:

@@ -434,16 +434,16 @@ SERVICE_STRANDED = define(
     "error",
     "service stranded without its rollout controller",
     "new models of the {component} get only {percent}% of the traffic, because "
-    "canaryTrafficPercent was set for a rollout plan that no controller runs",
+    "{cause} for a rollout plan that no controller runs",
     "{remedy}",
 )
-"""Cause: Beside KServe in Knative mode, a plan keeps `canaryTrafficPercent` at 0, and the
-controller promotes each accepted model. Without the controller or the plan, the field stays, so the
-service is Ready while an old model keeps serving.
+"""Cause: Beside KServe in Knative mode, a plan pins Knative's Route, and the controller promotes
+each accepted model. Without the controller or the plan, the pin stays, and an old model keeps
+serving. So does a `canaryTrafficPercent` of 0 that `release-rollouts` or 0.8.0 has set.
 
-Example: ingressctl was rolled back to 0.7.0, or its objects were deleted without Helm's hooks.
+Example: ingressctl was rolled back to 0.8.0, or its objects were deleted without Helm's hooks.
 
-Fix: Install ingressctl with rollouts again, or remove the field as the `help` line says. That gives
+Fix: Install ingressctl with rollouts again, or follow the `help` line. Removing the field gives
 all traffic to the latest revision, so first replace a model that was rolled back.
 """
 

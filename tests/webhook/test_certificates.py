@@ -52,6 +52,18 @@ async def test_every_replica_is_trusted_once_it_is_ready(server, kubeconfig):
     assert not get_bundle(server, 1)
 
 
+@pytest.mark.parametrize("pins_routes", [True, False])
+async def test_only_rollouts_need_a_bundle_for_routes(server, kubeconfig, pins_routes):
+    kind, name = "MutatingWebhookConfiguration", "ingressctl-route-pins"
+    server.put(build_configuration() | {"kind": kind, "metadata": {"name": name}})
+    async with RestClient(KubeOptions(kubeconfig=str(kubeconfig))) as client:
+        source = certificate_sources.SecretSource(
+            client, "kserve", "ingressctl", pins_routes=pins_routes
+        )
+        await source.refresh(ServingCertificate())
+    assert ("caBundle" in server.get(kind, name, "")["webhooks"][0]["clientConfig"]) == pins_routes
+
+
 async def test_a_removed_bundle_is_restored(server, kubeconfig):
     server.put(build_configuration())
     async with running_webhooks(kubeconfig):

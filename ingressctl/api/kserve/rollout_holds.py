@@ -148,6 +148,7 @@ def release(obj: Raw, component: str, stable: Raw) -> Raw:
     stamp, status = get_stamp(obj, component), get_mapping(obj, "status", "components", component)
     is_latest = get_text(stable, "metadata", "name") == status.get("latestCreatedRevision")
     has_stamp = get_text(stable, "metadata", "annotations", STAMP_ANNOTATION) == stamp
+    has_stamp &= bool(stamp) or rollouts.read_progress(obj) is None
     is_safe = (is_latest and has_stamp) or is_releasable(obj, component)
     return with_hold(obj, component, None if is_safe else 0, stamp)
 

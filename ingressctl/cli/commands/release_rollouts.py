@@ -15,6 +15,9 @@ from ingressctl.cli.output import console
 from ingressctl.cluster import rollout_release
 from ingressctl.cluster.client import api_errors, connection, rest
 from ingressctl.cluster.rollout_release import Release
+from ingressctl.cluster.webhook import pin_configurations
+from ingressctl.cluster.webhook.pin_configurations import PinConfiguration
+from ingressctl.reconcile.resources import rbac
 
 
 @dataclass(frozen=True, slots=True)
@@ -42,9 +45,9 @@ def command(
 ) -> None:
     """Hand the traffic of services with a rollout plan back to KServe.
 
-    Run it once no controller has rollouts in --write; the Helm chart does so when it is
-    uninstalled. It removes canaryTrafficPercent wherever the latest revision is an accepted one,
-    which restarts no pod. Elsewhere it sets the field to 0, and prints a warning.
+    The Helm chart runs it when it is uninstalled. Run it yourself after a helm rollback to 0.8.0
+    or earlier. It unpins each Knative Route, which restarts no pod. Where the latest revision is
+    not accepted, it first sets canaryTrafficPercent to 0, and prints a warning.
 
     Examples:
       ingressctl release-rollouts
@@ -53,10 +56,6 @@ def command(
     with diagnostics.handle_errors(output_flags):
         printer = console.Printer(output_flags)
         releases = _release(flags, connection_flags, printer)
-        printer.print_lines(f"released {item.ref}" for item in releases if not item.problem)
-        for item in releases:
-            if item.problem:
-                printer.warn(f"{item.ref}: {item.problem}")
         if failed := sum(item.has_failed for item in releases):
             problem = f"{console.pluralize(failed, 'service')} could not be updated"
             raise CommandError.of(problem, "fix the cause and run the command again")
@@ -74,12 +73,48 @@ def _release(
             if name and await rollout_release.is_installed(client, name):
                 printer.warn(f"nothing is released, because {name} still runs rollouts")
                 return []
-            return await rollout_release.release_all(client, flags.namespace, selector)
+            kept = await _list_configurations(client, name, printer)
+            releases = await rollout_release.release_all(client, flags.namespace, selector, kept)
+            printer.print_lines(f"released {item.ref}" for item in releases if not item.problem)
+            for item in releases:
+                if item.problem:
+                    printer.warn(f"{item.ref}: {item.problem}")
+            for configuration in kept:
+                if not configuration.pins_routes:
+                    await _delete_configuration(client, configuration, printer)
+            return releases
 
     try:
         return asyncio.run(release())
     except api_errors.ApiStatusError as error:
-        remedy = "check that you may list and patch inferenceservices, and get revisions"
+        remedy = "check that you may list inferenceservices, and Knative's services and routes"
         raise CommandError.of(f"cannot read the cluster: {error.message}", remedy) from None
     except (rest.TransportError, connection.ClusterAccessError) as error:
         raise CommandError.of(str(error), "check --kubeconfig and the network") from None
+
+
+async def _list_configurations(
+    client: rest.RestClient, name: str, printer: console.Printer
+) -> list[PinConfiguration]:
+    """A team may release its own namespace without permissions for the whole cluster."""
+    try:
+        found = await pin_configurations.list_all(client)
+    except api_errors.ApiStatusError as error:
+        if error.status != api_errors.FORBIDDEN:
+            raise
+        printer.warn(f"the webhook for Routes is not deleted: {error.message}")
+        return []
+    return [item for item in found if not name or item.name == name + rbac.ROUTE_PINS_SUFFIX]
+
+
+async def _delete_configuration(
+    client: rest.RestClient, configuration: PinConfiguration, printer: console.Printer
+) -> None:
+    subject = f"MutatingWebhookConfiguration {configuration.name}"
+    try:
+        if await rollout_release.delete_if_unused(client, configuration):
+            printer.print_lines([f"deleted {subject}"])
+        else:
+            printer.warn(f"{subject} stays, because it keeps the remaining Routes pinned")
+    except api_errors.ApiStatusError as error:
+        printer.warn(f"{subject} is not deleted: {error.message}")

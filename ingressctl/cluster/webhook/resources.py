@@ -98,9 +98,13 @@ class ResourceWebhooks:
 
     def _warn_of_held_services(self) -> tuple[str, ...]:
         services = self._read_cache().list(inferenceservices.KIND)
-        count = sum(bool(rollout_holds.find_held_component(obj)) for obj in services)
+        count = sum(
+            any(rollout_holds.get_pinned(obj, name) for name in inferenceservices.COMPONENTS)
+            or bool(rollout_holds.find_held_component(obj))
+            for obj in services
+        )
         warning = (
-            f"without rollouts, {count} InferenceService(s) keep every new model at 0%; unless "
+            f"after this change, {count} InferenceService(s) keep every new model at 0%; unless "
             f"a Helm hook does so, run release-rollouts of ingressctl {__version__} afterwards"
         )
         return (warning,) if count else ()

@@ -7,12 +7,12 @@ import shlex
 from collections.abc import Iterator
 
 from ingressctl.api.formats.mappings import get_mapping, get_text
-from ingressctl.api.knative import names
+from ingressctl.api.knative import names, route_pins
 from ingressctl.api.kserve import rollout_holds, rollouts
-from ingressctl.api.kserve.inferenceservices import InferenceService
+from ingressctl.api.kserve.inferenceservices import COMPONENTS, InferenceService
 from ingressctl.api.kserve.rollout_holds import PERCENT_FIELD, STABLE_FIELD
-from ingressctl.api.refs import uid_of
-from ingressctl.core.kinds import DEPLOYMENT
+from ingressctl.api.refs import Ref, annotations_of, uid_of
+from ingressctl.core.kinds import DEPLOYMENT, KNATIVE_ROUTE, KNATIVE_SERVICE
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.source.permissions import ROLLOUTS, WORKLOADS, WRITES
 from ingressctl.finding_codes import codes
@@ -20,9 +20,14 @@ from ingressctl.sources.kserve.checks.context import KServeContext
 
 
 def check(context: KServeContext) -> Iterator[Finding]:
-    """Check the services that a cluster stores. A manifest has no hold."""
+    """Check the services that a cluster stores. A manifest has no pin or hold."""
     for service in context.services:
-        component = rollout_holds.find_held_component(service.raw) if uid_of(service.raw) else ""
+        if not uid_of(service.raw):
+            continue
+        if pinned := _find_pinned(service, context):
+            yield from _check_pin(service, pinned, context)
+            continue
+        component = rollout_holds.find_held_component(service.raw)
         if component and _is_stranded(service, component, context):
             yield Finding.of(
                 codes.SERVICE_STRANDED,
@@ -30,8 +35,46 @@ def check(context: KServeContext) -> Iterator[Finding]:
                 path=f"spec.{component}.{PERCENT_FIELD}",
                 component=component,
                 percent=rollout_holds.get_percent(service.raw, component),
+                cause=f"{PERCENT_FIELD} was set",
                 remedy=_suggest_release(service, component),
             )
+
+
+def _find_pinned(service: InferenceService, context: KServeContext) -> str:
+    """Return the first component with a pin, or "". A missing Route would be created with one."""
+    for component in COMPONENTS:
+        route, parent = (
+            context.base.get(Ref(*kind, service.namespace, service.object_name(component)))
+            for kind in (KNATIVE_ROUTE, KNATIVE_SERVICE)
+        )
+        is_pinned = route_pins.is_pinned(route) if route else route_pins.get_stable(parent or {})
+        if is_pinned:
+            return component
+    return ""
+
+
+def _check_pin(
+    service: InferenceService, component: str, context: KServeContext
+) -> Iterator[Finding]:
+    stored = context.base.get(service.ref) or service.raw
+    progress = rollouts.read_progress(stored)
+    is_downgraded = progress and progress.kserve and not progress.kserve.edit
+    if is_downgraded or ROLLOUTS not in _list_parts(service.namespace, context):
+        command = shlex.join(("ingressctl", "release-rollouts", "-n", service.namespace))
+        remedy = f"to hand the traffic back to KServe, run: {command}"
+    elif rollouts.PLAN_ANNOTATION in annotations_of(stored) or (progress and progress.is_accepted):
+        return
+    else:
+        remedy = "add the plan again, or replace the model that it has not accepted"
+    yield Finding.of(
+        codes.SERVICE_STRANDED,
+        service.ref,
+        path=f"spec.{component}",
+        component=component,
+        percent=0,
+        cause="its Route is pinned",
+        remedy=remedy,
+    )
 
 
 def _is_stranded(service: InferenceService, component: str, context: KServeContext) -> bool:
@@ -40,19 +83,28 @@ def _is_stranded(service: InferenceService, component: str, context: KServeConte
         return False
     plan = rollouts.read_plan(service.raw)
     is_planned = plan is not None and component == plan.component
-    return not (is_planned and _runs_plans(service.namespace, context))
+    return not (is_planned and _list_parts(service.namespace, context))
 
 
-def _runs_plans(namespace: str, context: KServeContext) -> bool:
-    """The cluster's Deployments are better evidence than the flags, if the user may list them."""
+def _list_parts(namespace: str, context: KServeContext) -> set[str]:
+    """Return the parts of --write that run plans in a namespace.
+
+    The cluster's Deployments are better evidence than the flags, if the user may list them.
+    """
     settings, installation = context.settings, context.installation
     if installation is None or DEPLOYMENT not in settings.listed:
-        return settings.controller.drives_revisions or settings.manages_workloads
-    return any(
-        WRITES in controller.features and not controller.features.isdisjoint((ROLLOUTS, WORKLOADS))
+        flags = {
+            ROLLOUTS: settings.controller.drives_revisions,
+            WORKLOADS: settings.manages_workloads,
+        }
+        return {part for part, is_on in flags.items() if is_on}
+    return {
+        part
         for controller in installation.controllers
         if not controller.namespaces or namespace in controller.namespaces
-    )
+        for part in (ROLLOUTS, WORKLOADS)
+        if controller.features >= {WRITES, part}
+    }
 
 
 def _suggest_release(service: InferenceService, component: str) -> str:
@@ -72,7 +124,12 @@ def _suggest_release(service: InferenceService, component: str) -> str:
     wait = shlex.join(
         ("kubectl", "wait", "isvc", service.name, *namespace, is_ready, "--timeout=1h")
     )
-    return (
+    followers = "".join(
+        f"The {other} is at 0% too; if it changed with the model, release both in one patch. "
+        for other in COMPONENTS
+        if other != component and rollout_holds.get_percent(service.raw, other) == 0
+    )
+    return followers + (
         f"{latest} was never promoted, and may have a rejected model. If it is ready and should "
         f"serve, run only the patch. Otherwise restore the model of {stable} with kubectl apply, "
         f"not replace, and then run: {wait} && {release}"

@@ -26,17 +26,18 @@ metadata:
     {{- toYaml $annotations | nindent 4 }}
 {{- $rules := list
   (dict "apiGroups" (list "serving.kserve.io") "resources" (list "inferenceservices") "verbs" (list "get" "list" "patch"))
+  (dict "apiGroups" (list "serving.kserve.io") "resources" (list "inferenceservices/status") "verbs" (list "get" "patch"))
+  (dict "apiGroups" (list "serving.knative.dev") "resources" (list "routes" "services") "verbs" (list "get" "list" "patch"))
   (dict "apiGroups" (list "serving.knative.dev") "resources" (list "revisions") "verbs" (list "get"))
   (dict "apiGroups" (list "events.k8s.io") "resources" (list "events") "verbs" (list "create")) }}
 {{- range .Values.namespaces | default (list "") }}
 {{ include "ingressctl.role" (merge (dict "name" (printf "%s-release-rollouts" $configuration) "namespace" . "rules" (toYaml $rules)) $role) }}
 {{- end }}
-{{- $rule := dict
-  "apiGroups" (list "admissionregistration.k8s.io")
-  "resources" (list "mutatingwebhookconfigurations")
-  "resourceNames" (list $configuration)
-  "verbs" (list "get") }}
-{{ include "ingressctl.role" (merge (dict "name" (printf "%s-release-webhook" $configuration) "namespace" "" "rules" (toYaml (list $rule))) $role) }}
+{{- $webhooks := dict "apiGroups" (list "admissionregistration.k8s.io") "resources" (list "mutatingwebhookconfigurations") }}
+{{- $rules = list
+  (merge (dict "verbs" (list "get" "list")) $webhooks)
+  (merge (dict "verbs" (list "delete") "resourceNames" (list (include "ingressctl.webhook.routePins" .))) $webhooks) }}
+{{ include "ingressctl.role" (merge (dict "name" (printf "%s-release-webhook" $configuration) "namespace" "" "rules" (toYaml $rules)) $role) }}
 ---
 apiVersion: batch/v1
 kind: Job

@@ -2,7 +2,12 @@
 apiVersion: admissionregistration.k8s.io/v1
 kind: MutatingWebhookConfiguration
 metadata:
-  {{- include "ingressctl.webhook.metadata" . | nindent 2 }}
+  {{- $metadata := include "ingressctl.webhook.metadata" . | fromYaml }}
+  {{- if has "rollouts" .Values.write }}
+  {{- /* While this is set, release-rollouts leaves the pins alone. */}}
+  {{- $metadata = merge $metadata (dict "annotations" (dict "ingressctl.dev/pins-routes" "true")) }}
+  {{- end }}
+  {{- toYaml $metadata | nindent 2 }}
 webhooks:
 {{- include "ingressctl.webhook.resources" (dict "root" . "path" "/mutate") }}
 {{- if has "rollouts" .Values.write }}

@@ -3,7 +3,7 @@ Keep the traffic of the Routes that a rollout plan has pinned. A webhook that fa
 this configuration outlives an uninstall or a rollback, until release-rollouts deletes it.
 */}}
 {{- if and (include "ingressctl.webhook.enabled" .) (has "rollouts" .Values.write) }}
-{{- $metadata := dict "name" (include "ingressctl.webhook.routePins" .) "annotations" (dict "helm.sh/resource-policy" "keep") }}
+{{- $metadata := dict "name" (include "ingressctl.webhook.routePins" .) "annotations" (dict "helm.sh/resource-policy" "keep" "argocd.argoproj.io/sync-options" "Prune=false") }}
 {{- with .Values.selector }}
 {{- $_ := set $metadata.annotations "ingressctl.dev/selector" . }}
 {{- end }}

@@ -1,0 +1,135 @@
+"""Decide how KServe takes over the traffic of a service whose Routes are pinned.
+
+Without its pin, a Route gets the traffic of its Knative Service. So a component whose latest
+revision is not accepted first needs a hold (`rollout_holds`), which KServe must have applied.
+The Knative objects are the evidence, because an earlier release erases the pins from the progress.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from ingressctl.api import dns
+from ingressctl.api.formats.mappings import get_text
+from ingressctl.api.formats.merge_patch import apply_merge_patch
+from ingressctl.api.knative import route_pins
+from ingressctl.api.kserve import rollout_holds, rollouts
+from ingressctl.api.kserve.inferenceservices import PREVIOUS_TAG
+from ingressctl.api.records import Record, replace
+from ingressctl.api.refs import Raw, ref_of
+
+
+class Pinned(Record):
+    """A component, with its Knative Service and its Route. The Route is empty if missing."""
+
+    name: str
+    service: Raw
+    route: Raw
+
+    @property
+    def stable(self) -> str:
+        """The pinned revision."""
+        return route_pins.get_stable(self.route) or route_pins.get_stable(self.service)
+
+    @property
+    def latest(self) -> str:
+        """The revision that was created last."""
+        return get_text(self.service, "status", "latestCreatedRevisionName")
+
+    @property
+    def has_abandoned_revision(self) -> bool:
+        """Whether Knative would route to a third revision until the latest one is ready."""
+        ready = get_text(self.service, "status", "latestReadyRevisionName")
+        return ready not in (self.stable, self.latest)
+
+    @property
+    def can_be_held(self) -> bool:
+        """Whether the host that KServe adds for a hold is valid. If not, the Route would fail."""
+        label = get_text(self.route, "status", "url").partition("//")[2].partition(".")[0]
+        return len(f"{PREVIOUS_TAG}-{label or ref_of(self.service).name}") <= dns.LABEL_LIMIT
+
+
+def select_held(obj: Raw, components: Sequence[Pinned]) -> frozenset[str]:
+    """Return the components whose latest revision must get no traffic."""
+    progress = rollouts.read_progress(obj)
+    if progress is None or progress.kserve is None:
+        return frozenset(item.name for item in components if item.latest != item.stable)
+    observed = progress.kserve
+    changed = {item.name for item in components if item.latest != item.stable}
+    changed.update(name for name, pin in observed.pins.items() if pin.is_waiting)
+    if rollout_holds.read_current_progress(obj, progress.canary) is None:
+        names = frozenset(item.name for item in components)
+        at_zero = {name for name in names if rollout_holds.get_percent(obj, name) == 0}
+        # Unless an earlier run has made that edit, any component may have a new model.
+        is_own_edit = observed.has_hold and progress.canary in at_zero
+        return frozenset(at_zero | changed) if is_own_edit else names
+    is_accepted = progress.is_accepted and any(
+        item.latest == observed.revision for item in components
+    )
+    # KServe would switch each component of a pair as soon as it is ready.
+    is_pair = progress.canary in changed and len(changed) > 1
+    if is_pair or not is_accepted:
+        return frozenset((progress.canary, *changed))
+    return frozenset(item.name for item in components if item.has_abandoned_revision)
+
+
+def correct_status(obj: Raw, components: Sequence[Pinned], held: frozenset[str]) -> Raw:
+    """Return the service with its true stable revisions, and with the coming hold as its own."""
+    for item in components:
+        obj = apply_merge_patch(obj, rollout_holds.build_stable_patch(item.name, item.stable))
+    progress = rollouts.read_progress(obj)
+    if not (progress and progress.kserve and progress.canary in held):
+        return obj
+    progress = replace(progress, kserve=replace(progress.kserve, has_hold=True))
+    return {**obj, "status": rollouts.with_progress(obj["status"], progress)}
+
+
+def set_holds(obj: Raw, components: Sequence[Pinned], held: frozenset[str]) -> Raw:
+    """Return the service with the held components at 0, and no other hold of ingressctl's."""
+    for item in components:
+        if item.name in held or rollout_holds.has_own_percent(obj, item.name):
+            stamp = rollout_holds.get_stamp(obj, item.name)
+            obj = rollout_holds.with_hold(obj, item.name, 0 if item.name in held else None, stamp)
+    return obj
+
+
+def find_wait(component: Pinned, *, is_held: bool, is_steered: bool) -> str:
+    """Return what must happen before the pin can go, or "".
+
+    If `is_steered`, a controller of 0.8.0 chooses the share of a held component.
+    """
+    stable, name = component.stable, ref_of(component.service).name
+    requested = route_pins.list_targets(component.service)
+    named = {target.get("revisionName") for target in requested} - {None}
+    if is_held:
+        is_written = named == {stable} and (is_steered or _list_serving(requested) == {stable})
+    else:
+        is_written = named <= {stable, component.latest}
+    if not is_written:
+        return (
+            f"KServe has not written revision {stable} to Knative Service {name}; check that its "
+            "controller runs, and that the namespace's quota has room for one more pod"
+        )
+    # KServe's traffic names the latest revision. If that has failed, Knative keeps the last split.
+    if is_held and _list_serving(route_pins.list_targets(component.route, "status")) - {stable}:
+        return f"Knative has not given all traffic to revision {stable}; check that it is ready"
+    return ""
+
+
+def _list_serving(targets: Sequence[Raw]) -> set[str | None]:
+    return {target.get("revisionName") for target in targets if target.get("percent")}
+
+
+def downgrade_progress(obj: Raw, held: frozenset[str]) -> Raw:
+    """Return the service with its progress in 0.8.0's form, which marks the hold as a plan's."""
+    progress = rollouts.read_progress(obj)
+    if not (progress and progress.kserve and progress.kserve.edit):
+        return obj
+    before, stamp = progress.kserve, rollout_holds.get_stamp(obj, progress.canary)
+    if progress.canary in held:
+        progress = replace(rollouts.reset_clocks(progress), served=0 if progress.weight else None)
+        if progress.is_accepted:
+            stamp = before.edit  # no spec has this stamp, so the verdict releases nothing later
+    observed = rollouts.Observed(stamp, before.revision, before.source, before.is_skipping)
+    status = rollouts.with_progress(obj["status"], replace(progress, kserve=observed))
+    return {**obj, "status": status}

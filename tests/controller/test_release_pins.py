@@ -1,0 +1,237 @@
+"""`release-rollouts` removes a pin only once KServe would keep an unaccepted model from traffic."""
+
+import asyncio
+import json
+import shlex
+
+import pytest
+
+from ingressctl.api.knative import route_pins
+from ingressctl.api.kserve import rollout_holds, rollouts, route_labels
+from ingressctl.api.kserve.rollouts import Observed, Pin, Progress
+from ingressctl.cluster import rollout_release
+from ingressctl.sources.kserve.inferenceservice.workloads import knative_traffic
+from tests.apiserver import builders
+from tests.cli.cli_runner import run
+from tests.unit.plan.installation.objects import controller
+
+pytestmark = pytest.mark.asyncio
+
+KSERVICE, ROUTE = "services.serving.knative.dev", "routes.serving.knative.dev"
+CONFIGURATION, KEPT = "MutatingWebhookConfiguration", "release-route-pins"
+WEIGHTS = {"Succeeded": 100, "Progressing": 50, "RolledBack": 0}
+
+
+class Cluster:
+    """One service whose revisions 2 are pinned, while KServe takes revisions 1 for stable."""
+
+    def __init__(self, server, kubeconfig):
+        self.server, self._kubeconfig = server, kubeconfig
+        self.add_configuration(KEPT, "route-pins")
+
+    def add_configuration(self, name, webhook, annotations=()):
+        metadata = {"name": name, "annotations": dict(annotations)}
+        header = {"apiVersion": "admissionregistration.k8s.io/v1", "kind": CONFIGURATION}
+        webhooks = [{"name": f"{webhook}.ingressctl.dev"}]
+        self.server.put({**header, "metadata": metadata, "webhooks": webhooks})
+
+    def store(self, phase, **latest):
+        """`latest` has the number of each component's latest revision."""
+        self.components = tuple(latest)
+        obj = builders.service("m")
+        obj["metadata"]["annotations"] = {
+            "serving.kserve.io/deploymentMode": "Knative",
+            rollouts.PLAN_ANNOTATION: "steps: [{weight: 50}, {weight: 100}]",
+        }
+        obj["spec"] = dict.fromkeys(latest, obj["spec"]["predictor"])
+        self.server.put(obj)
+        for name, number in latest.items():
+            share = 50 if (phase, name) == ("Progressing", "predictor") else 0
+            self._store_component(name, f"m-{name}-{number}", share)
+        observed = Observed(
+            revision=f"m-predictor-{latest['predictor']}",
+            edit=rollout_holds.identify_edit(self.service),
+            pins={name: Pin(f"m-{name}-2") for name in latest},
+        )
+        self.set_progress(Progress("predictor", phase, 1, 2, WEIGHTS[phase], kserve=observed))
+
+    def _store_component(self, component, latest, share):
+        name = f"m-{component}"
+        metadata = {
+            "name": name,
+            "namespace": "team-a",
+            "labels": {route_labels.SERVICE_LABEL: "m", "component": component},
+            "annotations": {route_pins.ANNOTATION: f"{name}-2"},
+        }
+        header = {"apiVersion": "serving.knative.dev/v1", "metadata": metadata}
+        traffic = route_pins.build_targets(f"{name}-2", 100 - share)
+        split = {"traffic": traffic + route_pins.build_targets(latest, share)}
+        spec = {"traffic": knative_traffic.build_targets(None, "", {})}
+        status = {"latestCreatedRevisionName": latest, "latestReadyRevisionName": latest}
+        self.server.put(
+            {**header, "kind": "Service", "spec": spec, "status": status},
+            {**header, "kind": "Route", "spec": split, "status": split},
+        )
+        stale = {"latestCreatedRevision": latest, rollout_holds.STABLE_FIELD: f"{name}-1"}
+        self.set_status("InferenceService", "m", {"components": {component: stale}})
+
+    @property
+    def service(self):
+        return self.server.get("InferenceService", "m")
+
+    def set_status(self, kind, name, status):
+        self.server.patch(kind, name, {"status": status}, subresource="status")
+
+    def set_progress(self, progress):
+        self.set_status("InferenceService", "m", dict(rollouts.with_progress({}, progress)))
+
+    def run_kserve(self):
+        for name, percent in self.get_percents().items():
+            stable = self.service["status"]["components"][name][rollout_holds.STABLE_FIELD]
+            traffic = knative_traffic.build_targets(percent, stable, {})
+            self.server.patch(KSERVICE, f"m-{name}", {"spec": {"traffic": traffic}})
+
+    def run_knative(self):
+        for name in self.components:
+            self.set_status(ROUTE, f"m-{name}", self.server.get(ROUTE, f"m-{name}")["spec"])
+
+    def get_percents(self):
+        return {name: rollout_holds.get_percent(self.service, name) for name in self.components}
+
+    def is_pinned(self):
+        """Return whether the pins and their webhook exist, of which none may go alone."""
+        (state,) = {
+            bool(route_pins.get_stable(self.server.get(kind, f"m-{name}")))
+            for kind in (KSERVICE, ROUTE)
+            for name in self.components
+        } | {bool(self.server.get(CONFIGURATION, KEPT, ""))}
+        return state
+
+    async def run(self, *arguments):
+        return await asyncio.to_thread(run, *arguments, "--kubeconfig", self._kubeconfig)
+
+    async def release(self, *controllers):
+        task = asyncio.create_task(self.run("release-rollouts"))
+        while not task.done():
+            await asyncio.sleep(0.01)
+            for reconcile in controllers:
+                reconcile()
+        return task.result()
+
+    async def check(self):
+        result = await self.run("check", "-o", "json")
+        assert result.out, result.err
+        found = json.loads(result.out)["findings"]
+        return [item["help"] for item in found if item["code"] == "IC7219"]
+
+
+@pytest.fixture
+def cluster(server, kubeconfig, monkeypatch):
+    monkeypatch.setattr(rollout_release, "POLL_SECONDS", 0.01)
+    return Cluster(server, kubeconfig)
+
+
+@pytest.mark.parametrize(
+    ("phase", "predictor", "transformer", "percents"),
+    [
+        ("Succeeded", 2, 2, [None, None]),
+        ("Succeeded", 2, 3, [None, None]),
+        ("Succeeded", 3, 3, [0, 0]),  # the pair has yet to be switched
+        ("Progressing", 2, 2, [0, None]),  # the new model has no Revision yet
+        ("Progressing", 3, 2, [0, None]),
+        ("RolledBack", 3, 3, [0, 0]),
+    ],
+)
+async def test_a_hold_replaces_the_pin_of_an_unaccepted_model(
+    cluster, phase, predictor, transformer, percents
+):
+    cluster.store(phase, predictor=predictor, transformer=transformer)
+    for _ in range(2):
+        result = await cluster.release(cluster.run_kserve, cluster.run_knative)
+        assert (result.code, cluster.is_pinned()) == (0, False), result.err
+        assert list(cluster.get_percents().values()) == percents
+        assert ("stay at 0%" in result.err) == (0 in percents)
+    for name in cluster.components:
+        assert rollout_holds.get_stable(cluster.service, name) == f"m-{name}-2"
+    observed = rollouts.read_progress(cluster.service).kserve
+    assert (observed.edit, observed.pins) == ("", {})
+    assert rollout_holds.has_own_percent(cluster.service, "predictor") == (0 in percents)
+
+
+async def test_an_edit_that_no_controller_has_seen_is_held(cluster):
+    cluster.store("Succeeded", predictor=2, transformer=2)
+    cluster.server.patch("InferenceService", "m", {"spec": {"predictor": {"timeout": 5}}})
+    for _ in range(2):
+        await cluster.release(cluster.run_kserve)
+        assert cluster.get_percents() == {"predictor": 0, "transformer": 0}
+
+
+@pytest.mark.parametrize("stopped", ["KServe", "Knative"])
+async def test_the_pin_stays_until_both_controllers_follow(cluster, monkeypatch, stopped):
+    monkeypatch.setattr(rollout_release, "TIMEOUT_SECONDS", 0)
+    cluster.store("Progressing", predictor=3, transformer=2)
+    await cluster.release()
+    controllers = {"KServe": cluster.run_kserve, "Knative": cluster.run_knative}
+    start = controllers.pop(stopped)
+    controllers.popitem()[1]()
+    result = await cluster.release()
+    assert (result.code, cluster.is_pinned()) == (2, True)
+    assert f"{stopped} has not" in " ".join(result.err.split())
+    targets = route_pins.list_targets(cluster.server.get(ROUTE, "m-predictor"))
+    assert targets == route_pins.build_targets("m-predictor-2", 100)
+    assert rollout_holds.has_own_percent(cluster.service, "predictor")
+
+    start()
+    assert ((await cluster.release()).code, cluster.is_pinned()) == (0, False)
+    assert cluster.get_percents() == {"predictor": 0, "transformer": None}
+
+
+async def test_a_name_too_long_for_a_hold_keeps_its_pin(cluster):
+    cluster.store("RolledBack", predictor=3)
+    cluster.set_status(ROUTE, "m-predictor", {"url": f"http://{'m' * 59}.example.com"})
+    result = await cluster.release(cluster.run_kserve)
+    assert (result.code, cluster.is_pinned()) == (2, True)
+    assert cluster.get_percents() == {"predictor": None}
+
+
+@pytest.mark.parametrize(("latest", "percent"), [(2, None), (3, 0)])
+async def test_without_progress_the_revisions_decide(cluster, latest, percent):
+    cluster.store("Succeeded", predictor=latest)
+    cluster.set_status("InferenceService", "m", {"annotations": None})
+    await cluster.release(cluster.run_kserve)
+    assert (cluster.is_pinned(), cluster.get_percents()) == (False, {"predictor": percent})
+
+
+async def test_after_a_rollback_the_earlier_controller_gets_the_true_stable_revision(cluster):
+    cluster.store("RolledBack", predictor=3)
+    cluster.add_configuration("release", "rollouts")
+    cluster.server.put(controller("--beside=kserve", "--write=rollouts"))
+    assert await cluster.check() == []
+    cluster.set_progress(Progress("predictor", "RolledBack", 1, 2, 0, kserve=Observed()))
+    assert len(await cluster.check()) == 1
+
+    result = await cluster.release(cluster.run_kserve)
+    assert (result.code, result.err, cluster.is_pinned()) == (0, "", False)
+    targets = route_pins.list_targets(cluster.server.get(KSERVICE, "m-predictor"))
+    assert [item["revisionName"] for item in targets if item["percent"]] == ["m-predictor-2"]
+    assert await cluster.check() == []
+
+
+async def test_a_running_release_keeps_its_pins(cluster):
+    cluster.store("Succeeded", predictor=2)
+    cluster.add_configuration("release", "rollouts", {"ingressctl.dev/pins-routes": "true"})
+    assert ((await cluster.release()).code, cluster.is_pinned()) == (2, True)
+
+
+async def test_only_the_pins_of_its_own_release_keep_a_webhook(cluster):
+    cluster.store("Succeeded", predictor=2)
+    cluster.add_configuration("b-route-pins", "route-pins", {"ingressctl.dev/selector": "team=b"})
+    result = await cluster.run("release-rollouts", "-n", "team-b")
+    assert (result.out, cluster.is_pinned()) == (f"deleted {CONFIGURATION} b-route-pins\n", True)
+
+
+async def test_the_remedy_of_check_removes_a_stranded_pin(cluster):
+    cluster.store("Succeeded", predictor=2)
+    (remedy,) = await cluster.check()
+    await cluster.run(*shlex.split(remedy.partition("run: ingressctl ")[2]))
+    assert (cluster.is_pinned(), await cluster.check()) == (False, [])

@@ -7,7 +7,7 @@ from typing import NamedTuple
 
 STABLE_DOWN = (
     "the stable model is down; to serve the new one unchecked, run ingressctl canary promote, or "
-    "add skip: REASON to the plan"
+    "have it in spec.predictor and add skip: REASON to the plan"
 )
 
 

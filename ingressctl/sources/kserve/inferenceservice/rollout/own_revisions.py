@@ -2,7 +2,8 @@
 
 A step is an ordinary `canaryTrafficPercent`. That gives its share to the latest *ready* revision,
 whatever has become of its pods, so a canary that cannot serve needs other targets. So does a
-transformer or explainer that changes together with the model.
+transformer or explainer that changes together with the model, and a step of 100 that can still
+fail, since a latest revision with all traffic counts as the stable one.
 """
 
 from __future__ import annotations
@@ -13,6 +14,8 @@ from ingressctl.api.formats.mappings import get_mapping, get_text
 from ingressctl.api.knative import route_pins
 from ingressctl.api.knative.route_pins import Target
 from ingressctl.api.kserve.inferenceservices import PREVIOUS_TAG
+from ingressctl.api.kserve.rollout_holds import PREVIOUS_FIELD, STABLE_FIELD
+from ingressctl.api.kserve.rollout_plans import Plan
 from ingressctl.api.kserve.rollout_waits import Wait
 from ingressctl.api.kserve.rollouts import Progress
 from ingressctl.api.records import replace
@@ -51,7 +54,23 @@ class _Component(Value, frozen=True):
     latest: Revision
 
 
-def steer(scope: ServiceScope, progress: Progress, children: Sequence[Child]) -> Steering:
+def record_promotion(scope: ServiceScope, stored: Progress | None) -> None:
+    """Make a revision stable that has passed its last step by name, even if a commit follows."""
+    if not (stored and stored.is_complete and stored.started):
+        return
+    ref = scope.build_ref(KNATIVE_SERVICE, scope.service.object_name(stored.canary))
+    targets = route_pins.list_targets(scope.reader.get(ref) or {})
+    serving = [item.get("revisionName") for item in targets if item.get("percent")]
+    stable = restored_revisions.get_stable(scope, stored.canary)
+    if serving == [stored.started] and stable not in ("", stored.started):
+        status = scope.get_component_status(stored.canary)
+        revisions = {STABLE_FIELD: stored.started, PREVIOUS_FIELD: stable}
+        scope.draft.set_component(stored.canary, {**status, **revisions})
+
+
+def steer(
+    scope: ServiceScope, plan: Plan, progress: Progress, children: Sequence[Child]
+) -> Steering:
     """`scope` has the rollout's weight, and `children` the templates of the current spec."""
     if scope.is_standard or progress.is_complete:
         return Steering(scope)
@@ -69,8 +88,11 @@ def steer(scope: ServiceScope, progress: Progress, children: Sequence[Child]) ->
         is_released = progress.is_accepted and is_ready and not progress.held
         # A lone accepted model takes over once it is ready, even if the controller is down then.
         is_automatic = progress.is_accepted and not changed and _is_latest_harmless(canary)
+        is_new = canary.latest.name != canary.stable.name
         if canary.stable.raw and not (is_ready or is_automatic):
             traffic[canary.name] = _withhold_canary(scope, canary, progress)
+        elif is_ready and is_new and _is_checked_with_all_traffic(plan, progress):
+            traffic[canary.name] = _give_all(canary)
     else:  # a preview shows the end of a start, but keeps what the controller has withheld
         is_released = progress.is_accepted
         stored = [dict(item) for item in route_pins.list_targets(canary.stored)]
@@ -114,10 +136,21 @@ def _is_latest_harmless(component: _Component) -> bool:
     return ready == component.stable.name
 
 
+def _is_checked_with_all_traffic(plan: Plan, progress: Progress) -> bool:
+    return progress.weight == FULL_PERCENT and bool(plan.gates or plan.steps[-1].pause)
+
+
+def _give_all(canary: _Component) -> list[Target]:
+    """The stable revision keeps its pods for a rollback, unless it would freeze the Route."""
+    stable = canary.stable if canary.stable.is_routable else canary.latest
+    tags = route_pins.list_tags(canary.desired)
+    return revision_traffic.split(stable.name, canary.latest.name, FULL_PERCENT, tags)
+
+
 def _withhold_canary(scope: ServiceScope, canary: _Component, progress: Progress) -> list[Target]:
-    previous = get_text(scope.get_component_status(canary.name), "previousRolledoutRevision")
+    previous = get_text(scope.get_component_status(canary.name), PREVIOUS_FIELD)
     if previous and canary.stable.name == canary.latest.name and not progress.is_accepted:
-        # At a step of 100, the canary already counts as rolled out.
+        # At a step of 100 without a pause, the canary already counts as rolled out.
         canary = replace(canary, stable=revision_state.read(scope, previous))
         restored_revisions.set_stable(scope, canary.name, previous)
     tags = (PREVIOUS_TAG,) if progress.weight < FULL_PERCENT else ()

@@ -89,6 +89,7 @@ def _decide(
     """Return the progress. Knative mode also completes the history, from the desired children."""
     if scope.is_standard:
         return decision.decide_canary(scope, plan, canary, history), history, ()
+    own_revisions.record_promotion(scope, history.progress)
     trial = replace(scope, draft=StatusDraft.of(scope.service, scope.reader))
     children = build(trial).children
     model = model_identity.identify_component(scope, canary)
@@ -122,7 +123,7 @@ def _roll_out(
         progress = replace(progress, weight=0, held=True)
 
     weighted = target.with_weight(scope.service, scope.mode, progress.canary, progress.weight)
-    steering = own_revisions.steer(replace(scope, service=weighted), progress, children)
+    steering = own_revisions.steer(replace(scope, service=weighted), plan, progress, children)
     scope = steering.scope
     outcome = build(scope)
     if outcome.errors and is_new:

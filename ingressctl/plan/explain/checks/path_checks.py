@@ -53,7 +53,8 @@ def check_path(attempt: Attempt, topology: GatewayTopology) -> Iterator[Finding]
         yield from _check_retries(hop, topology.reader)
         yield from backend_checks.check(hop, topology)
     for leaf in iter_leaves(attempt):
-        yield from timeout_order.check(leaf)
+        if not leaf.status:
+            yield from timeout_order.check(leaf)
         yield from timeout_order.check_callers(leaf, topology.reader.snapshot)
         if leaf.share and _has_mesh_policies(topology.reader):
             yield from _check_backend_policies(leaf, topology)
@@ -79,7 +80,10 @@ def _has_mesh_policies(reader: Reader) -> bool:
 
 
 def _check_retries(hop: Attempt, reader: Reader) -> Iterator[Finding]:
-    if isinstance(hop.answer, Hop) and hop.answer.rule.retries and hop.branches:
+    """Retries matter only to a request that reaches a backend, and explain no other's failure."""
+    if not (isinstance(hop.answer, Hop) and hop.answer.rule.retries and hop.branches):
+        return
+    if any(leaf.share and not leaf.status for leaf in iter_leaves(hop)):
         rule = hop.answer.rule
         yield Finding.of(
             codes.IMPLICIT_RETRIES,

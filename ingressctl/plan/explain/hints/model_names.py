@@ -31,7 +31,7 @@ def explain(
     """Compare the path that a backend receives, after all rewrites, with its model's name."""
     last = leaf.attempts[-1].answer
     found = _MODEL_PATH.match(last.path) if isinstance(last, Hop) else None
-    if found is None or leaf.service is None:
+    if found is None or leaf.service is None or leaf.status:
         return None
     if models.is_multi_model(get_mapping(service.raw, "spec", "predictor")):
         return None
@@ -41,6 +41,9 @@ def explain(
     served = by_flag or by_variable or [models.resolve_name(service.raw)]
     requested = unquote(found["name"])
     if requested in served:
+        return None
+    _, model = models.find_model_spec(get_mapping(service.raw, "spec", "predictor"))
+    if not (model or by_flag or by_variable):  # KServe passes no name to a custom predictor
         return None
     cause = f"the path names the model {requested!r}, but {service.ref} serves {served[0]!r}"
     if by_flag:

@@ -70,7 +70,7 @@ def explain_openai_path(
 ) -> Iterator[Hint]:
     """Compare the path that a Hugging Face server receives with the prefix of its OpenAI API."""
     last = leaf.attempts[-1].answer
-    received = last.path.partition("?")[0] if isinstance(last, Hop) else ""
+    received = last.path.partition("?")[0] if isinstance(last, Hop) and not leaf.status else ""
     if right := correct_openai_path(received, service.raw, snapshot):
         cause = f"{service.ref} serves this API at {right}, so it responds to {received} with 404"
         if received in request.path:

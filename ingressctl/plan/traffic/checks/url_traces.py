@@ -16,6 +16,7 @@ from ingressctl.core.settings import Settings
 from ingressctl.core.source.checks import CheckContext
 from ingressctl.finding_codes import codes
 from ingressctl.plan.checks import runner
+from ingressctl.plan.explain import symptoms
 from ingressctl.plan.explain.checks.pools import pool_checks
 from ingressctl.plan.explain.tracer import Tracer
 from ingressctl.plan.routing import predicted_routes, proxy_routes, references
@@ -56,8 +57,11 @@ _CAUSE_CODES = frozenset(
     }
 )
 """The findings of other checks that already say why an object's requests fail."""
-_SYMPTOM_CODES = frozenset({codes.REQUEST_FAILS, codes.BACKEND_NOT_IN_INPUT})
-"""The findings of a trace that are omitted if their cause is reported."""
+_SYMPTOMS = {
+    codes.REQUEST_FAILS: _CAUSE_CODES & symptoms.NO_ROUTE,
+    codes.BACKEND_NOT_IN_INPUT: _CAUSE_CODES & symptoms.SERVER_ERROR,
+}
+"""The findings of a trace that are omitted if a cause which can produce them is reported."""
 
 _PATH_CHECKS = (
     mesh_checks.check,
@@ -170,8 +174,11 @@ def _check_urls(
     urls: Iterable[TracedUrl], tracer: Tracer, context: CheckContext, known: Iterable[Finding]
 ) -> Iterator[tuple[Ref, Finding]]:
     """Yield each URL's subject with its findings, except those that the `known` ones cover."""
-    causes = [finding for finding in known if finding.code in _CAUSE_CODES and not finding.is_minor]
-    explained = {ref for finding in causes for ref in finding.refs}
+    causes = [finding for finding in known if not finding.is_minor]
+    explained = {
+        symptom: {ref for finding in causes if finding.code in possible for ref in finding.refs}
+        for symptom, possible in _SYMPTOMS.items()
+    }
     failing_subjects: set[Ref] = set()
     checker = UrlChecker(tracer, context)
     for url in urls:
@@ -181,6 +188,6 @@ def _check_urls(
                 if url.subject in failing_subjects:
                     continue
                 failing_subjects.add(url.subject)
-            if finding.code not in _SYMPTOM_CODES or explained.isdisjoint(finding.refs):
+            if explained.get(finding.code, set()).isdisjoint(finding.refs):
                 yield url.subject, finding
     yield from ((finding.refs[0], finding) for finding in checker.written.iter_findings())

@@ -31,12 +31,13 @@ def _build(api_version: str, kind: str, name: str, namespace: str, **rest: Any) 
     return {"apiVersion": api_version, "kind": kind, "metadata": metadata, **rest}
 
 
-def _build_service(number: int) -> dict[str, Any]:
+def _build_service(number: int, canary_percent: int = 10) -> dict[str, Any]:
     model = {"modelFormat": {"name": "sklearn"}, "storageUri": f"gs://models/{number}"}
     spec: dict[str, Any] = {"predictor": {"model": model}}
     mode = _MODES[number % len(_MODES)]
     if mode == "Standard" and number % 2:
-        spec["canary"] = [{"trafficPercent": 10, "predictor": {"name": "next", "model": model}}]
+        canary = {"name": "next", "model": model}
+        spec["canary"] = [{"trafficPercent": canary_percent, "predictor": canary}]
     obj = _build(
         "serving.kserve.io/v1beta1", "InferenceService", f"m{number}", NAMESPACE, spec=spec
     )
@@ -58,7 +59,7 @@ def _build_gateway(name: str, provider: str) -> dict[str, Any]:
     return _build("gateway.networking.k8s.io/v1", "Gateway", name, "gateways", spec=spec)
 
 
-def _build_manifests(provider: str, services: int) -> list[dict[str, Any]]:
+def _build_manifests(provider: str, services: int, canary_percent: int) -> list[dict[str, Any]]:
     def describe(name: str) -> str:
         features = {"supported-features": ["HTTPRouteRequestTimeout"]}
         return json.dumps([{"class": "eg", "gateway": f"gateways/{name}", **features}])
@@ -93,7 +94,7 @@ def _build_manifests(provider: str, services: int) -> list[dict[str, Any]]:
         _build("v1", "ConfigMap", "config-domain", _KNATIVE, data={"example.com": ""}),
         _build("v1", "ConfigMap", "config-istio", _KNATIVE, data=istio),
         *(_build_gateway(name, provider) for name in ("public", "local")),
-        *map(_build_service, range(services)),
+        *(_build_service(number, canary_percent) for number in range(services)),
     ]
     for number in (4, 6):
         root = {"routerType": "Sequence", "steps": [{"serviceName": f"m{number}"}]}
@@ -108,14 +109,14 @@ def _build_manifests(provider: str, services: int) -> list[dict[str, Any]]:
     return objects
 
 
-def build_dump(provider: str, services: int = len(_MODES)) -> list[Raw]:
+def build_dump(provider: str, services: int = len(_MODES), canary_percent: int = 10) -> list[Raw]:
     """Return the objects as the API server would list them once all are ready.
 
     `provider` is gateway_api or istio.
     """
     parts = frozenset({"routes", "workloads", "serving"})
     settings = Settings(provider=provider, write=parts, assume="ready")
-    written = Snapshot.of(map(_add_uids, _build_manifests(provider, services)))
+    written = Snapshot.of(map(_add_uids, _build_manifests(provider, services, canary_percent)))
     stored = (
         admission_review.review(obj, old=None, snapshot=written, settings=settings).stored
         for obj in written

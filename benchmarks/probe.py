@@ -1,6 +1,7 @@
 """Measure `probe` with its defaults on a cluster of 1,000 services in both deployment modes.
 
-The API server and the gateway are local stand-ins. Every URL is sent over HTTP and HTTPS.
+The API server and the gateway are local stand-ins. Every URL is sent over HTTP and HTTPS. The
+canaries have their tags but no traffic, since the time to sample a split depends only on --rate.
 """
 
 from __future__ import annotations
@@ -51,7 +52,7 @@ def run_command(flags: Sequence[str]) -> dict[str, float]:
 
 async def measure(launcher: Executor, folder: Path) -> dict[str, float]:
     """Serve the cluster and its gateway, and run the command in `launcher`."""
-    dump = cluster_dump.build_dump("istio", SERVICES)
+    dump = cluster_dump.build_dump("istio", SERVICES, canary_percent=0)
     objects = [obj for obj in dump if obj["kind"] != "InferenceGraph"]  # they have no URL there
     gateway = route(set(re.findall(r"[\w.-]+\.example\.(?:com|org)", json.dumps(objects))))
     authority = Authority()

@@ -5,7 +5,9 @@ from __future__ import annotations
 import asyncio
 import socket
 import ssl
-from collections.abc import Callable, Collection, Mapping, Sequence
+from collections.abc import Awaitable, Callable, Collection, Coroutine, Mapping, Sequence
+from typing import Any, TypeVar
+from weakref import WeakSet
 
 from yarl import URL
 
@@ -16,7 +18,7 @@ from ingressctl.cluster.comparison.sender import Endpoint, Sender
 from ingressctl.core.table import Request
 from ingressctl.plan.probe import observations
 from ingressctl.plan.probe.observations import Observation, Outcome, Signature
-from ingressctl.plan.probe.probes import KNATIVE_HEADERS, Probe
+from ingressctl.plan.probe.probes import KNATIVE_HEADERS, MAX_SAMPLES, Probe
 
 CONCURRENCY = 16
 """The requests in progress at each port of an address."""
@@ -25,6 +27,10 @@ MAX_SILENT = 8
 """A port is given up if this many requests fail to connect or time out before any succeeds."""
 RETRY_SECONDS = 2.0
 """A gateway may need a second to load a route that is already reported as ready."""
+MIN_RETRY_SAMPLES = 10
+"""A URL that failed must then answer this often in a row, since one of its pods may be broken."""
+
+_T = TypeVar("_T")
 
 _CONTROL_LABEL = "ingressctl-probe-no-such-host"
 _USER_AGENT = {"User-Agent": f"ingressctl-probe/{__version__}"}
@@ -46,9 +52,44 @@ class Options(Record):
     wakes: bool
 
 
+class _TrackingLoop(asyncio.SelectorEventLoop):
+    """An event loop that knows its TLS connections."""
+
+    def __init__(self) -> None:
+        super().__init__()
+        self.connections: WeakSet[asyncio.Transport] = WeakSet()
+
+    async def create_connection(self, *args: Any, **options: Any) -> Any:
+        transport, protocol = await super().create_connection(*args, **options)
+        if options.get("ssl"):
+            self.connections.add(transport)
+        return transport, protocol
+
+
+def run(requests: Coroutine[Any, Any, _T]) -> _T:
+    """Like `asyncio.run`, but leave no socket open.
+
+    aiohttp forgets a TLS connection once it starts to close it, although the socket stays open
+    until the server confirms that.
+    """
+    loop = _TrackingLoop()
+    with asyncio.Runner(loop_factory=lambda: loop) as runner:
+        try:
+            return runner.run(requests)
+        finally:
+            for transport in loop.connections:
+                transport.abort()
+
+
 def create_sender(response_seconds: float) -> Sender:
     """Return a client that reads little, and makes a new connection for each request."""
     return Sender((), response_seconds, MAX_BODY_BYTES, reuses_connections=False)
+
+
+def build_control(request: Request) -> Request:
+    """Return an anonymous GET for a host that has no route, in the domain of a request's host."""
+    host = f"{_CONTROL_LABEL}.{request.bare_host.partition('.')[2] or 'invalid'}"
+    return replace(request, method="GET", host=host, path=f"/{_CONTROL_LABEL}", headers={})
 
 
 async def send_all(
@@ -76,47 +117,62 @@ class _Port:
     def __init__(self, probes: Sequence[Probe], sender: Sender, options: Options) -> None:
         self._probes, self._sender, self._options = probes, sender, options
         self._origin, self.address = URL(probes[0].origin), str(probes[0].address)
-        self._sample = min(probes, key=lambda item: (item.url.is_in_cluster, item.url.is_private))
+        public = min(probes, key=lambda item: (item.url.is_in_cluster, item.url.is_private))
+        self._control = build_control(public.request)
         self._next_turn = 0.0
         self._silences: list[Response] = []
         self._has_responded = False
         self.observed: dict[Probe, Observation] = {}
 
     async def run(self, controls: Collection[Signature], on_done: Callable[[], object]) -> None:
-        """Fill `observed`, with a second attempt for each URL that does not answer."""
-        await self._send_each(self._probes, controls, on_done)
+        """Fill `observed`, with a second sample for each URL that fails."""
+
+        async def send(probe: Probe) -> None:
+            self.observed[probe] = await self._sample(probe, controls, probe.sample_size)
+            on_done()
+
+        async def retry(probe: Probe) -> None:
+            first = self.observed[probe]
+            is_throttled = first.outcome is Outcome.THROTTLED
+            size = 1 if is_throttled else max(2 * probe.sample_size, MIN_RETRY_SAMPLES)
+            second = await self._sample(probe, controls, size)
+            self.observed[probe] = replace(
+                second,
+                requests=first.requests + second.requests,
+                failures=first.failures + second.failures,
+            )
+
+        await _run_each(send, self._probes)
         required = (probe for probe in self._probes if probe.is_required and not probe.is_witness)
-        failed = [probe for probe in required if self.observed[probe].outcome in _TRANSIENT]
+        failed = [probe for probe in required if self.observed[probe].failures]
         if failed and self._has_responded:
             await asyncio.sleep(RETRY_SECONDS)
-            await self._send_each(failed, controls, lambda: None)
+            await _run_each(retry, failed)
 
-    async def _send_each(
-        self,
-        probes: Sequence[Probe],
-        controls: Collection[Signature],
-        on_done: Callable[[], object],
-    ) -> None:
-        pending = iter(probes)
-
-        async def work() -> None:
-            for probe in pending:
-                self.observed[probe] = await self._observe(probe, controls)
-                on_done()
-
-        await asyncio.gather(*(work() for _ in range(CONCURRENCY)))
-
-    async def sign_unknown_host(self, path: str = f"/{_CONTROL_LABEL}") -> Signature | None:
+    async def sign_unknown_host(self) -> Signature | None:
         """Return how the port treats a host without a route, in the domain of the public ones."""
-        domain = self._sample.url.host.partition(".")[2] or "invalid"
-        request = replace(self._sample.request, host=f"{_CONTROL_LABEL}.{domain}", path=path)
+        return await self._sign(self._control)
+
+    async def _sign(self, request: Request) -> Signature | None:
         response = await self._send(request, KNATIVE_HEADERS, tls=False)
         return observations.sign(request, response) if response.status else None
+
+    async def _sample(
+        self, probe: Probe, controls: Collection[Signature], size: int
+    ) -> Observation:
+        """Repeat a probe while it is answered, and return the last observation."""
+        for count in range(1, min(size, MAX_SAMPLES) + 1):
+            observed = replace(await self._observe(probe, controls), requests=count)
+            if observed.outcome in _TRANSIENT or observed.mismatch:
+                return replace(observed, failures=1)
+            if observed.outcome is not Outcome.ANSWERED or probe.expected.guard:
+                break
+        return observed
 
     async def _observe(self, probe: Probe, controls: Collection[Signature]) -> Observation:
         """Send a probe. A bad certificate must not hide an open host, so it is sent regardless."""
         request, is_public = probe.request, not probe.url.is_private
-        headers = {} if self._options.wakes else KNATIVE_HEADERS
+        headers = {} if self._options.wakes or probe.url.is_standard else KNATIVE_HEADERS
         response = await self._send(request, headers, tls=is_public and self._options.tls)
         certificate_error = response.failure if response.is_untrusted else ""
         if certificate_error:
@@ -124,11 +180,21 @@ class _Port:
         if response.is_timeout and not self._has_responded:  # a firewall drops the port's packets
             response = replace(response, is_timeout=False)
         observed = observations.observe(request, response, controls)
-        # Another application's wildcard route may treat each path differently.
-        if probe.expected.has_catch_all and observed.status and not observed.is_generic:
-            same_path = filter(None, [await self.sign_unknown_host(request.path)])
-            observed = observations.observe(request, response, [*controls, *same_path])
+        observed = observations.identify(probe, response, observed)
+        if _may_be_catch_all(probe, observed):
+            similar = filter(None, [await self._sign(self._build_similar(probe))])
+            observed = observations.observe(request, response, [*controls, *similar])
+            observed = observations.identify(probe, response, observed)
         return replace(observed, certificate_error=certificate_error)
+
+    def _build_similar(self, probe: Probe) -> Request:
+        """Return a probe's request as it would be for a service that does not exist."""
+        url = probe.url
+        start, name, end = url.prefix.rpartition(url.service.name)
+        if not name:
+            return replace(self._control, path=url.path)
+        path = f"{start}{_CONTROL_LABEL}{end}{url.path.removeprefix(url.prefix)}"
+        return replace(probe.request, path=path)
 
     async def _send(
         self, request: Request, headers: Mapping[str, str], *, tls: ssl.SSLContext | bool
@@ -146,6 +212,25 @@ class _Port:
         else:
             self._has_responded = True
         return response
+
+
+async def _run_each(send: Callable[[Probe], Awaitable[None]], probes: Sequence[Probe]) -> None:
+    pending = iter(probes)
+
+    async def work() -> None:
+        for probe in pending:
+            await send(probe)
+
+    await asyncio.gather(*(work() for _ in range(CONCURRENCY)))
+
+
+def _may_be_catch_all(probe: Probe, observed: Observation) -> bool:
+    """Return whether another application, which treats each path differently, may have answered."""
+    if not observed.status or observed.is_generic or observed.is_from_model:
+        return False
+    is_unexpected = not probe.expected.is_served and observed.outcome is not Outcome.NO_ROUTE
+    is_shared = observed.is_page or bool(probe.url.prefix)
+    return probe.expected.has_catch_all or (is_unexpected and is_shared)
 
 
 async def resolve(hosts: Collection[str], seconds: float) -> dict[str, frozenset[str]]:

@@ -12,12 +12,12 @@ URL_DOES_NOT_ANSWER = define(
     "{cause}",
 )
 """Cause: A request for a published URL got no response, the gateway's own 404, a server error or a
-redirect that no route asks for. A model's own 404 counts as an answer.
+redirect that no route asks for. In a traffic split, one failing backend is enough.
 
 Example: `status.url` starts with `https://`, but the gateway has no listener on port 443.
 
-Fix: Remove the cause that the help line names. If the cluster's objects show none, read the
-gateway's flags and logs.
+Fix: Remove the cause that the help line names. If the cluster's objects show none, read the model's
+logs for a server error or a timeout, and otherwise the gateway's flags and logs.
 """
 
 CERTIFICATE_NOT_TRUSTED = define(
@@ -87,8 +87,8 @@ UNEXPLAINED_REFUSAL = define(
     "IC9006",
     "warning",
     "refusal that no object explains",
-    "{url} refuses an anonymous request at {address}, and no object explains why: {observed}",
-    "find what protects it, and repeat that at any new gateway, because a move would lose it",
+    "{url} refuses an anonymous request at {address}, for no certain reason: {observed}",
+    "{cause}",
 )
 """Cause: The response was 401, 403 or a redirect to a login page, but no annotation or policy that
 ingressctl reads asks for that. The protection may be in the gateway's flags, in a load balancer or
@@ -174,4 +174,35 @@ Example: `explain --send` predicts a 404, but a route in the gateway's configura
 
 Fix: Look for configuration outside the objects that ingressctl reads. If you passed files, check
 that they have been applied.
+"""
+
+MODEL_NOT_CONFIRMED = define(
+    "IC9012",
+    "warning",
+    "answer is not from the expected model",
+    "{url} answers at {address}, but not as its model would: {observed}",
+    "{cause}",
+)
+"""Cause: The service has one of KServe's own runtimes, but the response does not confirm that its
+model is ready. Or the response for a tag's host names another variant.
+
+Example: Two routes have each other's backend, so both servers reply that the model does not exist.
+
+Fix: Correct the route or its rewrite. If the model's own files rename it, as MLServer's
+`model-settings.json` can, give the predictor that name in `MLSERVER_MODEL_NAME` or `--model_name`.
+"""
+
+BACKEND_FAILS = define(
+    "IC9013",
+    "warning",
+    "request fails behind the gateway",
+    "{url} has a route at {address}, but got {observed}",
+    "check the request's body, then the model's pods and their logs, and the gateway's logs last",
+)
+"""Cause: The routes lead the request of `explain --send` to a backend, but it got a server error or
+no response in time.
+
+Example: KServe's model server responds with 500 to instances of the wrong shape.
+
+Fix: Read the error text below the trace. A 502, 503 or 504 usually means that no pod answered.
 """

@@ -10,6 +10,11 @@ from aiohttp import web
 from tests.cli.compare_servers import serve
 
 
+def describe_model(path):
+    """Return the answer of KServe's server for the model that a path names."""
+    return {"name": path.removesuffix("/ready").rpartition("/")[2], "ready": True}
+
+
 def route(hosts, overrides=()):
     """Return a gateway that answers for `hosts`, and calls the handlers in `overrides` by host."""
     overrides = dict(overrides)
@@ -19,7 +24,7 @@ def route(hosts, overrides=()):
         if respond := overrides.get(request.host) or overrides.get("*"):
             return respond(request)
         if request.host in hosts:
-            return web.json_response({"name": request.host})
+            return web.json_response(describe_model(request.path))
         return web.Response(status=404)
 
     handle.requests = []

@@ -2,11 +2,14 @@
 
 import asyncio
 import contextlib
+import gc
 import json
+import re
 import socket
 import socketserver
 import ssl
 import threading
+import warnings
 from itertools import pairwise
 
 import pytest
@@ -53,6 +56,11 @@ def build_service(name="iris", mode="Standard", labels=(), annotations=(), **mod
     }
 
 
+def build_custom(name="iris", **options):
+    predictor = {"containers": [{"name": "kserve-container", "image": "app:1"}]}
+    return build_service(name, **options) | {"spec": {"predictor": predictor}}
+
+
 @pytest.fixture(autouse=True)
 def quick_retry(monkeypatch):
     monkeypatch.setattr(probing, "RETRY_SECONDS", 0)
@@ -87,11 +95,11 @@ def probe(command):
 async def test_the_table_shows_what_was_expected_beside_what_happened(command):
     async with serve(route(HOSTS)) as address:
         done = await command("probe", "--gateway", address)
-    assert done.out.splitlines()[1:] == [
-        "URL                                            EXPECTED   OBSERVED               RESULT",
-        "http://iris-demo.example.com                   answer     200 from the backend   ok",
-        "http://iris-predictor-demo.example.com         answer     200 from the backend   ok",
-        "http://iris-predictor.demo.svc.cluster.local   closed     404 from the gateway   ok",
+    assert [re.sub("  +", " | ", line) for line in done.out.splitlines()[1:]] == [
+        "URL | EXPECTED | OBSERVED | RESULT",
+        f"http://{HOST}/v1/models/iris | answer | 200 from the model | ok",
+        f"http://{PREDICTOR}/v1/models/iris | answer | 200 from the model | ok",
+        f"http://{IN_CLUSTER}/v1/models/iris | closed | 404 from the gateway | ok",
         "",
         "3 probes: 3 ok",
     ]
@@ -114,8 +122,8 @@ async def test_the_table_shows_what_was_expected_beside_what_happened(command):
         (respond(429), ["IC9010"]),
     ],
 )
-async def test_the_response_of_a_published_url(probe, response, codes):
-    assert (await probe(route(HOSTS, {HOST: response})))[0] == codes
+async def test_the_response_of_a_custom_container(probe, response, codes):
+    assert (await probe(route(HOSTS, {HOST: response}), objects=[build_custom()]))[0] == codes
 
 
 @pytest.mark.parametrize("status", [200, 404, 503])
@@ -130,9 +138,10 @@ async def test_a_default_backend_is_not_the_model(probe, status):
 
 
 async def test_a_route_that_is_still_loading_gets_a_second_attempt(probe):
-    statuses = iter((404, 200))
-    gateway = route(HOSTS, {HOST: lambda _: web.Response(status=next(statuses))})
-    assert (await probe(gateway))[0] == []
+    statuses = iter([404])
+    gateway = route(HOSTS, {HOST: lambda _: web.Response(status=next(statuses, 200))})
+    codes, report = await probe(gateway, objects=[build_custom()])
+    assert (codes, report["probes"][0]["observed"]) == ([], "200 from the backend (1 of 11 failed)")
 
 
 @pytest.mark.parametrize(
@@ -172,9 +181,9 @@ async def test_a_wildcard_route_of_another_application_is_no_leak(probe):
         is_api = request.path.startswith("/v1/")
         return web.Response(text="model" if request.host in models else f"site, API: {is_api}")
 
-    assert (await probe(gateway, *NGINX, objects=[build_service(), site]))[0] == []
+    assert (await probe(gateway, *NGINX, objects=[build_custom(), site]))[0] == []
     models.add(IN_CLUSTER)
-    assert (await probe(gateway, *NGINX, objects=[build_service(), site]))[0] == ["IC9003"]
+    assert (await probe(gateway, *NGINX, objects=[build_custom(), site]))[0] == ["IC9003"]
 
 
 async def test_closed_counts_only_beside_a_public_host_that_answers(probe):
@@ -205,7 +214,7 @@ async def test_two_addresses_must_agree(command):
     other = route(HOSTS, {HOST: respond(403)})
     async with serve(route(HOSTS)) as first, serve(other) as second:
         done = await command("probe", "--gateway", first, "--gateway", second)
-    assert f"at {first}, 200 from the backend; at {second}, 403 refused" in done.out
+    assert f"at {first}, 200 from the model; at {second}, 403 refused" in done.out
     assert done.code == 1
 
 
@@ -252,7 +261,32 @@ def test_a_demand_for_a_client_certificate_is_a_refusal(tmp_path):
         threading.Thread(target=server.serve_forever, args=(0.01,)).start()
         done = run("probe", HTTPS, *flags, f"--gateway=127.0.0.1:{server.server_address[1]}")
         server.shutdown()
-    assert "no object explains why: client certificate required" in done.out
+    assert "for no certain reason: client certificate required" in done.out
+
+
+async def test_no_socket_outlives_a_server_that_is_slow_to_close(command):
+    tls, ended = build_server_context(Authority(), HOST), threading.Event()
+
+    class Handler(socketserver.BaseRequestHandler):
+        def handle(self):
+            with contextlib.suppress(OSError), tls.wrap_socket(self.request, True) as secure:
+                secure.recv(4096)
+                secure.sendall(b"HTTP/1.1 404 Not Found\r\nContent-Length: 0\r\n\r\n")
+                ended.wait()
+
+    with socketserver.ThreadingTCPServer(("127.0.0.1", 0), Handler) as server:
+        threading.Thread(target=server.serve_forever, args=(0.01,)).start()
+        try:
+            with warnings.catch_warnings(record=True, action="always") as caught:
+                done = await command(
+                    "probe", HTTPS, f"--gateway=127.0.0.1:{server.server_address[1]}"
+                )
+                gc.collect()
+        finally:
+            ended.set()
+            server.shutdown()
+    assert "404 from the gateway" in done.out
+    assert [str(item.message) for item in caught] == []
 
 
 async def test_a_refusal_may_come_before_or_after_the_redirect(command, tmp_path):
@@ -290,19 +324,22 @@ async def test_requests_are_harmless_and_anonymous(probe, monkeypatch):
         for path in (
             "/ingressctl-probe-no-such-host",
             "/v1/models/iris",
-            "/v2/models/two",
+            "/v1/models/iris:predict",
+            "/v2/models/two/ready",
+            "/v2/models/two/infer",
             "/readyz",
         )
     }
     for request in gateway.requests:
         assert not {"authorization", "cookie"} & set(map(str.lower, request.headers))
-        assert request.headers["K-Network-Probe"] == "probe"
-        assert request.headers["K-Network-Hash"] != "override"
+        is_standard = request.host.startswith("iris")
+        assert request.headers.get("K-Network-Probe") == (None if is_standard else "probe")
+        assert request.headers.get("K-Network-Hash") != "override"
 
 
 async def test_wake_lets_the_request_through(probe):
     gateway = route(HOSTS)
-    await probe(gateway, "--wake")
+    await probe(gateway, "--wake", objects=[build_service(mode="Knative")])
     assert "K-Network-Probe" not in gateway.requests[-1].headers
 
 
@@ -388,7 +425,7 @@ async def test_explain_sends_the_request_once_as_it_was_given(command):
             "--gateway",
             address,
         )
-        await command(*words)
+        assert "need --send" in (await command(*words)).err
         done = await command(*words, "--send")
     assert received == [("POST", HOST, "/v1/models/iris:predict?a=%2F", b"{}")]
     assert done.out.splitlines()[-3:] == [

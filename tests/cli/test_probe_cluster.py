@@ -15,6 +15,7 @@ from ingressctl.cluster import probing
 from ingressctl.cluster.comparison.sender import Sender
 from tests import builders
 from tests.cli.cli_runner import run
+from tests.cli.probe_gateways import describe_model
 
 GROUPS = ("networking.istio.io", "serving.knative.dev", "networking.internal.knative.dev")
 KNATIVE, STANDARD = "m0", "m4"
@@ -74,7 +75,9 @@ class Network:
         self.sent.add((endpoint.origin.host, host))
         is_served = ".example." in host and "no-such-host" not in host
         is_broken = {host, endpoint.origin.host} & self.broken
-        return Response(200 if is_served and not is_broken else 404)
+        if is_broken or not is_served:
+            return Response(404)
+        return Response(200, json.dumps(describe_model(path)).encode())
 
     @property
     def addresses(self):
@@ -181,3 +184,26 @@ def test_a_failure_is_followed_by_its_cause(probe, network, istio):
     (finding,) = report["findings"]
     assert (code, finding["code"]) == (1, "IC9001")
     assert finding["help"].startswith("no route has the host m0.models.example.com")
+
+
+@pytest.mark.parametrize("setup", ["kserve", "beside", "ingressctl"])
+def test_the_public_hosts_of_a_stored_private_service_are_tried(probe, network, setup, monkeypatch):
+    build_public = cluster_dump._build_service
+    labels = dict.fromkeys(
+        ("networking.knative.dev/visibility", "networking.kserve.io/visibility"), "cluster-local"
+    )
+
+    def build_private(*args):
+        obj = build_public(*args)
+        obj["metadata"]["labels"] = labels
+        return obj
+
+    monkeypatch.setattr(cluster_dump, "_build_service", build_private)
+    _, report = probe(cluster_dump.build_dump("istio"), f"--setup={setup}", "--gateway=127.0.0.1:1")
+    assert {item["url"] for item in report["probes"] if "IC9003" in item["codes"]} >= {
+        "http://m0.models.example.com",
+        "http://m0-predictor.models.example.com",
+        "http://latest-m0-predictor.models.example.com",
+        "http://m4-models.example.com",
+        "http://m4-predictor-models.example.com",
+    }

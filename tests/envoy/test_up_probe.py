@@ -50,8 +50,7 @@ async def test_a_model_at_zero_stays_there(tmp_path):
     commands = CommandBackends([server], ActivatorServer(), Reporter(log.append, log.append))
     async with running(path, commands=commands) as up:
         report = await probe(path, up.port)
-    assert report["findings"] == []
-    assert report["probes"][0]["observed"] == "200 from Knative"
+    assert ([item["code"] for item in report["findings"]], report["probes"]) == (["IC9010"], [])
     assert not any("scaling" in line for line in log)
 
 

@@ -72,13 +72,16 @@ def command(
     status. At the model host, the body selects the model.
 
     With --send, the request goes to one address of the gateway, with its headers and body. It may
-    run inference and wake a model. No redirect is followed, and no proxy is used.
+    run inference and wake a model. No redirect is followed, and no proxy is used. A timeout, a
+    server error or an answer from a private host is a warning, so add --fail-on warning in scripts.
     """
     with diagnostics.handle_errors(output_flags) as printer:
         printer.folds_assumptions = output_format == "text" and exit_flags.fail_on != "info"
         if code := finding_help.parse_code(url):
             finding_help.print_code(code, printer, as_json=output_format == "json")
             return
+        if not send and gateway != gateway_flags.GatewayFlags():
+            printer.warn("warning: --gateway, --cacert and --response-timeout need --send")
         method = request.method or ("GET" if body.data is None else "POST")
         question = trace_report.Question(
             request=request_flags.parse_request(url, request.header, method),

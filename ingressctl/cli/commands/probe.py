@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+import gc
 import math
 from collections.abc import Sequence
 from functools import partial
@@ -28,7 +29,7 @@ from ingressctl.cli.probing import gateway_state, report
 from ingressctl.cluster import probing
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader
-from ingressctl.plan.probe import probes, urls, verdicts
+from ingressctl.plan.probe import probes, unpublished, urls, verdicts
 from ingressctl.plan.probe.causes import Causes
 from ingressctl.plan.probe.observations import Observation
 from ingressctl.plan.traffic import backend_owners
@@ -66,11 +67,14 @@ def command(
     exit_flags: options.ExitFlags,
     output_flags: options.OutputFlags,
 ) -> None:
-    """Send a harmless request to each URL, and check the response.
+    """Send a GET request to each URL, and check the response.
 
     Published URLs must answer, private hosts must be closed, protected ones must refuse, and all
-    addresses of a host must agree. Each request is an anonymous GET that runs no inference and
-    wakes no model. Redirects are not followed, and no proxy is used.
+    addresses of a host must agree. KServe's own runtimes must also confirm the model. In Knative
+    mode, Knative answers in the model's place unless you pass --wake.
+
+    Each request is an anonymous GET, for which KServe's runtimes run no inference. A custom
+    container decides that itself. Redirects are not followed, and no proxy is used.
 
     Exits with 1 if a finding reaches the --fail-on level or a gateway cannot be reached, and with
     2 if the input is missing or unreadable.
@@ -78,7 +82,7 @@ def command(
     Examples:
       ingressctl probe                           # needs a kubeconfig
       ingressctl probe iris -n demo --dns --cacert ca.pem
-      ingressctl probe -f model.yaml --gateway 127.0.0.1:8080
+      ingressctl probe -f model.yaml --provider envoy --gateway 127.0.0.1:8080
     """
     with diagnostics.handle_errors(output_flags) as printer:
         if not 0 < rate < math.inf:
@@ -94,9 +98,11 @@ def command(
         failed = diagnostics.report_failures(state, context, printer, exit_flags)
 
         with progress.Progress("Planning the requests", quiet=printer.quiet) as display:
+            reader = context.read(state.snapshot)
+            selected = _select(target, input_flags.namespace, context, reader)
+            if_public = unpublished.find_urls(selected, reader, context.now)
             tables, routing, discovery = gateway_state.load(state, context, given)
-            selected = _select(target, input_flags.namespace, context, tables.reader)
-            plan = probes.Planner(routing, discovery, wakes=wake).build(selected, given)
+            plan = probes.Planner(routing, discovery, if_public, wakes=wake).build(selected, given)
             gateway_state.check_names(given, plan.discovered)
             observed = _send(plan, sending)
             display.step = "Looking for causes"
@@ -134,7 +140,8 @@ def _select(target: str, namespace: str, context: CommandContext, reader: Reader
 def _send(plan: probes.Plan, sending: probing.Options) -> Sequence[Observation]:
     total = sum(bool(probe.origin) for probe in plan.probes)
     bar = progress.track("Probing", range(total), total)
-    return asyncio.run(probing.send_all(plan.probes, sending, partial(next, bar)))
+    gc.enable()  # each connection leaves reference cycles
+    return probing.run(probing.send_all(plan.probes, sending, partial(next, bar)))
 
 
 def _check_dns(plan: probes.Plan, seconds: float) -> list[Finding]:

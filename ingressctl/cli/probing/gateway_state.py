@@ -30,7 +30,7 @@ def load(
     if not context.on_cluster and not given:
         raise CommandError.of(
             "without a cluster, the gateway's address is unknown",
-            "pass it with --gateway; for ingressctl up, that is --gateway 127.0.0.1:8080",
+            "pass it with --gateway; for ingressctl up: --gateway 127.0.0.1:8080 --provider envoy",
         )
     tables = HostTables(context.read(state.snapshot), state.extra_tables)
     routing = RoutingState(tables.build_all(), tables.reader)

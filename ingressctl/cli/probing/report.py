@@ -10,6 +10,7 @@ from ingressctl.cli.output import console, table_format
 from ingressctl.cli.output.printer_columns import TextTable
 from ingressctl.core.results.outcome import Finding
 from ingressctl.plan.probe.observations import Outcome
+from ingressctl.plan.probe.probes import MAX_SAMPLES
 from ingressctl.plan.probe.verdicts import Result
 
 _COLORS = {"ok": "green", "warning": "yellow", "not checked": "yellow", "failed": "red"}
@@ -19,12 +20,12 @@ def format_lines(
     results: Sequence[Result], found: Sequence[Finding], paint: console.Colorizer
 ) -> Iterator[str]:
     """Yield a table for each address, then the findings and the totals."""
-    shown = list(filter(_is_worth_a_row, results))
+    shown = list(_iter_shown(results))
     for address in dict.fromkeys(result.probe.address for result in shown):
         rows = tuple(
             (
-                result.probe.text,
-                _describe_expected(result),
+                result.probe.full_text,
+                _describe_expected(result).replace("anything", "not required"),
                 str(result.observed),
                 paint(_COLORS[result.verdict], result.verdict),
             )
@@ -36,6 +37,7 @@ def format_lines(
         yield from table_format.format_lines(table, titles=True)
         yield ""
     yield from console.format_findings(found, paint)
+    yield from _summarize_gaps(results)
     counts: Counter[str] = Counter(result.verdict for result in shown)
     totals = ", ".join(f"{counts[word]} {word}" for word in _COLORS if counts[word])
     yield console.pluralize(len(shown), "probe") + (f": {totals}" if totals else "")
@@ -47,6 +49,36 @@ def to_json(results: Sequence[Result], found: Sequence[Finding]) -> dict[str, An
         "probes": [_result_to_json(result) for result in results],
         "findings": [console.finding_to_json(finding) for finding in found],
     }
+
+
+def _summarize_gaps(results: Sequence[Result]) -> Iterator[str]:
+    """Yield what the run has not shown about the models, even where its rows are ok."""
+    published = [
+        (probe, observed)
+        for probe, observed, _ in results
+        if probe.is_required and not (probe.is_inference_path or probe.expected.redirects)
+    ]
+    urls = {probe.url for probe, _ in published}
+    if unreached := urls - {probe.url for probe, item in published if item.may_have_reached_model}:
+        yield f"{len(unreached)} of {console.pluralize(len(urls), 'public URL')} reached no model."
+    if by_knative := unreached & {probe.url for probe, item in published if item.is_from_knative}:
+        yield f"Knative answered for {len(by_knative)} of them; add --wake to ask the models."
+    if capped := {probe.url for probe, _ in published if probe.sample_size > MAX_SAMPLES}:
+        count = console.pluralize(len(capped), "URL")
+        yield f"At {count}, a backend's share is so small that {MAX_SAMPLES} requests may miss it."
+
+
+def _iter_shown(results: Sequence[Result]) -> Iterator[Result]:
+    """Show an inference path only if it adds a finding to the row of its URL, which precedes it."""
+    known: set[str] = set()
+    for result in results:
+        found = {finding.code for finding in result.findings}
+        if not result.probe.is_inference_path:
+            known = found
+            if _is_worth_a_row(result):
+                yield result
+        elif found - known:
+            yield result
 
 
 def _is_worth_a_row(result: Result) -> bool:
@@ -80,6 +112,8 @@ def _result_to_json(result: Result) -> dict[str, Any]:
         "outcome": observed.outcome.value,
         "status": observed.status or None,
         "observed": str(observed),
+        "requests": observed.requests if probe.origin else 0,
+        "confirmed": observed.is_from_model,
         "result": result.verdict,
         "codes": [finding.code for finding in result.findings],
     }

@@ -2,14 +2,15 @@
 
 from __future__ import annotations
 
-import asyncio
 from collections.abc import Iterator, Sequence
+from http import HTTPStatus
 from typing import Any
 
 from yarl import URL
 
 from ingressctl.api.comparison.responses import Response
-from ingressctl.api.records import Record
+from ingressctl.api.formats import masking
+from ingressctl.api.records import Record, replace
 from ingressctl.cli import gateway_flags
 from ingressctl.cli.exit_status import CommandError
 from ingressctl.cli.inputs.command_context import CommandContext
@@ -20,16 +21,20 @@ from ingressctl.core.results.outcome import Finding
 from ingressctl.core.table import Request
 from ingressctl.finding_codes import codes
 from ingressctl.plan.explain.gateway_selection import DEFAULT_PORTS
+from ingressctl.plan.explain.hints import tags
 from ingressctl.plan.explain.model import Attempt, Explanation, Leaf, iter_leaves
 from ingressctl.plan.probe import addresses, observations, verdicts
 from ingressctl.plan.probe.addresses import Address, Gateway, GivenOrigin
 from ingressctl.plan.probe.discovery import Discovery, is_public
 from ingressctl.plan.probe.observations import Observation, Outcome
+from ingressctl.plan.probe.probes import KNATIVE_HEADERS
 from ingressctl.plan.routing.effective_state import EffectiveState
 from ingressctl.plan.traffic import backend_owners
 from ingressctl.plan.traffic.routing_state import RoutingState
 
 _FORWARDED, _NO_RESPONSE, _UNKNOWN = "a backend's response", "no response", "unknown"
+_MAX_ERROR_LENGTH = 300
+_MIN_SECRET_LENGTH = 6
 
 
 class Exchange(Record):
@@ -39,6 +44,8 @@ class Exchange(Record):
     predicted: str
     observed: Observation
     findings: tuple[Finding, ...]
+    error: str
+    """The start of the body of an error response."""
 
     def format_lines(self) -> Iterator[str]:
         """Yield the lines that follow the trace."""
@@ -46,6 +53,10 @@ class Exchange(Record):
         yield f"sent to:   {self.origin or '<nowhere>'}"
         yield f"predicted: {self.predicted}"
         yield f"observed:  {self.observed}"
+        if self.observed.variant:
+            yield f"variant:   {self.observed.variant}"
+        if self.error:
+            yield f"error:     {self.error}"
 
     def to_json(self) -> dict[str, Any]:
         """Return the value of the key `sent`."""
@@ -55,6 +66,8 @@ class Exchange(Record):
             "outcome": self.observed.outcome.value,
             "status": self.observed.status or None,
             "observed": str(self.observed),
+            "variant": self.observed.variant or None,
+            "error": self.error or None,
         }
 
 
@@ -81,8 +94,8 @@ def send(
         raise CommandError.of(
             f"--gateway gives no address for {scheme.upper()}", f"pass {scheme}://HOST:PORT"
         )
-    response = asyncio.run(_fetch(origin, request, body, flags)) if origin else None
-    observed = observations.observe(request, response, ()) if response else observations.NOT_SENT
+    response = probing.run(_fetch(origin, request, body, flags)) if origin else None
+    observed = _observe(origin, request, response, flags) if response else observations.NOT_SENT
 
     found: tuple[Finding, ...] = ()
     url = f"{request.scheme}://{request.host}{request.bare_path}"
@@ -92,9 +105,44 @@ def send(
         code = codes.CERTIFICATE_NOT_TRUSTED
         found = (Finding.of(code, url=url, address=str(address), reason=response.failure),)
     elif not _agrees(observed, predictions):
-        finding = Finding.of(codes.RESPONSE_CONTRADICTS_ROUTES, url=url, address=str(address))
+        is_failure = observed.outcome in (Outcome.SERVER_ERROR, Outcome.TIMEOUT)
+        is_backends = is_failure and _FORWARDED in predictions
+        code = codes.BACKEND_FAILS if is_backends else codes.RESPONSE_CONTRADICTS_ROUTES
+        finding = Finding.of(code, url=url, address=str(address))
         found = (finding.with_args(expected=predicted, observed=str(observed)),)
-    return Exchange(origin, predicted, observed, found)
+    elif observed.variant and own:
+        leaves = (leaf for leaf in iter_leaves(own[0]) if leaf.share)
+        variants = {tags.find_variant(request, leaf, routing.reader.snapshot) for leaf in leaves}
+        if variants.isdisjoint(("", observed.variant)):
+            expected = f"the variant {' or '.join(sorted(variants))}"
+            finding = Finding.of(codes.RESPONSE_CONTRADICTS_ROUTES, url=url, address=str(address))
+            found = (finding.with_args(expected=expected, observed=observed.variant),)
+    error = _quote_error(request, response) if response and not observed.is_page else ""
+    return Exchange(origin, predicted, observed, found, error)
+
+
+def _observe(
+    origin: str, request: Request, response: Response, flags: gateway_flags.GatewayFlags
+) -> Observation:
+    """Interpret the response. Only a request for an unknown host shows whose 404 it is."""
+    observed = observations.observe(request, response, ())
+    if observed.outcome is not Outcome.ANSWERED or observed.status != HTTPStatus.NOT_FOUND:
+        return observed
+    control = replace(probing.build_control(request), headers=KNATIVE_HEADERS)
+    reply = probing.run(_fetch(origin, control, None, flags, verifies=False))
+    return observations.observe(request, response, [observations.sign(control, reply)])
+
+
+def _quote_error(request: Request, response: Response) -> str:
+    """Return one printable line, without the header values that a server may repeat."""
+    if response.status < HTTPStatus.BAD_REQUEST:
+        return ""
+    text = response.content.decode(errors="replace")
+    for word in " ".join(request.headers.values()).split():
+        if len(word) >= _MIN_SECRET_LENGTH:
+            text = text.replace(word, "***")
+    line = masking.mask_text(" ".join(text.split()))
+    return "".join(filter(str.isprintable, line[:_MAX_ERROR_LENGTH]))
 
 
 def _choose_address(
@@ -123,10 +171,15 @@ def _list_gateways(attempt: Attempt) -> set[Gateway]:
 
 
 async def _fetch(
-    origin: str, request: Request, body: bytes | None, flags: gateway_flags.GatewayFlags
+    origin: str,
+    request: Request,
+    body: bytes | None,
+    flags: gateway_flags.GatewayFlags,
+    *,
+    verifies: bool = True,
 ) -> Response:
     headers = {**({} if body is None else {"content-type": "application/json"}), **request.headers}
-    tls = gateway_flags.load_authorities(flags.cacert)
+    tls = verifies and gateway_flags.load_authorities(flags.cacert)
     endpoint = Endpoint(URL(origin), request.host, {}, headers, tls)
     async with probing.create_sender(flags.parse_seconds()) as sender:
         return await sender.fetch(endpoint, request.method, request.path, body)

@@ -186,6 +186,13 @@ class RolloutPrediction(Record, kw_only=True):
     """Returns the object as the other controller finds it after the predicted writes."""
 
 
+class StockServer(Record):
+    """A known model server. `model` is "" if the spec does not determine its model's name."""
+
+    model: str
+    has_v1: bool
+
+
 class Commands(Record, kw_only=True):
     """The hooks with which the command line names, shows, calls and edits an object."""
 
@@ -197,6 +204,8 @@ class Commands(Record, kw_only=True):
     """Returns the path at which a component serves each request format, such as "v2"."""
     get_sample_request: Callable[[Raw, SimulationView], tuple[str, str]] | None = None
     """Returns the path ("" for no sample) and gRPC method to suggest. The default path is "/"."""
+    find_stock_server: Callable[[Raw, Reader], StockServer | None] | None = None
+    """Returns the predictor's server, if `probe` can judge its responses."""
     edit_canaries: canary_edits.EditCanaries | None = None
     """Computes the edits of `ingressctl canary`."""
     predict_rollouts: RolloutPrediction | None = None

@@ -28,7 +28,7 @@ class Discovery:
     """Finds addresses in `stored`, the cluster's own objects. Anyone can write one into a file."""
 
     def __init__(self, state: RoutingState, stored: Reader) -> None:
-        self._state, self._reader = state, stored
+        self._state, self.stored = state, stored
 
     def find(self, gateways: Iterable[Gateway]) -> list[Address]:
         """Return the gateways' addresses. Those that share an address or a Service are merged."""
@@ -54,7 +54,7 @@ class Discovery:
         reported = self._read_gateway_status(gateway) or self._read_route_statuses(gateway)
         if reported:
             is_shared = len(set(reported.values())) == 1
-            balancers = self._reader.list(SERVICE)
+            balancers = self.stored.list(SERVICE)
             by_host = {host: ref_of(obj) for obj in balancers for host in _iter_external(obj)}
             return [
                 Address(
@@ -73,7 +73,7 @@ class Discovery:
     def _read_gateway_status(self, gateway: Gateway) -> dict[str, frozenset[Ref]]:
         if self._get_route_api(gateway) != "HTTPRoute":
             return {}
-        status = get_mapping(self._reader.get(_to_ref(gateway)), "status")
+        status = get_mapping(self.stored.get(_to_ref(gateway)), "status")
         hosts = (
             get_text(item, "value")
             for item in list_items(status, "addresses")
@@ -88,23 +88,23 @@ class Discovery:
         bound = (host for host in hosts if gateway.name in (host.entries or ("",)))
         owners: dict[str, set[Ref]] = {}
         for source in sorted({rule.source for host in bound for rule in host.rules}):
-            route = self._reader.get(source)
+            route = self.stored.get(source)
             for host in _iter_balancers(route) if route and controller_of(route) else ():
-                owners.setdefault(host, set()).add(backend_owners.find_root(source, self._reader))
+                owners.setdefault(host, set()).add(backend_owners.find_root(source, self.stored))
         return {host: frozenset(refs) for host, refs in owners.items()}
 
     def _is_internal(self, host: str) -> bool:
         """Outside the cluster, a Service's name or cluster IP may belong to something else."""
-        if host.endswith(f".svc.{self._reader.settings.cluster_domain}"):
+        if host.endswith(f".svc.{self.stored.settings.cluster_domain}"):
             return True
         return any(
             get_text(obj, "spec", "clusterIP") == host and host not in _iter_external(obj)
-            for obj in self._reader.list(SERVICE)
+            for obj in self.stored.list(SERVICE)
         )
 
     def _list_services(self, gateway: Gateway) -> list[Raw]:
         """Return the Services in front of a gateway's pods."""
-        reader, route_api = self._reader, self._get_route_api(gateway)
+        reader, route_api = self.stored, self._get_route_api(gateway)
         services: list[Raw | None] = []
         if route_api == "HTTPRoute":
             found = gateway_services.find(_to_ref(gateway), reader)
@@ -129,14 +129,14 @@ class Discovery:
         """No object links an ingress class to its Service, so this one is only ever suggested."""
         if self._get_route_api(gateway) != "Ingress" or not gateway.name:
             return None
-        for obj in self._reader.list(SERVICE):
+        for obj in self.stored.list(SERVICE):
             ports = (item.get("port") for item in list_items(get_mapping(obj, "spec"), "ports"))
             if gateway.name in ref_of(obj).name and {80, 443} <= set(ports):
                 return ref_of(obj)
         return None
 
     def _get_route_api(self, gateway: Gateway) -> str:
-        return find_traits(gateway.provider, self._reader).route_api
+        return find_traits(gateway.provider, self.stored).route_api
 
 
 def _to_ref(gateway: Gateway) -> Ref:

@@ -3,13 +3,16 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Collection
+from collections.abc import Collection, Iterator
 
 from ingressctl.api.formats.mappings import get_mapping
+from ingressctl.api.kserve.inferenceservices import OPTIONAL_COMPONENTS
 from ingressctl.api.records import Record, replace
-from ingressctl.api.refs import Raw, annotations_of, ref_of
+from ingressctl.api.refs import Raw, Ref, annotations_of, ref_of
 from ingressctl.core.access import policy
 from ingressctl.core.kinds import AUTHORIZATION_POLICY
+from ingressctl.core.model import Service, Target
+from ingressctl.core.source.interface import StockServer
 from ingressctl.core.table import Hop
 from ingressctl.plan.explain.walker import Step
 from ingressctl.plan.probe.addresses import Address, Gateway
@@ -37,6 +40,12 @@ class Expectation(Record):
     """A description of the protection that applies to the request, if there is one."""
     needs_credentials: bool = False
     """Whether the guard admits no anonymous client, wherever it connects from."""
+    is_exposed: bool = False
+    """Whether the routes lead a private URL to its service."""
+    server: StockServer | None = None
+    """The server that gets the request, if it is known."""
+    smallest_share: float = 1
+    """The fraction of the requests that the least used backend gets."""
 
     def __str__(self) -> str:
         if not self.is_served:
@@ -55,9 +64,19 @@ class Predictor:
         """Return what should happen to a URL's request with one scheme at an address."""
         steps = [self._walk(url, scheme, gateway) for gateway in address.gateways]
         step = next((step for step in steps if self._serves(step, url)), None)
+        service = self._reader.get(url.service) or {}
+        shares = list(_iter_shares(step)) if step else []
+        server = url.server if _reaches_predictor(service, shares) else None
         if url.is_private:
-            has_catch_all = step is None and any(isinstance(item.answer, Hop) for item in steps)
-            return Expectation((step or steps[0]).request.entry, has_catch_all=has_catch_all)
+            is_exposed = step is not None and url.service in self._list_roots(step)
+            # On a shared host, another application may have all paths that no service has.
+            is_foreign = step is None or (bool(url.prefix) and not is_exposed)
+            return Expectation(
+                (step or steps[0]).request.entry,
+                has_catch_all=is_foreign and any(isinstance(item.answer, Hop) for item in steps),
+                is_exposed=is_exposed,
+                server=server,
+            )
         if step is None:
             # A published URL that has no route anywhere must still answer.
             everywhere = (self._walk(url, scheme, gateway) for gateway in self._gateways)
@@ -68,7 +87,13 @@ class Predictor:
             redirects = isinstance(step.answer, Hop) and bool(step.answer.location)
             expected = Expectation(step.request.entry, True, redirects)
         guard, needs_credentials = self._find_guard(url, step)
-        return replace(expected, guard=guard, needs_credentials=needs_credentials)
+        return replace(
+            expected,
+            guard=guard,
+            needs_credentials=needs_credentials,
+            server=server,
+            smallest_share=_find_smallest_share(url, service, shares),
+        )
 
     def _walk(self, url: Url, scheme: Scheme, gateway: Gateway) -> Step:
         """A load balancer may map the URL's port to any listener."""
@@ -84,9 +109,13 @@ class Predictor:
             return False
         if step.answer.virtual_host == url.host:
             return True
+        return any(root.group_kind in entry_points.KINDS for root in self._list_roots(step))
+
+    def _list_roots(self, step: Step) -> list[Ref]:
+        """Return the objects from which a step's route and its backends are generated."""
+        routes = [step.answer.rule.source] if isinstance(step.answer, Hop) else []
         reached = (arrival.workload for arrival in self._arrivals.iter_direct(step))
-        roots = map(self._arrivals.find_root, (step.answer.rule.source, *reached))
-        return any(root.group_kind in entry_points.KINDS for root in roots)
+        return list(map(self._arrivals.find_root, (*routes, *reached)))
 
     def _find_guard(self, url: Url, step: Step | None) -> tuple[str, bool]:
         """Return what protects a request, and whether that demands credentials."""
@@ -103,6 +132,32 @@ class Predictor:
         if openshift_ai.requires_token(service, reader.snapshot, reader.settings):
             return "OpenShift AI's proxy", False  # Knative's proxy may answer in front of it
         return "", False
+
+
+def _iter_shares(step: Step, share: float = 1) -> Iterator[tuple[Target, float]]:
+    """Yield the final backends that get requests, each with its fraction of them."""
+    for edge in step.edges:
+        if edge.then:
+            yield from _iter_shares(edge.then, share * edge.share)
+        elif edge.share:
+            yield edge.split.target, share * edge.share
+
+
+def _find_smallest_share(url: Url, service: Raw, shares: list[tuple[Target, float]]) -> float:
+    """Files have no earlier revision, so only their spec shows a split in Knative mode."""
+    percent = get_mapping(service, "spec", "predictor").get("canaryTrafficPercent", 0)
+    if len(shares) <= 1 and percent in range(1, 100) and not (url.tag or url.is_standard):
+        return float(min(percent, 100 - percent)) / 100
+    return min((share for _, share in shares), default=1)
+
+
+def _reaches_predictor(service: Raw, shares: list[tuple[Target, float]]) -> bool:
+    """Return False if a transformer or an explainer, which may be any program, could answer."""
+    if not any(get_mapping(service, "spec", name) for name in OPTIONAL_COMPONENTS):
+        return True
+    names = [target.name if isinstance(target, Service) else "" for target, _ in shares]
+    suffixes = (name.removeprefix(ref_of(service).name) for name in names)
+    return bool(names) and all("-predictor" in suffix for suffix in suffixes)
 
 
 def _demands_credentials(guard: Raw) -> bool:

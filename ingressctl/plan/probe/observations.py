@@ -6,15 +6,21 @@ gateway's own 404 page, or its default backend, looks like.
 
 from __future__ import annotations
 
+import json
+import re
 from collections.abc import Collection
 from enum import Enum
 from http import HTTPStatus
 from urllib.parse import urljoin, urlsplit
 
 from ingressctl.api.comparison.responses import Response
+from ingressctl.api.formats.mappings import list_items
 from ingressctl.api.knative.ingresses import HASH_HEADER
-from ingressctl.api.records import Record
+from ingressctl.api.records import Record, replace
+from ingressctl.api.refs import Raw
+from ingressctl.core.model import VARIANT_HEADER
 from ingressctl.core.table import Request
+from ingressctl.plan.probe.probes import Probe
 
 MAX_TEXT_LENGTH = 120
 
@@ -25,6 +31,17 @@ _NGINX_PAGE = b"<center>nginx"
 _NGINX_CERTIFICATE_PAGE = b"<title>400 No required SSL certificate was sent"
 _CERTIFICATE_ALERT = "CERTIFICATE_REQUIRED"
 _ENVOY_BACKEND_HEADER = "x-envoy-upstream-service-time"
+_PAGE_TOKEN = re.compile(rb"[\w+/=-]{16,}|\w*\d\w*")
+"""What a web page may change for each request, such as a CSRF token or the time."""
+_ECHO_KEYS = {"service", "namespace", "port", "headers"}
+"""The fields with which the servers of `up --stub` answer any request."""
+_CLIENT_ERRORS = {
+    "ServerDisconnectedError": "connection closed without a response",
+    "ClientOSError": "connection reset",
+    "ClientConnectionResetError": "connection reset",
+    "ClientPayloadError": "incomplete response",
+    "ClientResponseError": "a response that is not HTTP/1",
+}
 
 
 class Outcome(Enum):
@@ -65,10 +82,31 @@ class Observation(Record):
     """Whether a host without a route gets the same response."""
     is_from_knative: bool = False
     needs_certificate: bool = False
+    is_page: bool = False
+    """Whether the body is HTML."""
+    is_from_model: bool = False
+    """Whether a stock server has confirmed that it serves the model."""
+    mismatch: str = ""
+    """Why an answer is not that of the expected model or variant."""
+    variant: str = ""
+    requests: int = 1
+    failures: int = 0
+    """How many of the `requests` failed. If several did, the other fields describe the last."""
+
+    @property
+    def may_have_reached_model(self) -> bool:
+        """Whether some request got an answer that nothing shows to be from elsewhere."""
+        is_answered = self.outcome is Outcome.ANSWERED and not self.mismatch
+        is_intermittent = 1 < self.failures < self.requests
+        return (is_answered or is_intermittent) and not self.is_from_knative
 
     def __str__(self) -> str:
         if self.needs_certificate:
             text = "client certificate required"
+        elif self.mismatch:
+            text = f"{self.status} {self.mismatch}"
+        elif self.is_from_model:
+            text = f"{self.status} from the model"
         elif self.outcome is Outcome.ANSWERED:
             text = f"{self.status} from {'Knative' if self.is_from_knative else 'the backend'}"
         elif self.outcome is Outcome.NO_ROUTE:
@@ -79,6 +117,10 @@ class Observation(Record):
             text = f"{self.status} {self.outcome.value}"
         else:
             text = self.detail or self.outcome.value
+        if 0 < self.failures < self.requests:
+            text += f" ({self.failures} of {self.requests} failed)"
+        elif self.requests > 1 and not self.failures:
+            text += f" ({self.requests} requests)"
         return f"{text}, bad certificate" if self.certificate_error else text
 
 
@@ -91,6 +133,8 @@ def sign(request: Request, response: Response) -> Signature:
     for text in (request.bare_host, request.path):
         if text != "/":
             body, location = body.replace(text.encode(), b""), location.replace(text, "")
+    if _is_page(response):
+        body = _PAGE_TOKEN.sub(b"", body)
     server = response.headers.get("server", "")
     return Signature(response.status, server, body or response.failure.encode(), location)
 
@@ -101,7 +145,8 @@ def observe(request: Request, response: Response, controls: Collection[Signature
         return Observation(Outcome.REFUSED, response.status, needs_certificate=True)
     if not response.status:
         outcome = Outcome.TIMEOUT if response.is_timeout else Outcome.NO_RESPONSE
-        return Observation(outcome, detail=response.failure[:MAX_TEXT_LENGTH])
+        failure = _CLIENT_ERRORS.get(response.failure, response.failure)
+        return Observation(outcome, detail=failure[:MAX_TEXT_LENGTH])
     is_from_knative = HASH_HEADER.lower() in response.headers
     is_generic = not is_from_knative and sign(request, response) in controls
     outcome = _classify(request, response, controls, is_generic=is_generic)
@@ -114,7 +159,56 @@ def observe(request: Request, response: Response, controls: Collection[Signature
         _get_location(request, response)[:MAX_TEXT_LENGTH] if has_target else "",
         is_generic=is_generic,
         is_from_knative=is_from_knative,
+        is_page=_is_page(response),
+        variant=ascii(response.headers.get(VARIANT_HEADER.lower(), ""))[1:-1][:MAX_TEXT_LENGTH],
     )
+
+
+def identify(probe: Probe, response: Response, observed: Observation) -> Observation:
+    """Add whether an answer is that of the expected model, as far as its server is known."""
+    url, server = probe.url, probe.expected.server
+    body = _parse_object(response)
+    if observed.outcome is Outcome.CATCH_ALL and server and _is_ready(body, server.model):
+        observed = replace(observed, outcome=Outcome.ANSWERED, is_generic=False)
+    if observed.outcome is not Outcome.ANSWERED:
+        return observed
+    if url.tag and observed.variant not in ("", url.tag):
+        return replace(observed, mismatch=f"from the variant {observed.variant}")
+    if server is None or observed.is_from_knative:
+        return observed
+    if observed.is_page:
+        return replace(observed, mismatch="with a web page")
+    if probe.is_inference_path or not server.model or body.keys() >= _ECHO_KEYS:
+        return observed
+    if "detail" in body and url.path.endswith("/openai/v1/models"):
+        return observed  # the Hugging Face server has this API only for some tasks
+    # In the V2 protocol, the status alone says that a model is ready.
+    is_ready = _is_ready(body, server.model) if response.content else url.path.endswith("/ready")
+    if is_ready and response.status == HTTPStatus.OK:
+        return replace(observed, is_from_model=True)
+    return replace(observed, mismatch="without the model")
+
+
+def _parse_object(response: Response) -> Raw:
+    """Return the body if it is a JSON object, and otherwise an empty one."""
+    try:
+        body = json.loads(response.content)
+    except (ValueError, RecursionError):
+        return {}
+    return body if isinstance(body, dict) else {}
+
+
+def _is_ready(body: Raw, model: str) -> bool:
+    if listed := list_items(body, "data"):  # the OpenAI API
+        return any(item.get("id") == model for item in listed)
+    if versions := list_items(body, "model_version_status"):  # TensorFlow Serving
+        return any(item.get("state") == "AVAILABLE" for item in versions)
+    return body.get("name") == model and body.get("ready") not in (False, "False")
+
+
+def _is_page(response: Response) -> bool:
+    is_declared = response.headers.get("content-type", "").startswith("text/html")
+    return is_declared or response.content.lstrip().startswith(b"<")
 
 
 def _classify(

@@ -2,17 +2,19 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterator, Sequence
+import math
+from collections.abc import Collection, Iterator, Mapping, Sequence
 
 from ingressctl.api.formats.mappings import get_text
 from ingressctl.api.knative.ingresses import HASH_HEADER
 from ingressctl.api.kserve.configmaps import LEGACY_MODES, IngressConfig
+from ingressctl.api.kserve.inferenceservices import format_inference_paths
 from ingressctl.api.records import Record, replace
 from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.table import Request
 from ingressctl.finding_codes import codes
-from ingressctl.plan.probe import addresses, urls
+from ingressctl.plan.probe import addresses, risks, urls
 from ingressctl.plan.probe.addresses import Address, Gateway, GivenOrigin
 from ingressctl.plan.probe.discovery import Discovery
 from ingressctl.plan.probe.expectations import Expectation, Predictor
@@ -28,6 +30,9 @@ Knative's own value, `override`, would select a special rule, which may skip aut
 """
 
 MAX_WITNESSES = 3
+MISS_PROBABILITY = 0.01
+"""The accepted chance that no request of a sample meets a given backend of a split."""
+MAX_SAMPLES = 100
 
 
 class Probe(Record):
@@ -41,6 +46,16 @@ class Probe(Record):
     """Whether clients depend on this scheme at this address."""
     is_witness: bool = False
     """Whether it belongs to an unselected service, and only shows that the address is right."""
+    is_inference_path: bool = False
+    """Whether it only tests a path's route and protection, since the server rejects the GET."""
+
+    @property
+    def sample_size(self) -> int:
+        """The number of requests that it takes to meet each backend, without `MAX_SAMPLES`."""
+        share = self.expected.smallest_share
+        if share >= 1 or not self.is_required or self.is_witness or self.is_inference_path:
+            return 1
+        return math.ceil(math.log(MISS_PROBABILITY, 1 - share))
 
     @property
     def request(self) -> Request:
@@ -57,6 +72,11 @@ class Probe(Record):
         """The URL for a message."""
         return self.url.format(self.scheme)
 
+    @property
+    def full_text(self) -> str:
+        """The URL with the path that is requested."""
+        return f"{self.scheme}://{self.url.get_authority(self.scheme)}{self.url.path}"
+
 
 class Plan(Record):
     """The probes, and a finding for each service that gets none."""
@@ -72,7 +92,15 @@ class Plan(Record):
 class Planner:
     """Plans the probes of one cluster. `wakes` includes the services at risk of waking."""
 
-    def __init__(self, state: RoutingState, discovery: Discovery, *, wakes: bool) -> None:
+    def __init__(
+        self,
+        state: RoutingState,
+        discovery: Discovery,
+        unpublished: Mapping[Ref, list[Url]],
+        *,
+        wakes: bool,
+    ) -> None:
+        self._unpublished = unpublished
         self._reader, self._discovery, self._wakes = state.reader, discovery, wakes
         self._finder = urls.UrlFinder(state)
         self._services = urls.list_services(state.reader)
@@ -100,6 +128,7 @@ class Planner:
             for address in addresses.select(targets, url.service)
             for probe in self._pair(url, address)
         ]
+        probes = [item for probe in probes for item in (probe, *self._iter_inference(probe))]
         others = [obj for obj in self._services if ref_of(obj) not in selected]
         for address in dict.fromkeys(probe.address for probe in probes):
             probes += self._list_witnesses(address, others)
@@ -113,9 +142,9 @@ class Planner:
         for obj in self._services:
             if ref_of(obj) not in selected:
                 continue
-            if not self._wakes and (risk := urls.find_risk(obj, self._reader)):
+            if not self._wakes and (risk := self._find_risk(obj)):
                 skipped.append(_skip(obj, risk, "add --wake to send it anyway"))
-            elif found := self._finder.find(obj):
+            elif found := self._finder.find(obj, self._unpublished.get(ref_of(obj), ())):
                 chosen += found
             else:
                 skipped.append(_skip(obj, "the service has no URL yet", "see ingressctl describe"))
@@ -130,13 +159,38 @@ class Planner:
         expected = self._predictor.expect(url, scheme, address)
         yield Probe(url, scheme, address, expected, is_redirect_target)
 
+    def _iter_inference(self, probe: Probe) -> Iterator[Probe]:
+        """Yield a probe for the protocol's inference path, and for the other's if it is guarded."""
+        url, server = probe.url, probe.expected.server
+        is_sent = probe.is_required or (url.is_private and probe.scheme == url.scheme)
+        if not (server and server.model and is_sent) or url.is_in_cluster:
+            return
+        for protocol, path in format_inference_paths(server.model).items():
+            other = replace(url, path=url.prefix + path)
+            expected = self._predictor.expect(other, probe.scheme, probe.address)
+            is_own = url.path.startswith(f"{url.prefix}/{protocol}/models/")
+            is_wanted = expected.guard or (is_own and not url.tag)
+            if is_wanted and expected.server and not expected.redirects:
+                is_required = is_own and expected.is_served
+                yield Probe(
+                    other,
+                    probe.scheme,
+                    probe.address,
+                    expected,
+                    is_required,
+                    is_inference_path=True,
+                )
+
+    def _find_risk(self, obj: Raw) -> str:
+        return risks.find(obj, self._reader, self._discovery.stored)
+
     def _list_witnesses(self, address: Address, others: Sequence[Raw]) -> list[Probe]:
         """Return probes of other services, whose answers show that a closed host really is."""
         found: list[Probe] = []
         for obj in others:
             is_bound = not self._get_gateways(obj).isdisjoint(address.gateways)
             is_elsewhere = bool(address.owners) and ref_of(obj) not in address.owners
-            if is_elsewhere or not is_bound or urls.find_risk(obj, self._reader):
+            if is_elsewhere or not is_bound or self._find_risk(obj):
                 continue
             for url in self._finder.find(obj)[:1]:
                 required = (probe for probe in self._pair(url, address) if probe.is_required)

@@ -3,34 +3,33 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from contextlib import suppress
 from urllib.parse import urlsplit
 
-from ingressctl.api.formats.mappings import get_mapping, get_text
-from ingressctl.api.kserve import inferencegraphs, inferenceservices, route_labels
-from ingressctl.api.kserve.configmaps import ConfigError
+from ingressctl.api.formats.mappings import get_mapping
+from ingressctl.api.kserve import inferencegraphs, inferenceservices
 from ingressctl.api.records import Record, replace
 from ingressctl.api.refs import (
     Raw,
     Ref,
-    annotations_of,
     controller_of,
     is_terminating,
     kind_of,
-    labels_of,
     owner_of,
     ref_of,
 )
 from ingressctl.core import naming
-from ingressctl.core.kinds import DEPLOYMENT, DOMAIN_MAPPING, KNATIVE_ROUTE, KNATIVE_SERVICE
-from ingressctl.core.routing import knative_hosts
+from ingressctl.core.access import policy
+from ingressctl.core.kinds import DOMAIN_MAPPING, KNATIVE_ROUTE, KNATIVE_SERVICE
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.cluster_local import is_marked_private
+from ingressctl.core.source.interface import StockServer
 from ingressctl.core.table import Hop, Request, VirtualHost
 from ingressctl.plan.describe import ready_state
 from ingressctl.plan.explain.gateway_selection import DEFAULT_PORTS
-from ingressctl.plan.probe import discovery
+from ingressctl.plan.explain.hints import tag_selectors
+from ingressctl.plan.probe import discovery, risks
 from ingressctl.plan.probe.addresses import Gateway
 from ingressctl.plan.routing.gateway_topology import Scheme
 from ingressctl.plan.simulate.engine import Simulation
@@ -38,19 +37,13 @@ from ingressctl.plan.traffic import backend_owners, entry_points
 from ingressctl.plan.traffic.checks import traced_urls
 from ingressctl.plan.traffic.routing_state import RoutingState
 from ingressctl.sources import registry
-from ingressctl.sources.kserve.common import configuration
-
-_ROUTER_HEALTH = "/readyz"
-"""A graph's router runs the graph for any other path, whatever the method."""
 
 _METADATA_PATHS = (
     (re.compile(r"(/v1/models/[^/]+):\w+$"), r"\1"),
-    (re.compile(r"(/v2/models/[^/]+)/infer$"), r"\1"),
+    (re.compile(r"(/v2/models/[^/]+)/infer$"), r"\1/ready"),
     (re.compile(r"/v1/chat/completions$"), "/v1/models"),
 )
 """Each protocol's inference path, and the path beside it that only describes the model."""
-
-_VISIBILITY_LABELS = (inferenceservices.KNATIVE_VISIBILITY, inferenceservices.KSERVE_VISIBILITY)
 
 
 class Url(Record):
@@ -65,6 +58,10 @@ class Url(Record):
     is_private: bool = False
     is_in_cluster: bool = False
     is_grpc: bool = False
+    is_standard: bool = False
+    server: StockServer | None = None
+    """The server of the service's predictor, if it is known."""
+    tag: str = ""
 
     def format(self, scheme: Scheme) -> str:
         """Return the URL under a scheme, as the service publishes it."""
@@ -91,17 +88,10 @@ def list_services(reader: Reader) -> list[Raw]:
     ]
 
 
-def find_risk(obj: Raw, reader: Reader) -> str:
-    """Return how a probe could disturb a service that has no Knative proxy to answer it, or ""."""
-    for child in reader.owned(owner_of(obj)):
-        if kind_of(child) != DEPLOYMENT:
-            continue
-        spec = get_mapping(child, "spec")
-        if spec.get("replicas") == 0:
-            return "a request could wake a Deployment that is scaled to zero"
-        if kind_of(obj) == inferencegraphs.KIND and _ROUTER_HEALTH not in repr(spec):
-            return "the graph's router has no health path, so a request would run the graph"
-    return ""
+def list_private_parts(obj: Raw, reader: Reader) -> list[str]:
+    """Return the names of a service and of its Knative Services that are labeled cluster-local."""
+    knative = (item for item in reader.owned(owner_of(obj)) if kind_of(item) == KNATIVE_SERVICE)
+    return [ref_of(item).name for item in (obj, *knative) if is_marked_private(item)]
 
 
 class UrlFinder:
@@ -133,10 +123,12 @@ class UrlFinder:
             self.gateways.setdefault(owner, set()).update(gateways)
             self._routed_hosts.setdefault(owner, {}).update(hosts)
 
-    def find(self, obj: Raw) -> list[Url]:
-        """Return the URLs of a service, with its main one first."""
-        ref, (path, is_grpc) = ref_of(obj), self._find_path(obj)
-        template = Url(ref, "http", "", path, is_private=is_marked_private(obj), is_grpc=is_grpc)
+    def find(self, obj: Raw, if_public: Iterable[Url] = ()) -> list[Url]:
+        """Return the URLs of a service, with its main one first.
+
+        Those of `if_public` that it does not have are added as private ones.
+        """
+        template = self._build_template(obj)
         found: dict[tuple[str, str], Url] = {}
         for text in filter(None, traced_urls.iter_urls(obj, self._reader)):
             with suppress(ValueError):
@@ -147,20 +139,39 @@ class UrlFinder:
             template = replace(template, scheme=published[0].scheme, port=published[0].port)
 
         # Tags and additional domains have hosts that the status omits.
-        further = {url.host: url for url in self._iter_routed(template)}
-        private = replace(template, is_private=True)
-        further |= {host: self._set_host(private, host) for host in self._iter_closed(obj)}
-        hosts = {url.host for url in published}
-        return [*published, *(url for host, url in further.items() if host not in hosts)]
+        private_parts = tuple(list_private_parts(obj, self._reader))
+        prefixes = dict.fromkeys(url.prefix for url in published if url.prefix)
+        further = [
+            replace(url, is_private=True) if url.host.startswith(private_parts) else url
+            for url in self._iter_routed(template, ("", *prefixes))
+        ]
+        further += (replace(url, is_private=True) for url in if_public)
+        local_hosts = self._list_local_hosts(obj, published)
+        further += (_to_in_cluster(template, host) for host in local_hosts)
+        for url in further:
+            found.setdefault((url.host, url.prefix), url)
+        return [_add_tag(url, obj) for url in dict.fromkeys((*published, *found.values()))]
 
-    def _find_path(self, obj: Raw) -> tuple[str, bool]:
-        """Return a harmless path below the service's URL, and whether it serves gRPC."""
-        if kind_of(obj) == inferencegraphs.KIND:
-            return _ROUTER_HEALTH, False
+    def _build_template(self, obj: Raw) -> Url:
+        """Return what all URLs of a service have in common, including a harmless path."""
         source = registry.find_source(obj)
+        find_server = source.commands.find_stock_server if source else None
+        server = find_server(obj, self._reader) if find_server else None
         get_sample = source.commands.get_sample_request if source else None
-        path, grpc_method = get_sample(obj, self._simulation) if get_sample else ("", "")
-        return _to_metadata_path(path) or "/", bool(grpc_method)
+        sample, grpc_method = get_sample(obj, self._simulation) if get_sample else ("", "")
+        if server and server.model and not server.has_v1 and not grpc_method:
+            sample = inferenceservices.format_inference_paths(server.model)["v2"]
+        path = _to_metadata_path(sample)
+        return Url(
+            ref_of(obj),
+            "http",
+            "",
+            risks.ROUTER_HEALTH if kind_of(obj) == inferencegraphs.KIND else path or "/",
+            is_private=is_marked_private(obj),
+            is_grpc=bool(grpc_method),
+            is_standard=risks.is_standard(obj, self._reader),
+            server=server if path else None,
+        )
 
     def _parse(self, text: str, template: Url) -> Url:
         """Raises ValueError."""
@@ -181,44 +192,51 @@ class UrlFinder:
 
     def _set_host(self, url: Url, host: str) -> Url:
         if naming.is_in_cluster(host, self._reader.settings.cluster_domain):
-            return replace(
-                url, scheme="http", host=host, port=0, is_private=True, is_in_cluster=True
-            )
+            return _to_in_cluster(url, host)
         return replace(url, host=host)
 
-    def _iter_routed(self, template: Url) -> Iterator[Url]:
-        """Yield the hosts of a service's routes, except those that it shares by path or model."""
+    def _iter_routed(self, template: Url, prefixes: tuple[str, ...]) -> Iterator[Url]:
+        """Yield each host of a service's routes, with the first prefix that leads to it."""
         for host in self._routed_hosts.get(template.service, ()):
-            url = self._set_host(template, host)
-            for name, provider in self.gateways[template.service]:
-                request = replace(url.to_request(url.scheme, name), port=0)
-                hop = self._state.walk(request, provider).answer
-                source = hop.rule.source if isinstance(hop, Hop) else None
-                if source and backend_owners.find_root(source, self._reader) == url.service:
-                    yield url
-                    break
+            root = self._set_host(template, host)
+            candidates = (replace(root, prefix=item, path=item + root.path) for item in prefixes)
+            if url := next(filter(self._is_routed, candidates), None):
+                yield url
 
-    def _iter_closed(self, obj: Raw) -> Iterator[str]:
-        """Yield the components' in-cluster hosts, and those that private parts would publish."""
-        reader, ref = self._reader, ref_of(obj)
-        components = [f"{ref.name}-{name}" for name in get_mapping(obj, "status", "components")]
-        for name in components:
-            yield naming.internal_host(name, ref.namespace, reader.settings.cluster_domain)
-        children = reader.owned(owner_of(obj))
-        knative = [item for item in (obj, *children) if kind_of(item) == KNATIVE_SERVICE]
-        with suppress(naming.InvalidNameError, ConfigError):
-            for service in filter(is_marked_private, knative):
-                yield _render_knative_host(service, ref_of(service).name, reader)
-            if not is_marked_private(obj) or ref.group_kind not in route_labels.BY_KIND:
-                return
-            if knative:
-                yield _render_knative_host(knative[0], ref.name, reader)
-                # KServe mistakes the namespace `default` for an old suffix of the component's name.
-                predictor = _render_knative_host(knative[0], f"{ref.name}-predictor", reader)
-                yield predictor.replace("-predictor-default", "", 1)
-                return
-            for name in (ref.name, *components):
-                yield _render_kserve_host(obj, name, reader)
+    def _is_routed(self, url: Url) -> bool:
+        for name, provider in self.gateways[url.service]:
+            request = replace(url.to_request(url.scheme, name), port=0)
+            hop = self._state.walk(request, provider).answer
+            source = hop.rule.source if isinstance(hop, Hop) else None
+            if source and backend_owners.find_root(source, self._reader) == url.service:
+                return True
+        return False
+
+    def _list_local_hosts(self, obj: Raw, published: list[Url]) -> list[str]:
+        """Return the in-cluster hosts, with their short forms unless anyone may call the model."""
+        ref, domain = ref_of(obj), self._reader.settings.cluster_domain
+        hosts = [url.host for url in published if url.is_in_cluster]
+        is_restricted = (
+            len(hosts) == len(published)
+            or list_private_parts(obj, self._reader)
+            or policy.requires_credentials(obj)
+        )
+        components = (f"{ref.name}-{name}" for name in get_mapping(obj, "status", "components"))
+        hosts += (naming.internal_host(name, ref.namespace, domain) for name in components)
+        if not is_restricted:
+            return hosts
+        return [form for host in hosts for form in naming.with_short_forms(host, domain)]
+
+
+def _to_in_cluster(url: Url, host: str) -> Url:
+    return replace(url, scheme="http", host=host, port=0, is_private=True, is_in_cluster=True)
+
+
+def _add_tag(url: Url, obj: Raw) -> Url:
+    if url.is_private:
+        return url
+    selector = tag_selectors.read_host(obj, url.to_request(url.scheme, ""))
+    return replace(url, tag=selector.tag) if selector and selector.component else url
 
 
 def _to_metadata_path(path: str) -> str:
@@ -227,26 +245,3 @@ def _to_metadata_path(path: str) -> str:
         if pattern.search(path):
             return pattern.sub(replacement, path)
     return ""
-
-
-def _render_knative_host(service: Raw, name: str, reader: Reader) -> str:
-    labels = {
-        key: text for key, text in labels_of(service).items() if key not in _VISIBILITY_LABELS
-    }
-    namespace = get_text(service, "metadata", "namespace")
-    return knative_hosts.render_host(
-        name, namespace, labels=labels, annotations=annotations_of(service), reader=reader
-    )
-
-
-def _render_kserve_host(obj: Raw, name: str, reader: Reader) -> str:
-    ingress = configuration.load_ingress_or_default(reader)
-    return naming.render_host(
-        ingress.domainTemplate,
-        name=name,
-        namespace=ref_of(obj).namespace,
-        domain=ingress.ingressDomain,
-        annotations=annotations_of(obj),
-        labels=labels_of(obj),
-        name_missing_keys=False,
-    )

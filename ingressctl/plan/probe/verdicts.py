@@ -127,7 +127,8 @@ class _AddressJudge:
         self.is_reachable = any(
             item.status or item.certificate_error or item.needs_certificate for _, item, _ in pairs
         )
-        self._unreachable = report_unreachable(address, str(pairs[0].observed), reader)
+        sent = (str(item) for probe, item, _ in pairs if probe.origin)
+        self._unreachable = report_unreachable(address, next(sent, "no request was sent"), reader)
         self._serves_public_host = any(
             probe.expected.is_served and item.outcome in _ROUTED and not item.is_generic
             for probe, item, _ in pairs
@@ -153,15 +154,13 @@ class _AddressJudge:
         if probe.is_required and (reason := observed.certificate_error):
             yield _report(codes.CERTIFICATE_NOT_TRUSTED, probe, observed, reason=reason)
         if outcome is Outcome.ANSWERED:
-            if expected.guard:
-                yield self._report_admission(probe, observed)
-            elif expected.redirects:
-                yield _report(codes.RESPONSE_CONTRADICTS_ROUTES, probe, observed, expected=expected)
+            yield from self._check_answer(probe, observed)
         elif not probe.is_required or _is_expected_redirect(probe, observed):
             return
         elif outcome is Outcome.REFUSED:
             if not (expected.guard or self._causes.explains_refusal(probe)):
-                yield _report(codes.UNEXPLAINED_REFUSAL, probe, observed)
+                cause = self._causes.suggest_guard(probe)
+                yield _report(codes.UNEXPLAINED_REFUSAL, probe, observed, cause=cause)
             elif observed.is_generic and not self._serves_public_host:
                 reason = f"{self._address} refuses any host, so its routes cannot be seen"
                 yield _skip(probe, reason, "pass credentials to explain --send")
@@ -169,8 +168,21 @@ class _AddressJudge:
             yield _skip(probe, "a gRPC server may fail a GET", "call it with a gRPC client")
         else:
             is_upgrade = probe.scheme == "http" and _is_upgrade(probe, observed)
-            cause = _PUBLISH_HTTPS if is_upgrade else self._causes.explain_failure(probe)
+            cause = _PUBLISH_HTTPS if is_upgrade else self._causes.explain_failure(probe, observed)
             yield _report(codes.URL_DOES_NOT_ANSWER, probe, observed, cause=cause)
+
+    def _check_answer(self, probe: Probe, observed: Observation) -> Iterator[Finding]:
+        expected = probe.expected
+        if expected.guard and expected.server and observed.is_page:
+            reason = f"{probe.text} answers with a web page, which may be a login form"
+            yield _skip(probe, reason, "pass credentials to explain --send")
+        elif expected.guard:
+            yield self._report_admission(probe, observed)
+        elif expected.redirects:
+            yield _report(codes.RESPONSE_CONTRADICTS_ROUTES, probe, observed, expected=expected)
+        elif observed.mismatch and probe.is_required:
+            cause = self._causes.explain_mismatch(probe, observed)
+            yield _report(codes.MODEL_NOT_CONFIRMED, probe, observed, cause=cause)
 
     def _check_closed(self, probe: Probe, observed: Observation) -> Iterator[Finding]:
         url = probe.url
@@ -210,7 +222,10 @@ def _is_closed(probe: Probe, observed: Observation) -> bool:
             return is_for_any_host or observed.status == HTTPStatus.FORBIDDEN
         case Outcome.REDIRECTED:  # the probe over HTTPS shows where an upgrade leads
             return observed.is_generic or _is_upgrade(probe, observed)
-    return probe.expected.has_catch_all and observed.is_generic
+    # The default backend may be the model itself, but a stock server answers no arbitrary path.
+    expected = probe.expected
+    is_other_application = expected.has_catch_all or observed.is_page or bool(probe.url.server)
+    return observed.is_generic and is_other_application and not expected.is_exposed
 
 
 def _is_upgrade(probe: Probe, observed: Observation) -> bool:
@@ -226,7 +241,8 @@ def _is_expected_redirect(probe: Probe, observed: Observation) -> bool:
 
 def _report(code: str, probe: Probe, observed: Observation, **args: object) -> Finding:
     texts = {name: str(value) for name, value in args.items()}
-    finding = Finding.of(code, probe.url.service, url=probe.text, address=str(probe.address))
+    url = probe.full_text if probe.is_inference_path else probe.text
+    finding = Finding.of(code, probe.url.service, url=url, address=str(probe.address))
     return finding.with_args(observed=str(observed), **texts)
 
 

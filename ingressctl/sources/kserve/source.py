@@ -64,7 +64,7 @@ if TYPE_CHECKING:
     from ingressctl.sources.kserve.common import additional_hosts, model_host_route
     from ingressctl.sources.kserve.inferencegraph import claims as graph_claims
     from ingressctl.sources.kserve.inferencegraph import reconcile as graph_reconcile
-    from ingressctl.sources.kserve.inferenceservice import last_applied
+    from ingressctl.sources.kserve.inferenceservice import last_applied, stock_servers
     from ingressctl.sources.kserve.inferenceservice.rollout.beside_kserve import (
         admission as rollout_admission,
     )
@@ -79,6 +79,7 @@ else:
     graph_claims = DeferredModule("ingressctl.sources.kserve.inferencegraph.claims")
     graph_reconcile = DeferredModule("ingressctl.sources.kserve.inferencegraph.reconcile")
     last_applied = DeferredModule("ingressctl.sources.kserve.inferenceservice.last_applied")
+    stock_servers = DeferredModule("ingressctl.sources.kserve.inferenceservice.stock_servers")
     rollout_admission = DeferredModule(
         "ingressctl.sources.kserve.inferenceservice.rollout.beside_kserve.admission"
     )
@@ -272,6 +273,7 @@ INFERENCE_SERVICE = Source(
         ),
         list_api_paths=inference_paths.list_api_paths,
         get_sample_request=inference_paths.get_path_and_method,
+        find_stock_server=stock_servers.find,
         edit_canaries=canary_actions.apply,
         predict_rollouts=RolloutPrediction(
             admit=prediction.admit,

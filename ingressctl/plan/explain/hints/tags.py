@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 
 from ingressctl.api.formats.mappings import get_mapping, list_items
+from ingressctl.api.kserve import inferenceservices
 from ingressctl.api.kserve.inferenceservices import (
     OPTIONAL_COMPONENTS,
     PREVIOUS_TAG,
@@ -16,12 +17,19 @@ from ingressctl.api.kserve.inferenceservices import (
 from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.api.switches import Switch
 from ingressctl.api.traffic import FULL_PERCENT
-from ingressctl.core.snapshot import Reader
+from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.core.source.checks import get_spec
+from ingressctl.core.table import Request
 from ingressctl.plan.describe.tag_routes import TagRoute
-from ingressctl.plan.explain.hints import addressees, tag_components, unready_canaries
+from ingressctl.plan.explain.hints import (
+    addressees,
+    tag_components,
+    tag_selectors,
+    unready_canaries,
+)
 from ingressctl.plan.explain.hints.hint import Hint
 from ingressctl.plan.explain.hints.tag_selectors import TagSelector
+from ingressctl.plan.explain.model import Leaf
 from ingressctl.sources.kserve.inferenceservice.routes import variant_options
 
 LATEST_TAG = "latest"
@@ -170,6 +178,22 @@ def explain_sole_revision(service: InferenceService, component: str) -> Hint | N
         "no earlier revision is known"
     )
     return Hint(cause, _BASELINE_FIX)
+
+
+def find_variant(request: Request, leaf: Leaf, snapshot: Snapshot) -> str:
+    """Return the variant at the end of a path, or "" if that is unknown."""
+    obj = addressees.find_reached(leaf, snapshot)
+    service = inferenceservices.parse_lenient(obj) if obj else None
+    if service is None or leaf.service is None:
+        return ""
+    selector = tag_selectors.read_header(service.raw, request)
+    if selector and tag_selectors.is_matched(selector, leaf):
+        return selector.tag
+    names = {service.canary_name(item): str(item.predictor.name) for item in service.canaries}
+    stable = service.object_name("predictor")
+    # During a promotion, one backend is both the stable variant and a canary.
+    names[stable] = "" if stable in names else variant_options.STABLE
+    return names.get(leaf.service.name, "")
 
 
 def _list_tags(service: InferenceService) -> tuple[str, ...]:

@@ -375,6 +375,8 @@ class Table:
 
     def candidates(self, request: Request) -> Iterator[tuple[str, VirtualHost]]:
         """Yield the matching host patterns and virtual hosts, most specific first."""
+        if not self.hosts:  # a trace asks the table of every installed provider
+            return
         by_host, entries = self._by_host, (request.entry, "") if request.entry else ("",)
         for pattern in self._iter_host_patterns(request.bare_host):
             hosts = [

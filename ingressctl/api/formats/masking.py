@@ -71,6 +71,11 @@ def _may_hold_secret(text: str) -> bool:
     return has_separator and ("://" in text or bool(_ASSIGNMENT.search(text)))
 
 
+@lru_cache(maxsize=1024)
+def _is_harmless(key: object, text: str) -> bool:
+    return not (_is_credential_field(str(key)) or _may_hold_secret(text))
+
+
 class _Masker:
     """Masks one version of an object. `other` holds what was found in the other version."""
 
@@ -81,7 +86,7 @@ class _Masker:
 
     def mask(self, value: Any, key: str = "") -> Any:
         """Return a copy of a value without credentials. `key` is the field that has the value."""
-        if isinstance(value, str) and not (_is_credential_field(key) or _may_hold_secret(value)):
+        if isinstance(value, str) and _is_harmless(key, value):
             return value
         if isinstance(value, (dict, Mapping)):
             return self._mask_mapping(value, key)
@@ -94,7 +99,12 @@ class _Masker:
         return self.mask_text(value, key) if isinstance(value, str) else value
 
     def _mask_mapping(self, mapping: Mapping[str, Any], key: str) -> dict[str, Any]:
-        masked = {name: self.mask(value, str(name)) for name, value in mapping.items()}
+        masked = dict(mapping)
+        for field, item in mapping.items():
+            if type(item) is dict:
+                masked[field] = self._mask_mapping(item, str(field))
+            elif type(item) is not str or not _is_harmless(field, item):
+                masked[field] = self.mask(item, str(field))
         is_variable = key in _VARIABLES_KEYS
         if "name" in mapping:
             # A variable or a header: {name: HF_TOKEN, value: abc}

@@ -6,7 +6,7 @@ from collections.abc import Callable, Iterable
 
 from ingressctl.api.records import replace
 from ingressctl.core.installed import find_traits
-from ingressctl.core.table import Hop, NoRoute, Request, Table, VirtualHost
+from ingressctl.core.table import NoRoute, Request, Table, VirtualHost
 from ingressctl.plan.routing import cluster_dns, gateway_topology
 from ingressctl.plan.routing.gateway_topology import GatewayTopology
 
@@ -63,7 +63,7 @@ def select_gateways(
         gateway
         for gateway in private
         if _has_matching_rule(gateway, request)
-        or _has_matching_rule(gateway, replace(request, port=port))
+        or (port and _has_matching_rule(gateway, replace(request, port=port)))
     ]
     public_with_host = [gateway for gateway in public if _has_host(gateway, request)]
     if private_matches or cluster_dns.is_service(request, topology.reader):
@@ -142,7 +142,7 @@ def _has_http_route(gateway: TableGateway, request: Request) -> bool:
 
 def _has_matching_rule(gateway: TableGateway, request: Request) -> bool:
     table, entry = gateway
-    return isinstance(table.match(replace(request, entry=entry)), Hop)
+    return table.find_hop(replace(request, entry=entry)) is not None
 
 
 def _has_rejected_route(gateway: TableGateway, request: Request) -> bool:

@@ -206,7 +206,7 @@ class _Trace:
             return self._describe_next_hop(branch, edge.then)
         if not edge.share:
             return branch
-        if failure := backend_failures.find(split.target, reader):
+        if failure := backend_failures.find(split.target, self._tracer.tables.knative.original):
             return _mark_unavailable(branch, failure.message)
         branch = self._describe_backend(branch, source)
         outage = self._tracer.outages.find(step, edge)

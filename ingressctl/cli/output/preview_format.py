@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import html
 from collections.abc import Callable, Iterable, Iterator
 
 from ingressctl.cli.output import layout, markdown, traffic_format, verdict
@@ -94,6 +93,8 @@ def _format_diffs(section: Section) -> Iterator[str]:
 
 def _escape_html(text: str) -> str:
     """Escape text and keep it on one line, because a blank line ends an HTML block."""
+    import html
+
     return html.escape(" ".join(text.splitlines()), quote=False)
 
 

@@ -9,7 +9,6 @@ from __future__ import annotations
 
 import io
 import re
-import tarfile
 import zlib
 from collections.abc import Iterator
 from contextlib import suppress
@@ -128,6 +127,8 @@ def _iter_templates(chart: Chart) -> Iterator[tuple[str, bytes]]:
 @lru_cache(maxsize=16)
 def _unpack(archive: bytes) -> list[tuple[str, bytes]]:
     """Return the files of a vendored dependency. Helm reports one that is damaged."""
+    import tarfile  # noqa: PLC0415 - few inputs need it
+
     files = []
     with (
         suppress(tarfile.TarError, EOFError, OSError, zlib.error),

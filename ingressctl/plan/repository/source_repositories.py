@@ -19,7 +19,7 @@ from ingressctl.plan.repository import deployers, path_patterns
 from ingressctl.plan.repository.deployers import Deployer
 from ingressctl.plan.repository.tree import Tree
 
-MENTION = re.compile(deployers.MENTION.pattern + rb"|source\.toolkit\.fluxcd\.io/v1|GitRepository")
+_MENTION = re.compile(deployers.MENTION.pattern + rb"|source\.toolkit\.fluxcd\.io/v1|GitRepository")
 """Matches the files that `survey` needs."""
 
 _BOOTSTRAP_SOURCE = "GitRepository/flux-system"
@@ -66,6 +66,11 @@ class Repositories:
         if identity == self.own:
             return True
         return not (self.is_other(deployer.repository) or path in self.own_paths)
+
+
+def is_mentioned(content: bytes) -> bool:
+    """Return whether a file may name a repository, and so is worth parsing."""
+    return bool(_MENTION.search(content))
 
 
 def survey(objects: Iterable[Raw], tree: Tree) -> Repositories:

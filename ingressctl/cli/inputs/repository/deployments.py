@@ -4,12 +4,11 @@ from __future__ import annotations
 
 import os
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
-from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass, field
 from functools import cached_property
 from itertools import chain
 from pathlib import Path
-from typing import Any, NamedTuple
+from typing import TYPE_CHECKING, Any, NamedTuple
 
 from ingressctl.api.formats.mappings import get_list, get_mapping, get_text
 from ingressctl.api.records import replace
@@ -18,6 +17,7 @@ from ingressctl.cli.exit_status import CommandError
 from ingressctl.cli.inputs.loaded_manifests import LoadedManifests
 from ingressctl.cli.inputs.repository.rendering import Renderer
 from ingressctl.cli.output import progress
+from ingressctl.core.deferred import DeferredModule
 from ingressctl.core.kinds import ARGO_APPLICATION, ARGO_APPLICATION_SET, FLUX_KUSTOMIZATION
 from ingressctl.core.results.outcome import Finding, Origin
 from ingressctl.finding_codes import codes
@@ -26,17 +26,26 @@ from ingressctl.plan.manifests.loader import Diagnostic, Document
 from ingressctl.plan.manifests.values import iter_objects
 from ingressctl.plan.manifests.variables import Substitution
 from ingressctl.plan.repository import (
-    application_sets,
     argo_sources,
-    deployed_paths,
     deployers,
     relevance,
-    source_repositories,
     unrendered,
-    value_holders,
 )
 from ingressctl.plan.repository.deployers import Deployer
 from ingressctl.plan.repository.layout import Unit
+
+if TYPE_CHECKING:
+    from ingressctl.plan.repository import (
+        application_sets,
+        deployed_paths,
+        source_repositories,
+        value_holders,
+    )
+else:
+    application_sets = DeferredModule("ingressctl.plan.repository.application_sets")
+    deployed_paths = DeferredModule("ingressctl.plan.repository.deployed_paths")
+    source_repositories = DeferredModule("ingressctl.plan.repository.source_repositories")
+    value_holders = DeferredModule("ingressctl.plan.repository.value_holders")
 
 MAX_DEPLOYERS = 10_000
 MAX_PROCESSES = 8
@@ -84,6 +93,10 @@ class Deployments:
     def build_all(self, units: Iterable[Unit]) -> None:
         """Run kustomize or Helm for several units in parallel."""
         pending = [unit for unit in units if not (unit.build.is_plain or unit in self._rendered)]
+        if not pending:
+            return
+        from concurrent.futures import ThreadPoolExecutor
+
         with ThreadPoolExecutor(min(os.cpu_count() or 1, MAX_PROCESSES)) as pool:
             list(progress.track("Building", pool.map(self.render, pending), len(pending)))
 
@@ -389,7 +402,7 @@ class Deployments:
     def _repositories(self) -> source_repositories.Repositories:
         tree = self.renderer.tree
         contents = filter(
-            source_repositories.MENTION.search, filter(None, map(tree.read, self.files))
+            source_repositories.is_mentioned, filter(None, map(tree.read, self.files))
         )
         return source_repositories.survey(
             (obj for data in contents for obj in iter_objects(data)), tree

@@ -4,13 +4,14 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable, Iterator, Sequence
-from typing import NamedTuple
+from typing import TYPE_CHECKING, NamedTuple
 
 from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.kserve import inferenceservices
 from ingressctl.api.kserve.inferenceservices import OPTIONAL_COMPONENTS, format_inference_paths
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, kind_of, ref_of
+from ingressctl.core.deferred import DeferredModule
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.source.checks import CheckContext
 from ingressctl.core.table import Hop, Request
@@ -18,9 +19,13 @@ from ingressctl.finding_codes import codes
 from ingressctl.plan.explain.hints import model_names, protocols
 from ingressctl.plan.explain.model import Leaf, iter_leaves
 from ingressctl.plan.explain.tracer import Tracer
-from ingressctl.plan.traffic.checks import model_servers
 from ingressctl.plan.traffic.checks.traced_urls import TracedUrl
 from ingressctl.sources import registry
+
+if TYPE_CHECKING:
+    from ingressctl.plan.traffic.checks import model_servers
+else:
+    model_servers = DeferredModule("ingressctl.plan.traffic.checks.model_servers")
 
 FindModel = Callable[[Leaf], Raw | None]
 """Return the top-level object that a request ends at, if it is a model."""

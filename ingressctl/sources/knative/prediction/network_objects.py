@@ -9,7 +9,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
 from datetime import UTC, datetime
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.knative import ingress_validation, ingresses, keys
@@ -28,6 +28,7 @@ from ingressctl.api.refs import (
     uid_of,
 )
 from ingressctl.core import naming
+from ingressctl.core.deferred import DeferredModule
 from ingressctl.core.kinds import CONFIG_MAP, Resource
 from ingressctl.core.results.outcome import Finding, Outcome
 from ingressctl.core.snapshot import Reader, Snapshot
@@ -41,7 +42,11 @@ from ingressctl.sources.knative.common.resolution import TrafficTarget
 from ingressctl.sources.knative.domain_mapping import claims, reference
 from ingressctl.sources.knative.domain_mapping import reconcile as mapping_reconciler
 from ingressctl.sources.knative.prediction import traffic
-from ingressctl.sources.knative.route import reconcile as route_reconciler
+
+if TYPE_CHECKING:
+    from ingressctl.sources.knative.route import reconcile as route_reconciler
+else:
+    route_reconciler = DeferredModule("ingressctl.sources.knative.route.reconcile")
 
 _ANY_TIME = datetime.fromtimestamp(0, UTC)
 """Only rollouts depend on the time, and a prediction shows their end."""

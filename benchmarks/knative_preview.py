@@ -68,7 +68,7 @@ def run(count: int) -> dict[str, float]:
         figures = commands.measure_fastest(commands_by_case, ROUNDS)
     return figures | {
         **{f"{case}_to_release": figures[case] / figures[f"{case}_released"] for case in COMPARED},
-        "services_to_standard": figures["services"] / figures["standard"],
+        **{f"{case}_to_standard": figures[case] / figures["standard"] for case in COMPARED},
     }
 
 

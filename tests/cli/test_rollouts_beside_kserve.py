@@ -14,9 +14,11 @@ from ingressctl.api.kserve import rollouts
 from ingressctl.api.records import replace
 from ingressctl.api.refs import ref_of
 from ingressctl.core.settings import Settings
-from ingressctl.core.snapshot import Reader
+from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.core.source.canary_edits import CanaryError, Request
+from ingressctl.reconcile.admission import decisions
 from ingressctl.sources.kserve.canary_edits import actions
+from ingressctl.sources.kserve.inferenceservice.rollout import served_state
 from tests.cli.cli_runner import run
 from tests.simulator.comparisons import WRONG
 from tests.simulator.kserve.rollouts import start
@@ -162,12 +164,113 @@ def test_a_preview_continues_the_stored_rollout(tmp_path, state, version, expect
     assert unexpected not in text
 
 
-@pytest.mark.parametrize(("state", "is_warned"), [("step", True), ("rest", False)])
-def test_a_preview_warns_of_a_runtime_edit_during_a_step(tmp_path, state, is_warned):
+@pytest.mark.parametrize("state", ["step", "rest"])
+def test_a_runtime_edit_starts_a_rollout(tmp_path, state):
     runtime = copy.deepcopy(PREREQUISITES[1])
     runtime["spec"]["containers"][0]["image"] = "other"
     text = preview(tmp_path, load(state, *ROLLOUTS)[0], runtime)
-    assert ("IC7217" in text, "IC7206" in text) == (is_warned, True), text
+    assert ("IC7217" in text, "IC7206" in text) == (False, True), text
+
+
+@pytest.mark.parametrize("state", ["rest", "step", "rejected"])
+def test_an_unchanged_manifest_moves_no_traffic(tmp_path, state):
+    text = preview(tmp_path, *load(state, *ROLLOUTS))
+    assert not re.search(r"% ->|IC7206|prev-|canaryTrafficPercent", text), text
+
+
+@pytest.mark.parametrize(
+    ("fields", "expected"),
+    [({"attempt": 2}, "IC7206"), ({"skip": "x"}, "0% -> 100%"), ({}, "IC7214")],
+)
+def test_a_rejected_model_can_be_retried_or_accepted(tmp_path, fields, expected):
+    objects, manifest = load("rejected", *ROLLOUTS)
+    annotations = manifest["metadata"]["annotations"]
+    plan = yaml.safe_load(annotations[rollouts.PLAN_ANNOTATION])
+    annotations[rollouts.PLAN_ANNOTATION] = json.dumps(plan | fields)
+    manifest["spec"]["predictor"]["minReplicas"] = 3
+    text = preview(tmp_path, objects, manifest)
+    assert (expected in text, "IC7214" in text) == (True, not fields), text
+
+
+def test_an_edit_retries_a_model_that_never_started(tmp_path):
+    objects, manifest = load("step", *ROLLOUTS)
+    edit_progress(objects, phase="RolledBack", weight=0, unstarted_spec="earlier")
+    manifest["spec"]["predictor"]["minReplicas"] = 3
+    text = preview(tmp_path, objects, manifest)
+    assert ("IC7206" in text, "IC7214" in text) == (True, False), text
+
+
+def test_a_new_plan_with_a_new_model_is_refused(tmp_path):
+    assert "IC7215" in preview(tmp_path, [build_service(1, None)], build_service(2), *SETUPS[0])
+
+
+def test_a_new_plan_takes_over_a_manual_canary(tmp_path):
+    old = build_service(1, None, canaryTrafficPercent=20)
+    assert "00002 20% -> 10%" in preview(tmp_path, [old], build_service(1), *SETUPS[0])
+
+
+def test_a_new_domain_keeps_the_pinned_split(tmp_path):
+    metadata = {"name": "config-domain", "namespace": "knative-serving"}
+    domain = {"apiVersion": "v1", "kind": "ConfigMap", "metadata": metadata, "data": {"b.test": ""}}
+    text = preview(tmp_path, load("rejected", *ROLLOUTS)[0], domain)
+    assert ("b.test" in text, "00004" in text) == (True, False), text
+
+
+@pytest.mark.parametrize("flags", [(), ("--prometheus-url=http://prometheus.test",)])
+def test_a_gated_model_gets_a_share_only_with_prometheus(tmp_path, flags):
+    objects, manifest = load("rest", *ROLLOUTS, *flags)
+    plan = f"{STEPS}\ngates: [{{name: up, query: up, min: 1}}]"
+    manifest["metadata"]["annotations"][rollouts.PLAN_ANNOTATION] = plan
+    text = preview(tmp_path, objects, set_version(manifest, "v9"))
+    assert ("0% -> 10%" in text, text.count("[IC7203]")) == (bool(flags), int(not flags)), text
+
+
+def build_pair(model, transformer, plan=STEPS, mode="Knative"):
+    obj = build_service(model, plan, {"serving.kserve.io/deploymentMode": mode})
+    if transformer:
+        obj["spec"]["transformer"] = {
+            "containers": [{"name": "kserve-container", "image": f"t:{transformer}"}]
+        }
+    return obj
+
+
+ON_TRANSFORMER = f"{STEPS}\ncanary: transformer"
+RELEASED = "transformer-00002 0% -> 100%"
+
+
+@pytest.mark.parametrize("setup", ["rollouts", "ingressctl"])
+@pytest.mark.parametrize(
+    ("old", "new", "expected", "unexpected"),
+    [
+        ((1, 1), (2, 2), "calls the new model during the steps", f"IC7210|{RELEASED}"),
+        ((1, 1), (2, 2, f"{STEPS}\nskip: x"), RELEASED, "IC7221"),
+        ((1, 1), (1, 2), RELEASED, "IC7221"),
+        ((1, 0), (2, 1), "the added transformer serves at once", "IC7210"),
+        ((1, 1), (2, 0), "the transformer is removed at once", "IC7210"),
+        ((1, 1, ON_TRANSFORMER), (2, 2, ON_TRANSFORMER), "controls only the transformer", RELEASED),
+    ],
+)
+def test_a_model_that_changes_with_its_transformer(tmp_path, setup, old, new, expected, unexpected):
+    text = preview(tmp_path, [build_pair(*old)], build_pair(*new), "--setup", setup)
+    assert expected in text, text
+    assert not re.search(unexpected, text), text
+
+
+def test_standard_mode_can_split_the_pair(tmp_path):
+    old, new = (build_pair(version, version, mode="Standard") for version in (1, 2))
+    assert "cannot switch both" in preview(tmp_path, [old], new, "--setup", "ingressctl")
+
+
+@pytest.mark.parametrize(("version", "expected"), [("v9", {"IC7221"}), ("v1", set())])
+def test_the_webhook_warns_of_a_pair_unless_its_model_is_accepted(version, expected):
+    objects, _ = load("rest")
+    old = find_service(objects)
+    new = set_version(copy.deepcopy(old), version)
+    for number, obj in enumerate((old, new), 1):
+        obj["spec"]["transformer"] = build_pair(1, number)["spec"]["transformer"]
+    settings = Settings().with_setup("kserve").with_rollouts()
+    reader = Reader(Snapshot.of(objects), settings, providers={})
+    assert {item.code for item in decisions.review_rollout(new, old, reader).warnings} == expected
 
 
 def find_service(objects):
@@ -205,6 +308,70 @@ def test_wait_does_not_take_the_result_of_an_earlier_edit(tmp_path, state):
     find_service(objects)["metadata"]["generation"] += 1
     result = wait(tmp_path, objects)
     assert (result.code, "will not be" in result.err) == (3, False), result.err
+
+
+def query(tmp_path, objects, *words):
+    dump = write(tmp_path / "dump.yaml", *objects)
+    return run(*words, "--against", dump, "-n", SERVICE.namespace)
+
+
+@pytest.mark.parametrize(
+    ("state", "stage", "shares"),
+    [
+        ("rest", "Succeeded", {"latest": 100}),
+        ("step", "Serving", {"latest": 30, "prev": 70}),
+        ("rejected", "RolledBack", {"latest": 0, "prev": 100}),
+    ],
+)
+def test_status_reads_the_route_while_kserve_is_behind(tmp_path, state, stage, shares):
+    objects, _ = load(state, *ROLLOUTS)
+    stale = find_service(load("rest")[0])["status"]["components"]
+    find_service(objects)["status"]["components"] = stale
+    status = json.loads(query(tmp_path, objects, "canary", "m", "-ojson").out)
+    assert (status["rollout"]["stage"], status["rollout"]["share"]) == (stage, shares["latest"])
+    for key in ("desired", "configured"):
+        assert {item["name"]: item[key] for item in status["variants"]} == shares
+    assert set(map(str, shares.values())) <= set(
+        query(tmp_path, objects, "get", "isvc").out.split()
+    )
+
+
+def test_a_rollback_that_the_route_lacks_is_not_reported_as_done(tmp_path):
+    objects, _ = load("step", *ROLLOUTS)
+    edit_progress(objects, phase="RolledBack", weight=0)
+    result = query(tmp_path, objects, "canary", "m")
+    assert re.search("RollingBack, .* at 30%", result.out)
+    assert "but still gets 30%" in " ".join(result.err.split())
+
+
+@pytest.mark.parametrize(
+    "command", ["canary m", "describe isvc/m", "check", "wait isvc/m --for=rollout", "explain URL"]
+)
+def test_every_command_names_the_way_around_a_dead_stable_model(tmp_path, command):
+    objects = [obj for obj in load("step", *ROLLOUTS)[0] if obj["kind"] != "Pod"]
+    stable = find_knative(objects, "Revision", "m-predictor-00002")
+    stable["status"] = {"conditions": [{"type": "Ready", "status": "False"}]}
+    url = find_knative(objects, "Service")["status"]["url"]
+    result = query(tmp_path, objects, *command.replace("URL", url).split())
+    text = " ".join((result.out + result.err).split())
+    assert ("canary m promote" in text, "canaryTrafficPercent" in text) == (True, False), text
+
+
+def test_wait_includes_a_transformer_that_is_still_held(tmp_path):
+    objects, _ = load("rest", *ROLLOUTS)
+    seen = rollouts.read_progress(find_service(objects)).kserve
+    pins = {**seen.pins, "transformer": rollouts.Pin(is_waiting=True)}
+    edit_progress(objects, kserve=replace(seen, pins=pins))
+    assert "the new transformer does not serve yet" in wait(tmp_path, objects).err
+
+
+@pytest.mark.parametrize(("reason", "is_terminal"), [("Capacity", False), ("Starting", True)])
+def test_wait_outlasts_a_lack_of_room(tmp_path, reason, is_terminal):
+    objects, _ = load("step", *ROLLOUTS)
+    edit_progress(objects, wait=reason)
+    failed = {"type": "Ready", "status": "False", "reason": "ProgressDeadlineExceeded"}
+    find_knative(objects, "Revision", "m-predictor-00003")["status"]["conditions"] = [failed]
+    assert ("will not be" in wait(tmp_path, objects).err) == is_terminal
 
 
 def fail_model(objects):
@@ -266,13 +433,37 @@ def edit_rollout(team, action):
     return edit
 
 
+def is_served(team, edit):
+    reader = Reader(team.cluster.snapshot, Settings(), providers={})
+    stable = edit.stable_revisions["predictor"]
+    return served_state.has_all_traffic(team.stored, "predictor", stable, reader)
+
+
+@pytest.mark.parametrize(
+    ("action", "stage", "model"), [("abort", "RolledBack", "v1"), ("promote", "Succeeded", "v2")]
+)
+def test_an_action_needs_no_revision(action, stage, model):
+    with start() as team:
+        team.allowed.add(model)
+        team.cluster.kserve.delay = 20
+        team.cluster.apply(set_version(team.build(), "v2"))
+        team.cluster.run(2)
+        assert not team.progress.kserve.revision
+        edit_rollout(team, action)
+        team.cluster.run(200)
+        assert (team.progress.stage, team.reached) == (stage, {model})
+
+
 def test_the_controller_follows_an_abort_and_a_promotion():
     with start() as team:
         with pytest.raises(CanaryError, match="there is no rollout to abort"):
             edit_rollout(team, "abort")
         team.start_good()
-        edit_rollout(team, "abort")
+        team.cluster.run(3)
+        edit = edit_rollout(team, "abort")
+        assert not is_served(team, edit)
         team.cluster.run(120)
+        assert is_served(team, edit)
         assert (team.reached, team.progress.phase) == ({"v1"}, "RolledBack")
         assert "was rolled back" in edit_rollout(team, "promote").warnings[0]
         team.run_until(lambda: team.progress.is_complete, "the promotion has no effect")

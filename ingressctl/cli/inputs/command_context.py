@@ -344,6 +344,9 @@ class _Loader:
         if self.on_cluster:
             self._hide_other_releases()
             self._adopt_controller()
+        installed = controllers.find(self.baseline.snapshot)
+        if installed and not any(item.has_prometheus for item in installed):
+            self.settings = replace(self.settings, lacks_prometheus=True)
         if self.reconcile_flags.knative_serving is None:
             self._detect_serving(reconciles_base=reconciles_base)
             self._hide_other_releases()

@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
+from ingressctl.api.knative import route_pins
 from ingressctl.api.refs import Raw, Ref
 from ingressctl.core.kinds import KNATIVE_SERVICE
 from ingressctl.core.snapshot import Snapshot
-from ingressctl.core.source.checks import get_spec
 
 
 def is_placeholder(service: Ref, snapshot: Snapshot) -> bool:
@@ -14,9 +14,7 @@ def is_placeholder(service: Ref, snapshot: Snapshot) -> bool:
     for index in range(len(parts)):
         tag = "-".join(parts[:index])
         obj = snapshot.get(Ref(*KNATIVE_SERVICE, service.namespace, "-".join(parts[index:])))
-        if obj and (
-            not tag or any(item.get("tag") == tag for item in get_spec(obj).get("traffic") or ())
-        ):
+        if obj and (not tag or tag in route_pins.list_tags(route_pins.apply(obj))):
             return True
     return False
 

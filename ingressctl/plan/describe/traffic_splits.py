@@ -327,7 +327,10 @@ def _name_variants(shares: tuple[Share, ...], stable: str, newest: str) -> Itera
     variants, tags = {stable: PREVIOUS_TAG, newest: "latest"}, {share.tag for share in shares}
     for share in sorted(shares, key=lambda share: share.backend != newest):
         variant = variants.get(share.backend, share.variant)
-        yield share if share.tag or variant in tags else replace(share, variant=variant)
+        if share.tag or variant in tags:
+            variant = share.variant
+        name = f"@latest ({share.backend})" if variant == "latest" else share.name
+        yield replace(share, name=name, variant=variant)
 
 
 def _list_knative_shares(obj: Raw, snapshot: Snapshot) -> Iterator[Share]:

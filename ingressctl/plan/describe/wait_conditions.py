@@ -247,8 +247,9 @@ def _evaluate_traffic(
     if failed := _evaluate_update(description):
         return failed
     shares = [share for split in description.splits for share in split.shares]
+    is_excused = progress is not None and progress.wait in _OUTSIDE_WAITS
     for share in shares:
-        if share.desired and share.state.is_unready:
+        if share.desired and share.state.is_unready and not is_excused:
             cause = RootCause(ref, f"{share.variant} is not ready", share.state.text)
             return WaitStatus(False, cause, share.state.reason in TERMINAL_REASONS)
     if progress and progress.phase != "Succeeded":

@@ -49,7 +49,6 @@ from ingressctl.sources import registry as source_registry
 _ADMISSION_ONLY_CODES = (
     codes.CLUSTER_WARNS,
     codes.PERCENT_OVERRIDDEN,
-    codes.RUNTIME_EDIT_REACHES_CANARY,
 )
 """The warnings of admission that no check repeats."""
 MAX_SAMPLE_REQUESTS = 20

@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 from ingressctl.api.formats.mappings import get_mapping
-from ingressctl.api.knative import names
+from ingressctl.api.knative import names, route_pins
 from ingressctl.api.knative.admission import defaulting
 from ingressctl.api.kserve.configmaps import ConfigError
 from ingressctl.api.refs import Raw, controller_ref, kind_of, ref_of
@@ -97,7 +97,7 @@ def update_route(obj: Raw, reader: Reader) -> Raw:
     if not (latest := status.get("latestReadyRevisionName")):
         return obj
     status["traffic"] = []
-    for target in defaulting.default_service_traffic(get_spec(obj)):
+    for target in defaulting.default_service_traffic(get_spec(route_pins.apply(obj))):
         url = predict_url(obj, reader, target["tag"]) if target.get("tag") else ""
         revision = target.get("revisionName") or latest
         status["traffic"].append(

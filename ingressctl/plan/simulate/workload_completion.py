@@ -32,13 +32,20 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from datetime import datetime
 
-from ingressctl.api.formats.mappings import get_mapping
+from ingressctl.api.formats.mappings import get_mapping, omit_keys
+from ingressctl.api.formats.merge_patch import apply_merge_patch
+from ingressctl.api.knative import route_pins
 from ingressctl.api.knative.admission import defaulting
 from ingressctl.api.kserve.releases import Feature
 from ingressctl.api.records import replace
-from ingressctl.api.refs import Raw, Ref, controller_ref, kind_of, labels_of, ref_of
+from ingressctl.api.refs import Raw, Ref, annotations_of, controller_ref, kind_of, labels_of, ref_of
 from ingressctl.core.drift import workloads
-from ingressctl.core.kinds import CLUSTER_SERVING_RUNTIME, KNATIVE_SERVICE, SERVING_RUNTIME
+from ingressctl.core.kinds import (
+    CLUSTER_SERVING_RUNTIME,
+    KNATIVE_ROUTE,
+    KNATIVE_SERVICE,
+    SERVING_RUNTIME,
+)
 from ingressctl.core.provider import Provider
 from ingressctl.core.results.outcome import Outcome
 from ingressctl.core.settings import Settings
@@ -290,6 +297,8 @@ class _Cluster:
             return stored
         kept = {} if has_new_pods else {"template": get_spec(stored).get("template")}
         metadata = {**stored["metadata"], "labels": labels_of(desired)}
+        if route_pins.get_stable(stored):  # the desired traffic is that of the next pin
+            metadata["annotations"] = omit_keys(annotations_of(stored), route_pins.ANNOTATION)
         return {**stored, "metadata": metadata, "spec": {**desired["spec"], **kept}}
 
     def _run_knative(
@@ -300,6 +309,9 @@ class _Cluster:
             if obj is not reader.get(ref_of(obj)):
                 self.left_to_serving.add(ref_of(obj))
                 yield serving_storage.store(obj, reader.snapshot, reader.settings)
+                route = reader.get(Ref(*KNATIVE_ROUTE, *ref_of(obj)[2:])) or {}
+                if route_pins.get_stable(route) and not route_pins.get_stable(obj):
+                    yield apply_merge_patch(route, route_pins.build_mark(None))
         elif has_new_pods:
             yield ready_workloads.start_revision(obj, reader)
         elif is_edited or self._has_new_url(obj, reader):

@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING, Any
 
 from ingressctl.api.kserve import inferencegraphs, inferenceservices
 from ingressctl.api.kserve.configmaps import ConfigError
+from ingressctl.api.kserve.rollouts import read_progress
 from ingressctl.api.refs import Raw, kind_of
 from ingressctl.core.access import protection
 from ingressctl.core.deferred import DeferredModule
@@ -65,6 +66,7 @@ if TYPE_CHECKING:
     from ingressctl.sources.kserve.inferencegraph import claims as graph_claims
     from ingressctl.sources.kserve.inferencegraph import reconcile as graph_reconcile
     from ingressctl.sources.kserve.inferenceservice import last_applied, stock_servers
+    from ingressctl.sources.kserve.inferenceservice.rollout import served_state
     from ingressctl.sources.kserve.inferenceservice.rollout.beside_kserve import (
         admission as rollout_admission,
     )
@@ -86,6 +88,7 @@ else:
     prediction = DeferredModule(
         "ingressctl.sources.kserve.inferenceservice.rollout.beside_kserve.prediction"
     )
+    served_state = DeferredModule("ingressctl.sources.kserve.inferenceservice.rollout.served_state")
     pod_health = DeferredModule("ingressctl.sources.kserve.pods.pod_health")
     mutator = DeferredModule("ingressctl.sources.kserve.pods.mutator")
 
@@ -129,6 +132,8 @@ def _build_traffic_cell(field: str, *, previous: bool) -> Cell:
 
     def cell(obj: Raw) -> Any:
         entries = build_status_cell("components", "predictor", "traffic")(obj) or ()
+        if read_progress(obj):
+            entries = served_state.summarize_traffic(obj) or entries
         for entry in entries:
             if entry.get("tag") == "prev" if previous else entry.get("latestRevision") is True:
                 return entry.get(field)

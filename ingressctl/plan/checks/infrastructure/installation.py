@@ -149,6 +149,7 @@ def _check_prometheus(installation: Installation, context: CheckContext) -> Iter
             or not found
             or any(controller.has_prometheus for controller in found)
             or any(item.code == codes.ROLLOUT_PLAN_IGNORED for item in step.outcome.findings)
+            or context.settings.lacks_prometheus  # the reconciler reports it then
         ):
             continue
         if plan := read_plan(context.base.get(ref) or {}):

@@ -120,6 +120,7 @@ def _explain_routed(
         ) and addressees.is_standard(obj):
             yield _OPENSHIFT_PROXY
         yield from protocols.explain_openai_path(service, leaf, request, reader.snapshot)
+        yield from unready_canaries.explain_stable(service, reader)
         if not ignored:
             yield from unready_canaries.explain_shares(service, backends)
             yield from tag_components.explain_bypass(service, leaf, reader)

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 
 from ingressctl.api.formats.mappings import get_mapping, list_items
-from ingressctl.api.kserve import inferenceservices
+from ingressctl.api.kserve import inferenceservices, rollouts
 from ingressctl.api.kserve.inferenceservices import (
     OPTIONAL_COMPONENTS,
     PREVIOUS_TAG,
@@ -220,6 +220,12 @@ def _explain_missing_annotation(service: Ref, tag: str, declared: Sequence[str])
 
 
 def _explain_missing_previous(service: InferenceService) -> Hint:
+    progress = rollouts.read_progress(service.raw)
+    if progress and progress.kserve and service.annotations.get(TAG_ANNOTATION) != "true":
+        cause = (
+            f"the rollout plan of {service.ref} publishes {PREVIOUS_TAG!r} only with tag routing"
+        )
+        return Hint(cause, f'add the annotation {TAG_ANNOTATION}: "true", which restarts the pods')
     cause = (
         f"{service.ref} has the tag {PREVIOUS_TAG!r} only while an earlier revision serves beside "
         "a canary"

@@ -5,9 +5,14 @@ from __future__ import annotations
 from collections.abc import Collection, Iterator
 
 from ingressctl.api.formats.mappings import get_mapping
+from ingressctl.api.kserve import rollout_holds, rollouts
 from ingressctl.api.kserve.inferenceservices import Canary, InferenceService
+from ingressctl.core import findings
+from ingressctl.core.snapshot import Reader
+from ingressctl.finding_codes import codes
 from ingressctl.plan.explain.hints import addressees
 from ingressctl.plan.explain.hints.hint import Hint
+from ingressctl.sources.kserve.checks import rollout_results
 
 
 def explain_tag(service: InferenceService, tag: str) -> Hint | None:
@@ -31,11 +36,20 @@ def explain_shares(service: InferenceService, backends: Collection[str]) -> Iter
         status = get_mapping(service.status, "components", component)
         created, ready = status.get("latestCreatedRevision"), status.get("latestReadyRevision")
         if created and ready and created not in (ready, *backends):
+            ready = rollout_holds.get_pinned(service.raw, component) or ready
             yield Hint(
                 f"the new revision {created} of {service.ref} has no ready pod, so it gets no "
                 f"traffic, and the tag 'latest' still means {ready}",
                 _format_fix(service),
             )
+
+
+def explain_stable(service: InferenceService, reader: Reader) -> Iterator[Hint]:
+    """Yield the way out if a rollout plan keeps the traffic on a stable model that is down."""
+    progress = rollouts.read_progress(service.raw)
+    for finding in rollout_results.check(service.raw, progress, reader) if progress else ():
+        if finding.code == codes.STABLE_MODEL_DOWN:
+            yield Hint(findings.format_message(finding), findings.format_help(finding))
 
 
 def _list_unready(service: InferenceService) -> list[Canary]:

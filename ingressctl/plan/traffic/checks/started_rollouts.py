@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ingressctl.api.kserve import rollouts
+from ingressctl.api.kserve.rollout_waits import Reason
 from ingressctl.api.kserve.rollouts import Progress
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Snapshot
@@ -21,6 +22,8 @@ def check(before: Snapshot, after: Simulation) -> Iterator[Finding]:
         plan, progress = state.plan, state.progress
         if progress.phase != "Progressing" or progress.shortcut:
             continue
+        if progress.wait == Reason.CONFIGURATION:  # another finding says why it cannot start
+            continue
         previous = rollouts.read_progress(after.start.get(step.ref) or {})
         if previous and previous.has_same_model(progress) and not _is_retried(previous, progress):
             continue
@@ -31,4 +34,5 @@ def check(before: Snapshot, after: Simulation) -> Iterator[Finding]:
 
 def _is_retried(previous: Progress, progress: Progress) -> bool:
     """0.6.0 stored no model or attempt. Its progress matches only that of the same attempt."""
-    return bool(previous.model) and previous.attempt != progress.attempt
+    has_new_attempt = bool(previous.model) and previous.attempt != progress.attempt
+    return has_new_attempt or previous.phase == "RolledBack"

@@ -11,7 +11,7 @@ from collections.abc import Iterable, Mapping
 from functools import partial
 
 from ingressctl.api.formats.mappings import list_items
-from ingressctl.api.knative import ingresses
+from ingressctl.api.knative import ingresses, route_pins
 from ingressctl.api.knative.admission import defaulting
 from ingressctl.api.knative.names import predict_latest_revision
 from ingressctl.api.observed_generation import is_observed
@@ -77,7 +77,7 @@ def resolve_targets(obj: Raw, *, reader: Reader) -> tuple[TrafficTarget, ...]:
     # Without a generation, nothing shows that the status belongs to this spec.
     is_current = "generation" in meta and is_observed(obj)
     is_refused = conditions.get_status(status, "RoutesReady") == "False"
-    desired = defaulting.default_service_traffic(get_spec(obj))
+    desired = defaulting.default_service_traffic(get_spec(route_pins.apply(obj)))
     entries = (
         {**entry, "configurationName": ref_of(obj).name}
         for entry in (served if is_current and (served or is_refused) else desired)

@@ -9,6 +9,8 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 
 from ingressctl.api.formats.mappings import get_mapping
+from ingressctl.api.knative import route_pins
+from ingressctl.api.kserve import rollouts
 from ingressctl.api.kserve.inferenceservices import (
     TAG_ANNOTATION,
     InferenceService,
@@ -125,12 +127,23 @@ def _report_traffic_change(
     before = get_mapping(
         context.simulation.start.get(service.ref), "status", "components", component
     )
-    stored = get_mapping(context.simulation.start.get(ref), "spec").get("traffic")
+    progress = rollouts.read_progress(context.snapshot.get(service.ref) or {})
+    if (
+        progress
+        and progress.kserve
+        and component == progress.canary
+        and (progress.kserve.revision or progress.is_complete)
+    ):
+        return  # the pin stays as it is, or follows an edit that keeps the model
+    stored = route_pins.list_targets(route_pins.apply(context.simulation.start.get(ref) or {}))
     old = stored or before.get("traffic") or ()
     new = get_mapping(context.find_desired(service.ref, ref), "spec").get("traffic")
     if not old or not new or _list_active_targets(old) == _list_active_targets(new):
         return
     latest = str(before.get("latestReadyRevision") or "")
+    resolved = [(name or latest, percent) for name, percent in _list_active_targets(new)]
+    if progress and progress.kserve and resolved == _list_active_targets(old):
+        return  # a pin names the latest revision
     yield Finding.of(
         codes.KNATIVE_SPLIT_CHANGES,
         service.ref,

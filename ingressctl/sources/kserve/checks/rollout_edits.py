@@ -8,15 +8,15 @@ from ingressctl.api.formats.mappings import omit_keys
 from ingressctl.api.kserve import rollouts
 from ingressctl.api.kserve.configmaps import ConfigError
 from ingressctl.api.kserve.inferenceservices import FieldTypeError
-from ingressctl.api.kserve.releases import Feature
 from ingressctl.api.kserve.rollout_plans import Plan
 from ingressctl.api.kserve.rollouts import PLAN_PATH, Progress
 from ingressctl.api.records import replace
-from ingressctl.api.refs import Raw, annotations_of, format_annotation_path
+from ingressctl.api.refs import Raw, annotations_of
 from ingressctl.api.traffic import FULL_PERCENT
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader
 from ingressctl.finding_codes import codes
+from ingressctl.sources.kserve.checks import component_pairs
 from ingressctl.sources.kserve.inferenceservice import validation
 from ingressctl.sources.kserve.inferenceservice.rollout import (
     acceptance,
@@ -56,7 +56,7 @@ def check(obj: Raw, old: Raw, reader: Reader) -> Iterator[Finding]:
     planned = target.select_canary(after.service, after.mode, plan) if plan else ""
     if plan:
         yield from _check_skip(before, after, plan)
-        yield from _check_other_components(before, after, planned)
+        yield from _check_other_components(before, after, plan, planned)
     else:
         yield from _check_removal(before, after)
     if progress is None and after.is_standard:
@@ -74,20 +74,11 @@ def check(obj: Raw, old: Raw, reader: Reader) -> Iterator[Finding]:
 
 
 def check_auto_update(obj: Raw, reader: Reader) -> Iterator[Finding]:
-    """Report a plan whose writes KServe ignores for as long as the service is Ready."""
-    controller = reader.settings.controller
-    if not (controller.drives_revisions and controller.has(Feature.OPTIONAL_AUTO_UPDATE)):
-        return
+    """Report a plan to which KServe passes no new model."""
     is_disabled = annotations_of(obj).get(DISABLE_AUTO_UPDATE) == "true"
     scope = _build_scope(obj, reader) if is_disabled and rollouts.read_plan(obj) else None
-    if scope and DISABLE_AUTO_UPDATE not in scope.config.disallowed_annotations:
-        yield Finding.of(
-            codes.ROLLOUT_PLAN_IGNORED,
-            scope.service.ref,
-            path=format_annotation_path(DISABLE_AUTO_UPDATE),
-            reason="KServe applies neither a step nor a rollback while auto-update is disabled",
-            remedy=f"remove the annotation {DISABLE_AUTO_UPDATE}",
-        )
+    if scope and (ignored := obstacles.check_auto_update(scope)):
+        yield ignored
 
 
 def _check_gates(scope: ServiceScope, plan: Plan) -> Iterable[Finding]:
@@ -112,7 +103,7 @@ def _identify_in_spec(scope: ServiceScope, progress: Progress) -> str:
     if progress.kserve:  # `model` is that of a Revision
         return progress.kserve.source
     if rollouts.split_model(progress.model)[1]:
-        return progress.model
+        return rollouts.split_digest(progress.model)[0]
     return model_identity.identify_canary(scope, progress.canary)  # 0.7.0 or earlier stored it
 
 
@@ -123,24 +114,38 @@ def _has_model(scope: ServiceScope, progress: Progress) -> bool:
     return model_identity.identify_canary(scope, progress.canary) == progress.model
 
 
-def _check_skip(before: ServiceScope, after: ServiceScope, plan: Plan) -> Iterator[Finding]:
+def _is_skipped(before: ServiceScope, plan: Plan) -> bool:
     earlier = rollouts.read_plan(before.service.raw)
     if not (plan.skip and earlier):
-        return
-    if plan.skip not in acceptance.load_history(before, earlier).record.skips:
+        return False
+    return plan.skip not in acceptance.load_history(before, earlier).record.skips
+
+
+def _is_accepted(scope: ServiceScope, plan: Plan, model: str) -> bool:
+    history = acceptance.load_history(scope, plan)
+    return history.record.assume_digest(model, history.progress) in history.record.accepted
+
+
+def _check_skip(before: ServiceScope, after: ServiceScope, plan: Plan) -> Iterator[Finding]:
+    if _is_skipped(before, plan):
         remedy = "none is needed for an urgent fix; the next model is checked again"
         yield _report_bypass(after, PLAN_PATH, "the plan has a new value of skip", remedy)
 
 
 def _check_other_components(
-    before: ServiceScope, after: ServiceScope, planned: str
+    before: ServiceScope, after: ServiceScope, plan: Plan, planned: str
 ) -> Iterator[Finding]:
     """Report a new model in a component that the plan does not control."""
     had_plan = rollouts.read_plan(before.service.raw) is not None
+    paired = component_pairs.list_changed(before, after, planned)
+    for name in paired:
+        yield from component_pairs.check(
+            before, after, name, planned, is_skipped=_is_skipped(before, plan)
+        )
     for name, _ in after.service.components:
         # In Standard mode, the reconciler reports the predictor once the service has a record.
         is_covered = (name == "predictor" and had_plan) if after.is_standard else name == planned
-        if is_covered or not before.get_component_spec(name):
+        if is_covered or name in paired or not before.get_component_spec(name):
             continue
         old, new = (model_identity.identify_component(scope, name) for scope in (before, after))
         if old != new:
@@ -156,7 +161,7 @@ def _check_removal(before: ServiceScope, after: ServiceScope) -> Iterator[Findin
     if plan is None or revisions.get_percent(after.service.raw, "predictor") < FULL_PERCENT:
         return
     old, new = (model_identity.identify_component(scope, "predictor") for scope in (before, after))
-    if old != new and new not in acceptance.load_history(after, plan).record.accepted:
+    if old != new and not _is_accepted(after, plan, new):
         problem = "one change removes the plan and gives the predictor another model"
         remedy = "keep the plan; for an urgent fix, add skip: REASON to it"
         yield _report_bypass(after, "spec.predictor", problem, remedy)
@@ -193,7 +198,10 @@ def _check_rejected(
     """Report the edited fields of a model that stays rolled back."""
     if progress.phase != "RolledBack" or plan.attempt != progress.attempt:
         return
-    if progress.model in acceptance.load_history(after, plan).record.accepted:
+    is_skipped = _is_skipped(before, plan) and not after.is_standard
+    if progress.unstarted_spec or is_skipped:
+        return  # this edit tries the model again, or accepts it
+    if _is_accepted(after, plan, progress.model):
         return
     old, new = (
         omit_keys(

@@ -4,11 +4,13 @@ from __future__ import annotations
 
 from ingressctl.api.kserve.releases import Feature
 from ingressctl.api.kserve.rollouts import PLAN_PATH
+from ingressctl.api.refs import format_annotation_path
 from ingressctl.core import remedies
 from ingressctl.core.results.outcome import Finding
 from ingressctl.finding_codes import codes
 from ingressctl.sources.kserve.common import release_gaps
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
+from ingressctl.sources.kserve.inferenceservice.views import DISABLE_AUTO_UPDATE
 from ingressctl.sources.kserve.inferenceservice.workloads import split_bypass
 
 
@@ -39,6 +41,23 @@ def check_controller(scope: ServiceScope) -> Finding | None:
         )
     return Finding.of(
         codes.ROLLOUT_PLAN_IGNORED, scope.service.ref, path=PLAN_PATH, reason=reason, remedy=remedy
+    )
+
+
+def check_auto_update(scope: ServiceScope) -> Finding | None:
+    """Report a plan that gets no new model, because KServe leaves a ready service as it is."""
+    controller = scope.reader.settings.controller
+    if not (controller.drives_revisions and controller.has(Feature.OPTIONAL_AUTO_UPDATE)):
+        return None
+    is_disabled = scope.service.annotations.get(DISABLE_AUTO_UPDATE) == "true"
+    if not is_disabled or DISABLE_AUTO_UPDATE in scope.config.disallowed_annotations:
+        return None
+    return Finding.of(
+        codes.ROLLOUT_PLAN_IGNORED,
+        scope.service.ref,
+        path=format_annotation_path(DISABLE_AUTO_UPDATE),
+        reason="KServe applies no new model to a ready service while auto-update is disabled",
+        remedy="remove the annotation; the plan also holds back the edits of a runtime",
     )
 
 

@@ -5,12 +5,15 @@ The stored progress is only as recent as the controller, and 0.8.0 stored no ser
 
 from __future__ import annotations
 
-from ingressctl.api.formats.mappings import get_text
+from ingressctl.api.formats.mappings import get_mapping, get_text, list_items
 from ingressctl.api.knative import route_pins
-from ingressctl.api.kserve import rollout_holds
+from ingressctl.api.kserve import rollout_holds, rollouts
+from ingressctl.api.kserve.inferenceservices import PREVIOUS_TAG
+from ingressctl.api.kserve.rollout_waits import Reason
 from ingressctl.api.kserve.rollouts import Progress
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, uid_of
+from ingressctl.api.traffic import FULL_PERCENT
 from ingressctl.core.snapshot import Reader
 from ingressctl.sources.kserve.inferenceservice.rollout import (
     revision_state,
@@ -39,6 +42,8 @@ def update(obj: Raw, progress: Progress, reader: Reader) -> Progress:
         return progress
     if stable.raw:  # a command may not have read the Revisions
         progress = replace(progress, is_stable_down=stable.is_down)
+    if progress.kserve and not progress.kserve.edit:
+        progress = replace(progress, wait=_read_legacy_wait(progress.message))
     targets = route_pins.list_targets(service, "status")
     is_created = progress.kserve is None or progress.kserve.revision == latest
     if not (targets and is_created):
@@ -47,6 +52,35 @@ def update(obj: Raw, progress: Progress, reader: Reader) -> Progress:
     if progress.served and not has_all_traffic(obj, progress.canary, stable.name, reader):
         share = max(share, progress.served)  # an earlier revision may have the same model
     return replace(progress, served=None if share == progress.weight else share)
+
+
+def _read_legacy_wait(message: str) -> str:
+    """0.8.0 stored a wait only as a sentence."""
+    if not message.startswith("waiting for "):
+        return ""
+    named = (item for item in (Reason.KSERVE, Reason.KNATIVE) if f" for {item} " in message)
+    return next(named, Reason.STARTING).value
+
+
+def summarize_traffic(obj: Raw) -> list[Raw]:
+    """Return the targets of a predictor that a plan routes by name, as KServe would write them."""
+    progress, status = (
+        rollouts.read_progress(obj),
+        get_mapping(obj, "status", "components", "predictor"),
+    )
+    stable, seen = rollout_holds.get_stable(obj, "predictor"), progress.kserve if progress else None
+    follows_latest = any(item.get("latestRevision") for item in list_items(status, "traffic"))
+    is_current = follows_latest and not (seen and seen.edit and seen.revision)
+    if not (progress and progress.canary == "predictor" and stable) or is_current:
+        return []
+    name = seen.revision if seen else status.get("latestReadyRevision")
+    latest = {"latestRevision": True, "revisionName": name, "percent": progress.share}
+    previous = {
+        "tag": PREVIOUS_TAG,
+        "revisionName": stable,
+        "percent": FULL_PERCENT - progress.share,
+    }
+    return [latest] if progress.is_complete else [latest, previous]
 
 
 def has_all_traffic(obj: Raw, component: str, revision: str, reader: Reader) -> bool:

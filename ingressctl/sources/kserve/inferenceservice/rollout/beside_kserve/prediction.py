@@ -8,26 +8,28 @@ decision for the template that KServe would write. It ends where the plan's firs
     a model that was rolled back         0%
     an accepted model, or the same one   its new revision becomes the stable one
 
-KServe's part is predicted as usual, from a view of the service that has this outcome.
+A simulation has no Route to pin either, so the pin's targets go into the Knative Service.
 """
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from datetime import datetime
 
-from ingressctl.api.formats.mappings import get_mapping, get_text, omit_keys
+from ingressctl.api.formats.mappings import get_mapping, omit_keys
 from ingressctl.api.kserve import inferenceservices, rollout_holds, rollouts
 from ingressctl.api.kserve.model_records import ModelRecord
-from ingressctl.api.kserve.rollout_holds import PREVIOUS_FIELD, STABLE_FIELD
 from ingressctl.api.kserve.rollout_plans import Plan
-from ingressctl.api.kserve.rollouts import Observed, Progress, RolloutState
+from ingressctl.api.kserve.rollout_waits import Reason
+from ingressctl.api.kserve.rollouts import Observed, Pin, Progress, RolloutState
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, annotations_of, kind_of, uid_of
 from ingressctl.api.traffic import FULL_PERCENT
 from ingressctl.core.kinds import KNATIVE_SERVICE
-from ingressctl.core.results.outcome import Finding, Outcome
+from ingressctl.core.results.outcome import Child, Finding, Outcome
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.interface import Reconcile
+from ingressctl.finding_codes import codes
 from ingressctl.sources.kserve.inferenceservice.rollout import (
     acceptance,
     comparison,
@@ -35,152 +37,179 @@ from ingressctl.sources.kserve.inferenceservice.rollout import (
     gate_metrics,
     model_identity,
     observation,
+    obstacles,
+    revision_traffic,
     scopes,
     storage,
+    target,
 )
 from ingressctl.sources.kserve.inferenceservice.rollout.beside_kserve import (
     admission,
+    pinning,
 )
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
 from ingressctl.sources.kserve.inferenceservice.status import restored_revisions
-
-_AFTER = "any after "
-"""In a predicted progress, this and the last ready revision stand for the revision's name."""
+from ingressctl.sources.kserve.inferenceservice.workloads import knative_traffic
+from ingressctl.sources.kserve.inferenceservice.workloads.knative_traffic import LATEST, Target
 
 
 def admit(obj: Raw, old: Raw | None, reader: Reader) -> tuple[Raw, tuple[Finding, ...]]:
     """Return an edit's result, and the webhooks' findings. `reader` has the state before it."""
-    if kind_of(obj) != inferenceservices.KIND:
-        return obj, ()
-    if not any(rollouts.PLAN_ANNOTATION in annotations_of(item) for item in (obj, old or obj)):
+    has_plan = any(rollouts.PLAN_ANNOTATION in annotations_of(item) for item in (obj, old or obj))
+    if kind_of(obj) != inferenceservices.KIND or not has_plan:
         return obj, ()
     if old and not old.get("status"):  # a manifest, whose simulated history the input has
-        old = {**old, "status": get_mapping(obj, "status")}
+        old = _assume_seen({**old, "status": get_mapping(obj, "status")})
     held, warnings = admission.mutate(obj, old, reader)
     if errors := tuple(admission.review(held, old, reader)):
         return obj, errors
-    if rollouts.PLAN_ANNOTATION not in annotations_of(obj):
+    # The checks report an ignored plan too, and they know KServe's release.
+    warnings = tuple(item for item in warnings if item.code != codes.ROLLOUT_PLAN_IGNORED)
+    before, after = scopes.build(old, reader) if old else None, scopes.build(obj, reader)
+    if not (old and before and after and (name := scopes.find_component(after))):
         return held, warnings
-    return _mark_edited(obj, old, reader) if old else obj, warnings
-
-
-def _mark_edited(obj: Raw, old: Raw, reader: Reader) -> Raw:
-    """Make the progress a predicted one. A new plan begins with the earlier model as accepted."""
-    before, after = scopes.build(old, reader), scopes.build(obj, reader)
-    component = scopes.find_component(after) if after else ""
-    if not (before and component):
-        return obj
-    if uid_of(old):  # a dry run in the cluster has changed the hold, which is no edit of the user's
-        hold = rollout_holds.get_percent(old, component), rollout_holds.get_stamp(old, component)
-        obj = rollout_holds.with_hold(obj, component, *hold)
+    if stamp := rollout_holds.get_stamp(old, name):  # the webhook of 0.8.0 changes it in a dry run
+        obj = rollout_holds.with_hold(obj, name, rollout_holds.get_percent(old, name), stamp)
     stored = rollouts.read_progress(old)
-    if stored is None or stored.kserve is None or stored.canary != component:
-        source = model_identity.identify_component(before, component)
-        stored = Progress(component, "Succeeded", 1, 1, FULL_PERCENT)
-    else:
-        source = stored.kserve.source
-    observed = _expect_revision(obj, component, source)
-    status = rollouts.with_progress(get_mapping(obj, "status"), replace(stored, kserve=observed))
-    return {**obj, "status": status}
+    if not (stored and stored.kserve and stored.canary == name):
+        obj = _store(obj, _observe(before, _adopt(old, name, rollouts.read_plan(obj)), None))
+    return _assume_seen(obj), warnings
 
 
-def _expect_revision(obj: Raw, component: str, source: str) -> Observed:
-    ready = get_text(obj, "status", "components", component, "latestReadyRevision")
-    return Observed(rollout_holds.get_stamp(obj, component), _AFTER + ready, source)
+def _adopt(old: Raw, name: str, plan: Plan | None) -> Progress:
+    """A new plan accepts the stable model, and rolls out a canary that was started by hand."""
+    latest = get_mapping(old, "status", "components", name).get("latestCreatedRevision")
+    if plan and rollout_holds.is_held(old, name) and latest != rollout_holds.get_stable(old, name):
+        return comparison.hold(plan, rollouts.start_step(plan, 1, name, ""))
+    return Progress(name, "Succeeded", 1, 1, FULL_PERCENT)
+
+
+def _assume_seen(obj: Raw) -> Raw:
+    """Return the service once its Routes are pinned, and before its edit has a Revision."""
+    progress = rollouts.read_progress(obj)
+    if not (progress and (seen := progress.kserve)):
+        return obj
+    pins = {
+        name: replace(pin, stable=rollout_holds.get_stable(obj, name))
+        for name, pin in seen.pins.items()
+    }
+    edit = seen.edit and rollout_holds.identify_edit(obj)
+    return _store(obj, replace(progress, kserve=replace(seen, edit=edit, revision="", pins=pins)))
+
+
+def _store(obj: Raw, progress: Progress | None) -> Raw:
+    return {**obj, "status": rollouts.with_progress(get_mapping(obj, "status"), progress)}
 
 
 def apply_progress(obj: Raw) -> Raw:
-    """Return the service as KServe finds it once the controller has acted on a prediction."""
+    """Return a view of the service in which each pin dictates its component's traffic."""
     progress = rollouts.read_progress(obj)
-    if not (progress and progress.kserve and progress.kserve.revision.startswith(_AFTER)):
+    if not (progress and (seen := progress.kserve) and rollouts.read_plan(obj)):
         return obj
-    if rollouts.PLAN_ANNOTATION not in annotations_of(obj):
-        return obj
-    name, components = progress.canary, get_mapping(obj, "status", "components")
-    status, percent = omit_keys(get_mapping(components, name), PREVIOUS_FIELD), progress.weight
-    if percent == FULL_PERCENT:
-        percent, ready = 0, status.get("latestReadyRevision")
-        is_new = ready != progress.kserve.revision.removeprefix(_AFTER)
-        if ready and (is_new or ready == progress.next_stable):
-            status[STABLE_FIELD] = ready
-    obj = {**obj, "status": {**obj["status"], "components": {**components, name: status}}}
-    return rollout_holds.with_hold(obj, name, percent, rollout_holds.get_stamp(obj, name))
+    name, seen = progress.canary, replace(seen, keeps_prev=seen.keeps_prev or not seen.edit)
+    stable = LATEST if progress.is_accepted else rollout_holds.get_stable(obj, name) or LATEST
+    served = replace(progress, weight=progress.share, kserve=seen)
+    targets = pinning.split(served, stable, LATEST, _list_tags(obj, name))
+    traffic = {name: list(map(_follow_latest, targets))}
+    for follower, pin in () if progress.is_accepted else seen.pins.items():
+        if pin.is_waiting and pin.stable:
+            targets = revision_traffic.split(pin.stable, LATEST, 0, _list_tags(obj, follower))
+            traffic[follower] = list(map(_follow_latest, targets))
+    return knative_traffic.override(obj, traffic)
+
+
+def _list_tags(obj: Raw, component: str) -> list[str]:
+    annotations = {**annotations_of(obj), **get_mapping(obj, "spec", component, "annotations")}
+    return [LATEST] if inferenceservices.is_latest_tag_requested(annotations) else []
+
+
+def _follow_latest(item: Target) -> Target:
+    """The simulation names the spec's revision later, when it plays Knative."""
+    is_latest = item["revisionName"] == LATEST
+    return {**omit_keys(item, "revisionName"), "latestRevision": True} if is_latest else item
 
 
 def reconcile(
     planned: Raw, build: Reconcile, obj: Raw, *, reader: Reader, now: datetime
 ) -> Outcome:
     """Return the outcome of `build` with the rollout. `obj` may lack `planned`'s annotations."""
+    scope, plan = scopes.build(planned, reader), rollouts.read_plan(planned)
+    if not (scope and plan and (name := scopes.find_component(scope))):
+        return build(obj, reader=reader, now=now)
+    annotations = omit_keys(annotations_of(obj), rollouts.PLAN_ANNOTATION)
+    metadata = {**obj["metadata"], "annotations": annotations}
 
     def build_at(progress: Progress | None) -> Outcome:
-        status = rollouts.with_progress(get_mapping(planned, "status"), progress)
-        annotations = omit_keys(annotations_of(obj), rollouts.PLAN_ANNOTATION)
-        metadata = {**obj["metadata"], "annotations": annotations}
-        view = {**apply_progress({**planned, "status": status}), "metadata": metadata}
+        view = {**apply_progress(_store(planned, progress)), "metadata": metadata}
         return build(view, reader=reader, now=now)
 
-    scope, plan = scopes.build(planned, reader), rollouts.read_plan(planned)
-    if not (scope and plan and (component := scopes.find_component(scope))):
-        return build(obj, reader=reader, now=now)
-    progress, record = storage.read(scope)
-    outcome = build_at(progress)
+    stored, record = storage.read(scope)
+    progress, outcome = stored, build_at(stored)
     if scope.service.stopped:
         return outcome
-    found, obstacle = gate_metrics.check(scope, plan, component)
-    template = _find_template(scope, component, outcome)
-    if template and (progress or not uid_of(planned)):
-        history = _load_history(progress, record, plan)
-        decided, record = _decide(scope, plan, history, template, can_start=not obstacle)
-        if decided != progress:
-            progress, outcome = decided, build_at(decided)
-    outcome = replace(outcome, findings=(*outcome.findings, *found))
-    if progress is None:
-        return outcome
-    stable = restored_revisions.get_stable(scope, component)
-    if scope.assumes_ready:
-        reader.requeue_after(1)  # the view depends on the revisions that this outcome reports
-    state = RolloutState(plan, progress, observation.build_names(scope, "", stable), False, None)
+    stable = rollout_holds.get_stable(planned, name)
+    restored_revisions.set_stable(scope, name, stable)
+    found, obstacle = gate_metrics.check(scope, plan, name)
+    model = identify_desired(scope, name, outcome.children)
+    if model and (stored or not uid_of(planned)):
+        is_blocked = bool(obstacle or obstacles.check_auto_update(scope))
+        progress, record = _decide(scope, plan, model, is_blocked=is_blocked)
+        progress = _observe(scope, progress, stored.kserve if stored else None)
+        outcome = outcome if progress == stored else build_at(progress)
     bypass = acceptance.check(scope, acceptance.History(progress, ModelRecord()), progress)
-    outcome = replace(outcome, rollout=state, findings=(*outcome.findings, *bypass))
+    names = observation.build_names(scope, "", stable)
+    state = RolloutState(plan, progress, names, False, None) if progress else None
+    outcome = replace(outcome, rollout=state, findings=(*outcome.findings, *found, *bypass))
     return storage.write(scope, outcome, progress, record)
 
 
-def _find_template(scope: ServiceScope, component: str, outcome: Outcome) -> Raw:
+def identify_desired(scope: ServiceScope, component: str, children: Iterable[Child]) -> str:
+    """Return the identity that a component's next Revision has without its digest, or ""."""
     ref = scope.build_ref(KNATIVE_SERVICE, scope.service.object_name(component))
-    body = next((child.body for child in outcome.children if child.ref == ref), None)
-    return get_mapping(body, "spec", "template")
-
-
-def _load_history(
-    progress: Progress | None, record: ModelRecord | None, plan: Plan
-) -> acceptance.History:
-    """Without a record, the plan's `skip` may have been used long ago."""
-    return acceptance.History(progress, record or ModelRecord(skips=(plan.skip,) * bool(plan.skip)))
+    body = next((child.body for child in children if child.ref == ref), None)
+    return model_identity.identify_revision(body["spec"]["template"]) if body else ""
 
 
 def _decide(
-    scope: ServiceScope, plan: Plan, history: acceptance.History, template: Raw, *, can_start: bool
+    scope: ServiceScope, plan: Plan, model: str, *, is_blocked: bool
 ) -> tuple[Progress, ModelRecord]:
-    """Return the progress and the record that follow from the template."""
-    stored, record, component = history.progress, history.record, plan.component
-    source = model_identity.identify_component(scope, component)
+    """Return the progress and the record that follow from the spec's `model`."""
+    stored, record = storage.read(scope)
+    record = record or ModelRecord(skips=(plan.skip,) * bool(plan.skip))  # it may be long used
+    source = model_identity.identify_component(scope, plan.component)
     is_skipped = bool(plan.skip) and plan.skip not in record.skips
     # Only the source is compared, because KServe's real template may differ from the predicted one.
-    is_same = stored and stored.kserve and (not source or stored.kserve.source in ("", source))
-    if stored and is_same and not is_skipped:
-        is_retry = plan.attempt != stored.attempt and not stored.is_complete
-        if not is_retry:
+    if stored and stored.kserve and (not source or stored.kserve.source in ("", source)):
+        spec = model_identity.hash_spec(scope, plan.component)
+        is_corrected = bool(source) and stored.unstarted_spec not in ("", spec)
+        if stored.is_accepted or not (is_skipped or is_corrected or plan.attempt != stored.attempt):
             return stored, record
-
-    model = (is_same and stored and stored.model) or model_identity.identify_revision(template)
-    if is_skipped:
-        record = record.use_skip(plan.skip)
+        model = stored.model or model
+    model = record.assume_digest(model, stored)
     if is_skipped or stored is None:
-        record = record.accept(model)
+        record = (record.use_skip(plan.skip) if is_skipped else record).accept(model)
+    history = acceptance.History(stored, record)
     progress = decision.decide_observed(
-        scope, plan, component, acceptance.History(stored, record), model, is_stable=stored is None
+        scope, plan, plan.component, history, model, is_stable=stored is None
     )
-    if progress.held and can_start:
-        progress = rollouts.move_to_step(plan, 1, progress)
-    progress = comparison.hold(decision.select_plan(scope, plan, progress), progress)
-    return replace(progress, kserve=_expect_revision(scope.service.raw, component, source)), record
+    if progress.held and progress.phase == "Progressing":
+        blocked = replace(progress, wait=Reason.CONFIGURATION.value)
+        progress = blocked if is_blocked else rollouts.move_to_step(plan, 1, progress)
+    return comparison.hold(decision.select_plan(scope, plan, progress), progress), record
+
+
+def _observe(scope: ServiceScope, progress: Progress, seen: Observed | None) -> Progress:
+    """Add the models in the spec. A follower waits if its own differs from the one last seen."""
+    obj, pins = scope.service.raw, {}
+    seen = seen or Observed(edit=rollout_holds.identify_edit(obj))
+    for name in target.list_followers(scope.service, progress.canary) if seen.edit else ():
+        pin, source = seen.pins.get(name, Pin()), model_identity.identify_component(scope, name)
+        is_waiting = pin.is_waiting or (pin.source not in ("", source) and not progress.is_accepted)
+        pins[name] = replace(pin, source=source, is_waiting=is_waiting)
+    stable = "" if progress.is_complete else rollout_holds.get_stable(obj, progress.canary)
+    pin = seen.pins.get(progress.canary, Pin())
+    if seen.edit or not progress.kserve:  # an unchanged progress of 0.8.0 stays as it is
+        pins[progress.canary] = replace(pin, stable=pin.stable or stable)
+    source = model_identity.identify_component(scope, progress.canary) or seen.source
+    revision = seen.revision if source == seen.source else ""
+    return replace(progress, kserve=replace(seen, source=source, revision=revision, pins=pins))

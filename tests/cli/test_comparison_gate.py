@@ -188,7 +188,7 @@ def test_status_does_not_ask_for_an_annotation_that_the_service_has():
 def test_the_progress_of_a_new_attempt_has_the_cause_of_the_last_one():
     objects = [build_compared("Progressing", "Inconclusive")]
     output = run_offline("canary", "m", "status", objects=objects).out
-    assert "at 0% (the last attempt was inconclusive: 2 of 9 responses differ)\n" in output
+    assert "(Comparing) (the last attempt was inconclusive: 2 of 9 responses differ)\n" in output
 
 
 def test_a_piped_config_map_has_the_locations_that_the_status_names():

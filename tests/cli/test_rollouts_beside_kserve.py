@@ -10,7 +10,8 @@ import pytest
 import yaml
 
 from ingressctl.api.formats.merge_patch import apply_merge_patch
-from ingressctl.api.kserve import rollouts
+from ingressctl.api.knative import route_pins
+from ingressctl.api.kserve import rollout_holds, rollouts
 from ingressctl.api.records import replace
 from ingressctl.api.refs import ref_of
 from ingressctl.core.settings import Settings
@@ -479,6 +480,18 @@ def test_a_manifest_keeps_its_plan(tmp_path, action):
     assert "without -f" in result.err
 
 
+def replace_pin_with_hold(objects):
+    """Leave the service as 0.8.0 did, and return it."""
+    service = find_service(objects)
+    for kind in ("Service", "Route"):
+        stable = find_knative(objects, kind)["metadata"]["annotations"].pop(route_pins.ANNOTATION)
+    service["status"]["components"]["predictor"]["latestRolledoutRevision"] = stable
+    service.update(rollout_holds.with_hold(service, "predictor", 0, "a"))
+    seen = rollouts.read_progress(service).kserve
+    edit_progress(objects, kserve=rollouts.Observed("a", seen.revision, seen.source))
+    return service
+
+
 def check(api, tmp_path, objects):
     api.groups += ("serving.knative.dev",)
     api.manifests += objects
@@ -491,7 +504,7 @@ def check(api, tmp_path, objects):
 @pytest.mark.parametrize("flags", [(), ("--beside=kserve",)])
 def test_check_reports_a_stranded_service(api, tmp_path, state, flags):
     objects, _ = load(state, *flags)
-    service = find_service(objects)
+    service = replace_pin_with_hold(objects)
     if flags:  # 0.7.0 erases the progress
         del service["status"]["annotations"]
     (finding,) = check(api, tmp_path, objects)

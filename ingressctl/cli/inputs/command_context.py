@@ -345,7 +345,8 @@ class _Loader:
             self._hide_other_releases()
             self._adopt_controller()
         installed = controllers.find(self.baseline.snapshot)
-        if installed and not any(item.has_prometheus for item in installed):
+        is_cluster_wide = any(not item.namespaces for item in installed)
+        if is_cluster_wide and not any(item.has_prometheus for item in installed):
             self.settings = replace(self.settings, lacks_prometheus=True)
         if self.reconcile_flags.knative_serving is None:
             self._detect_serving(reconciles_base=reconciles_base)

@@ -11,6 +11,7 @@ from collections.abc import Container, Iterable, Sequence
 from itertools import islice
 
 from ingressctl.api.formats.mappings import get_list, get_text
+from ingressctl.api.knative import route_pins
 from ingressctl.api.kserve import (
     configmaps,
     inferencegraphs,
@@ -159,7 +160,9 @@ def _read_traces(services: Sequence[Raw], snapshot: Snapshot) -> Evidence | None
         return Evidence("kserve", source)
     if last_writer:
         workloads = (obj for obj in children if kind_of(obj) in (DEPLOYMENT, KNATIVE_SERVICE))
-        writes_workloads = managed_fields.find_last_controller(workloads) in _OWN_MANAGERS
+        # A pin is a write too, but to a Knative Service of KServe's.
+        unpinned = (obj for obj in workloads if not route_pins.get_stable(obj))
+        writes_workloads = managed_fields.find_last_controller(unpinned) in _OWN_MANAGERS
         return Evidence("ingressctl" if writes_workloads else None, source)
 
     # kubectl omits the field managers from a dump, unless it is asked for them.

@@ -8,6 +8,12 @@ import pytest
 import yaml
 
 from ingressctl.api.kserve.rollouts import PLAN_ANNOTATION
+from ingressctl.api.refs import Ref
+from ingressctl.core.kinds import KNATIVE_REVISION
+from ingressctl.core.snapshot import Reader
+from ingressctl.core.source.canary_edits import Request
+from ingressctl.sources.kserve.canary_edits import actions
+from ingressctl.sources.kserve.inferenceservice.rollout import served_state
 from tests.cli.cli_runner import run
 from tests.simulator.manifests import PREREQUISITES
 from tests.simulator.model_series import start
@@ -105,6 +111,45 @@ def test_a_rollback_is_reported_with_the_edits_that_it_affects(preview):
     assert (list_codes(output), bool(re.search(r"-00003\s+0% -> 100%", output))) == ("", True), (
         output
     )
+
+
+def read(team):
+    return Reader(team.cluster.snapshot, team.cluster.installation.settings, providers={})
+
+
+def act(team, action):
+    request = Request(action, (), "", "")
+    edit = actions.apply(team.stored, request, stored=team.stored, reader=read(team))
+    team.cluster.apply(edit.obj)
+    return edit
+
+
+@pytest.mark.parametrize("weight", [30, 100])
+def test_a_step_is_shown_and_aborted(weight):
+    with start("Knative") as team:
+        team.plan = {"steps": [{"weight": weight, "pause": "1h"}]}
+        team.start_good()
+        team.cluster.run(20)
+        status = run_on(team, "canary", "m", "-n", NAMESPACE)
+        assert re.search(rf"latest +\S+2 +{weight}% +{weight}%.*\nprev +\S+1 ", status), status
+        stable = act(team, "abort").stable_revisions["predictor"]
+        assert not served_state.has_all_traffic(team.stored, "predictor", stable, read(team))
+        team.cluster.run(60)
+        assert served_state.has_all_traffic(team.stored, "predictor", stable, read(team))
+        assert team.reached == {"v1"}
+
+
+def test_promote_replaces_a_stable_revision_that_is_gone():
+    with start("Knative") as team:
+        team.start_good()
+        team.cluster.api.remove(Ref(*KNATIVE_REVISION, NAMESPACE, "m-predictor-00001"))
+        team.cluster.run(60)
+        assert "IC7220" in run_on(team, "check")
+        act(team, "promote")
+        team.cluster.run(120)
+        assert {
+            (item.status, item.text) for item in team.cluster.network.send(team.host) if item.share
+        } == {(200, "v2")}
 
 
 def test_preview_warns_if_a_canary_is_replaced_without_a_promotion(preview):

@@ -455,6 +455,17 @@ def test_an_action_needs_no_revision(action, stage, model):
         assert (team.progress.stage, team.reached) == (stage, {model})
 
 
+def test_promote_replaces_a_stable_revision_that_is_gone():
+    with start() as team:
+        team.start_good()
+        objects = team.cluster.api.objects.values()
+        team.cluster.api.remove(ref_of(find_knative(objects, "Revision", "m-predictor-00001")))
+        team.run_until(lambda: team.progress.is_stable_down, "the loss is not reported")
+        edit_rollout(team, "promote")
+        team.run_until(lambda: team.progress.is_complete, "the promotion has no effect")
+        assert team.reached == {"v2"}
+
+
 def test_the_controller_follows_an_abort_and_a_promotion():
     with start() as team:
         with pytest.raises(CanaryError, match="there is no rollout to abort"):

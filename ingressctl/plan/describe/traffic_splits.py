@@ -311,8 +311,8 @@ def list_revision_shares(obj: Raw, snapshot: Snapshot) -> tuple[Share, ...]:
         shares = (*shares, _build_share(newest, 0, 0, state))
     if not is_steered:
         return shares
-    heaviest = max(shares, key=lambda share: share.desired or 0)
-    return tuple(_name_variants(shares, route_pins.get_stable(obj) or heaviest.backend, name))
+    older = max(shares, key=lambda share: (share.backend != name, share.desired or 0))
+    return tuple(_name_variants(shares, route_pins.get_stable(obj) or older.backend, name))
 
 
 def _is_steered(obj: Raw) -> bool:

@@ -103,7 +103,8 @@ class Upstream(NamedTuple):
         """``NAMESPACE/NAME:PORT[/h2][/tls][/hash][/pinned]``, or ``external/HOST:PORT[@GATEWAY]``.
 
         A target that Envoy resolves has ``_dns`` in place of the namespace, and a server of JWT
-        keys has ``_keys``.
+        keys has ``_keys``. ``external`` is also a valid namespace, so a host that could be the name
+        of a Service always has the ``@``.
         """
         port = f"{self.port}{'/h2' if self.h2 else ''}{'/tls' if self.tls else ''}"
         port += "/hash" if self.has_affinity else ""
@@ -111,7 +112,8 @@ class Upstream(NamedTuple):
         if isinstance(self.target, External):
             if self.is_key_server:
                 return f"{_KEY_SERVER}/{self.target.host}:{port}"
-            entry = f"@{self.target.entry}" if self.target.entry else ""
+            is_ambiguous = not self.dns and "." not in self.target.host
+            entry = f"@{self.target.entry}" if self.target.entry or is_ambiguous else ""
             return f"{_DNS if self.dns else _EXTERNAL}/{self.target.host}:{port}{entry}"
         return f"{self.target.namespace}/{self.target.name}:{port}"
 
@@ -128,7 +130,8 @@ def parse_upstream(name: str) -> Upstream:
     namespace, host, port, h2, tls, hashed, pinned, entry = match.groups("")
     if namespace == _KEY_SERVER:
         return Upstream(External(host), int(port), False, bool(tls), dns=True, is_key_server=True)
-    target = External(host, entry) if namespace in (_EXTERNAL, _DNS) else Service(namespace, host)
+    is_host = namespace == _DNS or (namespace == _EXTERNAL and ("." in host or "@" in name))
+    target = External(host, entry) if is_host else Service(namespace, host)
     return Upstream(
         target,
         int(port),

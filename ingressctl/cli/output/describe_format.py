@@ -66,7 +66,7 @@ def format_headline(description: Description) -> str:
     if description.outage:
         return f"{description.ref} may not be serving: {description.outage}"
     if description.node.state.status == "True":
-        failure = load_failures.find_load_failure(description.obj)
+        failure = load_failures.find_load_failure(description.node)
         but = f", but its latest model is not: {failure.text}" if failure else ""
         if not but and (cause := next(description.list_update_failures(), None)):
             but = f", but its update is failing: {cause.text}"

@@ -451,7 +451,7 @@ def _find_cause(
         # No status reports this, because the revision itself is healthy.
         outage = next((item for item in reported if item.code == codes.NO_ACTIVATOR_RUNNING), None)
         return None if outage is None else RootCause.from_finding(outage, node.ref)
-    if load_failure := load_failures.find_load_failure(node.obj or {}):
+    if load_failure := load_failures.find_load_failure(node):
         hint = _suggest_next_step(found) if found else ""
         return RootCause(node.ref, load_failure.reason, load_failure.message, hint)
     claim = next((item for item in reported if item.code == codes.DOMAIN_NOT_CLAIMED), None)

@@ -14,6 +14,7 @@ from ingressctl.api.records import Record
 from ingressctl.api.refs import (
     Raw,
     Ref,
+    annotations_of,
     controller_of,
     group_of,
     kind_of,
@@ -21,7 +22,7 @@ from ingressctl.api.refs import (
     owner_of,
     ref_of,
 )
-from ingressctl.core.kinds import GATEWAY, INGRESS_CLASS, ISTIO_GATEWAY, VIRTUAL_SERVICE
+from ingressctl.core.kinds import DEPLOYMENT, GATEWAY, INGRESS_CLASS, ISTIO_GATEWAY, VIRTUAL_SERVICE
 from ingressctl.core.snapshot import Snapshot
 from ingressctl.extensions.second_hop import hop_usage
 from ingressctl.extensions.serving.resources import CONFIGURATION, POD_AUTOSCALER, REVISION
@@ -31,6 +32,8 @@ from ingressctl.providers.istio.gateways import qualify_name
 
 ROUTE_LABELS = ("serving.knative.dev/route", "serving.knative.dev/routeNamespace")
 MISSING = ReadyState("Unknown", "NotThere", "the object has not been created yet")
+_DEPLOYMENT_REVISION = "deployment.kubernetes.io/revision"
+
 MAX_DEPTH = 12
 
 
@@ -59,7 +62,18 @@ class OwnerNode(Record):
             return tuple(
                 item for item in self.children if item.ref.group_kind != POD_AUTOSCALER.identity
             )
+        if self.ref.group_kind == DEPLOYMENT:
+            return self.list_current_replica_sets() or self.children
         return self.children
+
+    def list_current_replica_sets(self) -> tuple[OwnerNode, ...]:
+        """Return the children of a Deployment that have its revision."""
+        revision = annotations_of(self.obj or {}).get(_DEPLOYMENT_REVISION)
+        return tuple(
+            item
+            for item in self.children
+            if revision and annotations_of(item.obj or {}).get(_DEPLOYMENT_REVISION) == revision
+        )
 
 
 def list_owners(obj: Raw, snapshot: Snapshot) -> tuple[Ref, ...]:

@@ -4,13 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 
-from ingressctl.api.refs import annotations_of
 from ingressctl.core.kinds import DEPLOYMENT
 from ingressctl.plan.describe.owner_chain import OwnerNode
 from ingressctl.plan.describe.traffic_splits import TrafficSplit, is_failing
-
-_REVISION = "deployment.kubernetes.io/revision"
-"""A Deployment and its current ReplicaSet have the same value of this annotation."""
 
 
 def list_failures(
@@ -46,9 +42,6 @@ def has_old_pods(deployment: OwnerNode) -> bool:
 
 def _walk_current(deployment: OwnerNode) -> Iterator[OwnerNode]:
     """Yield the current ReplicaSet and its pods, unless the template has just changed again."""
-    revision = annotations_of(deployment.obj or {}).get(_REVISION)
-    if revision is None or deployment.state.reason == "StatusOutdated":
-        return
-    for replica_set in deployment.children:
-        if annotations_of(replica_set.obj or {}).get(_REVISION) == revision:
+    if deployment.state.reason != "StatusOutdated":
+        for replica_set in deployment.list_current_replica_sets():
             yield from replica_set.walk()

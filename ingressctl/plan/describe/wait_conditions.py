@@ -33,6 +33,7 @@ from ingressctl.core.snapshot import Snapshot
 from ingressctl.finding_codes import codes
 from ingressctl.plan.describe import (
     idle_canaries,
+    load_failures,
     owner_chain,
     ready_state,
     rollout_state,
@@ -347,6 +348,9 @@ def _find_model_failure(description: Description) -> Iterator[RootCause]:
     status = (description.obj.get("status") or {}).get("modelStatus") or {}
     if (status.get("lastFailureInfo") or {}).get("reason") == "NoSupportingRuntime":
         return  # KServe does not clear this once the runtime exists
+    is_blocked = status.get("transitionStatus") == "BlockedByFailedLoad"
+    if is_blocked and load_failures.find_load_failure(description.node) is None:
+        return  # an earlier model failed
     if status.get("transitionStatus") in FAILED_MODELS:
         info = status.get("lastFailureInfo") or {}
         reason = str(info.get("reason") or status["transitionStatus"])

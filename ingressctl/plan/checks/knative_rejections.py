@@ -43,7 +43,10 @@ def check_service(obj: Raw, reader: Reader) -> tuple[Finding, ...]:
     """Review a generated Knative Service. One from a cluster has been admitted."""
     if overlay.is_live(obj) or controller_ref(obj) is None:
         return ()
-    return reader.derived(("rejections", ref_of(obj)), lambda inner: tuple(_review(obj, inner)))
+    # After a rejected update, the stored Service differs from the desired one.
+    is_stored = obj.get("spec") == (reader.get(ref_of(obj)) or {}).get("spec")
+    key = ("rejections", ref_of(obj), is_stored)
+    return reader.derived(key, lambda inner: tuple(_review(obj, inner)))
 
 
 def _review(obj: Raw, reader: Reader) -> Iterator[Finding]:

@@ -20,10 +20,22 @@ MISSING_IMAGE = fields.format_absence("image")
 def rejects_update(obj: Raw, snapshot: Snapshot, settings: Settings) -> bool:
     """Return whether a running Knative Service keeps its template, as the new one is refused."""
     stored = snapshot.get(ref_of(obj)) if kind_of(obj) == KNATIVE_SERVICE else None
-    if stored is None or not uid_of(stored) or controller_ref(stored) is None:
+    return stored is not None and rejects_change(stored, obj, snapshot, settings)
+
+
+def rejects_change(stored: Raw, obj: Raw, snapshot: Snapshot, settings: Settings) -> bool:
+    """Like `rejects_update`, for an earlier version that the snapshot need not have."""
+    if controller_ref(stored) is None:
         return False
     if get_mapping(obj, "spec", "template") == get_mapping(stored, "spec", "template"):
         return False
+    if not _is_refused(obj, snapshot, settings):
+        return False
+    # The Service of a baseline of manifests runs only if the webhook accepts it.
+    return bool(uid_of(stored)) or not _is_refused(stored, snapshot, settings)
+
+
+def _is_refused(obj: Raw, snapshot: Snapshot, settings: Settings) -> bool:
     return any(refusal.message != MISSING_IMAGE for refusal in review(obj, snapshot, settings))
 
 

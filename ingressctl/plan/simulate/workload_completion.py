@@ -245,6 +245,9 @@ class _Cluster:
                 continue
             if overlay.is_live(previous) or obj.get("status"):
                 continue
+            if knative_webhook.rejects_change(previous, obj, reader.snapshot, reader.settings):
+                yield previous
+                continue
             continued = ready_workloads.continue_revisions(
                 obj, previous, reader, has_new_pods=_has_new_pods(obj, previous)
             )

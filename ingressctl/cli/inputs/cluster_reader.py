@@ -15,8 +15,17 @@ from ingressctl.cli import options
 from ingressctl.cli.exit_status import CommandError
 from ingressctl.cli.inputs import denials
 from ingressctl.cli.output.console import Printer
-from ingressctl.core.kinds import CONFIG_MAP, DEPLOYMENT, ENDPOINT_SLICE, INGRESS, SECRET, Resource
+from ingressctl.core.kinds import (
+    CONFIG_MAP,
+    DEPLOYMENT,
+    ENDPOINT_SLICE,
+    INGRESS,
+    SECRET,
+    VIRTUAL_SERVICE,
+    Resource,
+)
 from ingressctl.core.results.outcome import Origin
+from ingressctl.core.routing import mesh_config
 from ingressctl.core.settings import Part, Settings
 from ingressctl.core.snapshot import Kind, Snapshot
 from ingressctl.core.source.permissions import KNATIVE
@@ -134,13 +143,17 @@ def _add_installation(
 
 
 def _add_controller_settings(result: ListResult, base: options.BaselineFlags) -> ListResult:
-    """Add the ConfigMaps of ingress controllers. Few users may list them, so that is no denial."""
+    """Add the gateways' own ConfigMaps. Few users may list them, so that is no denial."""
     from ingressctl.cluster.client.lister import ListRequest
 
-    if not any(kind_of(obj) == INGRESS for obj in result.objects):
+    config_maps, queries = kinds.BY_IDENTITY[CONFIG_MAP], []
+    if any(kind_of(obj) == INGRESS for obj in result.objects):
+        queries.append(ListRequest(config_maps, label_selector=controller_settings.SELECTOR))
+    if VIRTUAL_SERVICE not in result.absent:
+        queries.append(ListRequest(config_maps, (mesh_config.NAMESPACE,)))
+    if not queries:
         return result
-    query = ListRequest(kinds.BY_IDENTITY[CONFIG_MAP], label_selector=controller_settings.SELECTOR)
-    return replace(result, objects=(*result.objects, *list_objects((query,), base).objects))
+    return replace(result, objects=(*result.objects, *list_objects(queries, base).objects))
 
 
 def read_more(

@@ -17,6 +17,7 @@ from ingressctl.core.kinds import GRPC_ROUTE
 from ingressctl.core.model import MESH, Match, PathMatch, Service, WeightedBackend
 from ingressctl.core.normalization import Normalization
 from ingressctl.core.results.outcome import Finding
+from ingressctl.core.routing import mesh_config
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source import checks
 from ingressctl.core.table import RejectedRoute, Table, TableMatch, TableRule, VirtualHost
@@ -37,17 +38,16 @@ ListenerHostKey = tuple[str, int, str, str]
 
 
 class ImplementationProfile(Record):
-    """An implementation's path precedence and default retries (None for no retries)."""
+    """An implementation's path precedence."""
 
     ranks: Mapping[str, int]
-    retries: int | None = None
     prefers_exact: bool = False
     """Whether the method counts as a header, and the number of exact matches breaks a tie."""
 
 
 ENVOY = ImplementationProfile({"exact": 0, "regex": 1, "prefix": 2})
 ENVOY_GATEWAY = ImplementationProfile(ENVOY.ranks, prefers_exact=True)
-ISTIO = ImplementationProfile({"exact": 0, "prefix": 1, "regex": 2}, retries=2)
+ISTIO = ImplementationProfile({"exact": 0, "prefix": 1, "regex": 2})
 _MESH = ImplementationProfile(ISTIO.ranks)
 _ANY = TableMatch(Match())
 
@@ -156,9 +156,8 @@ def _read_rules(obj: Raw, entry: str, builder: _TableBuilder) -> tuple[TableRule
         is_istio=profile is ISTIO,
         alias_refuser=implementations.find_external_name_refuser(entry, builder.reader),
     )
-    return tuple(
-        replace(rule, retries=profile.retries) if profile.retries else rule for rule in rules
-    )
+    retries = mesh_config.read_retries(builder.reader) if profile is ISTIO else 0
+    return tuple(replace(rule, retries=retries) if retries else rule for rule in rules)
 
 
 def _add_attachment(

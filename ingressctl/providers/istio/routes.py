@@ -22,15 +22,13 @@ from ingressctl.core.model import (
     WeightedBackend,
 )
 from ingressctl.core.results.outcome import Finding
+from ingressctl.core.routing import mesh_config
 from ingressctl.core.routing.service_protocols import list_ports
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.table import TableMatch, TableRule
 from ingressctl.finding_codes import codes
 from ingressctl.providers.istio import delegates, gateways, subsets
 from ingressctl.providers.istio.workloads import Workload
-
-DEFAULT_RETRIES = 2
-"""Istio's default number of retries."""
 
 _CLAIM_PREFIX = "@request.auth.claims"
 _PSEUDO_HEADERS = ("authority", "method", "scheme")
@@ -75,7 +73,8 @@ def _read_route(
     *,
     proxy: Workload,
 ) -> Iterator[TableRule]:
-    retries = route.get("retries")
+    policy = route.get("retries")
+    retries = mesh_config.read_retries(reader) if policy is None else policy.get("attempts")
     matches = route.get("match") or [{}]
     shared = TableRule(
         source=ref,
@@ -84,7 +83,7 @@ def _read_route(
         splits=tuple(_read_splits(route, ref, reader, findings)),
         filters=tuple(_read_filters(route)),
         timeout=str(route.get("timeout") or ""),
-        retries=DEFAULT_RETRIES if retries is None else int(retries.get("attempts") or 0),
+        retries=int(retries or 0),
         direct_status=int((route.get("directResponse") or {}).get("status") or 0),
         note=", ".join(filter(route.get, _NOT_EVALUATED)),
         mirrors=tuple(_read_mirrors(route, ref, reader, findings)),

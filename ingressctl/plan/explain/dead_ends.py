@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.kserve import inferenceservices
+from ingressctl.api.kserve.releases import Feature
 from ingressctl.api.refs import Ref
 from ingressctl.core import naming, presence
 from ingressctl.core.kinds import KNATIVE_SERVICE, VIRTUAL_SERVICE
@@ -26,8 +27,13 @@ def describe_absent_component(service: Ref, reader: Reader) -> str:
     return f"{ref} has no {component}" if is_absent else ""
 
 
-def find_remedy(request: Request, tables: HostTables, topology: GatewayTopology) -> str:
-    """Return the fix for a host that the request's gateway lacks, or "" if it may have it."""
+def find_remedy(
+    request: Request, tables: HostTables, topology: GatewayTopology, *, is_generated: bool = False
+) -> str:
+    """Return the fix for a host that the request's gateway lacks, or "" if it may have it.
+
+    `is_generated` means that the forwarding route belongs to one of KServe's kinds.
+    """
     reader, host = topology.reader, request.bare_host
     entries = (
         entry
@@ -45,7 +51,7 @@ def find_remedy(request: Request, tables: HostTables, topology: GatewayTopology)
         is_known = presence.is_complete(VIRTUAL_SERVICE, "", reader)
         return "add a route for the host at that gateway" if is_known else ""
     if knative_services.is_placeholder(ref, reader.snapshot):
-        return f"forward to {other}, which serves the host" if (other := next(entries, "")) else ""
+        return _suggest_local_gateway(set(entries), topology, is_generated=is_generated)
     if request.entry not in topology.private:
         return "forward cluster-local hosts to the local gateway"
     if reader.exists(ref):
@@ -56,3 +62,16 @@ def find_remedy(request: Request, tables: HostTables, topology: GatewayTopology)
     if is_model or presence.is_missing(Ref(*KNATIVE_SERVICE, *ref[2:]), reader):
         return "set the Host header to the name of an existing Knative Service"
     return ""
+
+
+def _suggest_local_gateway(
+    serving: set[str], topology: GatewayTopology, *, is_generated: bool
+) -> str:
+    """A public gateway lists a cluster-local host too, but has no rule for it."""
+    services = dict(topology.knative_local)
+    entry = min(serving & services.keys() or serving & topology.private or serving, default="")
+    if is_generated and services.get(entry):
+        has_own_key = topology.reader.settings.controller.has(Feature.KNATIVE_GATEWAY_SERVICE)
+        setting = "knativeLocalGatewayService" if has_own_key else "localGatewayService"
+        return f"set ingress.{setting} to {services[entry]} in inferenceservice-config"
+    return f"forward to {entry}, which serves the host" if entry else ""

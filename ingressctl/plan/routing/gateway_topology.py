@@ -156,11 +156,11 @@ def discover(reader: Reader) -> GatewayTopology:
             private.update(
                 f"{ref_of(obj).namespace}/{name}" for obj in reader.list(INFERENCE_SERVICE)
             )
-        for service in filter(
-            None, (ingress.localGatewayService, ingress.knativeLocalGatewayService)
-        ):
-            if is_qualified or service not in by_host:
-                by_host[service] = name
+        own, of_knative = ingress.localGatewayService, ingress.knativeLocalGatewayService
+        if own and (is_qualified or own not in by_host):
+            by_host[own] = name
+        if of_knative:  # it differs where KServe has a local gateway of its own
+            by_host.setdefault(of_knative, knative.local[0][0] if knative.local else name)
     # KServe's default may name another Gateway for this Service than the one that Knative binds.
     has_config = reader.exists(
         Ref("", "ConfigMap", reader.settings.knative_namespace, "config-istio")

@@ -8,7 +8,7 @@ from urllib.parse import urlsplit
 
 from ingressctl.api.records import replace
 from ingressctl.core import naming
-from ingressctl.core.kinds import KNATIVE_SERVICE
+from ingressctl.core.kinds import INFERENCE_SERVICE, KNATIVE_SERVICE
 from ingressctl.core.results.probes import Scheme
 from ingressctl.core.source.checks import CheckContext
 from ingressctl.core.table import Hop, NoRoute, Request
@@ -56,7 +56,9 @@ class FailureFinder:
             return None if is_written else Failure(problem, "add a rule for the path")
         if is_first_gateway:
             return None if is_written else self._check_unrouted(url, last.answer)
-        return self._check_missing_host(last.request)
+        owner = self._context.get_owner(leaf.hops[-1].rule.source)
+        is_generated = owner.group_kind == INFERENCE_SERVICE
+        return self._check_missing_host(last.request, is_generated=is_generated)
 
     def _check_last_backend(self, branch: Branch) -> Failure | None:
         """Check a trace that ends at a gateway, because the input has no route for it there."""
@@ -65,10 +67,14 @@ class FailureFinder:
             return None
         return self._check_missing_host(Request("GET", branch.host, "/", {}, entry))
 
-    def _check_missing_host(self, request: Request) -> Failure | None:
+    def _check_missing_host(
+        self, request: Request, *, is_generated: bool = False
+    ) -> Failure | None:
         if request.host.startswith(WILDCARD_LABEL):
             return None
-        remedy = dead_ends.find_remedy(request, self._tracer.tables, self._tracer.topology)
+        remedy = dead_ends.find_remedy(
+            request, self._tracer.tables, self._tracer.topology, is_generated=is_generated
+        )
         problem = (
             f"it is forwarded to {request.entry}, which has no route for host {request.host} (404)"
         )

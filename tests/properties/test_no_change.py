@@ -41,10 +41,7 @@ def list_differences(*, with_traffic):
 
 
 @pytest.mark.parametrize("path", tiers.sample(PATHS, 3), ids=lambda path: path.name)
-def test_examples_and_repros(path, tmp_path, monkeypatch, request):
-    if path.name == "vendor-route-condition-ignored":
-        reason = "the dump has KServe's routes, to which the default set-up would add a timeout"
-        request.applymarker(pytest.mark.xfail(reason=reason, strict=True))
+def test_examples_and_repros(path, tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
     if path.is_dir():
         shutil.copytree(path, "new", ignore=shutil.ignore_patterns("case.yaml"))

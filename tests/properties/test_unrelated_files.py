@@ -53,12 +53,6 @@ EXPECTED_FAILURES = {
         "once a Knative Service turns on the simulation of Serving, the component of a new service "
         "with a plan loses its assumed status, so explain calls its model unknown",
     ),
-    "named-runtime-not-in-input": (
-        "once the files have any runtime, a named one that they lack counts as misspelled"
-    ),
-    "nginx-default-backend-any-host": (
-        "once any host has an assumed domain, explain calls an unknown host not checked"
-    ),
 }
 
 

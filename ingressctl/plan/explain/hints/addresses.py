@@ -18,7 +18,7 @@ from ingressctl.core.status import route_status
 from ingressctl.core.table import Request
 from ingressctl.plan.explain.hints import addressees
 from ingressctl.plan.explain.hints.hint import Hint
-from ingressctl.sources.kserve.common import models
+from ingressctl.sources.kserve.common import configuration, models
 
 
 def is_address(host: str) -> bool:
@@ -51,6 +51,8 @@ def explain_assumed_domain(request: Request, hosts: Iterable[str], reader: Reade
     if is_address(host) or naming.is_in_cluster(host, settings.cluster_domain):
         return None
     named = addressees.find_named(request, reader.snapshot)
+    if named is None and _has_configured_domain(host, reader):
+        return None
     own = (name for name in hosts if named is None or ref_of(named).name in name)
     if not any(name.endswith(suffix) for name in own):
         return None
@@ -71,6 +73,10 @@ def explain_assumed_domain(request: Request, hosts: Iterable[str], reader: Reade
         f"the domain {ASSUMED_DOMAIN} is only assumed: the input has no {config}",
         f"pass that ConfigMap with -f, or add --set {override}",
     )
+
+
+def _has_configured_domain(host: str, reader: Reader) -> bool:
+    return host.endswith(f".{configuration.load_ingress_or_default(reader).ingressDomain}")
 
 
 def _guess_domain(host: str, named: Raw | None) -> str:

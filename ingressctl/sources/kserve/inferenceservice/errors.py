@@ -20,10 +20,11 @@ class ModelError(ComponentError):
     `reason` and `message` are reported in modelStatus.lastFailureInfo.
     """
 
-    def __init__(self, text: str, reason: str, message: str) -> None:
+    def __init__(self, text: str, reason: str, message: str, remedy: str = "") -> None:
         super().__init__(text)
         self.reason = reason
         self.message = message
+        self.remedy = remedy
 
     def build_model_status(self, stored: Mapping[str, Any]) -> dict[str, Any]:
         """Return modelStatus for this failure, keeping the active model's state."""

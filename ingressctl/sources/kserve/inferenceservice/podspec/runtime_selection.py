@@ -11,6 +11,7 @@ from collections.abc import Iterable, Mapping
 from contextlib import suppress
 from dataclasses import dataclass
 from functools import cache
+from itertools import chain
 from typing import Any, NamedTuple
 
 from ingressctl.api import limits
@@ -118,7 +119,9 @@ def choose(
         return RuntimeChoice(runtime, runtime)
     found = list_candidates(requirements, service, reader)
     if not found:
-        raise _find_size_error(service, reader) or _build_no_runtime_error(requirements, reader)
+        raise _find_size_error(service, reader) or _build_no_runtime_error(
+            requirements, service, reader
+        )
     best = found[0]
     if serving is not None and reader.is_enabled(Switch.KEEP_SELECTED_RUNTIME):
         kept = next((runtime for runtime in found if runtime.ref == serving), None)
@@ -263,7 +266,10 @@ def _assume_from_chart(
         return None
     namespaces = (service.namespace, reader.settings.config_namespace)
     has_chart = any(presence.may_be_installed(item, reader.snapshot) for item in namespaces)
-    if not (has_chart or (name and _may_be_defined_elsewhere(name, service, reader))):
+    if not (
+        has_chart
+        or (name and _may_be_defined_elsewhere(name, requirements.format, service, reader))
+    ):
         return None
     with suppress(ModelError):
         if (
@@ -278,13 +284,15 @@ def _assume_from_chart(
     return replace(parse({**obj, "spec": spec}), assumed=True)
 
 
-def _may_be_defined_elsewhere(name: str, service: Ref, reader: Reader) -> bool:
-    """Return whether the input has no runtimes, and the name is no typo of one of KServe's."""
-    defaults = (runtime.ref.name for runtime in _load_default_runtimes())
+def _may_be_defined_elsewhere(name: str, model_format: str, service: Ref, reader: Reader) -> bool:
+    """Return whether the input has no runtime for the format, and the name is no typo."""
+    if presence.is_complete(NAMESPACED, service.namespace, reader):
+        return False
+    written = list(chain(*_list_by_scope(service.namespace, reader, assumed=False)))
+    names = (runtime.ref.name for runtime in (*written, *_load_default_runtimes()))
+    has_format = any(entry.name == model_format for runtime in written for entry in runtime.formats)
     is_deleted = any(ref.group_kind in (NAMESPACED, CLUSTER) for ref in reader.settings.pruned)
-    return not (
-        is_deleted or has_any_runtime(service.namespace, reader) or spelling.suggest(name, defaults)
-    )
+    return not (is_deleted or has_format or spelling.suggest(name, names))
 
 
 @cache
@@ -359,7 +367,9 @@ def _find_size_error(service: Ref, reader: Reader) -> ModelError | None:
     return None
 
 
-def _build_no_runtime_error(requirements: RuntimeRequirements, reader: Reader) -> ModelError:
+def _build_no_runtime_error(
+    requirements: RuntimeRequirements, service: Ref, reader: Reader
+) -> ModelError:
     """Return the no-match error. KServe prints a pointer in place of the version."""
     if reader.is_enabled(Switch.READABLE_RUNTIME_ERROR):
         description = requirements.format + (
@@ -372,4 +382,18 @@ def _build_no_runtime_error(requirements: RuntimeRequirements, reader: Reader) -
         f"no runtime found to support predictor with model type: {description}",
         "NoSupportingRuntime",
         "No runtime found to support specified framework/version",
+        _suggest_requirements(requirements, service, reader),
     )
+
+
+def _suggest_requirements(requirements: RuntimeRequirements, service: Ref, reader: Reader) -> str:
+    """Return one edit of the model after which a runtime is selected, or ""."""
+    edits = {
+        f"set model.protocolVersion to {protocol}": requirements._replace(protocol=protocol)
+        for protocol in PROTOCOL_RANK
+    }
+    edits["remove model.modelFormat.version"] = requirements._replace(version=None)
+    for edit, edited in edits.items():
+        if found := list_candidates(edited, service, reader):
+            return f"{edit}, so that {found[0].ref.name} serves it"
+    return ""

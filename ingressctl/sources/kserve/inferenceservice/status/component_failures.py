@@ -92,12 +92,16 @@ def _suggest_fix(scope: ServiceScope, error: ComponentError) -> str:
         return "remove storageUri or storage.path"
     if not isinstance(error, ModelError):
         return "correct the component"
+    if error.remedy:
+        return error.remedy
     model = get_mapping(scope.get_component_spec("predictor"), "model")
     is_vllm = get_text(model, "modelFormat", "name") == "vLLM"
     if is_vllm and not scope.reader.settings.controller.has(Feature.VLLM_RUNTIME):
         return f"install a runtime for vLLM; KServe ships one since {Feature.VLLM_RUNTIME.since}"
     if runtime_selection.has_any_runtime(scope.service.namespace, scope.reader):
         return "set model.runtime to a runtime that supports the model, or install one"
+    if scope.reader.assumes_ready(scope.service.ref):
+        return "install a runtime, or add the cluster's ServingRuntimes to the input"
     return (
         "install a runtime, add the cluster's ServingRuntimes to the input, or use --assume ready"
     )

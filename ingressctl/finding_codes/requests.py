@@ -430,6 +430,40 @@ second answers `/v1/models/fraud:predict` with 404.
 Fix: Give the new service the argument `--model_name=fraud`, or make it a canary of the first.
 """
 
+POLICY_SELECTS_REPLACED_LABEL = define(
+    "IC3618",
+    "warning",
+    "policy selects a replaced label",
+    "the policy does not apply to {model}: on its pods, the label {key} is replaced with {value}",
+    "select serving.kserve.io/inferenceservice: {name} in place of {key}",
+)
+"""Cause: A policy selects a label of an InferenceService. KServe copies labels to the pods, but
+overwrites its own, such as `component` and, in Standard mode, `app`. The level is `info` if the
+policy selects other pods.
+
+Example: The pods get `app: isvc.iris-predictor`, so the policy denies nothing.
+
+```yaml
+apiVersion: serving.kserve.io/v1beta1
+kind: InferenceService
+metadata:
+  name: iris
+  labels: {app: shop}
+  annotations: {serving.kserve.io/deploymentMode: Standard}
+spec:
+  predictor:
+    model: {modelFormat: {name: sklearn}, storageUri: gs://models/iris/1}
+---
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata: {name: deny}
+spec:
+  podSelector: {matchLabels: {app: shop}}
+```
+
+Fix: Select `serving.kserve.io/inferenceservice`, or a label of your own with another key.
+"""
+
 AUTHENTICATION_BYPASSED = define(
     "IC3630",
     "warning",

@@ -8,6 +8,7 @@ COPY pyproject.toml README.md LICENSE NOTICE ./
 COPY ingressctl ingressctl
 COPY templates templates
 COPY crds crds
+COPY docs docs
 RUN python -m pip install -q --no-index --find-links /wheels hatchling
 RUN python -m pip wheel -q --no-deps --no-build-isolation -w /wheels .
 RUN python -m venv /opt/ingressctl

@@ -1,4 +1,4 @@
-"""``ingressctl explain CODE``: print the cause, an example and the fix of a finding."""
+"""``ingressctl explain CODE``: print the documentation of a finding, or a page that it cites."""
 
 from __future__ import annotations
 
@@ -6,8 +6,10 @@ import re
 import sys
 from collections.abc import Iterator
 from importlib import resources
+from pathlib import Path
 
 from ingressctl import finding_codes
+from ingressctl.api.formats import manual_pages, spelling
 from ingressctl.cli.exit_status import CommandError
 from ingressctl.cli.output import layout
 from ingressctl.cli.output.console import Colorizer, Printer
@@ -20,6 +22,7 @@ MAX_WIDTH = 100
 _CODE = re.compile(r"\[?(?:IC)?(\d+)\]?", re.IGNORECASE)
 """``IC3501``, also as ``ic3501``, ``3501`` or the ``[IC3501]`` of a message."""
 
+_PACKAGE = Path(__file__).resolve().parents[1]
 _FENCE = "```"
 _INDENT = "  "
 
@@ -58,6 +61,17 @@ def print_code(code: str, printer: Printer, *, as_json: bool) -> None:
     printer.print_lines((f"{title} ({definition.level})", *_format_sections(text, printer.paint)))
 
 
+def print_page(citation: str, printer: Printer) -> None:
+    """Print a page of the manual, which a wheel has inside the package. Raises CommandError."""
+    root = _PACKAGE if (_PACKAGE / "docs").is_dir() else _PACKAGE.parent
+    pages = {page.relative_to(root).as_posix(): page for page in root.glob("docs/**/*.md")}
+    name = citation.partition("#")[0]
+    if name not in pages:
+        nearest = spelling.suggest(name, pages) or "docs/index.md"
+        raise CommandError.of(f"the manual has no page {name}", f"see {nearest}")
+    printer.print_lines(pages[name].read_text("utf-8").splitlines())
+
+
 def _format_sections(text: Documentation, paint: Colorizer) -> Iterator[str]:
     width = min(layout.get_width(sys.stdout), MAX_WIDTH)
     for heading, markdown in text.sections.items():
@@ -74,4 +88,4 @@ def _format_block(block: str, width: int) -> list[str]:
     lines = block.splitlines()
     if block.startswith(_FENCE):
         return [_INDENT * 2 + line for line in lines[1:-1]]
-    return layout.wrap(_INDENT + " ".join(lines), width, _INDENT)
+    return layout.wrap(_INDENT + manual_pages.cite(" ".join(lines)), width, _INDENT)

@@ -6,6 +6,7 @@ import shlex
 from string import Formatter
 
 import ingressctl.finding_codes.codes  # noqa: F401 - defines every code, and is never deferred
+from ingressctl.api.formats import manual_pages
 from ingressctl.api.limits import shorten
 from ingressctl.core.results.outcome import Finding, Level
 from ingressctl.finding_codes.definition import DEFINITIONS, FindingDefinition
@@ -40,7 +41,7 @@ def format_help(finding: Finding) -> str:
     flag = f"--ignore {finding.code}"
     if finding.refs and text.endswith(flag):  # without an object, it would turn the check off
         text += f"={shlex.quote(str(finding.refs[0]).replace(' ', '/', 1))}"
-    return shorten(text)
+    return shorten(manual_pages.cite(text))
 
 
 def get_level(finding: Finding) -> Level:

@@ -6,6 +6,7 @@ from typing import Annotated, Literal
 
 import typer
 
+from ingressctl.api.formats import manual_pages
 from ingressctl.cli import diagnostics, finding_help, gateway_flags, options
 from ingressctl.cli.inputs import command_context
 from ingressctl.cli.tracing import graph_walks, request_flags, trace_report
@@ -65,7 +66,8 @@ def command(
     Details:
     Each hop shows the gateway, rule, rewrites, backend weights and timeouts. All routes are
     considered, not only generated ones. Files are optional. For a code such as IC3501, the output
-    is its cause, an example and the fix.
+    is its cause, an example and the fix. For a page that a message cites, such as
+    docs/guides/tls.md, it is that page of the manual.
 
     With -d, a request that reaches an InferenceGraph is run through the router with stub
     backends. The output shows each step's input and output, the skipped steps and the final
@@ -82,9 +84,14 @@ def command(
             return
         if not send and gateway != gateway_flags.GatewayFlags():
             printer.warn("warning: --gateway, --cacert and --response-timeout need --send")
+        if manual_pages.PAGE.fullmatch(url):
+            finding_help.print_page(url, printer)
+            return
         method = request.method or ("GET" if body.data is None else "POST")
+        parsed = request_flags.parse_request(url, request.header, method)
         question = trace_report.Question(
-            request=request_flags.parse_request(url, request.header, method),
+            request=parsed,
+            has_forwarded_port=request_flags.has_forwarded_port(url, parsed),
             graph_input=graph_walks.parse_flags(body),
             via=via,
             output_format=output_format,

@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING, Any, TextIO
 
 import orjson
 
-from ingressctl.api.formats import field_paths, terminal_text
+from ingressctl.api.formats import field_paths, manual_pages, terminal_text
 from ingressctl.api.formats.spelling import format_list
 from ingressctl.api.records import Record
 from ingressctl.cli.exit_status import Problem
@@ -243,7 +243,7 @@ class Printer:
         for line in rest:  # such as the log of a program that failed
             self.warn(f"  | {line}")
         if problem.remedy:
-            self.warn(f"  help: {problem.remedy}")
+            self.warn(f"  help: {manual_pages.cite(problem.remedy)}")
 
     def print_findings(
         self, findings: Iterable[Finding], *, threshold: Level, is_condensed: bool = False

@@ -12,6 +12,7 @@ import typer
 from ingressctl.api import dns
 from ingressctl.cli.exit_status import CommandError
 from ingressctl.core.table import Request
+from ingressctl.plan.explain.hints import addresses
 
 _TOKEN = re.compile(r"[-!#$%&'*+.^_`|~0-9A-Za-z]+")
 """A valid method or header name (RFC 9110, section 5.6.2)."""
@@ -68,6 +69,12 @@ def parse_request(url: str, headers: list[str], method: str) -> Request:
         scheme="https" if parts.scheme == "https" else "http",
         port=port,
     )
+
+
+def has_forwarded_port(url: str, request: Request) -> bool:
+    """Return whether a valid URL only gives an address and port at which a gateway is reached."""
+    address = urlsplit(url if "://" in url else f"http://{url}").hostname or ""
+    return bool(request.port) and (address != request.bare_host or addresses.is_address(address))
 
 
 def _validate_host(host: str) -> str:

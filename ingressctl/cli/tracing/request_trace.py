@@ -12,6 +12,7 @@ from ingressctl.core.kinds import HTTP_ROUTE
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.table import NoRoute, Request
 from ingressctl.plan.explain import (
+    forwarded_ports,
     model_headers,
     model_requests,
     no_route_hints,
@@ -58,6 +59,27 @@ def trace(
         explanation = _trace_with_hints(request, via, state, context)
     hints = (*explanation.hints, *model_header.describe(request))
     return TracedRequest(replace(explanation, hints=hints), True)
+
+
+def trace_forwarded(
+    request: Request,
+    body: bytes,
+    via: str,
+    state: effective_state.EffectiveState,
+    context: CommandContext,
+) -> TracedRequest:
+    """Like `trace`, but if the URL's port does not serve the host, assume that it is forwarded."""
+    traced = trace(request, body, via, state, context)
+    if any(attempt.answer.virtual_host for attempt in traced.explanation.attempts):
+        return traced
+    tables = HostTables(context.read(state.snapshot), state.extra_tables)
+    port = forwarded_ports.select(request, tables)
+    if port == request.port:
+        return traced
+    traced = trace(replace(request, port=port), body, via, state, context)
+    note = f"assuming that port {request.port} is forwarded to the gateway's port {port}"
+    hints = (*traced.explanation.hints, note)
+    return replace(traced, explanation=replace(traced.explanation, hints=hints))
 
 
 def _refuse_form(request: Request, models: list[str]) -> None:

@@ -33,6 +33,7 @@ class Question(Record):
     shows_skipped_rules: bool
     sending: GatewayFlags | None = None
     """How to send the request, or None without --send."""
+    has_forwarded_port: bool = False
 
 
 def answer(
@@ -43,7 +44,8 @@ def answer(
     graph_input = question.graph_input
     state = input_state.reconcile_relevant(context, question.request)
     body = graph_input.body if graph_input else b""
-    traced = request_trace.trace(question.request, body, question.via, state, context)
+    trace = request_trace.trace_forwarded if question.has_forwarded_port else request_trace.trace
+    traced = trace(question.request, body, question.via, state, context)
 
     # Follow it through the graphs among them.
     failing_steps = reached_graphs.check_steps(traced.explanation, state, context)

@@ -1,0 +1,12 @@
+"""Cite the manual so that a user without a checkout can open it."""
+
+from __future__ import annotations
+
+import re
+
+PAGE = re.compile(r"(?<![\w/.-])(?<!explain )docs/(?:[\w-]+/)*[\w-]+\.md(?:#[\w-]+)?")
+
+
+def cite(text: str) -> str:
+    """Replace each path of a page with the command that prints it."""
+    return PAGE.sub(r"`ingressctl explain \g<0>`", text)

@@ -333,8 +333,8 @@ DUPLICATE_OBJECT = define(
     "IC1502",
     "warning",
     "duplicate object",
-    "the object is also defined at {earlier}; this later definition is used",
-    "remove one of the definitions",
+    "the object is also defined at {earlier}; the last definition is used",
+    "remove one of the definitions, or with -R, name what you deploy with --root",
 )
 """Cause: The input defines the same object twice. ingressctl uses the later definition, but your
 deployer may use the other one, or refuse both.
@@ -358,7 +358,23 @@ spec:
 ```
 
 Fix: Remove or rename one definition. If the two belong to different environments, check each
-environment separately.
+environment separately. Text output groups the copies, and `-o json` lists each one.
+"""
+
+SAMPLES_OMITTED = define(
+    "IC1503",
+    "info",
+    "findings about samples omitted",
+    "omitted {count} about objects in {folders} that no model uses",
+    "name what you deploy with --root, or list them with --show-all",
+)
+"""Cause: `check -R` read a folder whose name suggests that it is not deployed, such as `samples`,
+`examples` or `third_party`. Its objects have findings, but none of them is related to a model.
+A comparison with a baseline omits nothing.
+
+Example: The repository has a copy of Istio's release, whose samples define one Service many times.
+
+Fix: Name the folders that you deploy with `--root`, or as `roots` in `.ingressctl.yaml`.
 """
 
 DEPLOYMENT_MODE_CANNOT_CHANGE = define(

@@ -11,7 +11,7 @@ import typer
 from ingressctl.api.records import replace
 from ingressctl.cli import diagnostics, options, unchecked
 from ingressctl.cli.exit_status import CommandError
-from ingressctl.cli.gate import acceptance, gate_findings, project_flags, results
+from ingressctl.cli.gate import acceptance, gate_findings, project_flags, results, scope
 from ingressctl.cli.gate.project_flags import Flags
 from ingressctl.cli.inputs import command_context, installation_reader, pruning, request_maps
 from ingressctl.cli.inputs.command_context import CommandContext
@@ -73,7 +73,7 @@ def command(
     repository with an .ingressctl.yaml, no flags are needed to compare with the default branch.
 
     On a cluster, the installation is checked too: CRDs, gateways, webhooks, and the controller's
-    availability and permissions.
+    availability and permissions. Without files, -n leaves out the models of other namespaces.
 
     Exits with 1 if a finding, including an admission rejection, reaches the --fail-on level, and
     with 2 if the input is missing or unreadable.
@@ -93,7 +93,9 @@ def command(
             may_skip = not (show_all or output_format == "json")
             is_brief = may_skip and flags.exit.fail_on != "info"
             printer.is_brief = is_brief and sys.stderr.isatty()
-            checked = list(_check_each(flags, printer, may_skip=may_skip, is_brief=is_brief))
+            checked = list(
+                _check_each(flags, printer, may_skip=may_skip, is_brief=is_brief, show_all=show_all)
+            )
             reports, token = results.accept(checked, tokens, flags, printer)
             results.print_reports(reports, token, flags, output_format, printer, show_all=show_all)
         if output_format != "json" and (results.has_file_baseline(flags) or reports[1:]):
@@ -105,7 +107,7 @@ def command(
 
 
 def _check_each(
-    flags: Flags, printer: console.Printer, *, may_skip: bool, is_brief: bool
+    flags: Flags, printer: console.Printer, *, may_skip: bool, is_brief: bool, show_all: bool
 ) -> Iterator[tuple[Report, list[str]]]:
     """Yield the findings of each environment, and the facts that a token for them covers."""
     diagnostics.parse_ignores(flags.exit)  # report a mistake even if no environment is checked
@@ -129,11 +131,31 @@ def _check_each(
             context = pruning.handle_missing(context, namespace, printer, prune=flags.prune)
         comparison = _check(context, flags.base, flags.exit)
         comparison = gate_findings.adjust(comparison, context, flags.standing)
+        if not _should_compare(context):
+            kept = _narrow(comparison.introduced, context, flags.input, printer, show_all=show_all)
+            comparison = replace(comparison, introduced=kept)
         if is_brief:
             comparison = results.fold_assumptions(comparison, printer)
         found = results.list_acceptable(comparison, flags)
         facts = list(acceptance.describe_change(context, found)) if found else []
         yield Report(context.environment, comparison, _should_compare(context)), facts
+
+
+def _narrow(
+    findings: tuple[Finding, ...],
+    context: CommandContext,
+    flags: options.InputFlags,
+    printer: console.Printer,
+    *,
+    show_all: bool,
+) -> tuple[Finding, ...]:
+    """With files, -n is only their default namespace, as it is for kubectl."""
+    snapshot = context.overlay.snapshot
+    if flags.namespace and not flags.has_files:
+        return scope.select_namespace(findings, flags.namespace, snapshot, printer)
+    if flags.recursive and not (show_all or flags.root):
+        return scope.fold_samples(findings, flags.filename, snapshot)
+    return findings
 
 
 def list_findings(context: CommandContext) -> tuple[Finding, ...]:

@@ -135,8 +135,16 @@ def group_findings(findings: Iterable[Finding]) -> tuple[FindingGroup, ...]:
     """
     groups: dict[tuple[str, str], list[Finding]] = {}
     for finding in findings:
-        groups.setdefault((finding.code, table.format_message(finding)), []).append(finding)
+        groups.setdefault((finding.code, _get_topic(finding)), []).append(finding)
     return tuple(_build_group(group) for group in groups.values())
+
+
+def _get_topic(finding: Finding) -> str:
+    """Each copy of an object has its own message. Only models and settings are listed apart."""
+    if finding.code != codes.DUPLICATE_OBJECT:
+        return table.format_message(finding)
+    ref = finding.refs[0]
+    return str(ref) if ref.group.startswith("serving.") or ref.kind == "ConfigMap" else ""
 
 
 def _build_group(group: list[Finding]) -> FindingGroup:

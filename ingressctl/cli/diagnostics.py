@@ -151,14 +151,16 @@ def report_ignored_settings(
     context: CommandContext,
     printer: Printer,
     exit_flags: options.ExitFlags,
-) -> None:
-    """Print the input's ineffective settings that are not among the `reported` findings."""
+) -> tuple[Finding, ...]:
+    """Print and return the input's ineffective settings that are not already `reported`."""
     if simulation is None:
-        return
+        return ()
     seen = {(item.code, item.refs) for item in reported}
     found = ignored_settings.find(simulation, context.overlay, context.settings)
     new = (item for item in found if (item.code, item.refs) not in seen)
-    printer.print_findings(prepare_findings(new, context, exit_flags), threshold=exit_flags.fail_on)
+    printed = prepare_findings(new, context, exit_flags)
+    printer.print_findings(printed, threshold=exit_flags.fail_on)
+    return printed
 
 
 _REMEDIES = {

@@ -215,7 +215,8 @@ Example: A VirtualService rule in front of a model has no `retries` field.
 
 Fix: In your own VirtualService, set `retries: {attempts: 0}`. An HTTPRoute cannot turn retries off,
 and KServe would undo an edit of its route, so for those set `defaultHttpRetryPolicy.attempts` to 0
-in Istio's `meshConfig`.
+in Istio's `meshConfig`. Commands read that from the ConfigMap `istio-system/istio`, so add it to
+your files, or get permission to list ConfigMaps there.
 """
 
 SUBSET_NOT_DEFINED = define(
@@ -703,4 +704,35 @@ ingress-nginx.
 Fix: Serve the host at both gateways first, with the ingress setting `additionalProviders` or the
 annotation `serving.kserve.io/ingress-gateways`. Move DNS, wait until the old gateway gets no
 requests, and accept the change with the token that `check` prints.
+"""
+
+ROUTE_WITHOUT_GATEWAY = define(
+    "IC3332",
+    "warning",
+    "gateway setting is incomplete",
+    "ingress.{setting} {problem}; the hosts that need that gateway are not served",
+    "set {setting} in the ingress key of inferenceservice-config, such as {example}",
+)
+"""Cause: `inferenceservice-config` does not name a gateway that the service's route needs. An
+`ingress` key replaces KServe's whole default, including its gateways. Or the name lacks its
+namespace, so that Istio looks for the Gateway beside the service.
+
+Example: The key `ingress` has only a domain.
+
+```yaml
+apiVersion: v1
+kind: ConfigMap
+metadata: {name: inferenceservice-config, namespace: kserve}
+data:
+  ingress: '{"ingressDomain": "example.org"}'
+---
+apiVersion: serving.kserve.io/v1beta1
+kind: InferenceService
+metadata: {name: iris}
+spec:
+  predictor:
+    model: {modelFormat: {name: sklearn}, storageUri: gs://models/iris/1}
+```
+
+Fix: Set the field that the message names to the `NAMESPACE/NAME` of your Gateway.
 """

@@ -17,8 +17,10 @@ from ingressctl.cli.inputs.command_context import CommandContext
 from ingressctl.cli.output import console
 from ingressctl.core.kinds import LLM_INFERENCE_SERVICE, SECRET
 from ingressctl.core.results.outcome import Finding
-from ingressctl.plan.preview import provider_output
+from ingressctl.plan.checks import mode_settings
+from ingressctl.plan.preview import provider_output, render_notes
 from ingressctl.plan.preview.provider_output import HostDifference, RenderResult
+from ingressctl.plan.simulate import config_overrides
 
 PROVIDER_CODE_PREFIX = "IC4"
 """The prefix of the finding codes for features that a provider cannot express."""
@@ -80,20 +82,40 @@ def _render(
 ) -> None:
     result = _render_with(context.settings.provider, context)
     collected = (*diagnostics.check_inputs(context), *result.rejections, *result.findings)
+    if result.simulation:
+        collected += tuple(mode_settings.find(context.overlay, result.simulation, context.settings))
     findings = diagnostics.prepare_findings(collected, context, exit_flags)
     printer.print_findings(printer.fold_assumptions(findings), threshold=exit_flags.fail_on)
-    diagnostics.report_ignored_settings(result.simulation, findings, context, printer, exit_flags)
+    findings += diagnostics.report_ignored_settings(
+        result.simulation, findings, context, printer, exit_flags
+    )
     diagnostics.report_errors(result.errors, findings, context, printer)
     if result.has_failed:
         printer.warn("warning: no objects are printed because some could not be generated")
     elif not result.objects:
-        printer.warn("warning: the input generates no objects")
+        reasons = list(render_notes.explain_missing_routes(result, context.read(result.snapshot)))
+        for reason in reasons or ["it has no service or graph that gets a route"]:
+            printer.warn(f"warning: the input generates no objects: {reason}")
     else:
+        for note in _list_notes(result, context):
+            printer.info(f"notice: {note}")
         if any(map(_is_predicted, result.objects)):
             printer.warn("warning: do not apply the objects that KServe itself creates")
         printable = _drop_secrets(result.objects, printer)
         printer.print_objects([_drop_unresolved_owners(obj) for obj in printable], output_format)
     diagnostics.exit_command(failed=result.has_failed, findings=findings, exit_flags=exit_flags)
+
+
+def _list_notes(result: RenderResult, context: CommandContext) -> Iterator[str]:
+    """Yield what a reader would look for in the output in vain."""
+    if result.provider != provider_output.XDS:  # that has no objects per service, and all splits
+        yield from render_notes.explain_missing_routes(result, context.read(result.snapshot))
+        yield from render_notes.locate_splits(result)
+    plain = config_overrides.revert(context.overlay, context.files.documents)
+    if plain is None:
+        return
+    if _render_with(result.provider, replace(context, overlay=plain)).objects == result.objects:
+        yield render_notes.describe_unused_overrides(result)
 
 
 def _render_with(provider: str, context: CommandContext) -> RenderResult:

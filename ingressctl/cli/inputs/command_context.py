@@ -690,7 +690,9 @@ def build_overrides(
         )
     except config_overrides.OverrideError as error:
         raise CommandError.of(
-            f"--set {error}", "ingressctl options shows the two forms of --set"
+            f"--set {error}",
+            "for example, use --set inferenceservice-config.ingress.ingressDomain=example.org "
+            "or --set config-domain.data.example.org=",
         ) from None
 
 

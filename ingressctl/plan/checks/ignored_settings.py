@@ -36,6 +36,8 @@ CODES = frozenset(
         codes.ROLLOUT_PLAN_IGNORED,
         # gateway selection
         codes.GATEWAY_NOT_CONFIGURED,
+        codes.LOCAL_GATEWAY_NOT_CONFIGURED,
+        codes.ROUTE_WITHOUT_GATEWAY,
         codes.INGRESS_CLASS_ANNOTATION_IGNORED,
     )
 )

@@ -129,7 +129,7 @@ def _render_xds(
     book.replace(served.routes, facts)
     objects = tuple(config_dump.dump_resources(book.resources))
     return RenderResult(
-        XDS, objects, served.findings, served.errors, served.rejections, served.snapshot
+        XDS, objects, served.findings, served.errors, served.rejections, served.snapshot, predicted
     )
 
 

@@ -13,12 +13,15 @@ from collections.abc import Iterable, Mapping
 from typing import Any
 
 from ingressctl.api.formats import spelling
+from ingressctl.api.knative import config_mistakes
 from ingressctl.api.kserve import config_checks, configmaps
-from ingressctl.api.refs import Raw, Ref
+from ingressctl.api.records import replace
+from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Snapshot
 from ingressctl.plan.manifests import overlay, partial_config
 from ingressctl.plan.manifests.loader import Document
+from ingressctl.plan.manifests.overlay import Overlay
 from ingressctl.sources.kserve.common import configuration
 
 
@@ -34,6 +37,8 @@ def build_documents(
     for text in overrides:
         target, equals, value = text.partition("=")
         name, _, path = target.partition(".")
+        if full_name := _find_full_name(target):
+            raise OverrideError(f"{target}: name the setting in full, as {full_name}")
         if not (equals and name and path):
             raise OverrideError(
                 f"{text!r} is not CONFIGMAP.data.KEY=VALUE or CONFIGMAP.KEY.FIELD=VALUE"
@@ -43,6 +48,31 @@ def build_documents(
         data = _apply_override(stored.get("data") or {}, path, value, text)
         changed[ref] = {**stored, "data": data}
     return tuple(Document(obj, overlay.SET_FLAG_ORIGIN) for obj in changed.values())
+
+
+def revert(overlaid: Overlay, files: Iterable[Document]) -> Overlay | None:
+    """Return the overlay without its overrides, or None if it has none."""
+    kept = [item for item in overlaid.inputs if item.origin != overlay.SET_FLAG_ORIGIN]
+    if len(kept) == len(overlaid.inputs):
+        return None
+    written = {ref_of(document.obj): document.obj for document in files}
+    restored = (
+        replace(item, obj=overlay.merge_object(item.before, written[item.ref]))
+        for item in overlaid.inputs
+        if item.origin == overlay.SET_FLAG_ORIGIN and item.ref in written
+    )
+    return overlaid.with_inputs((*kept, *restored))
+
+
+def _find_full_name(target: str) -> str:
+    """Return the setting that a name without its ConfigMap or key stands for, or ""."""
+    names = {key: f"{name}.data.{key}" for name, key in config_mistakes.list_keys()}
+    for key, model in (("deploy", configmaps.DeployConfig), ("ingress", configmaps.IngressConfig)):
+        names |= {field: f"{configuration.NAME}.{key}.{field}" for field in model.model_fields}
+    short = target.removeprefix(f"{configuration.NAME}.")
+    if short in config_checks.KNOWN_KEYS:
+        return ""
+    return names.get(short if "." in short else spelling.suggest(short, names), "")
 
 
 def _resolve_namespace(name: str, target: str, settings: Settings) -> str:

@@ -167,7 +167,7 @@ DIFFERENCES = (
     Difference(
         (Switch.OPTIONAL_INGRESS_GATEWAY,),
         "ingressGateway is required in every mode.",
-        "ingressGateway is required only for VirtualServices.",
+        "ingressGateway is optional. Commands warn if a VirtualService needs it.",
         "Gateway API users have no Istio gateway.",
     ),
     Difference(

@@ -53,6 +53,7 @@ _CAUSE_CODES = frozenset(
         codes.ISTIO_ROUTE_OVER_OTHER_LAYER,
         codes.HOST_NOT_REWRITTEN_FOR_KNATIVE,
         codes.LOCAL_GATEWAY_NOT_CONFIGURED,
+        codes.ROUTE_WITHOUT_GATEWAY,
         codes.REFERENCE_TO_RENAMED_BACKEND,
     }
 )

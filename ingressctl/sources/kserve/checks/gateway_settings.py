@@ -3,25 +3,36 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from functools import partial
 
 from ingressctl.api.formats.mappings import list_items
 from ingressctl.api.knative import istio_config
 from ingressctl.api.kserve import configmaps
 from ingressctl.api.kserve.inferenceservices import InferenceService
-from ingressctl.api.refs import INGRESS_CLASS_ANNOTATION, Ref
+from ingressctl.api.refs import INGRESS_CLASS_ANNOTATION, Ref, ref_of
 from ingressctl.api.switches import Switch
 from ingressctl.core import installed, remedies
 from ingressctl.core.kinds import (
     GATEWAY,
     HTTP_ROUTE,
+    INFERENCE_SERVICE,
     INGRESS,
     INGRESS_CLASS,
+    ISTIO_GATEWAY,
 )
-from ingressctl.core.results.outcome import Finding
+from ingressctl.core.model import GatewayRef
+from ingressctl.core.results.outcome import Finding, Outcome
 from ingressctl.core.routing import knative_hosts
 from ingressctl.core.source.checks import get_spec
 from ingressctl.finding_codes import codes
 from ingressctl.sources.kserve.checks.context import KServeContext
+
+_GATEWAY_SETTINGS = {
+    ("VirtualService", "public"): "ingressGateway",
+    ("VirtualService", "local"): "localGateway",
+    ("HTTPRoute", "public"): "kserveIngressGateway",
+    ("HTTPRoute", "local"): "localGateway",
+}
 
 
 def check(context: KServeContext) -> Iterator[Finding]:
@@ -32,6 +43,39 @@ def check(context: KServeContext) -> Iterator[Finding]:
         yield from _check_scheme(service, context)
         yield from _check_path_template(service, context)
     yield from _check_gateway_mismatch(context)
+    for ref, step in context.steps.items():
+        if ref.group == INFERENCE_SERVICE[0] and step.output.objects:
+            yield from dict.fromkeys(_check_gateway_names(ref, step.outcome, context))
+
+
+def _check_gateway_names(owner: Ref, outcome: Outcome, context: KServeContext) -> Iterator[Finding]:
+    """Report the settings that leave a route without a gateway."""
+    route_api = installed.find_traits(outcome.provider, context.reader).route_api
+    groups = (group for route in outcome.routes for group in route.groups)
+    entries = (entry for group in groups for entry in group.entries or (GatewayRef("gateway"),))
+    for entry in entries:
+        setting = _GATEWAY_SETTINGS.get((route_api, entry.reach))
+        if setting is None or entry.kind != "gateway":
+            continue
+        report = partial(Finding.of, codes.ROUTE_WITHOUT_GATEWAY, owner, setting=setting)
+        default = str(configmaps.KSERVE_DEFAULTS["ingress"][setting])
+        if not entry.name:
+            yield report(
+                problem=f"is not set, so the {route_api} names no gateway", example=default
+            )
+        elif meant := _find_meant_gateway(entry.name, owner.namespace, default, context):
+            problem = f"has no namespace, so it means {owner.namespace}/{entry.name}"
+            yield report(problem=problem, example=meant)
+
+
+def _find_meant_gateway(name: str, namespace: str, default: str, context: KServeContext) -> str:
+    """Return a Gateway of this bare name in another namespace, unless the route's own has one."""
+    if "/" in name or context.reader.exists(Ref(*ISTIO_GATEWAY, namespace, name)):
+        return ""
+    known = (
+        f"{ref.namespace}/{ref.name}" for ref in map(ref_of, context.reader.list(ISTIO_GATEWAY))
+    )
+    return next((other for other in (*known, default) if other.endswith(f"/{name}")), "")
 
 
 def _check_istio_class(service: InferenceService, context: KServeContext) -> Iterator[Finding]:
@@ -48,13 +92,21 @@ def _check_istio_class(service: InferenceService, context: KServeContext) -> Ite
             name="istio",
             remedy=remedies.offer(
                 context.settings.controller,
-                remedies.GET_VIRTUAL_SERVICE,
-                remedies.GET_HTTP_ROUTES.fill(
-                    settings=_describe_gateway_api_settings(context.ingress)
-                ),
+                *_list_other_route_apis(service, context),
                 otherwise="create the IngressClass, or set ingressClassName to an installed one",
             ),
         ).lower_if(INGRESS_CLASS not in context.settings.listed)
+
+
+def _list_other_route_apis(
+    service: InferenceService, context: KServeContext
+) -> tuple[remedies.Remedy | str, ...]:
+    if context.settings.provider:  # the flag overrides the ConfigMap
+        return ("for a VirtualService, use --provider istio",)
+    if context.reader.exists(Ref(*HTTP_ROUTE, service.namespace, service.name)):
+        return (remedies.GET_VIRTUAL_SERVICE,)  # a generated HTTPRoute would need that name
+    settings = _describe_gateway_api_settings(context.ingress)
+    return remedies.GET_VIRTUAL_SERVICE, remedies.GET_HTTP_ROUTES.fill(settings=settings)
 
 
 def _check_class_annotation(service: InferenceService, context: KServeContext) -> Iterator[Finding]:
@@ -103,7 +155,7 @@ def _describe_gateway_api_settings(ingress: configmaps.IngressConfig) -> str:
     """Name the settings that enable HTTPRoutes. KServe also requires a Gateway."""
     switch = "ingress.enableGatewayApi to true"
     if ingress.kserveIngressGateway:
-        return switch
+        return f"{switch} if Gateway {ingress.kserveIngressGateway} admits the routes"
     return f"{switch} and ingress.kserveIngressGateway to the NAMESPACE/NAME of a Gateway"
 
 

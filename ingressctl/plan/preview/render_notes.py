@@ -1,0 +1,88 @@
+"""Explain why the output of `render` lacks a route, a split or the effect of a setting."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from ingressctl.api.formats.mappings import get_text
+from ingressctl.api.formats.spelling import format_list
+from ingressctl.api.kserve import configmaps, inferenceservices
+from ingressctl.api.refs import Ref
+from ingressctl.core import losses
+from ingressctl.core.findings import is_warning_or_error
+from ingressctl.core.snapshot import Reader
+from ingressctl.plan.preview.provider_output import RenderResult
+from ingressctl.plan.simulate import revision_history
+from ingressctl.reconcile.pipeline import ReconcileResult
+from ingressctl.sources.kserve.common import configuration, visibility
+
+_MAX_NAMES = 3
+
+
+def explain_missing_routes(result: RenderResult, reader: Reader) -> Iterator[str]:
+    """Yield each reason for which InferenceServices get no routing object, with their names."""
+    by_reason: dict[str, list[Ref]] = {}
+    for step in _list_services(result):
+        if "routes" not in reader.settings.write or not step.output.objects:
+            by_reason.setdefault(_find_reason(step, reader), []).append(step.ref)
+    for reason, refs in by_reason.items():
+        yield f"no route for {format_list(refs, _MAX_NAMES)}, because {reason}"
+
+
+def locate_splits(result: RenderResult) -> Iterator[str]:
+    """Yield a note if a canary's weights are in the routes that Knative generates."""
+    canaries = [
+        step.ref
+        for step in _list_services(result)
+        if _get_mode(step) == "Knative"
+        and any(revision_history.list_canaries(result.snapshot.get(step.ref) or {}))
+    ]
+    if canaries:
+        yield (
+            f"the canary weights of {format_list(canaries, _MAX_NAMES)} are in spec.traffic of the "
+            "Knative Service, behind the local gateway; ingressctl preview shows them"
+        )
+
+
+def describe_unused_overrides(result: RenderResult) -> str:
+    """Return the note for --set flags without which the output is the same."""
+    modes = set(map(_get_mode, _list_services(result)))
+    cause = f"{modes.pop()} mode does not use" if len(modes) == 1 else "no route uses"
+    return f"--set changes none of these objects: the value is not new, or {cause} it here"
+
+
+def _list_services(result: RenderResult) -> list[ReconcileResult]:
+    steps = result.simulation.steps if result.simulation else ()
+    return [step for step in steps if step.ref.group_kind == inferenceservices.KIND]
+
+
+def _get_mode(step: ReconcileResult) -> str:
+    mode = get_text(step.outcome.status, "deploymentMode")
+    return configmaps.LEGACY_MODES.get(mode, mode)
+
+
+def _find_reason(step: ReconcileResult, reader: Reader) -> str:
+    service = inferenceservices.parse_lenient(reader.get(step.ref) or {})
+    ingress, mode = configuration.load_ingress_or_default(reader), _get_mode(step)
+    if "routes" not in reader.settings.write:
+        return "--write omits routes"
+    if service and service.stopped:
+        return f"the annotation {inferenceservices.STOP_ANNOTATION} stops it"
+    if mode == "Knative" and any(map(losses.has_lost_rule, step.findings)):
+        return (
+            f"provider {step.outcome.provider} cannot route in Knative mode; "
+            f"a new service can choose {inferenceservices.MODE_ANNOTATION}: Standard"
+        )
+    if mode == "Knative" and ingress.disableIstioVirtualHost:
+        return "ingress.disableIstioVirtualHost leaves the routes to Knative"
+    if mode == "Standard" and ingress.disableIngressCreation:
+        return "ingress.disableIngressCreation is set"
+    if mode == "Standard" and service and visibility.is_unexposed(service, ingress, reader):
+        return "it is cluster-local, and in Standard mode clients call its Service directly"
+    if mode == "ModelMesh":
+        return "ModelMesh serves it"
+    if found := sorted({item.code for item in step.findings if is_warning_or_error(item)}):
+        return f"of {', '.join(found)}"
+    if not reader.assumes_ready(step.ref):
+        return "it is not ready; try --assume ready"
+    return "it needs none or cannot get one; run ingressctl check"

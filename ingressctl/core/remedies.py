@@ -78,7 +78,8 @@ MOVE_PORT_TO_CANARY = Remedy(
 # Settings of later releases of KServe.
 
 ENABLE_GATEWAY_API = Remedy(
-    "set enableGatewayApi to true in the ingress key of inferenceservice-config",
+    "set enableGatewayApi to true in the ingress key of inferenceservice-config, "
+    "with kserveIngressGateway naming a Gateway that admits the routes",
     _require(Feature.GATEWAY_API),
 )
 GET_HTTP_ROUTES = Remedy("for HTTPRoutes, set {settings}", _require(Feature.GATEWAY_API))

@@ -221,7 +221,8 @@ TAG_SHARES_HOST = define(
     "tag without a host of its own",
     "tag {tag} gets the host {host}, which {other} has too, so the tag cannot be selected by "
     "its host",
-    "use {{{{.Name}}}} in domain-template and {{{{.Tag}}}} in tag-template of config-network",
+    "use {{{{.Name}}}} in domain-template and {{{{.Tag}}}} in tag-template of config-network, "
+    "which may rename existing hosts",
 )
 """Cause: Knative's templates give a tag the same host as its Service or as another tag. The tag
 cannot be selected by host.

@@ -48,7 +48,7 @@ class Edit(NamedTuple):
 
 def split(text):
     """Return the alternatives of a help."""
-    return re.split(r", or |; (?!then )(?:or )?", text)
+    return re.split(r", or |; (?!then |select it )(?:or )?", text)
 
 
 def parse(text, advice, snapshot):
@@ -165,6 +165,10 @@ def _read_field(match, advice, snapshot):
     yield Edit(advice.refs[0], tuple(match["path"].split(".")), int(match["number"]))
 
 
+def _read_protocol(match, advice, snapshot):
+    yield Edit(advice.refs[0], ("spec", "predictor", "model", "protocolVersion"), match[1])
+
+
 def _read_removal(match, advice, snapshot):
     """Remove the named field, or the one that the finding is about, unless it is in a list."""
     path = match.groupdict().get("path") or advice.path
@@ -187,6 +191,7 @@ _PHRASES = (
     (rf"^add (?:the annotation )?{API_KEYS} or ", _read_credentials),
     (r"label the \w+ cluster-local|^make it private", _read_private),
     (r"set (?P<path>spec(?:\.\w+)+) to (?:at least )?(?P<number>\d+)", _read_field),
+    (r"set model\.protocolVersion to ([\w-]+)", _read_protocol),
     (r"^remove (?:it|the field|the setting|this one)$", _read_removal),
     (r"^remove (?P<path>spec(?:\.\w+)+)", _read_removal),
     (

@@ -8,7 +8,7 @@ from ingressctl.api.formats.mappings import get_mapping, get_text
 from ingressctl.api.formats.urls import get_host
 from ingressctl.api.kserve.inferenceservices import MODE_ANNOTATION
 from ingressctl.api.refs import controller_of, ref_of, uid_of
-from tests.advice import edits, observation
+from tests.advice import edits, observation, settings
 
 NOT_FOLLOWED = {
     r"^delete and recreate it, which takes it offline": "it names the outage",
@@ -17,6 +17,8 @@ NOT_FOLLOWED = {
     r"^if the callers are in a service mesh": "the inputs have no mesh",
     r"^to change the mode, create a second service": "it is a procedure with waits",
     r"^delete one of the definitions": "it edits files, not objects",
+    r"^pass --model-host to up": "it is a flag of another command",
+    r"^set reference-grants for": "it edits one entry of a YAML list in a ConfigMap",
 }
 """The edits that the simulation cannot make, each with the reason."""
 
@@ -38,6 +40,10 @@ WITHDRAWING = {"IC7450"}
 """The findings about a service that its owner wants to stop."""
 REVERTING = {"IC7459"}
 """The findings about a predicted move to other hosts, which the remedy prevents."""
+MOVING = {"IC2071"}
+"""The findings whose remedy renames hosts, and says so."""
+PREVIEWING = {"IC7407"}
+"""The findings whose flag only shows another set-up, with its own errors and hosts."""
 LOCKING = {"IC7452", "IC7453", "IC7457"}
 """The findings about a service whose every update is rejected."""
 REWRITTEN = {"IC7430"}
@@ -61,11 +67,15 @@ def run(situation):
         for text in edits.split(advice.help):
             if is_excused(text):
                 continue
-            if planned := edits.parse(text, advice, before.snapshot):
-                harms = _follow(planned, advice, text, inputs, before)
-                trials.append(Trial(advice.code, text, tuple(harms)))
-            elif edits.EDITING.search(text):
-                harm = "it cannot be read: add a phrase to edits.py, or a reason to NOT_FOLLOWED"
+            planned = edits.parse(text, advice, before.snapshot)
+            changes = settings.parse(text, advice.message, inputs)
+            if planned or changes:
+                for change in changes or [settings.Change()]:
+                    harms = _follow(planned, advice, text, change.apply(inputs), before)
+                    label = " ".join((text, *change.flags))
+                    trials.append(Trial(advice.code, label, tuple(harms)))
+            elif edits.EDITING.search(text) or settings.CONFIGURING.search(text):
+                harm = "it cannot be read: add a phrase for it, or a reason to NOT_FOLLOWED"
                 trials.append(Trial(advice.code, text, (harm,)))
     return trials
 
@@ -88,10 +98,13 @@ def _follow(planned, advice, text, inputs, before):
     if after is None:
         yield "the result is refused"
         return
+    if advice.code in PREVIEWING:
+        yield from ["the finding stays"] if advice in after.advice else ()
+        return
     yield from _check_findings(planned, advice, before, after)
     # The hosts of a service that is not deployed yet may follow its mode.
     is_new = advice.refs[0] not in map(ref_of, inputs.stored) and MODE_ANNOTATION in text
-    if not (advice.code in WITHDRAWING | REVERTING or is_new):
+    if not (advice.code in WITHDRAWING | REVERTING | MOVING or is_new):
         yield from _check_lost(advice, text, before, after)
     for address, reached in after.answers.items():
         was_open = address in before.answers and before.answers[address].is_open

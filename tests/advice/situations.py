@@ -28,7 +28,16 @@ VARIABLE = "INGRESSCTL_KSERVE_RELEASES"
 """Names a folder with `RELEASE/STEP/{before,edit,after}.yaml`, recorded on KServe's releases."""
 
 _BLOCK = re.compile(r"```(\w+)\n(.*?)```", re.DOTALL)
-_VALUE_FLAGS = ("--setup", "--provider", "--write", "--kserve-release", "--compat", "--set", "-n")
+_VALUE_FLAGS = (
+    "--setup",
+    "--provider",
+    "--write",
+    "--kserve-release",
+    "--compat",
+    "--set",
+    "--assume",
+    "-n",
+)
 _PLAIN_FLAGS = ("--knative-serving", "--prune")
 _ROUTE = Ref(*HTTP_ROUTE, SERVICE.namespace, SERVICE.name)
 _RENDERED = ("Chart.yaml", "kustomization.yaml", ".ingressctl.yaml")

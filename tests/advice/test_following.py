@@ -80,6 +80,9 @@ def list_commands(file):
         ("once no client depends on it, run kubectl delete virtualservice m -n team-a", "it loses"),
         ("run kubectl label virtualservice m a/b=c", "a controller would rewrite"),
         ("annotate it with example.com/unread: yes", "the finding stays"),
+        ("set ingress.urlScheme to http", "the finding stays"),
+        ("use --assume observed", "the finding stays"),
+        ("set ingress.urlScheme as you like", "it cannot be read"),
         ("patch the route", "it cannot be read"),
     ],
 )

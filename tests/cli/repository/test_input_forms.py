@@ -107,6 +107,9 @@ def test_a_runtime_may_come_from_kserve_or_from_a_chart():
     custom = service("fir")
     custom["spec"]["predictor"]["model"]["runtime"] = "custom"
     write({"fir.yaml": custom})
+    assert "IC3001" not in run("check", *ALL).out  # the only runtime is for another format
+    runtime["spec"]["supportedModelFormats"].append({"name": "sklearn"})
+    write({"models.yaml": (service(), runtime)})
     assert "IC3001" in run("check", *ALL).out
     write({"chart.yaml": RELEASE})
     assert run("check", *ALL, "--write", "routes,workloads").code == 0

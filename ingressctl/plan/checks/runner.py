@@ -15,14 +15,7 @@ from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.core.source.checks import Check, CheckContext
 from ingressctl.core.source.installation import Installation
 from ingressctl.finding_codes import codes
-from ingressctl.plan.checks import (
-    finding_report,
-    inputs,
-    knative_rejections,
-    pauses,
-    replaced_labels,
-    unread_config,
-)
+from ingressctl.plan.checks import finding_report, inputs, knative_rejections, pauses, unread_config
 from ingressctl.plan.checks.infrastructure import (
     activator,
     certificates,
@@ -68,7 +61,6 @@ CHECKS: tuple[Check, ...] = (
     cross_namespace.check,
     external_names.check,
     unknown_routes.check,
-    replaced_labels.check,
     pauses.check,
     unread_config.check,
     *source_registry.CHECKS,

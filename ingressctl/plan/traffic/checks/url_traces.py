@@ -31,6 +31,7 @@ from ingressctl.plan.traffic.checks import (
     mesh_checks,
     partial_protection,
     probed_services,
+    replaced_labels,
     traced_urls,
 )
 from ingressctl.plan.traffic.checks.traced_urls import TracedUrl
@@ -70,6 +71,7 @@ _PATH_CHECKS = (
     envoy_gateway_checks.check,
     partial_protection.check,
     detached_policies.check,
+    replaced_labels.check,
     pool_checks.check,
     probed_services.check,
 )

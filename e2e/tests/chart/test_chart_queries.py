@@ -147,3 +147,25 @@ def test_a_service_without_endpoints_raises_an_alert_while_envoy_gateway_fails_r
     evaluate(tmp_path, {**series, failures: "7x40"}, {query: {}})
     expected = {'{exported_namespace="a",name="iris"}': 1}
     evaluate(tmp_path, {**series, failures: "0+10x40"}, {query: expected})
+
+
+def test_a_rollback_is_announced_only_once_the_traffic_has_gone(tmp_path):
+    (group,) = charts.find_object(render("rollouts"), "PrometheusRule", "ingressctl")["spec"][
+        "groups"
+    ]
+    queries = {rule["alert"]: rule["expr"] for rule in group["rules"]}
+    stages = {
+        "IngressctlRolloutRolledBack": "RolledBack",
+        "IngressctlRollbackStuck": "RollingBack",
+        "IngressctlRolloutBypassed": "Bypassed",
+    }
+    series = {
+        f'ingressctl_rollout_stage{{{CONTROLLER},name="{stage}",stage="{stage}"}}': "1x40"
+        for stage in ("Serving", *stages.values())
+    }
+    series[f'ingressctl_rollout_bypassed{{{CONTROLLER},name="Bypassed"}}'] = "1x40"
+    expected = {
+        queries[alert]: {f'{{namespace="ingressctl",name="{stage}"}}': 1}
+        for alert, stage in stages.items()
+    }
+    evaluate(tmp_path, series, expected)

@@ -14,6 +14,7 @@ from ingressctl.core.provider import get_traits
 from ingressctl.core.settings import Part, Settings
 from ingressctl.core.snapshot import Kind
 from ingressctl.core.source.permissions import READ
+from ingressctl.extensions.serving.resources import POD
 from ingressctl.plan.simulate import engine
 from ingressctl.providers.envoy.upstream import service_discovery
 from ingressctl.reconcile import pipeline
@@ -26,7 +27,7 @@ NOW = datetime(2026, 1, 1, tzinfo=UTC)
 WORLDS = 12
 PROVIDERS = plugins.load_providers()
 ROLES = rbac.list_roles(PROVIDERS.values())
-BY_PLURAL = {(item.group, item.plural): item.identity for item in kinds.RESOURCES}
+BY_PLURAL = {(item.group, item.plural): item.identity for item in (*kinds.RESOURCES, POD)}
 ROUTES: frozenset[Part] = frozenset({"routes"})
 BOTH: frozenset[Part] = frozenset({"routes", "workloads"})
 
@@ -52,12 +53,29 @@ STOPPING = {
 }
 """Its stable Revision is read, to be saved."""
 
+_PREDICTOR = {"containers": [{"name": "kserve-container", "image": "model"}]}
+PLANNED = {
+    **FETCHED_ELSEWHERE,
+    "metadata": {
+        "name": "planned",
+        "namespace": "team-a",
+        "annotations": {
+            "serving.kserve.io/deploymentMode": "Standard",
+            "ingressctl.dev/rollout": "steps: [{weight: 10}]",
+        },
+    },
+    "spec": {
+        "predictor": _PREDICTOR,
+        "canary": [{"trafficPercent": 0, "predictor": {"name": "next", **_PREDICTOR}}],
+    },
+}
+"""Its pods are read, to count their crashes."""
+
 WATCHED_BY_OTHER_FEATURES = {
-    ("", "Pod"),
     ("serving.knative.dev", "DomainMapping"),
     ("networking.internal.knative.dev", "Ingress"),
 }
-"""Without the pod webhook, Serving or an ingress class, the lookups of these find nothing."""
+"""Without Serving or an ingress class, the lookups of these find nothing."""
 
 STORAGE_CONTAINER = {
     "apiVersion": "serving.kserve.io/v1alpha1",
@@ -78,7 +96,7 @@ def steps(provider: str, write: frozenset[Part]) -> tuple[pipeline.ReconcileResu
     found: list[pipeline.ReconcileResult] = []
     for seed in range(WORLDS):
         world = worlds.generate(seed, graphs=True).snapshot.overlay(
-            [FETCHED_ELSEWHERE, STOPPING, STORAGE_CONTAINER]
+            [FETCHED_ELSEWHERE, STOPPING, PLANNED, STORAGE_CONTAINER]
         )
         for passes in (1, 2):
             done = engine.run(world, settings, now=NOW, providers=given, passes=passes)

@@ -4,6 +4,7 @@ this configuration outlives an uninstall or a rollback, until release-rollouts d
 */}}
 {{- if and (include "ingressctl.webhook.enabled" .) (has "rollouts" .Values.write) }}
 {{- $metadata := dict "name" (include "ingressctl.webhook.routePins" .) "annotations" (dict "helm.sh/resource-policy" "keep" "argocd.argoproj.io/sync-options" "Prune=false") }}
+{{- $_ := set $metadata "labels" (dict "app.kubernetes.io/component" "route-pins") }}
 {{- with .Values.selector }}
 {{- $_ := set $metadata.annotations "ingressctl.dev/selector" . }}
 {{- end }}

@@ -96,7 +96,7 @@ class Rollout:
         def get_result() -> rollouts.Progress | None:
             now = self._read_progress()
             is_new = now and (before is None or now.revision != before.revision)
-            return now if now and is_new and now.phase != "Progressing" else None
+            return now if now and is_new and now.stage in ("Succeeded", "RolledBack") else None
 
         try:
             result = poll.until("the rollout has ended", get_result, seconds=240, interval=1)

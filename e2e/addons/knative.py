@@ -16,6 +16,9 @@ REGISTRY = "dev.local"
 
 Config = Mapping[str, Mapping[str, str]]
 
+LONG_LEASES = {"config-leader-election": {"lease-duration": "300s", "renew-deadline": "240s"}}
+"""A busy machine must not cost Knative's only replicas their leases."""
+
 _TRIAL_SERVICE = f"""
 apiVersion: serving.knative.dev/v1
 kind: Service

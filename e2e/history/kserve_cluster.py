@@ -31,8 +31,7 @@ _KNATIVE_CONFIG = {
     "config-features": {"kubernetes.podspec-fieldref": "enabled"},
     "config-network": {"domain-template": "{{.Name}}-{{.Namespace}}.{{.Domain}}"},
     "config-deployment": {"registries-skipping-tag-resolving": "index.docker.io"},
-    # A busy machine must not cost Knative's only replicas their leases.
-    "config-leader-election": {"lease-duration": "300s", "renew-deadline": "240s"},
+    **knative.LONG_LEASES,
 }
 
 

@@ -29,6 +29,11 @@ PLAN = {
     "interval": "2s",
 }
 CONTROLLER = "-n rollouts deployment/ingressctl"
+STOP_CONTROLLER = f"kubectl scale {CONTROLLER} --replicas=0; kubectl delete pods -n rollouts --all"
+START_CONTROLLER = f"""
+kubectl scale {CONTROLLER} --replicas=1
+kubectl rollout status {CONTROLLER} --timeout=5m
+"""
 
 
 class Team:
@@ -50,6 +55,7 @@ class Team:
         self._kubectl(f"create configmap requests --from-literal=rows.jsonl={shlex.quote(rows)}")
         self.commit(self.serving)
         self._kubectl("wait isvc/iris --for=condition=Ready --timeout=5m")
+        self._wait("the pin", lambda obj: bool(rollout_holds.get_pinned(obj, "predictor")))
         # KServe reports Ready before the gateway has loaded its route, with or without a plan.
         host = self.traffic.host
         poll.until("the route", lambda: scenarios.fetch(host, PATH, BODY)[0] == 200, seconds=60)
@@ -67,7 +73,7 @@ class Team:
         return dict(json.loads(self._kubectl("get isvc iris -o=json")))
 
     def commit(self, version: str) -> None:
-        """Apply a manifest, which has neither the percentage nor the stamp."""
+        """Apply the manifest of a version."""
         env = [{"name": "VERSION", "value": version}]
         if version.startswith("bad"):
             env.append({"name": "NAMESPACE", "value": "wrong"})
@@ -88,25 +94,20 @@ class Team:
         self.traffic.versions |= {version}
         self.commit(version)
         if midway:
-            self._wait("the step", lambda obj: rollout_holds.get_percent(obj, "predictor") == 50)
+            self._wait_for("Serving", 50)
             midway()
-        self._wait_for_phase("Succeeded")
+        self._wait_for("Succeeded", 100)
         self.expect_only(version)
 
     def ship_bad(self, version: str) -> None:
         """Commit a model that must be rolled back without any request."""
         self.commit(version)
-        self._wait_for_phase("RolledBack")
+        self._wait_for("RolledBack", 0)
         self.expect_only(self.serving)
 
     def restart_controller(self) -> None:
         """Stop the controller, and start another."""
-        self._commands.run(f"""
-            kubectl scale {CONTROLLER} --replicas=0
-            kubectl delete pods -n rollouts --all
-            kubectl scale {CONTROLLER} --replicas=1
-            kubectl rollout status {CONTROLLER} --timeout=5m
-        """)
+        self._commands.run(STOP_CONTROLLER + START_CONTROLLER)
 
     def expect_only(self, version: str) -> None:
         """Wait until only this version answers. From then on, any other one is a failure."""
@@ -120,12 +121,12 @@ class Team:
         poll.until(f"only {version} answers", is_only_version, seconds=180)
         self.traffic.versions = frozenset({version})
 
-    def _wait_for_phase(self, phase: str) -> None:
-        def has_phase(obj: dict[str, Any]) -> bool:
+    def _wait_for(self, stage: rollouts.Stage, share: int) -> None:
+        def is_reported(obj: dict[str, Any]) -> bool:
             progress = rollout_holds.read_current_progress(obj, "predictor")
-            return progress is not None and progress.phase == phase
+            return progress is not None and (progress.stage, progress.share) == (stage, share)
 
-        self._wait(phase, has_phase)
+        self._wait(f"{stage} at {share}%", is_reported)
 
     def _wait(self, what: str, condition: Callable[[dict[str, Any]], bool]) -> None:
         try:

@@ -48,18 +48,23 @@ def test_a_series_of_six_models_serves_only_accepted_ones(shell):
         team.ship("v2")
         team.ship_bad("bad5")
         team.ship("v6")
+    service = team.read()
+    assert rollout_holds.get_percent(service, "predictor") is None
+    assert service["status"]["observedGeneration"] == service["metadata"]["generation"]
 
 
 def test_an_uninstall_releases_only_accepted_models(shell):
     rested, rejected = Team(shell, "rested"), Team(shell, "rejected")
     with rested.serve(), rejected.serve():
-        rejected.ship_bad("bad2")
+        rejected.ship("v2")  # KServe does not record this promotion
+        rejected.ship_bad("bad3")
         revisions = shell.run("kubectl get revisions -n rested -o=name")
         shell.run("helm uninstall ingressctl -n rollouts")
         assert rollout_holds.get_percent(rested.read(), "predictor") is None
         assert rollout_holds.get_percent(rejected.read(), "predictor") == 0
         assert "RolloutStranded" in shell.run("kubectl get events -n rejected")
-        rejected.expect_only("v1")
+        assert "route-pins" not in shell.run("kubectl get mutatingwebhookconfigurations")
+        rejected.expect_only("v2")
         assert shell.run("kubectl get revisions -n rested -o=name") == revisions
 
         rested.traffic.versions |= {"v2"}

@@ -57,7 +57,7 @@ class Cluster:
         self.pods, self.gateway, self.envoy = Pods(self), ObjectGateway(self), Envoy(self)
         self.added_gateway = installation.added and ObjectGateway(self, installation.added)
         self.network = Network(self)
-        self.process = None
+        self.process = self.autoscaler = None
         self.events = []
         self.on_event = lambda *_: None
         self.crashing = set()
@@ -86,7 +86,7 @@ class Cluster:
         self._stack.callback(gc.set_threshold, *gc.get_threshold())
         gc.set_threshold(*GC_THRESHOLDS)
         self._stack.enter_context(self.loop.replace_clocks())
-        self._stack.enter_context(controller.replace_io(self.loop, self.network.send_probe))
+        self._stack.enter_context(controller.replace_io(self))
         self._stack.enter_context(comparisons.replace_sender(self))
         self.start()
         return self

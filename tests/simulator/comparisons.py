@@ -33,6 +33,11 @@ class _Sender:
     async def __aexit__(self, *_):
         pass
 
+    async def fetch(self, endpoint, method, path):
+        names = (endpoint.headers[f"knative-serving-{key}"] for key in ("namespace", "revision"))
+        self._cluster.autoscaler.wake(*names)
+        return Response(404, b"")
+
     async def send(self, side, request):
         cluster, endpoint = self._cluster, self._endpoints[side]
         host = endpoint.host.partition(":")[0]

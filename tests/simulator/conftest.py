@@ -2,7 +2,7 @@
 
 import pytest
 
-from tests.simulator import installations
+from tests.simulator import failures, installations
 from tests.simulator.cluster import Cluster
 
 
@@ -10,3 +10,9 @@ from tests.simulator.cluster import Cluster
 def cluster():
     with Cluster(installations.ISTIO) as cluster:
         yield cluster
+
+
+@pytest.fixture
+def team(setup):
+    with failures.start(setup) as team:
+        yield team

@@ -4,11 +4,12 @@ import asyncio
 import contextlib
 from collections import defaultdict, deque
 from datetime import datetime, timedelta
+from functools import partial
 from unittest import mock
 
 import orjson
 
-from ingressctl.api.refs import version_of
+from ingressctl.api.refs import Ref, ref_of, version_of
 from ingressctl.cluster.client import codec, rest
 from ingressctl.cluster.controller import (
     mass_change_guard,
@@ -20,21 +21,34 @@ from ingressctl.cluster.controller.reconcile_loop import Controller
 from ingressctl.cluster.telemetry.metrics import Metrics
 from ingressctl.core.results.scaling import Decision, ScalingState
 from ingressctl.core.store.serialization import ObjectScanner
+from ingressctl.extensions.serving.resources import POD_AUTOSCALER
 from ingressctl.reconcile import pipeline
 from tests.simulator.api import START, Client
 
+STABLE_WINDOW_SECONDS = 60
+
 
 class IdleAutoscaler:
-    """Measures no load, so that each revision has its minimum size, behind the activator."""
+    """Keeps each revision at its minimum size, behind the activator, unless it is woken."""
 
-    def __init__(self, *_, **__):
-        pass
+    def __init__(self, cluster, *_, requeue, **__):
+        self._loop, self._requeue, self._busy_until = cluster.loop, requeue, {}
+        cluster.autoscaler = self
+
+    def wake(self, namespace, revision):
+        """Count one request."""
+        ref = Ref(*POD_AUTOSCALER.identity, namespace, revision)
+        self._busy_until[ref] = self._loop.time() + STABLE_WINDOW_SECONDS
+        for delay in (0, STABLE_WINDOW_SECONDS + 1):
+            self._loop.call_later(delay, self._requeue, ref)
 
     async def run(self):
         pass
 
     def get_state(self, autoscaler):
-        return ScalingState(Decision(0, "no load"), needs_activator=True)
+        is_busy = self._loop.time() < self._busy_until.get(ref_of(autoscaler), 0)
+        decision = Decision(1, "a request") if is_busy else Decision(0, "no load")
+        return ScalingState(decision, needs_activator=True)
 
     def get_scrape_failure(self, metric):
         return None
@@ -47,18 +61,18 @@ class IdleAutoscaler:
 
 
 @contextlib.contextmanager
-def replace_io(loop, send_probe):
+def replace_io(cluster):
     """Replace what the controller would measure or ask outside of the API server."""
 
     class LocalClock(datetime):
         @classmethod
         def now(cls, _=None):
-            return START + timedelta(seconds=loop.time())
+            return START + timedelta(seconds=cluster.loop.time())
 
     with (
         mock.patch.object(rest, "datetime", LocalClock),
-        mock.patch.object(probe_client, "send", send_probe),
-        mock.patch.object(serving_runtime, "AutoscalerRuntime", IdleAutoscaler),
+        mock.patch.object(probe_client, "send", cluster.network.send_probe),
+        mock.patch.object(serving_runtime, "AutoscalerRuntime", partial(IdleAutoscaler, cluster)),
         # These only poll, which would take most of the CPU time of an idle minute.
         mock.patch.object(mass_change_guard, "POLL_SECONDS", 2.0),
         mock.patch.object(serving_gate, "POLL_SECONDS", 600.0),

@@ -6,6 +6,7 @@ about to replace it. Any other model needs a warning at admission.
 
 import copy
 import json
+from collections import Counter
 from contextlib import contextmanager
 from itertools import count
 from random import Random
@@ -69,14 +70,41 @@ class Team:
         answers = self.cluster.network.send(self.host)
         return {answer.text for answer in answers if answer.status == 200 and answer.share}
 
-    def ship_good(self):
-        version = self._name_model()
-        self.allowed.add(version)
+    @property
+    def shares(self):
+        """The percentage that the gateway sends to each version, whether or not that answers."""
+        shares = Counter()
+        for answer in self.cluster.network.send(self.host):
+            shares[answer.missed or answer.text] += round(100 * answer.share)
+        return shares
+
+    @property
+    def is_answering(self):
+        return all(answer.status == 200 for answer in self.cluster.network.send(self.host))
+
+    def propose(self, ending="", seconds=None):
+        """Commit a new model that takes `seconds` to start, and return its version."""
+        version = self._name_model(ending)
+        if seconds is not None:
+            self.cluster.pods.start_seconds[version] = seconds
+        if ending != WRONG:
+            self.allowed.add(version)
         self._propose(version)
-        self._expect_served(version, "a good model")
+        return version
+
+    def skip_to(self, ending=""):
+        """Commit a new model together with a `skip`, and return its version."""
+        self.predictor, self.canary = self._name_model(ending), ""
+        self.plan["skip"] = f"INC-{next(self._tickets)}"
+        self.allowed.add(self.predictor)
+        self.commit()
+        return self.predictor
+
+    def ship_good(self):
+        self._expect_served(self.propose(), "a good model")
 
     def ship_wrong(self):
-        self._propose(self._name_model(WRONG))
+        self.propose(WRONG)
         self._expect_rollback()
 
     def ship_different(self):
@@ -89,9 +117,7 @@ class Team:
         self.plan["compare"] = COMPARE
 
     def start_good(self):
-        version = self._name_model()
-        self.allowed.add(version)
-        self._propose(version)
+        version = self.propose()
         self.run_until(lambda: version in self.reached, "a good model gets no traffic")
 
     def replace_midway(self):
@@ -214,6 +240,14 @@ class Team:
                 return
             self.cluster.run(1)
         raise ViolationError("rollout", f"{problem}: {self.progress}")
+
+    def reach(self, stage):
+        self.run_until(lambda: self.progress.stage == stage, f"the stage is not {stage}")
+
+    def expect_shares(self, shares):
+        self.run_until(
+            lambda: self.shares == shares and self.is_answering, f"{shares} is not served"
+        )
 
     def _name_model(self, ending="", *, is_different=False):
         is_odd = (ODD in self.serving) != is_different

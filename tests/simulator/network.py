@@ -26,6 +26,8 @@ class Answer(NamedTuple):
     deployment: Ref | None = None
     caller: Ref | None = None
     """The last router, transformer or explainer on the way."""
+    missed: str = ""
+    """The version for which a request failed because it had no pod."""
 
 
 class _Message(NamedTuple):
@@ -38,8 +40,8 @@ class _Message(NamedTuple):
     share: float = 1.0
     hops: int = 0
 
-    def fail(self, status, text):
-        return [Answer(self.share, status, text)]
+    def fail(self, status, text, missed=""):
+        return [Answer(self.share, status, text, missed=missed)]
 
 
 class Network:
@@ -140,7 +142,9 @@ class Network:
         if targets and isinstance(targets[0], str):  # a pod without the named port is no endpoint
             serving = [pods for pods in serving if pods.program.port_name == targets[0]]
         if not (serving and targets):
-            return message.fail(503, f"{ref} has no ready pod")
+            selected = (pods for pods in self._pods.list_all() if pods.is_selected(service))
+            version = next((pods.program.version for pods in selected), "")
+            return message.fail(503, f"{ref} has no ready pod", version)
         answers = []
         for pods in serving:
             part = message._replace(share=message.share / len(serving))
@@ -157,8 +161,12 @@ class Network:
         if deployment is None:
             return message.fail(503, f"{ref} does not exist")
         program = self._pods.get_revision_program(deployment)
+        if ingresses.HASH_HEADER.lower() in message.headers:  # it answers probes itself
+            return self._run(program, ref, message)
         if self._pods.start_seconds.get(program.version) == NEVER:
-            return message.fail(504, f"{revision} never starts")
+            return message.fail(504, f"{revision} never starts", program.version)
+        if not self._pods.can_activate(ref):
+            return message.fail(504, f"{revision} gets no ready pod", program.version)
         return self._run(program, ref, message)
 
     def _run(self, program, deployment, message):

@@ -1,4 +1,4 @@
-"""A model of the Deployment controller, the kubelet and the endpoints controllers.
+"""A model of the scheduler, the kubelet, and the Deployment, quota and endpoints controllers.
 
 One `ReplicaSet` stands for all pods of a template. Old pods stay until the new ones are ready.
 """
@@ -13,12 +13,14 @@ from ingressctl.api.formats.timestamps import format_timestamp
 from ingressctl.api.knative import keys
 from ingressctl.api.refs import Ref, controller_ref, is_alias, labels_of, owner_of, ref_of
 from ingressctl.core.kinds import DEPLOYMENT, HPA, SERVICE
-from tests.kingress.builders import build
+from tests.kingress.builders import NAMESPACE, build
+from tests.simulator import pod_objects
 from tests.simulator.installations import ACTIVATOR_ADDRESS
 
 MANAGER = "kube-controller-manager"
 NEVER = math.inf
 PROGRESS_DEADLINE_SECONDS = 600
+BACKOFF_SECONDS = 10
 DEFAULT_PORT = 8080
 
 
@@ -40,6 +42,22 @@ class ReplicaSet:
     name: str
     address: str
     is_ready: bool = False
+    is_loading: bool = False
+    is_evicted: bool = False
+    lacks: str = "quota"
+    """What the pod needs before it can run: "quota" to be created, then a "node", then nothing."""
+    restarts: int = 0
+    started_at: str = ""
+    changed_at: str = ""
+    """When the pod last gained or lost its readiness."""
+
+    @property
+    def ref(self):
+        return Ref("", "Pod", self.deployment.namespace, self.name)
+
+    @property
+    def is_crashed(self):
+        return not (self.is_ready or self.is_loading or self.lacks)
 
     def is_selected(self, service):
         selector = service["spec"].get("selector")
@@ -58,18 +76,64 @@ class Pods:
         """Deleted routers and transformers, which still make calls for their last requests."""
         self.starting = set()
         """The pods that will become ready without further changes."""
+        self.image_suffixes = {}
+        """What an image adds to the version of the pods that run it."""
+        self._quota = self._nodes = math.inf
         self._cluster, self._api, self._loop = cluster, cluster.api, cluster.loop
         self._sets, self._numbers = {}, count(1)
-        self._stalled, self._uids = set(), {}
+        self._stalled, self._uids, self._timers = set(), {}, {}
+        self._completed = set()
+        """The pods whose update has finished. A Deployment has no deadline for a later outage."""
         self._api.watchers.append(self._watch)
 
     @property
     def are_all_ready(self):
-        return all(pods.is_ready for found in self._sets.values() for pods in found)
+        return all(pods.is_ready for pods in self.list_all())
+
+    @property
+    def is_quota_full(self):
+        return self.count_created() >= self._quota
+
+    def list_all(self, version=None):
+        every = (pods for found in self._sets.values() for pods in found)
+        return [pods for pods in every if version in (None, pods.program.version)]
+
+    def count_created(self):
+        return sum(pods.lacks != "quota" for pods in self.list_all())
+
+    def limit(self, *, quota=math.inf, nodes=math.inf):
+        """Set how many pods a ResourceQuota allows, and how many fit on the nodes."""
+        self._quota, self._nodes = quota, nodes
+        self._share_room()
+
+    def crash(self, version):
+        """Kill a version's containers. The kubelet restarts them."""
+        for pods in self.list_all(version):
+            if not (pods.lacks or pods.is_crashed):
+                self._kill(pods, BACKOFF_SECONDS, self._restart)
+
+    def break_version(self, version):
+        """Crash a version, which then never becomes ready again."""
+        self.start_seconds[version] = NEVER
+        self.crash(version)
+
+    def evict(self, version):
+        """Kill a version's pods as a drain does. Others replace them."""
+        for pods in self.list_all(version):
+            if not pods.lacks:
+                pods.is_evicted = True
+                self._kill(pods, 2, self._replace)
+
+    def can_activate(self, ref):
+        """Return whether a request that waits for a Deployment's pod would get one in time."""
+        if ref not in self._sets:
+            return not self.is_quota_full and self._has_free_node()
+        pods = self._sets[ref][-1]
+        return pods.is_ready or (pods.is_loading and not pods.restarts)
 
     def list_serving(self, service):
         """Return the pods that get a Service's requests."""
-        ready = (pods for found in self._sets.values() for pods in found if pods.is_ready)
+        ready = (pods for pods in self.list_all() if pods.is_ready)
         return [pods for pods in (*ready, *self.draining) if pods.is_selected(service)]
 
     def count_replicas(self, ref):
@@ -85,7 +149,7 @@ class Pods:
 
     def finish_starting(self):
         """Make every pod ready, even one that would never start."""
-        for pods in [pods for found in self._sets.values() for pods in found]:
+        for pods in self.list_all():
             self._loop.call_soon(self._become_ready, pods)
 
     def _read_program(self, deployment):
@@ -100,6 +164,7 @@ class Pods:
         elif "--graph-json" in flags:
             calls = _list_called_hosts(flags["--graph-json"])
         version = (env.get("VERSION") or container["image"]) + env.get("SUFFIX", "")
+        version += self.image_suffixes.get(container["image"], "")
         return Program(version, port["containerPort"], port.get("name", ""), tuple(calls))
 
     def _read_graph(self, namespace, pod):
@@ -132,36 +197,95 @@ class Pods:
         else:
             template = deployment["spec"]["template"]
             current = next((pods for pods in before if pods.template == template), None)
-            current = current or self._start(deployment)
-            old = [pods for pods in before if pods is not current and pods.is_ready]
+            current = current or self._create(deployment)
+            old = [pods for pods in before if pods is not current and pods in self._completed]
             kept = [current] if current.is_ready else [*old, current]
             self._sets[ref] = kept
+            self._place(current)
         for pods in before:
             if pods not in kept:
                 self._stop(pods)
         if deployment is not None:
             self._report(deployment, kept)
             self._publish(deployment, kept)
+        self._share_room()
         self._cluster.record_change()
 
-    def _start(self, deployment):
+    def _create(self, deployment):
         ref, number = ref_of(deployment), next(self._numbers)
         address = f"10.1.{number // 250}.{number % 250 + 1}"
         program = self._read_program(deployment)
         template = deployment["spec"]["template"]
         pods = ReplicaSet(ref, template, program, f"{ref.name}-{number}", address)
-        seconds = self.start_seconds.get(program.version, self.default_start_seconds)
-        if seconds == NEVER:
-            self._loop.call_later(PROGRESS_DEADLINE_SECONDS, self._stall, pods)
-        else:
-            self.starting.add(pods)
-            seconds += self._cluster.timing.draw_start()
-            self._loop.call_later(seconds, self._become_ready, pods)
+        self._loop.call_later(PROGRESS_DEADLINE_SECONDS, self._stall, pods)
         return pods
 
-    def _stall(self, pods):
-        self._stalled.add(pods)
+    def _has_free_node(self):
+        return sum(not pods.lacks for pods in self.list_all()) < self._nodes
+
+    def _place(self, pods):
+        """Take a pod as far as there is room for it, and return whether that changed anything."""
+        before = pods.lacks
+        if pods.lacks == "quota" and not self.is_quota_full:
+            pods.lacks = "node"
+        if pods.lacks == "node" and self._has_free_node():
+            pods.lacks, pods.changed_at = "", format_timestamp(self._api.now())
+            self._load(pods)
+        return pods.lacks != before
+
+    def _share_room(self):
+        for pods in filter(self._place, self.list_all()):
+            self._loop.call_soon(self._sync_deployment, pods.deployment)
+        quota = build("v1", "ResourceQuota", "team", NAMESPACE)
+        if self._quota == math.inf:
+            self._api.remove(ref_of(quota))
+        else:
+            hard, used = {"pods": str(self._quota)}, {"pods": str(self.count_created())}
+            self._api.put({**quota, "status": {"hard": hard, "used": used}}, MANAGER)
+
+    def _load(self, pods):
+        pods.is_loading, pods.started_at = True, format_timestamp(self._api.now())
+        seconds = self.start_seconds.get(pods.program.version, self.default_start_seconds)
+        if seconds == NEVER:
+            self.starting.discard(pods)
+        else:
+            self._schedule(pods, seconds + self._cluster.timing.draw_start(), self._become_ready)
+
+    def _schedule(self, pods, seconds, action):
+        """Replace what happens to a pod next."""
+        self._cancel(pods)
+        self.starting.add(pods)
+        self._timers[pods] = self._loop.call_later(seconds, action, pods)
+
+    def _cancel(self, pods):
+        self.starting.discard(pods)
+        if timer := self._timers.pop(pods, None):
+            timer.cancel()
+
+    def _kill(self, pods, seconds, recover):
+        if pods.is_ready:
+            pods.changed_at = format_timestamp(self._api.now())
+        pods.is_ready = pods.is_loading = False
+        self._schedule(pods, seconds, recover)
         self._sync_deployment(pods.deployment)
+
+    def _restart(self, pods):
+        pods.restarts += 1
+        self._load(pods)
+        self._sync_deployment(pods.deployment)
+
+    def _replace(self, pods):
+        self._sets[pods.deployment].remove(pods)
+        self._stop(pods)
+        self._sync_deployment(pods.deployment)
+        if pods in self._completed:
+            self._completed.update(self._sets.get(pods.deployment, ()))
+            self._sync_deployment(pods.deployment)
+
+    def _stall(self, pods):
+        if pods in self.list_all() and pods not in self.starting | self._completed:
+            self._stalled.add(pods)
+            self._sync_deployment(pods.deployment)
 
     def _become_ready(self, pods):
         self.starting.discard(pods)
@@ -170,24 +294,25 @@ class Pods:
                 deployment = self._api.objects.get(pods.deployment)
                 if deployment and deployment["spec"]["template"] == pods.template:
                     pods.program = self._read_program(deployment)
-            pods.is_ready = True
+            pods.is_ready, pods.is_loading = True, False
+            pods.changed_at = format_timestamp(self._api.now())
+            self._completed.add(pods)
             self._sync_deployment(pods.deployment)
 
     def _stop(self, pods):
-        self.starting.discard(pods)
-        self._api.remove(Ref("", "Pod", pods.deployment.namespace, pods.name))
+        self._cancel(pods)
         if pods.is_ready and self.stop_seconds and keys.REVISION not in labels_of(pods.template):
             self._terminate_slowly(pods)
+        else:
+            self._api.remove(pods.ref)
         if pods.is_ready and pods.program.calls:
             self.draining.append(pods)
             self._loop.call_later(self._cluster.timing.draw_drain(), self._finish_draining, pods)
 
     def _terminate_slowly(self, pods):
         def store(*finalizers):
-            labels = {**labels_of(pods.template), "pod-template-hash": pods.name}
-            meta = {"labels": labels, "finalizers": list(finalizers)}
-            self._api.put(build("v1", "Pod", pods.name, pods.deployment.namespace, meta=meta))
-            self._api.remove(Ref("", "Pod", pods.deployment.namespace, pods.name))
+            self._api.put(pod_objects.build_pod(pods, finalizers=list(finalizers)))
+            self._api.remove(pods.ref)
 
         store("example.com/pre-stop")
         self.terminating.append(pods)
@@ -201,16 +326,17 @@ class Pods:
     def _report(self, deployment, sets):
         size = self.count_replicas(ref_of(deployment))
         ready = size * sum(pods.is_ready for pods in sets)
-        if not sets or sets[-1].is_ready:
+        if not sets or sets[-1] in self._completed:
             progress = {"status": "True", "reason": "NewReplicaSetAvailable"}
         elif sets[-1] in self._stalled:
             progress = {"status": "False", "reason": "ProgressDeadlineExceeded", "message": "late"}
         else:
             progress = {"status": "True", "reason": "ReplicaSetUpdated"}
+        is_refused = bool(sets) and sets[-1].lacks == "quota"
         status = {
             "observedGeneration": deployment["metadata"]["generation"],
-            "replicas": size * len(sets),
-            "updatedReplicas": size,
+            "replicas": size * (len(sets) - is_refused),
+            "updatedReplicas": 0 if is_refused else size,
             "readyReplicas": ready,
             "availableReplicas": ready,
             "conditions": [
@@ -218,6 +344,13 @@ class Pods:
                 self._stamp(deployment, {"type": "Progressing", **progress}),
             ],
         }
+        if is_refused:
+            failure = {
+                "status": "True",
+                "reason": "FailedCreate",
+                "message": "exceeded quota: team",
+            }
+            status["conditions"].append({"type": "ReplicaFailure", **failure})
         self._api.set_status(deployment, status, MANAGER)
 
     def _stamp(self, deployment, condition):
@@ -226,13 +359,12 @@ class Pods:
         return next(same, {**condition, "lastUpdateTime": format_timestamp(self._api.now())})
 
     def _publish(self, deployment, sets):
-        """Store the endpoints, and the Pods of a revision. The controller reads no other Pods."""
+        """Store the Pods and their endpoints."""
         ref, revision = ref_of(deployment), labels_of(deployment).get(keys.REVISION)
-        for pods in (pods for pods in sets if pods.is_ready and revision):
-            ready = [{"type": "Ready", "status": "True"}]
-            status = {"phase": "Running", "podIP": pods.address, "conditions": ready}
-            meta = {"labels": labels_of(pods.template)}
-            self._api.put(build("v1", "Pod", pods.name, ref.namespace, meta=meta, status=status))
+        for pods in (pods for pods in sets if pods.lacks != "quota"):
+            status = pod_objects.build_status(pods)
+            if status != self._api.objects.get(pods.ref, {}).get("status"):
+                self._api.put({**pod_objects.build_pod(pods), "status": status}, "kubelet")
         name = f"{revision}-private" if revision else ref.name
         self._sync_endpoints(Ref(*SERVICE, ref.namespace, name))
 

@@ -2,7 +2,7 @@
 
 import pytest
 
-from ingressctl.api.refs import Ref, ref_of
+from ingressctl.api.refs import Ref, labels_of, ref_of
 from ingressctl.core.kinds import SERVICE
 from tests.kingress.builders import build
 from tests.simulator import manifests
@@ -33,7 +33,6 @@ def add_pod(cluster, service, name, template, *, is_terminating=True, phase="Run
 @pytest.mark.parametrize("service", [STABLE, CANARY])
 def test_the_comparison_waits_for_a_terminating_pod_of_an_earlier_model(cluster, service):
     rollout = start_loading(cluster, readyTimeout="1m")
-    add_pod(cluster, service, "new", "b", is_terminating=False)
     old = add_pod(cluster, service, "old", "a")
     cluster.run(200)
     assert rollout.progress.message.startswith("waiting for pod old to terminate")
@@ -44,8 +43,10 @@ def test_the_comparison_waits_for_a_terminating_pod_of_an_earlier_model(cluster,
 
 def test_neither_a_scale_down_nor_an_evicted_pod_delays_it(cluster):
     rollout = start_loading(cluster)
-    add_pod(cluster, CANARY, "new", "b", is_terminating=False)
-    add_pod(cluster, CANARY, "surplus", "b")
+    (pods,) = cluster.pods.list_all(RIGHT)
+    add_pod(
+        cluster, CANARY, "surplus", labels_of(cluster.api.objects[pods.ref])["pod-template-hash"]
+    )
     add_pod(cluster, CANARY, "evicted", "a", is_terminating=False, phase="Failed")
     assert rollout.reach("pausing").comparison.result == "Passed"
 

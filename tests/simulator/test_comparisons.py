@@ -80,14 +80,13 @@ def test_an_earlier_model_cannot_pass_while_kserve_is_away():
         rollout.start(RIGHT, steps=[{"weight": 0}])
         rollout.reach("all steps")
         cluster.settle()
-        cluster.api.watchers.remove(cluster.kserve._watch)
+        cluster.kserve.stop()
         rollout.start(BAD)
         cluster.run(120)
         assert (
             rollout.progress.message == "waiting for KServe to update Deployment m-blue-predictor"
         )
-        cluster.api.watchers.append(cluster.kserve._watch)
-        cluster.kserve._enqueue(manifests.SERVICE)
+        cluster.kserve.start()
         rollout.reach("comparison failed")
         assert rollout.reached == {"v1"}
 
@@ -179,7 +178,7 @@ def test_a_service_that_leads_elsewhere_is_not_called():
     with KServeCluster("istio") as cluster:
         rollout = Rollout(cluster)
         rollout.start(RIGHT)
-        cluster.api.watchers.remove(cluster.kserve._watch)
+        cluster.kserve.stop()
         cluster.run(0.5)
         service = cluster.api.objects[
             Ref(*SERVICE, manifests.SERVICE.namespace, "m-blue-predictor")

@@ -24,6 +24,7 @@ from ingressctl.sources.kserve.inferenceservice.workloads.knative_services impor
 )
 
 MANAGER = "manager"
+MAX_BACKOFF_SECONDS = 1000
 _WATCHED_CHILDREN = (DEPLOYMENT, KNATIVE_SERVICE, SERVICE)
 
 
@@ -45,8 +46,7 @@ class KServe:
         """The seconds for which each reconcile stays in the queue."""
         self.watches_runtimes = True
         """KServe before 0.16 does not."""
-        self.edit = lambda obj: obj
-        """Changes a service before it is read, as a release would that ignores some fields."""
+        self._is_stopped = False
         self._cluster, self._api = cluster, cluster.api
         self._queued, self._tasks, self._bodies = set(), {}, {}
         self._api.watchers.append(self._watch)
@@ -54,6 +54,14 @@ class KServe:
     @property
     def is_idle(self):
         return not self._tasks
+
+    def stop(self):
+        self._is_stopped = True
+
+    def start(self):
+        self._is_stopped = False
+        for ref in sorted(self._queued):
+            self._enqueue(ref)
 
     def _watch(self, ref, obj, is_deleted):
         if ref.kind.endswith("ServingRuntime") and self.watches_runtimes:
@@ -70,14 +78,18 @@ class KServe:
             self._tasks[ref].add_done_callback(_raise_error)
 
     async def _work(self, ref):
-        while ref in self._queued:
+        while ref in self._queued and not self._is_stopped:
             await asyncio.sleep(self.delay + self._cluster.timing.draw_watch())
             self._queued.discard(ref)
             if obj := self._api.objects.get(ref):
-                await self._reconcile(self.edit(obj))
+                await self._reconcile(obj)
         del self._tasks[ref]
 
     async def _reconcile(self, obj):
+        if _is_knative(obj) and self._cluster.pods.is_quota_full:
+            # Knative validates the dry run of each update by creating a pod.
+            self._cluster.loop.call_later(MAX_BACKOFF_SECONDS, self._enqueue, ref_of(obj))
+            return
         settings = self._cluster.installation.settings
         reader = Reader(self._cluster.snapshot, settings, providers=registry.load_providers())
         outcome = kserve_controller.reconcile(obj, reader, self._api.now())

@@ -5,6 +5,7 @@ from dataclasses import replace
 from random import Random
 
 from ingressctl.api.kserve import inferenceservices, rollout_holds
+from ingressctl.api.kserve.rollouts import with_progress
 from ingressctl.api.refs import Ref, ref_of
 from ingressctl.cluster.client.api_errors import ApiStatusError
 from ingressctl.core.snapshot import Reader
@@ -60,7 +61,7 @@ class RolloutsCluster(KServeCluster):
         return None
 
     def apply(self, *manifests):
-        """Replace objects through the webhooks. A manifest never has the field or the stamp."""
+        """Replace objects through the webhooks."""
         for manifest in manifests:
             is_reviewed = manifest["kind"].endswith(("InferenceService", "ServingRuntime"))
             super().apply(self._admit(manifest) if is_reviewed and self.rollouts else manifest)
@@ -97,6 +98,16 @@ class KServeTeam(Team):
         self.cluster.run(5)
         return warnings
 
+    def abort(self):
+        self.store_progress(rollout_holds.abort(self.progress, "aborted"))
+
+    def promote(self):
+        self.store_progress(rollout_holds.promote(self.progress))
+
+    def store_progress(self, progress):
+        status = with_progress(self.stored["status"], progress)
+        self.cluster.api.set_status(self.stored, status, "ingressctl-canary")
+
     def redeploy_constantly(self):
         """Write the last manifest again every few seconds, for a minute."""
         for seconds in range(3, 60, 7):
@@ -125,9 +136,7 @@ class KServeTeam(Team):
 
     def replace_before_the_step(self):
         """Commit a wrong model just as a good one passes its comparison, while KServe is late."""
-        version = self._name_model()
-        self.allowed.add(version)
-        self._propose(version)
+        self.propose()
         self.run_until(
             lambda: "compar" in self.progress.message or self.progress.weight, "no start"
         )
@@ -172,13 +181,8 @@ class KServeTeam(Team):
         return progress and self.cluster.kserve.is_idle
 
 
-_LOSES_THE_STABLE_REVISION = Team.restore
 WEIGHTS = {
-    **{
-        getattr(KServeTeam, step.__name__): weight
-        for step, weight in model_series.WEIGHTS.items()
-        if step is not _LOSES_THE_STABLE_REVISION
-    },
+    **{getattr(KServeTeam, step.__name__): weight for step, weight in model_series.WEIGHTS.items()},
     KServeTeam.redeploy_constantly: 2,
     KServeTeam.delay_kserve: 3,
     KServeTeam.delay_knative: 3,

@@ -2,14 +2,11 @@
 
 import pytest
 
-from ingressctl.api.kserve import rollout_holds
 from ingressctl.api.kserve.inferenceservices import STOP_ANNOTATION
 from ingressctl.api.kserve.rollout_holds import PREVIOUS_FIELD, STABLE_FIELD
-from ingressctl.api.kserve.rollouts import with_progress
-from ingressctl.api.refs import ref_of
 from ingressctl.core.kinds import KNATIVE_REVISION
+from tests import tiers
 from tests.simulator.comparisons import WRONG
-from tests.simulator.invariants import ViolationError
 from tests.simulator.kserve import rollouts
 from tests.simulator.kserve.rollouts import RefusedError
 from tests.simulator.manifests import PREREQUISITES, SERVICE
@@ -38,13 +35,6 @@ def count_revisions(team):
     return len(team.cluster.api.list_kind(KNATIVE_REVISION))
 
 
-def replace_progress(team, edit):
-    """Write the status as `canary abort` and `promote` do."""
-    status = with_progress(team.stored["status"], edit(team.progress))
-    team.cluster.api.set_status(team.stored, status, "ingressctl-canary")
-
-
-@pytest.mark.slow
 def test_a_rejected_model_cannot_escape(team):
     team.ship_wrong()
     plan, team.annotations[STOP_ANNOTATION] = team.plan, "true"
@@ -66,7 +56,6 @@ def test_a_rejected_model_cannot_escape(team):
     team.run_until(lambda: team.reached == {"v9"}, "a later model is stranded")
 
 
-@pytest.mark.slow
 def test_a_plan_is_added_to_a_service_that_has_a_previous_revision(team):
     plan, team.plan = team.plan, {}
     team.commit()
@@ -85,23 +74,21 @@ def test_a_plan_is_added_to_a_service_that_has_a_previous_revision(team):
     team.ship_wrong()
 
 
-@pytest.mark.slow
-def test_the_stand_in_returns_to_the_previous_revision_if_only_the_field_is_set(team):
-    """That fallback is why a promotion goes through the status."""
+def test_the_revisions_in_the_status_of_kserve_move_no_traffic(team):
     team.ship_good()
     team.cluster.crash()
-    first, second = sorted(ref_of(obj).name for obj in team.cluster.api.list_kind(KNATIVE_REVISION))
-    components = {"predictor": {**team.revisions, PREVIOUS_FIELD: first}}
+    retired = dict.fromkeys((STABLE_FIELD, PREVIOUS_FIELD), "m-predictor-00001")
+    components = {"predictor": team.revisions | retired}
     team.cluster.api.set_status(
         team.stored, {**team.stored["status"], "components": components}, "x"
     )
-    assert team.revisions[STABLE_FIELD] == second
-    with pytest.raises(ViolationError, match="the retired model v1"):
-        team.cluster.run(30)
+    team.cluster.run(30)
+    team.cluster.start()
+    team.cluster.settle()
+    assert team.shares == {"v2": 100}
 
 
-@pytest.mark.slow
-def test_edits_that_leave_the_pods_alone_create_no_revision_and_no_write(team):
+def test_edits_that_leave_the_pods_alone_create_no_revision_and_no_rollout(team):
     team.ship_good()
     before, writes = count_revisions(team), len(team.cluster.api.writes)
     team.annotations["serving.knative.dev/rollout-duration"] = "0s"
@@ -110,59 +97,49 @@ def test_edits_that_leave_the_pods_alone_create_no_revision_and_no_write(team):
     team.commit()
     team.cluster.run(600)
     assert count_revisions(team) == before
-    assert SERVICE not in {write.ref for write in team.cluster.api.writes[writes:]}
+    assert team.progress.message == "all steps completed"
+    own = [write.subresource for write in team.cluster.api.writes[writes:] if write.ref == SERVICE]
+    assert own in (["status"], ["status"] * 2)  # for the new generations of both Services
 
 
-@pytest.mark.slow
 def test_a_last_step_with_a_pause_can_be_aborted_and_then_promoted(team):
     team.plan["steps"] = [{"weight": 100, "pause": "10m"}]
     team.start_good()
-    assert (team.progress.weight, team.percent_field) == (100, 99)
-    replace_progress(team, lambda progress: rollout_holds.abort(progress, "aborted"))
+    assert (team.shares, team.percent_field) == ({"v2": 100}, None)
+    team.abort()
     team.run_until(lambda: team.reached == {"v1"}, "the abort has no effect")
-    replace_progress(team, rollout_holds.promote)
+    team.promote()
     team.run_until(lambda: team.progress.is_complete, "the promotion has no effect")
-    assert (team.reached, team.percent_field, count_revisions(team)) == ({"v2"}, 0, 2)
+    assert (team.reached, team.percent_field, count_revisions(team)) == ({"v2"}, None, 2)
 
 
 def test_a_model_that_failed_its_comparison_can_be_promoted(team):
     team.ship_wrong()
     team.allowed.add(team.predictor)
-    replace_progress(team, rollout_holds.promote)
+    team.promote()
     team.run_until(lambda: team.progress.is_complete, "the promotion has no effect")
     assert team.reached == {team.predictor}
 
 
-@pytest.mark.slow
-@pytest.mark.parametrize("watches_runtimes", [True, False])
-def test_a_runtime_edit_is_checked_and_draws_a_warning_during_a_step(team, watches_runtimes):
+@pytest.mark.parametrize("watches_runtimes", tiers.sample([True, False]))
+def test_a_runtime_edit_is_checked_even_during_a_step_with_the_controller_down(
+    team, watches_runtimes
+):
     team.cluster.kserve.watches_runtimes = watches_runtimes
     team.break_runtime()
     assert not team.cluster.warnings
     team.start_good()
+    team.cluster.crash()
     team.edit_runtime(WRONG)
-    assert team.cluster.warnings == {"IC7217"}
+    assert not team.cluster.warnings
+    team.cluster.run(30)
+    team.cluster.start()
     team.run_until(lambda: team.progress.phase == "RolledBack", "there is no rollback")
 
 
-def _fix_percent(obj):
-    return rollout_holds.with_hold(obj, "predictor", 0, rollout_holds.get_stamp(obj, "predictor"))
-
-
-def _drop_stamp(obj):
-    return rollout_holds.with_hold(obj, "predictor", 0, "constant")
-
-
-def _forget_promotion(obj):
-    predictor = {**obj["status"]["components"]["predictor"], STABLE_FIELD: "m-predictor-00001"}
-    return {**obj, "status": {**obj["status"], "components": {"predictor": predictor}}}
-
-
-@pytest.mark.slow
-@pytest.mark.parametrize("edit", [_fix_percent, _drop_stamp, _forget_promotion])
-def test_a_rollout_halts_while_kserve_ignores_a_write(team, edit):
+def test_a_rollout_halts_while_kserve_is_stopped(team):
     team.plan["readyTimeout"] = "90s"
-    team.cluster.kserve.edit = edit
+    team.cluster.kserve.stop()
     team.predictor, team.allowed = "v2", {"v1", "v2"}
     team.commit()
     team.run_until(lambda: "IC7218" in team.progress.message, "the rollout does not halt")
@@ -173,15 +150,12 @@ def test_a_rollout_halts_while_kserve_ignores_a_write(team, edit):
     assert len(team.cluster.api.writes) - writes < 10
     assert "RolloutHalted" in {event.reason for event in team.cluster.events}
 
-    team.cluster.kserve.edit = lambda obj: obj
-    team.fields["maxReplicas"] = 2
-    team.commit()
+    team.cluster.kserve.start()
     team.run_until(lambda: team.progress.is_complete, "the rollout does not resume")
     assert not team.progress.kserve.is_halted
     assert team.reached == {"v2"}
 
 
-@pytest.mark.slow
 def test_a_stopped_service_gets_no_new_model(team):
     team.annotations[STOP_ANNOTATION] = "true"
     team.commit()
@@ -191,7 +165,6 @@ def test_a_stopped_service_gets_no_new_model(team):
         team.commit()
 
 
-@pytest.mark.slow
 def test_a_deleted_knative_service_comes_back(team):
     team.ship_good()
     team.cluster.api.remove(rollouts.PREDICTOR)

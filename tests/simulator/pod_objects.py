@@ -1,0 +1,40 @@
+"""The Pod that stands for a `ReplicaSet`, with the status that Kubernetes would give it."""
+
+import json
+import zlib
+
+from ingressctl.api.refs import labels_of
+from tests.kingress.builders import build
+
+NO_NODE = "0/1 nodes are available: 1 Insufficient nvidia.com/gpu."
+_KILLED = {"terminated": {"exitCode": 137, "reason": "OOMKilled"}}
+
+
+def build_pod(pods, **meta):
+    digest = zlib.crc32(json.dumps(pods.template, sort_keys=True).encode())
+    meta["labels"] = {**labels_of(pods.template), "pod-template-hash": f"{digest:x}"}
+    return build("v1", "Pod", pods.name, pods.deployment.namespace, meta=meta)
+
+
+def build_status(pods):
+    if pods.lacks:
+        refusal = {"status": "False", "reason": "Unschedulable", "message": NO_NODE}
+        return {"phase": "Pending", "conditions": [{"type": "PodScheduled", **refusal}]}
+    container = {
+        "name": pods.template["spec"]["containers"][0]["name"],
+        "ready": pods.is_ready,
+        "restartCount": pods.restarts,
+        "state": {"running": {"startedAt": pods.started_at}},
+    }
+    if pods.is_crashed:
+        container["state"] = {"waiting": {"reason": "CrashLoopBackOff"}}
+    if pods.is_crashed or pods.restarts:
+        container["lastState"] = _KILLED
+    ready = {"type": "Ready", "status": str(pods.is_ready), "lastTransitionTime": pods.changed_at}
+    evicted = [{"type": "DisruptionTarget", "status": "True"}] if pods.is_evicted else []
+    return {
+        "phase": "Running",
+        "podIP": pods.address,
+        "conditions": [ready, *evicted],
+        "containerStatuses": [container],
+    }

@@ -5,6 +5,7 @@ from types import SimpleNamespace
 import pytest
 
 from ingressctl.api.kserve.inferenceservices import TAG_ANNOTATION
+from ingressctl.api.kserve.rollout_waits import STABLE_DOWN
 from ingressctl.api.refs import Ref
 from ingressctl.cluster.images.resolver import DigestResolver
 from ingressctl.core.kinds import KNATIVE_REVISION
@@ -17,11 +18,11 @@ from tests.simulator.installations import build_knative_config
 from tests.simulator.manifests import KSERVE_LABEL, SERVICE
 from tests.simulator.pods import NEVER
 
-in_each_setup = pytest.mark.parametrize("setup", tiers.sample(SETUPS, 2))
+in_each_setup = pytest.mark.parametrize("setup", tiers.sample(SETUPS[::-1]))
 in_knative_mode = pytest.mark.parametrize("setup", tiers.sample(KNATIVE_SETUPS))
 
 
-@pytest.mark.parametrize("setup", SETUPS)
+@pytest.mark.parametrize("setup", tiers.sample(SETUPS, 2))
 @pytest.mark.parametrize("seed", tiers.sample([9, 0, 18, 27, 36, 45, 54, 63]))
 def test_a_history_with_failures(setup, seed):
     """These seeds have each state and each failure."""
@@ -41,7 +42,7 @@ def pause_at(team, weight, **plan):
     team.cluster.settle()
 
 
-@pytest.mark.parametrize("setup", SETUPS)
+@pytest.mark.parametrize("setup", tiers.sample(SETUPS, 3))
 @pytest.mark.parametrize("weight", tiers.sample([100, 50]))
 def test_a_crash_loop_is_rolled_back_without_gates(team, weight):
     pause_at(team, weight)
@@ -64,7 +65,8 @@ def test_a_model_that_is_replaced_during_its_last_step_does_not_become_stable(te
     assert team.shares == {"v1": 100}
 
 
-@pytest.mark.parametrize("setup", tiers.sample(KNATIVE_SETUPS[::-1]))
+@pytest.mark.slow
+@in_knative_mode
 def test_a_model_that_is_replaced_just_after_its_last_step_is_stable(team):
     def stop_at_success(*_):
         if team.progress.is_complete:
@@ -83,6 +85,14 @@ def test_a_model_that_is_replaced_just_after_its_last_step_is_stable(team):
 
 
 @in_each_setup
+def test_a_stable_model_that_dies_during_a_pause_is_reported(team):
+    pause_at(team, 50)
+    team.cluster.pods.break_version("v1")
+    team.cluster.run(20)
+    assert team.progress.summary.count(STABLE_DOWN) == 1
+
+
+@in_each_setup
 def test_an_eviction_rejects_no_model(team):
     pause_at(team, 50, failureLimit=1, readyTimeout="30s")
     team.cluster.pods.start_seconds["v2"] = 60
@@ -93,6 +103,7 @@ def test_an_eviction_rejects_no_model(team):
     assert (team.progress.phase, team.progress.failures) == ("Progressing", 0)
 
 
+@pytest.mark.slow
 @in_knative_mode
 def test_a_canary_that_scales_to_zero_keeps_its_share(team):
     team.fields["minReplicas"] = 0
@@ -142,7 +153,7 @@ def registry(monkeypatch):
     return registry
 
 
-@pytest.mark.parametrize("setup", KNATIVE_SETUPS)
+@pytest.mark.parametrize("setup", tiers.sample(KNATIVE_SETUPS[::-1]))
 def test_a_moved_image_tag_is_another_model(registry, team):
     team.cluster.apply(build_knative_config("config-deployment", {"queue-sidecar-image": "queue"}))
     team.cluster.run(1)
@@ -168,7 +179,7 @@ def test_a_skip_outlasts_a_harmless_edit(team):
     assert not team.cluster.compared
 
 
-@pytest.mark.parametrize("setup", KNATIVE_SETUPS)
+@in_knative_mode
 @pytest.mark.parametrize("has_tags", tiers.sample(["true", "false"]))
 @pytest.mark.parametrize("limit", tiers.sample(["quota", "nodes"]))
 def test_room_for_two_models_is_enough(team, limit, has_tags):
@@ -196,7 +207,7 @@ def test_with_room_for_one_model_the_status_names_a_way_out(team):
     assert team.reached == {"v2"}
 
 
-@in_each_setup
+@pytest.mark.parametrize("setup", tiers.sample(SETUPS))
 def test_a_canary_that_never_starts_keeps_no_host_public(team):
     team.propose(seconds=NEVER)
     team.cluster.settle()

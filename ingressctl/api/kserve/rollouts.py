@@ -166,7 +166,8 @@ class Progress(msgspec.Struct, frozen=True, omit_defaults=True, rename="camel"):
         parts = [self.message]
         if self.stage == "RollingBack":
             parts.append(f"it still gets {self.share}% of the traffic")
-        if self.is_stable_down and self.phase == "RolledBack":  # a wait's message has this
+        is_waiting = self.phase == "Progressing" and self.wait  # its message has the way out
+        if self.is_stable_down and self.share < FULL_PERCENT and not is_waiting:
             parts.append(STABLE_DOWN)
         return "; ".join(filter(None, parts))
 

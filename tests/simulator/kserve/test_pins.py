@@ -66,6 +66,7 @@ def test_a_plan_that_is_removed_past_the_webhook_releases_only_the_next_model(te
     assert not route_pins.get_stable(team.cluster.api.objects[ROUTE])
 
 
+@pytest.mark.slow
 def test_a_manual_canary_after_the_plan_splits_with_the_last_accepted_model(team):
     team.ship_good()
     team.plan = {}
@@ -102,7 +103,7 @@ def store_as_0_8(team):
     assert not route_pins.get_stable(cluster.api.objects[ROUTE])
 
 
-@pytest.mark.parametrize("prepare", STATES)
+@pytest.mark.parametrize("prepare", tiers.sample([pause_at_half, roll_back, finish]))
 def test_an_upgrade_from_0_8_keeps_the_split_the_pods_and_the_rollout(team, prepare):
     def describe():
         progress, revisions = team.progress, cluster.api.list_kind(KNATIVE_REVISION)

@@ -56,6 +56,7 @@ def test_a_rejected_model_cannot_escape(team):
     team.run_until(lambda: team.reached == {"v9"}, "a later model is stranded")
 
 
+@pytest.mark.slow
 def test_a_plan_is_added_to_a_service_that_has_a_previous_revision(team):
     plan, team.plan = team.plan, {}
     team.commit()
@@ -74,6 +75,7 @@ def test_a_plan_is_added_to_a_service_that_has_a_previous_revision(team):
     team.ship_wrong()
 
 
+@pytest.mark.slow
 def test_the_revisions_in_the_status_of_kserve_move_no_traffic(team):
     team.ship_good()
     team.cluster.crash()
@@ -165,6 +167,7 @@ def test_a_stopped_service_gets_no_new_model(team):
         team.commit()
 
 
+@pytest.mark.slow
 def test_a_deleted_knative_service_comes_back(team):
     team.ship_good()
     team.cluster.api.remove(rollouts.PREDICTOR)

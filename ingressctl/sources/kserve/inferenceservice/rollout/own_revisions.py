@@ -34,7 +34,11 @@ from ingressctl.sources.kserve.inferenceservice.rollout import (
 )
 from ingressctl.sources.kserve.inferenceservice.rollout.revision_state import Revision
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
-from ingressctl.sources.kserve.inferenceservice.status import restored_revisions, workload_status
+from ingressctl.sources.kserve.inferenceservice.status import (
+    restored_revisions,
+    saved_revisions,
+    workload_status,
+)
 from ingressctl.sources.kserve.inferenceservice.workloads import knative_traffic
 
 
@@ -44,6 +48,7 @@ class Steering(Value, frozen=True):
     scope: ServiceScope
     has_changed_followers: bool = False
     wait: Wait | None = None
+    is_follower_down: bool = False
 
 
 class _Component(Value, frozen=True):
@@ -74,6 +79,8 @@ def steer(
     """`scope` has the rollout's weight, and `children` the templates of the current spec."""
     if scope.is_standard or progress.is_complete:
         return Steering(scope)
+    if not progress.is_accepted:
+        scope = _resume_followers(scope, progress.canary)
     canary = _observe(scope, progress.canary, children)
     if not (canary.stable.name and canary.desired):
         return Steering(scope)
@@ -84,7 +91,7 @@ def steer(
     if scope.reader.snapshot.is_live:
         late = (item.name for item in changed if not item.latest.is_available)
         wait = next(map(target.wait_for_follower, late), None)
-        is_ready = canary.latest.can_serve(progress) and not (wait and progress.is_accepted)
+        is_ready = canary.latest.can_serve(progress) and not wait
         is_released = progress.is_accepted and is_ready and not progress.held
         # A lone accepted model takes over once it is ready, even if the controller is down then.
         is_automatic = progress.is_accepted and not changed and _is_latest_harmless(canary)
@@ -102,7 +109,19 @@ def steer(
     for follower in () if is_released else changed:
         traffic[follower.name] = _withhold(scope, follower, progress, ())
     service = scope.service.with_raw(knative_traffic.override(scope.service.raw, traffic))
-    return Steering(replace(scope, service=service), bool(changed), wait)
+    is_down = not progress.is_accepted and any(
+        item.stable.raw and item.stable.is_down for item in changed
+    )
+    return Steering(replace(scope, service=service), bool(changed), wait, is_down)
+
+
+def _resume_followers(scope: ServiceScope, canary: str) -> ServiceScope:
+    """After a stop, only a component with a split gets its stable revision back."""
+    service, saved = scope.service, saved_revisions.read(scope.service.status)
+    for name in target.list_followers(service, canary):
+        if name in saved:
+            service = target.with_weight(service, scope.mode, name, 0)
+    return replace(scope, service=service)
 
 
 def _observe(scope: ServiceScope, name: str, children: Sequence[Child]) -> _Component:

@@ -131,6 +131,8 @@ def _roll_out(
     state = observation.observe(scope, plan, progress, outcome)
     if not steering.has_changed_followers:
         state = next_stable.record(scope, state)
+    if steering.is_follower_down:
+        state = replace(state, is_stable_down=True)
     if steering.wait and state.is_updated:
         state = state.block(steering.wait)
     wait = _TRANSFORMER_SPLIT if blocked else next_stable.find_wait(progress)

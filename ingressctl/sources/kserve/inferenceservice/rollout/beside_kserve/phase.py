@@ -85,6 +85,10 @@ def _roll_out(scope: ServiceScope, plan: Plan, outcome: Outcome, now: datetime) 
 
     traffic = _select_traffic(scope, progress, canary, followers)
     state = _observe(scope, plan, progress, canary, followers, traffic)
+    if not progress.is_accepted and any(
+        item.has_new_model and item.stable.is_down for item in followers
+    ):
+        state = replace(state, is_stable_down=True)  # the fix waits for the model
     state = comparison.add_job(scope, gate_metrics.add_series(scope, state, outcome, obstacle))
     if state.wait and (halt := halts.check(scope, state.wait, stored, now)):
         subject = f"{state.wait.subject}; the rollout has halted ({halt.code})"

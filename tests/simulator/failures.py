@@ -222,6 +222,8 @@ def _recover(team):
     team.cluster.pods.limit()
     start_kserve(team)
     if team.mode == "Standard" and team.progress.is_complete:
+        # The next commit copies the canary to the predictor, whose update must be able to finish.
+        team.cluster.pods.start_seconds[team.canary] = 0
         team.accepted.append(team.canary)
     team.plan["steps"] = [{"weight": 100}]
     version = team.propose()

@@ -13,13 +13,13 @@ from functools import partial
 
 from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.formats.selectors import Selector
-from ingressctl.api.knative import route_pins
 from ingressctl.api.kserve import (
     inferenceservices,
     pin_handover,
     rollout_holds,
     rollouts,
     route_labels,
+    route_pins,
 )
 from ingressctl.api.kserve.pin_handover import Pinned
 from ingressctl.api.kserve.rollout_holds import PERCENT_FIELD

@@ -10,8 +10,7 @@ import pytest
 import yaml
 
 from ingressctl.api.formats.merge_patch import apply_merge_patch
-from ingressctl.api.knative import route_pins
-from ingressctl.api.kserve import rollout_holds, rollouts
+from ingressctl.api.kserve import rollout_holds, rollouts, route_pins
 from ingressctl.api.records import replace
 from ingressctl.api.refs import ref_of
 from ingressctl.core.settings import Settings

@@ -6,8 +6,7 @@ import shlex
 
 import pytest
 
-from ingressctl.api.knative import route_pins
-from ingressctl.api.kserve import rollout_holds, rollouts, route_labels
+from ingressctl.api.kserve import rollout_holds, rollouts, route_labels, route_pins
 from ingressctl.api.kserve.rollouts import Observed, Pin, Progress
 from ingressctl.cluster import rollout_release
 from ingressctl.sources.kserve.inferenceservice.workloads import knative_traffic

@@ -3,8 +3,7 @@
 import pytest
 
 from ingressctl.api.formats import selectors
-from ingressctl.api.knative import route_pins
-from ingressctl.api.kserve import inferenceservices, rollout_holds, rollouts
+from ingressctl.api.kserve import inferenceservices, rollout_holds, rollouts, route_pins
 from ingressctl.api.kserve.rollouts import Observed, Pin
 from ingressctl.api.records import replace
 from ingressctl.core.settings import Settings

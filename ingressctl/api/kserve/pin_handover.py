@@ -12,8 +12,7 @@ from collections.abc import Sequence
 from ingressctl.api import dns
 from ingressctl.api.formats.mappings import get_text
 from ingressctl.api.formats.merge_patch import apply_merge_patch
-from ingressctl.api.knative import route_pins
-from ingressctl.api.kserve import rollout_holds, rollouts
+from ingressctl.api.kserve import rollout_holds, rollouts, route_pins
 from ingressctl.api.kserve.inferenceservices import PREVIOUS_TAG
 from ingressctl.api.records import Record, replace
 from ingressctl.api.refs import Raw, ref_of

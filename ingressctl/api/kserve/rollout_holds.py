@@ -9,8 +9,7 @@ from __future__ import annotations
 import zlib
 
 from ingressctl.api.formats.mappings import get_mapping, get_text, omit_keys
-from ingressctl.api.knative import route_pins
-from ingressctl.api.kserve import rollouts
+from ingressctl.api.kserve import rollouts, route_pins
 from ingressctl.api.kserve.inferenceservices import COMPONENTS
 from ingressctl.api.kserve.rollouts import Progress
 from ingressctl.api.observed_generation import get_generation

@@ -6,8 +6,7 @@ from collections.abc import Iterator, Sequence
 
 from ingressctl.api.formats.mappings import get_mapping, get_text, list_items
 from ingressctl.api.kinds import KNATIVE_SERVICE
-from ingressctl.api.knative import route_pins
-from ingressctl.api.kserve import rollout_holds, rollouts
+from ingressctl.api.kserve import rollout_holds, rollouts, route_pins
 from ingressctl.api.kserve.rollouts import Progress
 from ingressctl.api.refs import Raw, annotations_of
 from ingressctl.core import control_annotations

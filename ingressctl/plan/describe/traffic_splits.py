@@ -12,8 +12,8 @@ from typing import Any
 
 from ingressctl.api.formats.mappings import get_text
 from ingressctl.api.kinds import KNATIVE_SERVICE
-from ingressctl.api.knative import ingresses, route_pins
-from ingressctl.api.kserve import rollout_holds
+from ingressctl.api.knative import ingresses
+from ingressctl.api.kserve import rollout_holds, route_pins
 from ingressctl.api.kserve.configmaps import LEGACY_MODES
 from ingressctl.api.kserve.inferenceservices import KIND as INFERENCE_SERVICE
 from ingressctl.api.kserve.inferenceservices import PREVIOUS_TAG, FieldTypeError, InferenceService

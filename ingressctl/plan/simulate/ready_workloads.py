@@ -5,8 +5,9 @@ from __future__ import annotations
 from typing import Any
 
 from ingressctl.api.formats.mappings import get_mapping
-from ingressctl.api.knative import names, route_pins
+from ingressctl.api.knative import names
 from ingressctl.api.knative.admission import defaulting
+from ingressctl.api.kserve import route_pins
 from ingressctl.api.kserve.configmaps import ConfigError
 from ingressctl.api.refs import Raw, controller_ref, kind_of, ref_of
 from ingressctl.core import naming

@@ -3,8 +3,7 @@
 import pytest
 
 from ingressctl.api.formats.merge_patch import apply_merge_patch
-from ingressctl.api.knative import route_pins
-from ingressctl.api.kserve import rollout_holds
+from ingressctl.api.kserve import rollout_holds, route_pins
 from ingressctl.api.kserve.rollouts import Observed
 from ingressctl.api.records import replace
 from ingressctl.core.kinds import KNATIVE_REVISION

@@ -10,7 +10,8 @@ from __future__ import annotations
 from collections.abc import Collection, Iterator
 
 from ingressctl.api.formats.timestamps import format_timestamp
-from ingressctl.api.knative import ingresses, keys, route_pins
+from ingressctl.api.knative import ingresses, keys
+from ingressctl.api.kserve import route_pins
 from ingressctl.api.refs import (
     Raw,
     Ref,

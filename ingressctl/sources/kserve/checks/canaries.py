@@ -9,8 +9,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 
 from ingressctl.api.formats.mappings import get_mapping
-from ingressctl.api.knative import route_pins
-from ingressctl.api.kserve import rollouts
+from ingressctl.api.kserve import rollouts, route_pins
 from ingressctl.api.kserve.inferenceservices import (
     TAG_ANNOTATION,
     InferenceService,

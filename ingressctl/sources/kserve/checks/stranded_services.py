@@ -7,8 +7,8 @@ import shlex
 from collections.abc import Iterator
 
 from ingressctl.api.formats.mappings import get_mapping, get_text
-from ingressctl.api.knative import names, route_pins
-from ingressctl.api.kserve import rollout_holds, rollouts
+from ingressctl.api.knative import names
+from ingressctl.api.kserve import rollout_holds, rollouts, route_pins
 from ingressctl.api.kserve.inferenceservices import COMPONENTS, InferenceService
 from ingressctl.api.kserve.rollout_holds import PERCENT_FIELD, STABLE_FIELD
 from ingressctl.api.refs import Ref, annotations_of, uid_of

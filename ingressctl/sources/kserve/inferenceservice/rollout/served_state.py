@@ -6,8 +6,7 @@ The stored progress is only as recent as the controller, and 0.8.0 stored no ser
 from __future__ import annotations
 
 from ingressctl.api.formats.mappings import get_mapping, get_text, list_items
-from ingressctl.api.knative import route_pins
-from ingressctl.api.kserve import rollout_holds, rollouts
+from ingressctl.api.kserve import rollout_holds, rollouts, route_pins
 from ingressctl.api.kserve.inferenceservices import PREVIOUS_TAG
 from ingressctl.api.kserve.rollout_waits import Reason
 from ingressctl.api.kserve.rollouts import Progress

@@ -2,8 +2,7 @@
 
 from __future__ import annotations
 
-from ingressctl.api.knative import route_pins
-from ingressctl.api.kserve import model_records, rollout_holds
+from ingressctl.api.kserve import model_records, rollout_holds, route_pins
 from ingressctl.api.kserve.inferenceservices import PREVIOUS_TAG
 from ingressctl.api.kserve.model_records import ModelRecord
 from ingressctl.api.kserve.rollout_plans import Plan

@@ -8,8 +8,7 @@ from __future__ import annotations
 from datetime import datetime
 
 from ingressctl.api.formats.mappings import get_mapping, get_text
-from ingressctl.api.knative import route_pins
-from ingressctl.api.kserve import pod_texts, rollout_holds
+from ingressctl.api.kserve import pod_texts, rollout_holds, route_pins
 from ingressctl.api.kserve.configmaps import ConfigError
 from ingressctl.api.kserve.rollouts import Pin
 from ingressctl.api.observed_generation import get_generation, is_observed

@@ -1,8 +1,8 @@
 """A planned service beside KServe, whose Knative objects each test sets by hand."""
 
 from ingressctl.api.formats.merge_patch import apply_merge_patch
-from ingressctl.api.knative import keys, route_pins
-from ingressctl.api.kserve import rollouts
+from ingressctl.api.knative import keys
+from ingressctl.api.kserve import rollouts, route_pins
 from ingressctl.api.records import replace
 from ingressctl.api.refs import ref_of
 from ingressctl.core.settings import Settings

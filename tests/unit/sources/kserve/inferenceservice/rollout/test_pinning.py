@@ -2,8 +2,7 @@
 
 import pytest
 
-from ingressctl.api.knative import route_pins
-from ingressctl.api.kserve import rollout_holds, rollouts
+from ingressctl.api.kserve import rollout_holds, rollouts, route_pins
 from ingressctl.api.records import replace
 from tests.unit.sources.kserve.inferenceservice.rollout.knative_objects import (
     API,

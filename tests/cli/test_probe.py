@@ -1,5 +1,7 @@
 """`probe` and `explain --send` against scripted gateways."""
 
+# ruff: noqa: F811 - the tests' parameters are imported fixtures
+
 import asyncio
 import contextlib
 import gc
@@ -19,6 +21,23 @@ from aiohttp import web
 from ingressctl.cluster import probing
 from tests.cli.cli_runner import run
 from tests.cli.compare_servers import serve
+from tests.cli.probe_commands import (  # noqa: F401
+    ALLOW_LIST,
+    HOST,
+    HOSTS,
+    HTTPS,
+    IN_CLUSTER,
+    NGINX,
+    PASSWORD,
+    PREDICTOR,
+    PRIVATE,
+    URL,
+    build_custom,
+    build_service,
+    command,
+    probe,
+    quick_retry,
+)
 from tests.cli.probe_gateways import (
     build_server_context,
     redirect_to_https,
@@ -28,68 +47,6 @@ from tests.cli.probe_gateways import (
 )
 from tests.ports import allocate_port
 from tests.tls import Authority
-
-HOST, PREDICTOR = "iris-demo.example.com", "iris-predictor-demo.example.com"
-HOSTS = {HOST, PREDICTOR}
-IN_CLUSTER = "iris-predictor.demo.svc.cluster.local"
-PRIVATE = {"networking.kserve.io/visibility": "cluster-local"}
-PASSWORD = {"nginx.ingress.kubernetes.io/auth-type": "basic"}
-ALLOW_LIST = {"nginx.ingress.kubernetes.io/whitelist-source-range": "192.0.2.0/24"}
-NGINX = "--set=inferenceservice-config.ingress.ingressClassName=nginx", "--provider=ingress"
-HTTPS = "--set=inferenceservice-config.ingress.urlScheme=https"
-URL = f"http://{HOST}/v1/models/iris:predict"
-
-
-def build_service(name="iris", mode="Standard", labels=(), annotations=(), **model):
-    annotations = {"serving.kserve.io/deploymentMode": mode, **dict(annotations)}
-    model = {"modelFormat": {"name": "sklearn"}, "storageUri": "gs://m/1", **model}
-    return {
-        "apiVersion": "serving.kserve.io/v1beta1",
-        "kind": "InferenceService",
-        "metadata": {
-            "name": name,
-            "namespace": "demo",
-            "labels": dict(labels),
-            "annotations": annotations,
-        },
-        "spec": {"predictor": {"model": model}},
-    }
-
-
-def build_custom(name="iris", **options):
-    predictor = {"containers": [{"name": "kserve-container", "image": "app:1"}]}
-    return build_service(name, **options) | {"spec": {"predictor": predictor}}
-
-
-@pytest.fixture(autouse=True)
-def quick_retry(monkeypatch):
-    monkeypatch.setattr(probing, "RETRY_SECONDS", 0)
-
-
-@pytest.fixture
-def command(tmp_path):
-    """Run a command on some objects, in a thread so that the gateways can answer."""
-
-    async def call(*words, objects=None):
-        path = tmp_path / "models.yaml"
-        path.write_text(yaml.safe_dump_all(objects or [build_service()]))
-        return await asyncio.to_thread(run, *words, "-f", path, "--against=none", "-q")
-
-    return call
-
-
-@pytest.fixture
-def probe(command):
-    """Probe one gateway, and return the codes of the findings and the JSON report."""
-
-    async def call(gateway, *flags, objects=None):
-        async with serve(gateway) as address:
-            done = await command("probe", "-ojson", "--gateway", address, *flags, objects=objects)
-        report = json.loads(done.out)
-        assert done.code == any(item["level"] == "error" for item in report["findings"])
-        return [item["code"] for item in report["findings"]], report
-
-    return call
 
 
 async def test_the_table_shows_what_was_expected_beside_what_happened(command):

@@ -10,8 +10,7 @@ from aiohttp import web
 
 from tests import builders
 from tests.cli.compare_servers import serve
-from tests.cli.probe_gateways import describe_model, respond, route
-from tests.cli.test_probe import (  # noqa: F401
+from tests.cli.probe_commands import (  # noqa: F401
     HOST,
     HOSTS,
     NGINX,
@@ -25,6 +24,7 @@ from tests.cli.test_probe import (  # noqa: F401
     probe,
     quick_retry,
 )
+from tests.cli.probe_gateways import describe_model, respond, route
 from tests.repros import commands
 
 WEIGHTS = "--provider=gateway_api"

@@ -13,33 +13,11 @@ from ingressctl.api.records import replace
 from ingressctl.cli import plugins
 from ingressctl.core.model import RewriteHost, RewritePath, SetHeaders
 from ingressctl.core.provider import concat_outputs
-from ingressctl.providers import contract, istio
+from ingressctl.providers import contract
+from tests.unit.providers.contract.faulty_plugins import Plugin, change_splits
 
 TEMPLATES = Path(__file__).parents[4] / "templates/providers"
 COMBINED = [case for case in contract.CASES if case.is_combined]
-
-
-class Plugin(type(istio.provider)):
-    """Istio's provider, with functions that change its input or edit each VirtualService."""
-
-    def __init__(self, *, routes=tuple, group=None, rule=None, obj=None, lacks=()):
-        self._routes, self._edit = routes, obj or (lambda _: None)
-        self._group, self._rule = group or (lambda same: same), rule or (lambda same: same)
-        self.capabilities = istio.provider.capabilities.difference(lacks)
-
-    def emit(self, routes, *, reads):
-        changed = tuple(map(self._change_route, self._routes(routes)))
-        output = super().emit(changed, reads=reads)
-        for obj in output.objects:
-            if obj["kind"] == "VirtualService":
-                self._edit(obj)
-        return output
-
-    def _change_route(self, route):
-        groups = map(self._group, route.groups)
-        return route.with_groups(
-            tuple(replace(group, rules=tuple(map(self._rule, group.rules))) for group in groups)
-        )
 
 
 class MergesOnlyTheLast(Plugin):
@@ -104,10 +82,6 @@ def keep_first_set_header(rule):
 
 def change_matches(change):
     return lambda rule: replace(rule, matches=tuple(map(change, rule.matches)))
-
-
-def change_splits(change):
-    return lambda rule: replace(rule, splits=tuple(change(rule.splits)))
 
 
 def merge_equal_weights(splits):

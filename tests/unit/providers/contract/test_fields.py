@@ -11,7 +11,7 @@ from ingressctl.providers import contract, envoy, istio
 from ingressctl.providers.contract.field_check import FieldCheck
 from ingressctl.providers.contract.fields import catalog
 from tests.unit.providers.contract import example, minimal_plugin
-from tests.unit.providers.contract.test_faulty_plugins import Plugin, change_splits
+from tests.unit.providers.contract.faulty_plugins import Plugin, change_splits
 
 CASES = {case.name: case for case in contract.CASES}
 EXAMPLE = example.load()

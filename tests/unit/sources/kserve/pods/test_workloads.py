@@ -197,9 +197,12 @@ def headline(cluster):
     return describe_format.format_headline(found)
 
 
-def test_only_pods_with_a_failed_download_are_cached():
-    assert downloading({"state": {"running": {}}}) is None
-    assert downloading({**RETRYING, "state": {"terminated": {"exitCode": 0}}}) is None
+def test_only_a_failed_download_makes_a_pod_reconcile_its_component():
+    for status in (
+        {"state": {"running": {}}},
+        {**RETRYING, "state": {"terminated": {"exitCode": 0}}},
+    ):
+        assert "component" not in downloading(status)["metadata"]["labels"]
     assert "spec" not in downloading(RETRYING)
 
 

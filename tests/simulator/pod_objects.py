@@ -12,7 +12,7 @@ _KILLED = {"terminated": {"exitCode": 137, "reason": "OOMKilled"}}
 
 def build_pod(pods, **meta):
     digest = zlib.crc32(json.dumps(pods.template, sort_keys=True).encode())
-    meta["labels"] = {**labels_of(pods.template), "pod-template-hash": f"{digest:x}"}
+    meta["labels"] = {**labels_of(pods.template), "pod-template-hash": f"h{digest:x}"}
     return build("v1", "Pod", pods.name, pods.deployment.namespace, meta=meta)
 
 

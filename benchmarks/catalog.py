@@ -466,6 +466,9 @@ BENCHMARKS = (
         (
             ("peak_mib", "only rollouts, 1,000 services with plans: peak memory", "MiB", "< 200"),
             ("writes_at_rest", "only rollouts: writes at rest", "", "0"),
+            ("webhook_calls_at_rest", "only rollouts: webhook calls at rest", "", "0"),
+            ("abort_max_ms", "only rollouts: from an abort to the Route", "ms", "< 1000"),
+            ("failure_max_ms", "only rollouts: from a failure to the Route", "ms", "< 1000"),
             ("update_added_p50_ms", "only rollouts: added to an update, p50", "ms", "< 20"),
             ("update_cpu_ms", "only rollouts: CPU per update, both webhooks", "ms", ""),
         ),

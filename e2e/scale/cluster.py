@@ -22,7 +22,7 @@ from ingressctl.cluster.client.rest import APPLY_PATCH, MERGE_PATCH, RestClient,
 from ingressctl.core.kinds import Resource
 from ingressctl.core.status.conditions import get_status
 from ingressctl.core.store import serialization
-from ingressctl.reconcile.resources.kinds import BY_IDENTITY
+from ingressctl.reconcile.resources.kind_names import BY_IDENTITY
 from tests.apiserver import builders
 
 MAX_CONCURRENCY = 48

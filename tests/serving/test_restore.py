@@ -161,9 +161,10 @@ async def test_a_rollout_continues_where_it_was(cluster, plan, progress, split):
     await save(server).restore()
     since = server.objects.version
     async with cluster.run(CONFIG):
+        await reach(server, **progress, share=progress["weight"])
         await wait_for_split(server, split)
-        await reach(server, **progress)
-    assert all(found == split for found in list_splits(server, since))
+    # The canary has no share until its new pod is ready.
+    assert all(found in (split, {STABLE: 100}) for found in list_splits(server, since))
 
 
 @pytest.mark.slow

@@ -75,3 +75,8 @@ def test_an_entry_without_a_digest_stands_for_the_first_image():
     assert record.assume_digest("a.b", None) == "a.b@first"
     assert record.assume_digest("a.b", REJECTED) == "a.b@c"
     assert not record.add_result(REJECTED).accept("a.b").rejected
+
+
+def test_accepting_an_image_keeps_the_rejection_of_another_one_with_the_same_tag():
+    record = ModelRecord().add_result(REJECTED).accept("a.b@fixed")
+    assert record.find_rejection(HALF) == Rejection("a.b@c", 1, "wrong")

@@ -6,7 +6,7 @@ from ingressctl.api.kserve import rollouts
 from ingressctl.api.records import replace
 from ingressctl.reconcile.writes import rollout_writes
 from ingressctl.reconcile.writes.planner import WritePlan
-from tests.unit.reconcile.writes.plans import OWNER
+from tests.unit.reconcile.writes.plans import OWNER, READY, obj, step
 
 STORED = rollouts.Progress("blue", "Progressing", step=1, steps=2, weight=10)
 
@@ -55,3 +55,13 @@ def test_the_end_of_a_rollback_has_its_own_event():
     owner = {**OWNER, "status": rollouts.with_progress({}, replace(rejected, served=10))}
     (event,) = rollout_writes.add_progress(WritePlan(), owner, rejected).events
     assert (event.type, event.reason) == ("Warning", "RolloutRolledBack")
+
+
+@pytest.mark.parametrize(
+    ("is_written", "delay", "is_final"), [(False, 0, False), (True, 5, False), (True, 0, True)]
+)
+def test_a_share_is_final_once_its_route_is_written_and_propagated(is_written, delay, is_final):
+    routes = [obj("HTTPRoute", "iris")]
+    result = step(routes=routes, changed=() if is_written else routes, status=READY)
+    state = rollouts.RolloutState(None, STORED, {}, True, None, is_split_by_routes=True)
+    assert rollout_writes.wait_for_routes(state, result, delay).is_share_final == is_final

@@ -69,6 +69,13 @@ def test_a_rollback_waits_for_nothing(service, route):
     assert (service.settle(), service.state.share) == (ALONE, 0)
 
 
+@pytest.mark.parametrize(("observed", "is_final"), [(1, False), (2, True)])
+def test_a_share_is_not_final_until_knative_has_seen_the_route(service, observed, is_final):
+    service.put(API, *ROUTE, meta={"generation": 2}, status={"observedGeneration": observed})
+    service.reconcile()
+    assert service.state.is_share_final == is_final
+
+
 @pytest.mark.parametrize("is_written", [False, True])
 @pytest.mark.parametrize("plan", ["", "skip: INC-1"])
 def test_the_revision_of_an_earlier_edit_is_not_the_canary(service, is_written, plan):
@@ -190,6 +197,20 @@ def test_a_transformer_is_released_together_with_its_model():
     assert service.reconcile() == {"v2": 100, "t2": 100}
     service.commit(transformer="t3")
     assert service.settle() == {"v2": 100, "t3": 100}
+
+
+def test_a_rollback_does_not_hold_a_transformer_revision_with_the_same_model():
+    service = Service(predictor="v1", transformer="t1")
+    service.commit(predictor="v2")
+    service.settle()
+    service.store(**REJECTED)
+    spec = service.objects["Revision", "t1"]["spec"]
+    service.put(API, "Revision", "scaled", spec=spec, status={**READY, "actualReplicas": 1})
+    service.put(API, "Service", "iris-transformer", status={"latestCreatedRevisionName": "scaled"})
+    assert (service.settle(), service.state.progress.phase) == (
+        ALONE | {"scaled": 100},
+        "RolledBack",
+    )
 
 
 @pytest.mark.parametrize(("followers", "stable"), [({}, "v2"), ({"transformer": "t2"}, "v1")])

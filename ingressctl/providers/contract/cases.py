@@ -180,6 +180,12 @@ _MATCHES = (
         (_expect("/iris?raw=1", CANARY), _expect("/iris/v1", STABLE)),
     ),
     Case(
+        "exact path with a trailing slash",
+        ("exact-path",),
+        _select_canary(Match(PathMatch("exact", "/iris/"))),
+        (_expect("/iris/", CANARY), _expect("/iris", STABLE)),
+    ),
+    Case(
         "regex path",
         ("regex-path",),
         _select_canary(Match(_EXPLAIN)),

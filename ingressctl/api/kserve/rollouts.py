@@ -250,6 +250,8 @@ class RolloutState(msgspec.Struct, frozen=True):
     has_started: bool = False
     pod_crashes: Mapping[str, int] | None = None
     """The crashes of each of the canary's pods, or None if it is unknown which pods those are."""
+    interrupted_pods: frozenset[str] = frozenset()
+    """The pods whose new restarts are their node's, and so no failed checks."""
     is_stable_down: bool = False
     share: int | None = None
     """The canary's percentage in the routes, or None to take the weight for it."""

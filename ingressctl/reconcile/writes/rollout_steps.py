@@ -130,7 +130,8 @@ def _record_pods(state: RolloutState, now: datetime) -> Progress:
     if state.pod_crashes is None:
         return progress
     known = state.pod_crashes if progress.pod_crashes is None else progress.pod_crashes
-    new = sum(max(0, count - known.get(pod, 0)) for pod, count in state.pod_crashes.items())
+    crashed = state.pod_crashes.keys() - state.interrupted_pods
+    new = sum(max(0, state.pod_crashes[pod] - known.get(pod, 0)) for pod in crashed)
     progress = replace(progress, pod_crashes=state.pod_crashes)
     if not new:
         return progress

@@ -21,7 +21,7 @@ _METADATA = "name namespace uid resourceVersion creationTimestamp deletionTimest
 _LABELS = (names.SERVICE_LABEL, keys.SERVICE, keys.REVISION, "app", TEMPLATE_LABEL)
 _CONDITIONS = ("Ready", "PodScheduled", "DisruptionTarget")
 _CONTAINER_FIELDS = ("name", "ready", "restartCount", "state", "lastState")
-_NODE_FAILURES = ("Unknown", "ContainerStatusUnknown")
+_NODE_FAILURES = {"Unknown", "ContainerStatusUnknown"}
 """The reasons with which a container ends if its node restarts."""
 
 
@@ -31,13 +31,15 @@ class Health(Value, frozen=True):
     ready: frozenset[str]
     crashes: Mapping[str, int]
     """The count of each pod that has crashed."""
+    interrupted: frozenset[str]
+    """The pods whose count last rose because their node restarted, which is no fault of theirs."""
     unschedulable: str
     """The scheduler's message for a pod that fits no node, or ""."""
 
     @property
     def is_crashed(self) -> bool:
         """Whether a crash has left no pod ready."""
-        return bool(self.crashes) and not self.ready
+        return bool(self.crashes.keys() - self.interrupted) and not self.ready
 
     def merge_crashes(self, stored: Mapping[str, int]) -> dict[str, int]:
         """Return the counts to store. One can dip while the kubelet restarts the container."""
@@ -49,18 +51,21 @@ class Health(Value, frozen=True):
 
 def observe(pods: Iterable[Raw]) -> Health:
     """Summarize some pods."""
-    ready, crashes, unschedulable = set(), {}, ""
+    ready, crashes, interrupted, unschedulable = set(), {}, set(), ""
     for pod in filter(is_active, pods):
         name, status = ref_of(pod).name, get_mapping(pod, "status")
         if conditions.get_status(status, "Ready") == "True":
             ready.add(name)
-        containers = list_items(status, "containerStatuses")
+        containers = list(list_items(status, "containerStatuses"))
         if count := max((_count_crashes(item, status) for item in containers), default=0):
             crashes[name] = count
+        reasons = {end.get("reason") for end in map(_get_last_exit, containers) if end}
+        if reasons and reasons <= _NODE_FAILURES:
+            interrupted.add(name)
         scheduled = conditions.get_condition(status, "PodScheduled")
         if scheduled.get("status") == "False":
             unschedulable = scheduled.get("message") or "Unschedulable"
-    return Health(frozenset(ready), crashes, unschedulable)
+    return Health(frozenset(ready), crashes, frozenset(interrupted), unschedulable)
 
 
 def is_active(pod: Raw) -> bool:
@@ -72,12 +77,15 @@ def is_active(pod: Raw) -> bool:
 
 def _count_crashes(container: Raw, pod_status: Raw) -> int:
     """Count the restarts, and the failure that the kubelet has yet to count as one."""
-    state, last = get_mapping(container, "state"), get_mapping(container, "lastState", "terminated")
-    ended = get_mapping(state, "terminated") or last
-    if ended.get("reason") in _NODE_FAILURES:
-        return 0
+    state, ended = get_mapping(container, "state"), _get_last_exit(container)
     is_down = _has_lost_readiness(container, pod_status) if "running" in state else bool(ended)
     return int(container.get("restartCount") or 0) + (is_down and not container.get("ready"))
+
+
+def _get_last_exit(container: Raw) -> Raw:
+    return get_mapping(container, "state", "terminated") or get_mapping(
+        container, "lastState", "terminated"
+    )
 
 
 def _has_lost_readiness(container: Raw, pod_status: Raw) -> bool:

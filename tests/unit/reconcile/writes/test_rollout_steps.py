@@ -145,6 +145,11 @@ def test_only_the_canarys_own_delay_times_out(reason):
     assert (progress.phase, second, progress.unstarted_spec) == expected
 
 
+def test_restarts_of_the_node_are_recorded_but_fail_no_check():
+    progress, _ = run_outages(STEPS, (1, 2, 3), 0, interrupted_pods=frozenset("a"))
+    assert (progress.phase, progress.crashes, progress.pod_crashes) == ("Succeeded", 0, {"a": 3})
+
+
 def test_crashes_before_the_first_ready_pod_do_not_judge_the_model():
     progress, _ = run_outages(STEPS, (1, 2, 3), 600, has_started=False)
     assert (progress.phase, progress.unstarted_spec, progress.started) == ("RolledBack", "spec", "")

@@ -92,6 +92,7 @@ def _observe_deployment(
         wait,
         has_started=has_started,
         pod_crashes=None if pods is None else health.merge_crashes(progress.pod_crashes or {}),
+        interrupted_pods=health.interrupted,
         is_stable_down=not progress.is_accepted and _is_down(scope, stable),
         share=max(weights, default=0),
         is_split_by_routes=True,

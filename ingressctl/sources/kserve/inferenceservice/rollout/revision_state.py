@@ -99,6 +99,7 @@ def add_health(
         state,
         has_started=canary.has_started(progress),
         pod_crashes=canary.pods.merge_crashes(progress.pod_crashes or {}),
+        interrupted_pods=canary.pods.interrupted,
         is_stable_down=bool(stable.name) and stable.is_down and not progress.is_accepted,
     )
     if not canary.can_serve(progress):

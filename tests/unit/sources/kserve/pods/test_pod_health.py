@@ -37,7 +37,7 @@ def observe(pod):
         pytest.param(build_pod(RESTARTED, 1, KILLED), 1, True, id="loading again"),
         pytest.param(build_pod(RESTARTED, 1, KILLED, ready=True), 1, False, id="recovered"),
         pytest.param(build_pod({"waiting": {}}, 1, KILLED), 2, True, id="backing off"),
-        pytest.param(build_pod(RESTARTED, 1, REBOOTED), 0, False, id="node restarted"),
+        pytest.param(build_pod(RESTARTED, 1, REBOOTED), 1, False, id="node restarted"),
     ],
 )
 def test_each_crash_counts_once(pod, crashes, is_crashed):

@@ -23,8 +23,8 @@ from e2e.bed import helm
 from e2e.bed.bed import Bed
 from e2e.controllers import Controller
 from e2e.scale import cluster, processes
-from ingressctl.api.knative import keys, route_pins
-from ingressctl.api.kserve import rollout_holds, rollouts
+from ingressctl.api.knative import keys
+from ingressctl.api.kserve import rollout_holds, rollouts, route_pins
 from ingressctl.api.refs import Raw, ref_of
 from ingressctl.cluster.client.rest import MERGE_PATCH, RestClient
 

@@ -1,0 +1,187 @@
+"""The real Knative follows a pinned Route, and no loss of a pin releases a model.
+
+The rollouts-only chart runs in pods, with its own roles, webhooks and hook. KServe is not needed.
+"""
+
+import itertools
+import re
+import time
+from concurrent.futures import ThreadPoolExecutor
+
+import pytest
+
+from e2e.addons import knative, manifests
+from e2e.bed import bed as beds
+from e2e.bed import prerequisites, releases
+from e2e.history.kserve_cluster import INSTALL_ROLLOUTS
+from e2e.history.kserve_rollouts import START_CONTROLLER, STOP_CONTROLLER
+from e2e.knative import client, network_layers
+from e2e.knative.client import NAMESPACE
+from e2e.knative.planned_service import PlannedService
+from e2e.pods.images import table
+from e2e.terminal import Terminal
+from ingressctl.api.kserve import rollout_holds, route_pins
+from tests.apiserver import builders
+
+pytestmark = pytest.mark.full
+
+PARTS = (beds.CRDS, beds.CONTROLLERS)
+ROUTE = "routes.serving.knative.dev"
+REST_SECONDS = 10
+NUMBERS = itertools.count(1)
+
+
+@pytest.fixture(scope="module")
+def released():
+    try:
+        return releases.ensure_checkout(releases.LAST_WITHOUT_PINS)
+    except prerequisites.UnavailableError as error:
+        if prerequisites.is_failure():
+            raise
+        pytest.skip(str(error))
+
+
+@pytest.fixture(scope="module")
+def images(released):
+    return {"ingressctl:released": table.build_ingressctl_command(released)}
+
+
+@pytest.fixture(scope="module")
+def shell(bed, pods):
+    layer = network_layers.ENVOY
+    knative.install(bed, layer.knative_config, client.FAST_SCALE_TO_ZERO, knative.LONG_LEASES)
+    layer.install(bed, {"replicas": 1})
+    manifests.apply(bed, [builders.config()])
+    return Terminal(bed)
+
+
+@pytest.fixture
+def service(bed, shell):
+    """Provide a service whose version `two` has half of the traffic."""
+    shell.run(INSTALL_ROLLOUTS)
+    name = f"iris-{next(NUMBERS)}"
+    service = PlannedService(bed, manifests.LOAD_BALANCER, name)
+    service.commit("one")
+    client.wait_until("the pin", lambda: rollout_holds.get_pinned(service.read(), "predictor"))
+    service.set_status(latestRolledoutRevision=f"{service.predictor}-00001")
+    start_canary(service, "two", stable="one")
+    yield service
+    bed.kubectl("delete", f"isvc/{name}", f"ksvc/{service.predictor}", "-n", NAMESPACE)
+
+
+def start_canary(service, version, *, stable):
+    service.commit(version)
+    service.wait_for("Serving", 50)
+    service.wait_for_versions(stable, version)
+    service.reconcile()
+
+
+def promote(shell, service):
+    shell.run(f"ingressctl canary {service.name} promote -n {NAMESPACE}")
+    service.wait_for("Succeeded", 100)
+    service.wait_for_versions("two")
+
+
+def count_requests(bed):
+    """Return the API server's counts of webhook calls, and of writes to the serving APIs."""
+    calls = r"apiserver_admission_webhook_request_total\{.*ingressctl"
+    writes = r'apiserver_request_total\{.*group="serving\..*verb="(?:APPLY|PATCH|POST|PUT)"'
+    return re.findall(f"^(?:{calls}|{writes}).*", bed.kubectl("get", "--raw=/metrics"), re.M)
+
+
+def run_beside_kserve(shell, service, script):
+    with ThreadPoolExecutor() as executor:
+        running = executor.submit(shell.run, script)
+        while not running.done():
+            service.reconcile()
+            time.sleep(1)
+    return running.result()
+
+
+def check_released(bed, service):
+    def is_released():
+        route = client.get(bed, ROUTE, service.predictor)
+        has_latest = any(item["latestRevision"] for item in route_pins.list_targets(route))
+        return has_latest and client.is_ready(route) and not route_pins.get_stable(route)
+
+    client.wait_until("KServe's traffic", is_released)
+    assert "route-pins" not in bed.kubectl("get", "mutatingwebhookconfigurations")
+
+
+def test_an_aborted_model_stays_out_of_a_recreated_route(bed, shell, service):
+    shell.run(f"ingressctl canary {service.name} abort -n {NAMESPACE}")
+    assert service.sample() == {"one"}
+    client.wait_for_zero_pods(bed, f"{service.predictor}-00002")
+
+    bed.kubectl("delete", ROUTE, service.predictor, "-n", NAMESPACE)
+    bed.kubectl("wait", ROUTE, service.predictor, "-n", NAMESPACE, "--for=create")
+    client.wait_until(
+        "the Route", lambda: client.is_ready(client.get(bed, ROUTE, service.predictor))
+    )
+    service.wait_for_versions("one", never="two")
+    assert client.get(bed, ROUTE, service.predictor)["metadata"]["generation"] == 1
+
+
+def test_a_pin_at_rest_causes_no_write_and_no_webhook_call(bed, shell, service):
+    promote(shell, service)
+    client.wait_for_zero_pods(bed, f"{service.predictor}-00001")
+    assert client.is_ready(client.get(bed, "ksvc", service.predictor))
+    time.sleep(REST_SECONDS)  # Knative has yet to record that the pod has gone
+    before = count_requests(bed)
+    assert any("route-pins" in line for line in before)
+    time.sleep(REST_SECONDS)
+    assert count_requests(bed) == before
+
+
+def test_a_dead_canary_loses_its_share_and_blocks_no_successor(service):
+    service.kill_canary("two")
+    service.wait_for("RolledBack", 0)
+    assert service.sample() == {"one"}
+    start_canary(service, "three", stable="one")
+
+
+def test_without_the_webhook_a_pin_holds_and_other_routes_work(bed, shell, service):
+    shell.run(STOP_CONTROLLER)
+    # An edit of the runtime reaches the Knative Service without any webhook of ingressctl's.
+    path = "/spec/template/spec/containers/0/env/0/value"
+    patch = f'[{{"op": "replace", "path": "{path}", "value": "unchecked"}}]'
+    bed.kubectl("patch", "ksvc", service.predictor, "-n", NAMESPACE, "--type=json", "-p", patch)
+    client.deploy(bed, client.build_service("unplanned", "one"))
+    latest = f"{service.predictor}-00003"
+    client.wait_until(latest, lambda: client.is_ready(client.get(bed, "revision", latest)))
+    assert service.sample() == {"one", "two"}
+    bed.kubectl("delete", "ksvc", "unplanned", "-n", NAMESPACE)
+    shell.run(START_CONTROLLER)
+
+
+def test_an_uninstall_leaves_all_traffic_on_the_last_accepted_model(bed, shell, service):
+    promote(shell, service)
+    start_canary(service, "three", stable="two")
+    run_beside_kserve(shell, service, "helm uninstall ingressctl -n rollouts")
+    check_released(bed, service)
+    assert service.sample() == {"two"}
+
+    shell.run(INSTALL_ROLLOUTS)
+    service.wait_for_versions("two", "three", never="one")
+
+
+def test_the_release_without_pins_takes_over_a_rollout(bed, shell, service, released):
+    promote(shell, service)
+    start_canary(service, "three", stable="two")
+    # Like a rollback, this runs no hook.
+    downgrade = f"cd {released}; {INSTALL_ROLLOUTS.strip()} --set image.tag=released 2>&1"
+    assert "run release-rollouts" in run_beside_kserve(shell, service, downgrade)
+
+    def is_reported():
+        service.reconcile()
+        return "IC7219" in {item["code"] for item in shell.check()}
+
+    client.wait_until("the finding", is_reported)
+    assert service.sample() == {"two", "three"}
+
+    output = run_beside_kserve(shell, service, "ingressctl release-rollouts")
+    assert f"released InferenceService {NAMESPACE}/{service.name}" in output
+    check_released(bed, service)
+    client.wait_until("the step", lambda: rollout_holds.get_percent(service.read(), "predictor"))
+    service.reconcile()
+    service.wait_for_versions("two", "three", never="one")

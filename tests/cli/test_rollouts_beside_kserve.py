@@ -310,6 +310,16 @@ def test_wait_does_not_take_the_result_of_an_earlier_edit(tmp_path, state):
     assert (result.code, "will not be" in result.err) == (3, False), result.err
 
 
+@pytest.mark.parametrize("key", [rollouts.PLAN_ANNOTATION, "autoscaling.knative.dev/min-scale"])
+def test_wait_needs_kserve_to_apply_an_edit_that_keeps_the_model(tmp_path, key):
+    objects, _ = load("rest", *ROLLOUTS)
+    for obj in objects:
+        if ref_of(obj).group_kind == ("serving.knative.dev", "Service"):
+            obj["spec"]["template"]["metadata"]["annotations"][key] = "0"
+    result = wait(tmp_path, objects)
+    assert (result.code, "has not applied" in result.err) == (3, True), result.err
+
+
 def query(tmp_path, objects, *words):
     dump = write(tmp_path / "dump.yaml", *objects)
     return run(*words, "--against", dump, "-n", SERVICE.namespace)

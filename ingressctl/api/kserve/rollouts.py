@@ -77,6 +77,8 @@ class Observed(msgspec.Struct, frozen=True, omit_defaults=True, rename="camel"):
     pins: Mapping[str, Pin] = {}
     has_hold: bool = False
     """Whether the spec still has a `canaryTrafficPercent` that ingressctl has set."""
+    is_quota_full: bool = False
+    """Whether a quota keeps KServe from reporting Ready. Clearing this ends KServe's backoff."""
     keeps_prev: bool = False
     """Whether the tag `prev` had a host before the Route was pinned."""
 

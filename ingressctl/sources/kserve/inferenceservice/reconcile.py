@@ -135,7 +135,7 @@ def _run_phases(scope: ServiceScope, now: datetime) -> Outcome:
 
     if not rollouts.has_plan_or_state(scope.service.raw):
         return build(scope)
-    return _reconcile_rollout(scope, build)
+    return _reconcile_rollout(replace(scope, now=now), build)
 
 
 def should_skip_update(

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
+from datetime import datetime
 from typing import Any
 
 from ingressctl.api.kserve.configmaps import IngressConfig
@@ -27,6 +28,8 @@ class ServiceScope(Value, frozen=True):
     mode: str
     draft: StatusDraft
     reader: Reader
+    now: datetime | None = None
+    """The time of the reconcile, for a rollout. Admission and checks have none."""
 
     @property
     def is_standard(self) -> bool:

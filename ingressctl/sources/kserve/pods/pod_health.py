@@ -6,9 +6,11 @@ A Deployment's or Revision's conditions lag behind its pods, and do not show an 
 from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Mapping
+from datetime import datetime
 
 from ingressctl.api.formats.mappings import get_mapping, get_text, list_items
 from ingressctl.api.formats.merge_patch import apply_merge_patch
+from ingressctl.api.formats.timestamps import parse_timestamp
 from ingressctl.api.knative import keys
 from ingressctl.api.refs import Raw, is_terminating, labels_of, ref_of
 from ingressctl.core.status import conditions
@@ -73,6 +75,14 @@ def is_active(pod: Raw) -> bool:
     status = get_mapping(pod, "status")
     is_evicted = conditions.get_status(status, "DisruptionTarget") == "True"
     return not (is_terminating(pod) or is_evicted or status.get("phase") in ("Failed", "Succeeded"))
+
+
+def find_last_restart(pod: Raw) -> datetime | None:
+    """Return when a running container of the pod was last restarted."""
+    containers = list_items(pod.get("status"), "containerStatuses")
+    restarted = (item for item in containers if item.get("restartCount"))
+    starts = (get_text(item, "state", "running", "startedAt") for item in restarted)
+    return parse_timestamp(max(starts, default=""))
 
 
 def _count_crashes(container: Raw, pod_status: Raw) -> int:

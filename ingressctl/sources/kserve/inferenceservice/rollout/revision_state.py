@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
-from ingressctl.api.formats.mappings import get_mapping
+from collections.abc import Iterable
+
+from ingressctl.api.formats.mappings import get_mapping, list_items
 from ingressctl.api.knative import keys
 from ingressctl.api.kserve.rollout_waits import Reason, Wait
 from ingressctl.api.kserve.rollouts import Progress, RolloutState
 from ingressctl.api.records import replace
-from ingressctl.api.refs import Raw, annotations_of, is_terminating, labels_of
+from ingressctl.api.refs import Raw, annotations_of, is_terminating, labels_of, ref_of
 from ingressctl.api.traffic import FULL_PERCENT
 from ingressctl.core.kinds import KNATIVE_REVISION, POD
 from ingressctl.core.status import conditions
@@ -21,6 +23,9 @@ CREATING = Wait(Reason.KNATIVE, "Knative to create the latest revision")
 STARTING = Wait(Reason.STARTING, "the latest revision to become ready")
 
 _MIN_SCALE = "autoscaling.knative.dev/min-scale"
+_DEFAULT_PROBE_SECONDS, _DEFAULT_PROBE_FAILURES = 10, 3
+_REPORT_SECONDS = 5
+"""The time that the kubelet gets to report a failed probe."""
 
 
 class Revision(Value, frozen=True):
@@ -30,6 +35,8 @@ class Revision(Value, frozen=True):
     raw: Raw
     pods: Health
     has_ready_pod: bool
+    may_be_loading: bool = False
+    """Whether each ready pod has restarted too recently for its readiness to be true."""
 
     @property
     def model(self) -> str:
@@ -62,7 +69,7 @@ class Revision(Value, frozen=True):
         """Whether it has a ready pod, or may scale to zero and is not known to fail."""
         scales_to_zero = annotations_of(self.raw).get(_MIN_SCALE, "0") == "0"
         can_start = scales_to_zero and not (self.pods.is_crashed or self.pods.unschedulable)
-        return self.is_routable and (self.has_ready_pod or can_start)
+        return self.is_routable and (self.has_ready_pod or can_start) and not self.may_be_loading
 
     @property
     def is_down(self) -> bool:
@@ -87,7 +94,30 @@ def read(scope: ServiceScope, name: str) -> Revision:
     health = pod_health.observe(pods)
     # A command may not have read the pods.
     ready = health.ready if pods else get_mapping(raw, "status").get("actualReplicas")
-    return Revision(name, raw, health, bool(ready))
+    ready_pods = (pod for pod in pods if ref_of(pod).name in health.ready)
+    return Revision(name, raw, health, bool(ready), _may_be_loading(scope, raw, ready_pods))
+
+
+def _may_be_loading(scope: ServiceScope, revision: Raw, pods: Iterable[Raw]) -> bool:
+    """Knative gives the readiness probe to the queue-proxy, which does not restart with the model.
+
+    So the pod is Ready as soon as the model's container runs again, until that probe has failed.
+    """
+    restarts = list(map(pod_health.find_last_restart, pods))
+    if not (scope.now and restarts and all(restarts)):
+        return False
+    containers = list_items(revision.get("spec"), "containers")
+    seconds = max(map(_get_probe_seconds, containers), default=0) + _REPORT_SECONDS
+    remaining = seconds - (scope.now - min(filter(None, restarts))).total_seconds()
+    if remaining > 0:
+        scope.reader.requeue_after(remaining)
+    return remaining > 0
+
+
+def _get_probe_seconds(container: Raw) -> int:
+    probe = get_mapping(container, "readinessProbe")
+    period = probe.get("periodSeconds") or _DEFAULT_PROBE_SECONDS
+    return int(period * (probe.get("failureThreshold") or _DEFAULT_PROBE_FAILURES))
 
 
 def add_health(

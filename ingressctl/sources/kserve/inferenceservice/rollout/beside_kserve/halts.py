@@ -14,6 +14,7 @@ from ingressctl.api.refs import Raw, ref_of
 from ingressctl.core.drift import managed_fields
 from ingressctl.core.kinds import RESOURCE_QUOTA
 from ingressctl.core.results.outcome import Finding
+from ingressctl.core.status import conditions
 from ingressctl.finding_codes import codes
 from ingressctl.sources.kserve.inferenceservice.rollout import revision_state
 from ingressctl.sources.kserve.inferenceservice.rollout.beside_kserve.revisions import Component
@@ -42,6 +43,15 @@ def wait_for_revision(scope: ServiceScope, component: Component) -> Wait:
     return Wait(
         Reason.KSERVE, f"{subject}, which needs room for one more pod in {quota}; raise that quota"
     )
+
+
+def is_status_blocked(scope: ServiceScope, component: Component) -> bool:
+    """Return whether the service is not Ready while KServe cannot reconcile it for lack of room.
+
+    Each write of the progress makes KServe fail once more, and so doubles its delay.
+    """
+    is_ready = conditions.get_status(scope.service.status, "Ready") == "True"
+    return not is_ready and any(_list_full_quotas(scope, component.service))
 
 
 def _list_full_quotas(scope: ServiceScope, service: Raw) -> Iterator[str]:

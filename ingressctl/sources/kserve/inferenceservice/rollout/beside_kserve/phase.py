@@ -65,7 +65,7 @@ def reconcile(obj: Raw, outcome: Outcome, reader: Reader, now: datetime) -> Outc
             outcome if outcome.errors else acceptance.warn(outcome, "RolloutPlanIgnored", finding)
         )
     plan = rollout_plans.parse(scope.service.annotations[rollouts.PLAN_ANNOTATION])
-    return _roll_out(scope, plan, outcome, now)
+    return _roll_out(replace(scope, now=now), plan, outcome, now)
 
 
 def _roll_out(scope: ServiceScope, plan: Plan, outcome: Outcome, now: datetime) -> Outcome:
@@ -94,6 +94,7 @@ def _roll_out(scope: ServiceScope, plan: Plan, outcome: Outcome, now: datetime) 
         state = replace(state, wait=state.wait._replace(subject=subject))
         outcome = acceptance.warn(outcome, "RolloutHalted", halt)
         observed = replace(observed, is_halted=True)
+    observed = replace(observed, is_quota_full=halts.is_status_blocked(scope, canary))
     pins = {item.name: replace(item.pin, is_waiting=item.has_new_model) for item in followers}
     progress = replace(progress, kserve=replace(observed, pins={canary.name: canary.pin, **pins}))
 

@@ -1,9 +1,13 @@
 """The Route that the controller writes beside KServe, in each state of a rollout."""
 
+from datetime import timedelta
+
 import pytest
 
+from ingressctl.api.formats.timestamps import format_timestamp
 from ingressctl.api.kserve import rollout_holds, rollouts, route_pins
 from ingressctl.api.records import replace
+from tests.unit.sources.kserve.inferenceservice.builders import NOW
 from tests.unit.sources.kserve.inferenceservice.rollout.knative_objects import (
     API,
     CRASHED,
@@ -58,6 +62,22 @@ def test_a_canary_has_its_share_only_while_it_can_serve(
     assert (get_reason(service), service.state.share) == (reason, 50)
     assert service.state.is_updated == (reason is None)
     assert service.settle() == (STANDBY if reason else HALVES)
+
+
+@pytest.mark.parametrize(("seconds", "shares"), [(1, ALONE), (34, ALONE), (36, HALVES)])
+def test_a_restarted_pod_is_trusted_once_its_probe_could_have_failed(service, seconds, shares):
+    running = {"startedAt": format_timestamp(NOW - timedelta(seconds=seconds))}
+    server = {"ready": True, "restartCount": 1, "state": {"running": running}}
+    service.set_health("v2", "True", {**READY, "containerStatuses": [server]})
+    assert service.reconcile() == shares
+
+
+def test_room_in_the_quota_causes_a_write_that_wakes_kserve(service):
+    for used in "21":
+        before, status = service.obj["status"], {"hard": {"pods": "2"}, "used": {"pods": used}}
+        service.put("v1", "ResourceQuota", "gpus", status=status)
+        service.reconcile()
+        assert service.obj["status"] != before
 
 
 @pytest.mark.parametrize("route", ["True", "Unknown", "False"])

@@ -2,11 +2,12 @@
 
 VERSION is reported in each echo, STATUS is that of every response, and CRASH makes it exit at once.
 A request waits for the seconds in its Delay header. On SIGTERM it finishes the requests that it has
-accepted.
+accepted. With CRASH_AFTER=N, it exits in its Nth POST.
 """
 
 from __future__ import annotations
 
+import itertools
 import json
 import os
 import signal
@@ -23,6 +24,7 @@ class Handler(BaseHTTPRequestHandler):
     protocol_version = "HTTP/1.1"
     disable_nagle_algorithm = True
     timeout = 5
+    posts = itertools.count(1)
 
     def do_GET(self) -> None:
         """Respond as Knative's helloworld sample does."""
@@ -30,6 +32,8 @@ class Handler(BaseHTTPRequestHandler):
 
     def do_POST(self) -> None:
         """Respond with the request and this pod's identity."""
+        if next(self.posts) == int(os.environ.get("CRASH_AFTER", "0")):
+            os._exit(1)
         body = self.rfile.read(int(self.headers.get("Content-Length", 0))).decode()
         time.sleep(float(self.headers.get("Delay", 0)))
         request = {"host": self.headers["Host"], "path": self.path, "body": body}

@@ -7,7 +7,7 @@ import pytest
 from e2e import charts, comparison_gate, terminal
 from e2e.addons import chart, manifests
 from e2e.bed import poll
-from e2e.node import workloads
+from e2e.node import crashing_canary, workloads
 from e2e.node.images import catalog
 from e2e.terminal import SCALE_TO_ZERO, Terminal
 
@@ -94,6 +94,11 @@ def test_only_a_canary_with_the_right_answers_gets_traffic(node, shell, mode):
 
 def test_no_container_restarted(node, shell):
     workloads.check_pods(node)
+
+
+@pytest.mark.parametrize("mode", [pytest.param("Standard", marks=pytest.mark.full), "Knative"])
+def test_a_canary_that_crashes_under_load_is_rolled_back(node, shell, mode):
+    crashing_canary.Rollout(node, shell, mode).check()
 
 
 def test_another_release_cannot_replace_the_config_maps(shell):

@@ -252,7 +252,10 @@ def _evaluate_traffic(
     for share in shares:
         if share.desired and share.state.is_unready and not is_excused:
             cause = RootCause(ref, f"{share.variant} is not ready", share.state.text)
-            return WaitStatus(False, cause, share.state.reason in TERMINAL_REASONS)
+            is_terminal = share.state.reason in TERMINAL_REASONS
+            # The controller reads the pods, while a revision's conditions lag behind them.
+            is_explained = bool(progress and progress.kserve and progress.wait) and not is_terminal
+            return WaitStatus(False, plan if is_explained else cause, is_terminal)
     if progress and progress.phase != "Succeeded":
         return WaitStatus(False, plan)
     pending = rollout_state.list_pending(description.node, shares, description.step)

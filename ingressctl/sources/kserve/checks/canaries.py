@@ -19,7 +19,7 @@ from ingressctl.api.refs import Raw, Ref, uid_of
 from ingressctl.api.switches import Switch
 from ingressctl.api.traffic import FULL_PERCENT
 from ingressctl.core import remedies
-from ingressctl.core.kinds import KNATIVE_SERVICE
+from ingressctl.core.kinds import KNATIVE_ROUTE, KNATIVE_SERVICE
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.status import conditions
 from ingressctl.finding_codes import codes
@@ -143,6 +143,8 @@ def _report_traffic_change(
     resolved = [(name or latest, percent) for name, percent in _list_active_targets(new)]
     if progress and progress.kserve and resolved == _list_active_targets(old):
         return  # a pin names the latest revision
+    if progress and progress.kserve:  # no field of the manifest sets this split
+        ref, path = Ref(*KNATIVE_ROUTE, ref.namespace, ref.name), f"spec.{component}"
     yield Finding.of(
         codes.KNATIVE_SPLIT_CHANGES,
         service.ref,

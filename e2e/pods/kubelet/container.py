@@ -50,6 +50,7 @@ class Container(ContainerState):
             await asyncio.sleep(backoff)
             backoff = min(backoff * 2, MAX_BACKOFF)
             self.restarts += 1
+            self.set_waiting("ContainerCreating")
 
     async def stop(self, grace: float) -> None:
         """Run the preStop hook, send SIGTERM, then SIGKILL after the grace period."""

@@ -18,6 +18,8 @@ from ingressctl.core.values import Value
 from ingressctl.sources.kserve.pods import download_failures, names
 
 TEMPLATE_LABEL = "pod-template-hash"
+REPORT_SECONDS = 5
+"""The time that the kubelet gets to report a change of a container."""
 
 _METADATA = "name namespace uid resourceVersion creationTimestamp deletionTimestamp".split()
 _LABELS = (names.SERVICE_LABEL, keys.SERVICE, keys.REVISION, "app", TEMPLATE_LABEL)
@@ -87,9 +89,13 @@ def find_last_restart(pod: Raw) -> datetime | None:
 
 def _count_crashes(container: Raw, pod_status: Raw) -> int:
     """Count the restarts, and the failure that the kubelet has yet to count as one."""
-    state, ended = get_mapping(container, "state"), _get_last_exit(container)
-    is_down = _has_lost_readiness(container, pod_status) if "running" in state else bool(ended)
-    return int(container.get("restartCount") or 0) + (is_down and not container.get("ready"))
+    state = get_mapping(container, "state")
+    # A container that waits for any other reason is being restarted, and may be counted already.
+    is_down = "terminated" in state or get_text(state, "waiting", "reason") == "CrashLoopBackOff"
+    count = int(container.get("restartCount") or 0) + (
+        is_down or _has_lost_readiness(container, pod_status)
+    )
+    return max(count, int(bool(_get_last_exit(container))))
 
 
 def _get_last_exit(container: Raw) -> Raw:
@@ -101,8 +107,12 @@ def _get_last_exit(container: Raw) -> Raw:
 def _has_lost_readiness(container: Raw, pod_status: Raw) -> bool:
     """A server that hangs fails its probes without exiting."""
     ready = conditions.get_condition(pod_status, "Ready")
-    started = get_text(container, "state", "running", "startedAt")
-    return ready.get("status") == "False" and "" < started < get_text(ready, "lastTransitionTime")
+    if container.get("ready") or ready.get("status") != "False":
+        return False
+    started = parse_timestamp(get_text(container, "state", "running", "startedAt"))
+    lost = parse_timestamp(ready.get("lastTransitionTime"))
+    # The kubelet can restart a container before it reports the crash.
+    return bool(started and lost and (lost - started).total_seconds() > REPORT_SECONDS)
 
 
 def trim_pod(pod: Raw) -> Raw | None:

@@ -24,8 +24,6 @@ STARTING = Wait(Reason.STARTING, "the latest revision to become ready")
 
 _MIN_SCALE = "autoscaling.knative.dev/min-scale"
 _DEFAULT_PROBE_SECONDS, _DEFAULT_PROBE_FAILURES = 10, 3
-_REPORT_SECONDS = 5
-"""The time that the kubelet gets to report a failed probe."""
 
 
 class Revision(Value, frozen=True):
@@ -107,7 +105,7 @@ def _may_be_loading(scope: ServiceScope, revision: Raw, pods: Iterable[Raw]) -> 
     if not (scope.now and restarts and all(restarts)):
         return False
     containers = list_items(revision.get("spec"), "containers")
-    seconds = max(map(_get_probe_seconds, containers), default=0) + _REPORT_SECONDS
+    seconds = max(map(_get_probe_seconds, containers), default=0) + pod_health.REPORT_SECONDS
     remaining = seconds - (scope.now - min(filter(None, restarts))).total_seconds()
     if remaining > 0:
         scope.reader.requeue_after(remaining)

@@ -36,7 +36,19 @@ def observe(pod):
         pytest.param(build_pod(KILLED), 1, True, id="killed"),
         pytest.param(build_pod(RESTARTED, 1, KILLED), 1, True, id="loading again"),
         pytest.param(build_pod(RESTARTED, 1, KILLED, ready=True), 1, False, id="recovered"),
-        pytest.param(build_pod({"waiting": {}}, 1, KILLED), 2, True, id="backing off"),
+        pytest.param(
+            build_pod({"waiting": {"reason": "CrashLoopBackOff"}}, 1, KILLED),
+            2,
+            True,
+            id="backing off",
+        ),
+        pytest.param(build_pod({"waiting": {}}, 1, KILLED), 1, True, id="restarting"),
+        pytest.param(
+            build_pod(RESTARTED, 1, KILLED, since="2030-01-01T00:01:01Z"),
+            1,
+            True,
+            id="reported late",
+        ),
         pytest.param(build_pod(RESTARTED, 1, REBOOTED), 1, False, id="node restarted"),
     ],
 )

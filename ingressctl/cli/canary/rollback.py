@@ -14,7 +14,7 @@ from ingressctl.cli.output.console import Printer
 from ingressctl.core.snapshot import Snapshot
 from ingressctl.core.source.canary_edits import Edit
 from ingressctl.plan.describe import rollout_state
-from ingressctl.sources.kserve.inferenceservice.rollout import served_state
+from ingressctl.sources import registry
 
 DEFAULT_TIMEOUT_SECONDS = 60.0
 
@@ -41,10 +41,12 @@ def wait(
 
 
 def _list_pending(target: Target, edit: Edit, snapshot: Snapshot) -> Iterator[str]:
+    served, reader = (
+        registry.BY_KIND[target.ref.group_kind].commands.served_rollouts,
+        target.context.read(snapshot),
+    )
     for component, revision in edit.stable_revisions.items():
-        if not served_state.has_all_traffic(
-            edit.obj, component, revision, target.context.read(snapshot)
-        ):
+        if not (served and served.has_all_traffic(edit.obj, component, revision, reader)):
             yield f"Knative does not route all traffic to {revision}"
     if edit.stable_revisions:
         return

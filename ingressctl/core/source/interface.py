@@ -9,6 +9,7 @@ from typing import NamedTuple, Protocol
 import msgspec
 
 from ingressctl.api.admission import Admitted, FieldError
+from ingressctl.api.kserve.rollouts import Progress
 from ingressctl.api.records import Record
 from ingressctl.api.refs import Kind, Raw
 from ingressctl.core.access.protection import FindProtection
@@ -186,6 +187,17 @@ class RolloutPrediction(Record, kw_only=True):
     """Returns the object as the other controller finds it after the predicted writes."""
 
 
+class ServedRollouts(Record, kw_only=True):
+    """What Knative's objects show of a rollout. Each function first takes the planned object."""
+
+    read_service: Callable[[Raw, str, Reader], Raw]
+    """Returns a component's Knative Service, with the traffic that applies."""
+    update: Callable[[Raw, Progress, Reader], Progress]
+    """Returns the progress with the share that is served."""
+    has_all_traffic: Callable[[Raw, str, str, Reader], bool]
+    """Returns whether a component routes only to the given revision."""
+
+
 class StockServer(Record):
     """A known model server. `model` is "" if the spec does not determine its model's name."""
 
@@ -209,6 +221,9 @@ class Commands(Record, kw_only=True):
     edit_canaries: canary_edits.EditCanaries | None = None
     """Computes the edits of `ingressctl canary`."""
     predict_rollouts: RolloutPrediction | None = None
+    served_rollouts: ServedRollouts | None = None
+    is_unexposed: Callable[[Raw, Reader], bool] | None = None
+    """Returns whether the object gets no public route in Standard mode."""
 
 
 class Source(Record, kw_only=True):

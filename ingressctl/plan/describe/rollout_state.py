@@ -18,19 +18,21 @@ from ingressctl.plan.describe import ready_state, update_failures
 from ingressctl.plan.describe.owner_chain import OwnerNode
 from ingressctl.plan.describe.traffic_splits import Share
 from ingressctl.reconcile.pipeline import ReconcileResult
-from ingressctl.sources.kserve.inferenceservice.rollout import served_state
+from ingressctl.sources import registry
 
 _UNSEEN = "waiting for the controller to see the latest edit"
 
 
 def get_progress(obj: Raw, result: ReconcileResult | None, reader: Reader) -> Progress | None:
     """Return the progress of the current spec. The stored one may be for an earlier model."""
-    if rollouts.PLAN_ANNOTATION not in annotations_of(obj):
+    source = registry.find_source(obj)
+    served = source.commands.served_rollouts if source else None
+    if served is None or rollouts.PLAN_ANNOTATION not in annotations_of(obj):
         return None
     stored = rollouts.read_progress(obj)
     progress = (rollouts.read_progress({"status": result.status}) if result else None) or stored
     if stored and stored.kserve:  # only the controller follows KServe's revisions
-        service = served_state.read_service(obj, stored.canary, reader)
+        service = served.read_service(obj, stored.canary, reader)
         latest = get_text(service, "status", "latestCreatedRevisionName")
         has_same_revision = stored.kserve.revision in ("", latest) or not latest
         if not (has_same_revision and rollout_holds.read_current_progress(obj, stored.canary)):
@@ -39,7 +41,7 @@ def get_progress(obj: Raw, result: ReconcileResult | None, reader: Reader) -> Pr
                 stored.canary, "Progressing", 1, stored.steps, share, _UNSEEN, held=not share
             )
         progress = stored
-    return progress and served_state.update(obj, progress, reader)
+    return progress and served.update(obj, progress, reader)
 
 
 def format_progress(progress: Progress) -> str:

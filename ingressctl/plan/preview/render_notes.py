@@ -14,7 +14,8 @@ from ingressctl.core.snapshot import Reader
 from ingressctl.plan.preview.provider_output import RenderResult
 from ingressctl.plan.simulate import revision_history
 from ingressctl.reconcile.pipeline import ReconcileResult
-from ingressctl.sources.kserve.common import configuration, visibility
+from ingressctl.sources import registry
+from ingressctl.sources.kserve.common import configuration
 
 _MAX_NAMES = 3
 
@@ -77,7 +78,8 @@ def _find_reason(step: ReconcileResult, reader: Reader) -> str:
         return "ingress.disableIstioVirtualHost leaves the routes to Knative"
     if mode == "Standard" and ingress.disableIngressCreation:
         return "ingress.disableIngressCreation is set"
-    if mode == "Standard" and service and visibility.is_unexposed(service, ingress, reader):
+    is_unexposed = registry.BY_KIND[step.ref.group_kind].commands.is_unexposed
+    if mode == "Standard" and service and is_unexposed and is_unexposed(service.raw, reader):
         return "it is cluster-local, and in Standard mode clients call its Service directly"
     if mode == "ModelMesh":
         return "ModelMesh serves it"

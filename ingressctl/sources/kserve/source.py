@@ -27,6 +27,7 @@ from ingressctl.core.source.interface import (
     Restrictions,
     RolloutAdmission,
     RolloutPrediction,
+    ServedRollouts,
     Source,
     Writes,
 )
@@ -49,6 +50,7 @@ from ingressctl.sources.kserve.common import (
     private_hosts,
     provider_moves,
 )
+from ingressctl.sources.kserve.common.visibility import is_unexposed
 from ingressctl.sources.kserve.inferencegraph.scope import GRAPH_LABEL
 from ingressctl.sources.kserve.inferencegraph.view import GraphView
 from ingressctl.sources.kserve.inferenceservice import (
@@ -190,6 +192,10 @@ def _list_gateways(obj: Raw, reader: Reader) -> set[tuple[str, str]]:
     return found
 
 
+def _is_unexposed(obj: Raw, reader: Reader) -> bool:
+    return is_unexposed(_get_view(obj), config.load_ingress_or_default(reader), reader)
+
+
 def _list_canary_services(obj: Raw, reader: Reader) -> set[str]:
     service = views.get_view(obj, reader.snapshot)
     return set(map(service.canary_name, service.canaries))
@@ -280,6 +286,12 @@ INFERENCE_SERVICE = Source(
         get_sample_request=inference_paths.get_path_and_method,
         find_stock_server=stock_servers.find,
         edit_canaries=canary_actions.apply,
+        is_unexposed=_is_unexposed,
+        served_rollouts=ServedRollouts(
+            read_service=served_state.read_service,
+            update=served_state.update,
+            has_all_traffic=served_state.has_all_traffic,
+        ),
         predict_rollouts=RolloutPrediction(
             admit=prediction.admit,
             reconcile=prediction.reconcile,

@@ -9,7 +9,6 @@ import time
 from datetime import datetime
 from typing import Any
 
-from e2e import second_hop
 from e2e.addons import manifests
 from e2e.bed import poll
 from e2e.load.loop import BackgroundLoop
@@ -20,6 +19,7 @@ from e2e.scale import cluster
 from e2e.terminal import Terminal
 from ingressctl.api.formats.mappings import get_text, list_items
 from ingressctl.api.kserve import rollouts, route_labels
+from ingressctl.api.kserve.inferenceservices import MODE_ANNOTATION
 
 PLAN = {rollouts.PLAN_ANNOTATION: "steps: [{weight: 50, pause: 1h}, {weight: 100}]"}
 SAMPLE = 60
@@ -39,6 +39,7 @@ class Rollout:
     def check(self) -> None:
         """Require a rollback after which no request fails, and print the cost of each crash."""
         self._deploy(predictor=workloads.build_model())
+        self._shell.run(f"ingressctl wait isvc/{self._name} -n default --for rollout --timeout=4m")
         host, began = f"{self._name}-default.example.com", time.time()
         traffic = Traffic(
             manifests.LOAD_BALANCER, host, ["v1", "v2"], rate=20, backend_host=ANY_HOST
@@ -76,7 +77,9 @@ class Rollout:
         assert "the canary crashed" in reason, reason
 
     def _deploy(self, **spec: Any) -> None:
-        second_hop.deploy(self._shell, self._name, self._mode, PLAN, **spec)
+        annotations = {MODE_ANNOTATION: self._mode, **PLAN}
+        service = workloads.build_service(self._name, spec, annotations=annotations)
+        manifests.apply(self._node, [service])
 
     async def _start(self, traffic: Traffic) -> None:
         self._watching = asyncio.create_task(self._watch_pods())

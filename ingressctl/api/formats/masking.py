@@ -71,7 +71,7 @@ def _may_hold_secret(text: str) -> bool:
     return has_separator and ("://" in text or bool(_ASSIGNMENT.search(text)))
 
 
-@lru_cache(maxsize=1024)
+@lru_cache(maxsize=8192)
 def _is_harmless(key: object, text: str) -> bool:
     return not (_is_credential_field(str(key)) or _may_hold_secret(text))
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+import contextlib
 import json
 import math
 import time
@@ -87,13 +88,17 @@ class Rollout:
 
     async def _stop(self, traffic: Traffic) -> None:
         self._watching.cancel()
-        await asyncio.gather(self._watching, traffic.stop(), return_exceptions=True)
+        await traffic.stop()
+        with contextlib.suppress(asyncio.CancelledError):
+            await self._watching
 
     async def _watch_pods(self) -> None:
         query = {"watch": "true", "labelSelector": f"{route_labels.SERVICE_LABEL}={self._name}"}
+        query["resourceVersion"] = "0"  # a consistent watch fails while the watch cache is behind
         async with cluster.connect(self._node.kubeconfig) as client:
             async for line in client.watch("/api/v1/pods", query, idle_timeout=workloads.SECONDS):
                 pod = json.loads(line)["object"]
+                assert pod["kind"] == "Pod", pod
                 if "deletionTimestamp" not in pod["metadata"]:
                     for container in list_items(pod["status"], "containerStatuses"):
                         self._record_crashes(container)

@@ -25,6 +25,7 @@
 - settings: "ingress:localGateway ingressGateway"
   cells: gateway_api ingress contour envoy
   inert: It names an Istio Gateway.
+- {settings: "ingress:kserveIngressGateway", cells: Standard/ingress, reported: true}
 - settings: "ingress:kserveIngressGateway httpRoutePathMatchType gatewayImplementation"
   cells: istio ingress contour envoy
   inert: It applies to HTTPRoutes.

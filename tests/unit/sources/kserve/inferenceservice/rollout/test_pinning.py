@@ -265,6 +265,7 @@ def test_a_removed_plan_keeps_its_pin_until_the_model_is_replaced(service):
     service.edit(predictor="v3")
     assert settle_without_plan() == ["v1", "v1"]
     service.commit(predictor="v3")
+    service.obj["status"]["components"] = {"predictor": {rollout_holds.PREVIOUS_FIELD: "retired"}}
     assert settle_without_plan() == ["", ""]
     assert service.obj["status"] == {
         "components": {"predictor": {rollout_holds.STABLE_FIELD: "v1"}}

@@ -120,7 +120,7 @@ class Progress(msgspec.Struct, frozen=True, omit_defaults=True, rename="camel"):
     """Only the annotation has this. It is split off `model`, so that 0.7.0 can read the rest."""
     kserve: Observed | None = None
     model_digest: str = ""
-    """Like `model_suffix`, for the part that 0.8.0 does not know."""
+    """The hash of the image digests. It is stored apart, so that 0.8.0 can read the identity."""
     served: int | None = None
     """The share that the routes give to the model, if that is not `weight`."""
     wait: str = ""

@@ -32,7 +32,7 @@ _NGINX_CERTIFICATE_PAGE = b"<title>400 No required SSL certificate was sent"
 _CERTIFICATE_ALERT = "CERTIFICATE_REQUIRED"
 _ENVOY_BACKEND_HEADER = "x-envoy-upstream-service-time"
 _PAGE_TOKEN = re.compile(rb"[\w+/=-]{16,}|\w*\d\w*")
-"""What a web page may change for each request, such as a CSRF token or the time."""
+"""Matches the parts of a web page that vary by request, such as a CSRF token or the time."""
 _ECHO_KEYS = {"service", "namespace", "port", "headers"}
 """The fields with which the servers of `up --stub` answer any request."""
 _CLIENT_ERRORS = {

@@ -25,7 +25,7 @@ _DEFAULTED = ("timeout", "start timeout", "retries")
 
 
 class _Result(Record):
-    """What a provider makes of some routes. `objects` is the merged output."""
+    """A provider's translation of some routes. `objects` is the merged output."""
 
     routes: Routes
     stored: Snapshot

@@ -37,7 +37,7 @@ _MANY = "abcdefghij"
 
 
 class Field(Record):
-    """How to vary a field. A value is skipped if it needs a capability that the provider lacks."""
+    """The values to try in a field, except those that need a capability the provider lacks."""
 
     specimens: tuple[Routes, ...]
     values: Values

@@ -87,6 +87,8 @@ def _iter_flags(text, message, inputs):
     for pattern in _ASSIGNMENTS:
         for field, value in re.findall(pattern, text):
             yield "--set", f"{_INGRESS}.{field}={value}"
+    for key, value, name in re.findall(r"set (\S+): (\S+) in ConfigMap (config-[a-z]+)", text):
+        yield "--set", f"{name}.data.{key}={value}"
     for field in re.findall(r"unset ingress\.(\w+)", text):
         yield "--set", f"{_INGRESS}.{field}=false"
     for pattern, setting in _CHOSEN_VALUES.items():

@@ -19,13 +19,14 @@ help:
 	@echo "make e2e-llama  serve a small language model with llama.cpp (downloads 500 MB)"
 	@echo "make soak   run the long fuzz, load and fault tests"
 	@echo "make release-check  run what a release needs beyond .ci/run"
-	@echo "make bench  run the benchmarks"
+	@echo "make bench  run the main benchmarks"
+	@echo "make bench-long  run all other benchmarks (several hours)"
 	@echo "make docs   regenerate the generated parts of the documentation"
 	@echo "make site   build the manual as a searchable site in build/site"
 	@echo "make dist   build the wheel and the chart (needs Helm)"
 	@echo "make image  build the image for amd64 and arm64 (needs Docker Buildx)"
 
-.PHONY: help test test-slow e2e e2e-full e2e-node e2e-conformance e2e-traffic e2e-rest e2e-knative e2e-llama soak e2e-shell node-shell mesh-shell check bench demo docs readme chart lock clean
+.PHONY: help test test-slow e2e e2e-full e2e-node e2e-conformance e2e-traffic e2e-rest e2e-knative e2e-llama soak e2e-shell node-shell mesh-shell check bench bench-long demo docs readme chart lock clean
 .PHONY: venv e2e-build e2e-groups e2e-pairs e2e-history-istio e2e-history-others llama-files check-workflows record-interfaces dist image site
 
 # Repositories are tested with kustomize, kubectl and Helm. Without micromamba, those on the PATH
@@ -235,7 +236,8 @@ image:
 	docker buildx build --platform linux/amd64,linux/arm64 --file Containerfile \
 	    --tag $(IMAGE) --output $(IMAGE_OUTPUT) .
 
-bench: $(STAMP) $(if $(shell command -v micromamba),$(BUILDERS)/bin/kustomize)
+bench-long: ARGS = --long
+bench bench-long: $(STAMP) $(if $(shell command -v micromamba),$(BUILDERS)/bin/kustomize)
 	PATH="$(BUILDERS)/bin:$$PATH" $(BIN)/python -m benchmarks $(ARGS)
 
 demo: $(STAMP)

@@ -1,8 +1,9 @@
 """Run the benchmarks and check the median of each figure against its limit (``make bench``).
 
 Absolute times depend on the machine, so compare figures only within one run. Each benchmark runs in
-its own process and prints JSON. ``python -m benchmarks NAME...`` runs a subset. The exit code is 1
-if a figure has regressed or a benchmark fails. A missed goal is only printed.
+its own process and prints JSON. Arguments name the benchmarks to run instead of the default ones,
+and ``--long`` selects all others. The exit code is 1 if a figure has regressed or a benchmark
+fails. A missed goal is only printed.
 """
 
 from __future__ import annotations
@@ -23,7 +24,7 @@ from rich.console import Console
 from rich.table import Table
 
 from benchmarks import limits
-from benchmarks.catalog import BENCHMARKS, Benchmark
+from benchmarks.catalog import BENCHMARKS, DEFAULT, Benchmark
 from e2e.bed import releases
 from e2e.bed.prerequisites import UnavailableError
 
@@ -106,10 +107,10 @@ def print_rows(rows: Iterable[ResultRow]) -> None:
     for row in rows:
         table.add_row(
             row.label,
-            f"{statistics.median(row.values):.3g}",
-            f"{min(row.values):.3g} - {max(row.values):.3g}" if row.values[1:] else "",
+            f"{statistics.median(row.values):.4g}",
+            f"{min(row.values):.4g} - {max(row.values):.4g}" if row.values[1:] else "",
             row.unit,
-            f"{statistics.median(row.released):.3g}" if row.released else "",
+            f"{statistics.median(row.released):.4g}" if row.released else "",
             row.limit,
             row.verdict.upper(),
         )
@@ -123,17 +124,25 @@ def describe_interpreter() -> str:
     return f"{name}, built {'with' if has_pgo else 'without'} PGO, on {platform.machine()}"
 
 
-def main(names: list[str], run: Callable[[Benchmark, Path], Figures] = run_once) -> None:
-    """Run the benchmarks. All of them take hours, so a failure does not stop the rest."""
+def select(names: list[str]) -> list[Benchmark]:
+    """Return the benchmarks that the command line asks for. Exit if a name is unknown."""
+    if names == ["--long"]:
+        return [benchmark for benchmark in BENCHMARKS if benchmark.name not in DEFAULT]
     known = {benchmark.name: benchmark for benchmark in BENCHMARKS}
     if unknown := [name for name in names if name not in known]:
         sys.exit(f"there is no benchmark {unknown[0]}; choose from: {', '.join(known)}")
+    return [known[name] for name in names or DEFAULT]
+
+
+def main(names: list[str], run: Callable[[Benchmark, Path], Figures] = run_once) -> None:
+    """Run the benchmarks. They take long, so a failure does not stop the rest."""
+    selected = select(names)
     print(f"{describe_interpreter()}\n", flush=True)
     problems, missed_goals = [], []
-    for name in names or known:
-        start = time.monotonic()
+    for benchmark in selected:
+        name, start = benchmark.name, time.monotonic()
         try:
-            rows = list(collect_rows(known[name], run))
+            rows = list(collect_rows(benchmark, run))
         except (subprocess.SubprocessError, UnavailableError) as error:
             problems.append(f"failed: {name}: {error}")
             continue

@@ -1,15 +1,34 @@
-"""The benchmarks of ``make bench``: their commands, the figures to report and their limits."""
+"""The benchmarks: their commands, the figures to report and their limits."""
 
 from __future__ import annotations
 
 import itertools
 from dataclasses import dataclass
 
-from benchmarks.limits import AS_RELEASED, COST_RATIO, TAIL_AS_RELEASED, THROUGHPUT_RATIO
+from benchmarks.limits import (
+    AS_RELEASED,
+    COST_RATIO,
+    TAIL_AS_RELEASED,
+    TAIL_NOISE,
+    THROUGHPUT_RATIO,
+)
 from benchmarks.router import __main__ as graphs
 from e2e.bed.releases import LATEST_VERSION
 
 RUNS = 3
+DEFAULT = (
+    "preview",
+    "knative-preview",
+    "probe",
+    "scale-to-zero",
+    "kserve-rollouts",
+    "controller-release-1000",
+    "router-release",
+)
+"""The benchmarks of ``make bench``, which must cover the README's figures within 45 minutes.
+
+``make bench-long`` runs all others.
+"""
 
 
 @dataclass(frozen=True)
@@ -39,7 +58,7 @@ def define_controller_benchmark(services: int) -> Benchmark:
     """Benchmark `run` against a real API server, which is built with Go if needed.
 
     The large cluster runs once, so its limits are on CPU time and memory. Elapsed times vary too
-    much for that, and have their limits in the small cluster, which alternates with the release.
+    much for that, and have their limits in the small cluster and in `define_release_comparison`.
     """
     label, big = f"run, {services:,} services", services == 10_000
     return Benchmark(
@@ -91,6 +110,23 @@ def define_controller_benchmark(services: int) -> Benchmark:
     )
 
 
+def define_release_comparison(services: int) -> Benchmark:
+    """Benchmark `run` in turn with the latest release's, on one cluster."""
+    rows = []
+    for key, name, unit, limit in (
+        ("start_seconds", "start and recreate a fifth of the routes", "s", COST_RATIO),
+        ("start_cpu", "that start, CPU", "s", COST_RATIO),
+        ("peak_mib", "peak memory", "MiB", COST_RATIO),
+        ("edit_cpu_ms", "edit to route, CPU", "ms", COST_RATIO),
+        ("edit_p50_ms", "edit to route, p50", "ms", COST_RATIO),
+        ("edit_p99_ms", "edit to route, p99", "ms", f"<= {TAIL_NOISE}"),
+    ):
+        rows.append((key, f"run, {services:,} services: {name}", unit, ""))
+        rows.append((f"{key}_to_release", f"the same / {LATEST_VERSION}", "", limit))
+    arguments = ("-m", "benchmarks.controller_release", str(services))
+    return Benchmark(f"controller-release-{services}", arguments, tuple(rows), runs=1)
+
+
 def define_router_benchmark(shape: str) -> Benchmark:
     """Benchmark the graph router against a plain aiohttp baseline."""
     rows = []
@@ -113,6 +149,20 @@ ROUTER_FIGURES = (
     ("p50_ms", "p50", "ms"),
     ("p99_ms", "p99", "ms"),
     ("cpu_us", "CPU per request", "us"),
+)
+
+SERVING_FIGURES = (
+    ("ready_p50_ms", "pod ready to first response, p50", "ms", ""),
+    ("periodic_p50_ms", "the same with a periodic readiness probe", "ms", ""),
+    ("cold_p50_ms", "cold start without the model's load, p50", "ms", ""),
+    ("proxy_p50_ms", "request through the activator, p50", "ms", ""),
+    ("warm_cpu_ms", "warm requests, activator CPU for each", "ms", ""),
+    ("warm_rps", "warm requests per second", "", ""),
+    ("warm_errors", "warm requests, failures", "", "0"),
+    ("limited_cpu_ms", "limited requests, activator CPU for each", "ms", ""),
+    ("limited_rps", "limited requests per second", "", ""),
+    ("limited_errors", "limited requests, failures", "", "0"),
+    ("serve_extra_hops", "Serve mode, extra hops per request", "", "0"),
 )
 
 _OBSERVED = (
@@ -148,7 +198,7 @@ BENCHMARKS = (
         "preview",
         ("-m", "benchmarks.preview", "1000"),
         (
-            ("readme_to_release", f"the README's preview / {LATEST_VERSION}", "", "<= 1.05"),
+            ("readme_to_release", f"the README's preview / {LATEST_VERSION}", "", "<= 1"),
             ("one", "preview of one new service: CPU", "s", ""),
             ("one_to_release", f"preview of one new service / {LATEST_VERSION}", "", "<= 1.1"),
             ("edit", "preview of one edit among 1,000 services: CPU", "s", ""),
@@ -383,6 +433,8 @@ BENCHMARKS = (
     ),
     define_controller_benchmark(1000),
     define_controller_benchmark(10_000),
+    define_release_comparison(1000),
+    define_release_comparison(10_000),
     Benchmark(
         "kingress",
         ("-m", "benchmarks.kingress", "1000", "10000"),
@@ -395,6 +447,27 @@ BENCHMARKS = (
             ("growth", "write to served, envoy: 10,000 / 1,000", "", "<= 2"),
             ("istio_failures", "1,000 KIngress changes under load: istio failures", "", "0"),
             ("envoy_failures", "1,000 KIngress changes under load: envoy failures", "", "0"),
+        ),
+        runs=1,
+    ),
+    Benchmark(
+        "scale-to-zero",
+        ("-m", "benchmarks.serving", "0"),
+        (
+            *(
+                (f"{name}_{key}", f"{label}: {name}", unit, limit if name == "ingressctl" else "")
+                for key, label, unit, limit in SERVING_FIGURES
+                for name in ("ingressctl", "knative")
+            ),
+            ("cold_ratio", "cold start: ingressctl / Knative", "", "<= 0.5"),
+            ("periodic_ratio", "periodic readiness probe: ingressctl / Knative", "", "<= 1"),
+            (
+                "warm_rps_ratio",
+                "warm requests per second: ingressctl / Knative",
+                "",
+                THROUGHPUT_RATIO,
+            ),
+            ("limited_rps_ratio", "the same with containerConcurrency", "", ">= 0.5"),
         ),
         runs=1,
     ),
@@ -472,6 +545,7 @@ BENCHMARKS = (
             ("update_added_p50_ms", "only rollouts: added to an update, p50", "ms", "< 20"),
             ("update_cpu_ms", "only rollouts: CPU per update, both webhooks", "ms", ""),
         ),
+        runs=1,
     ),
     Benchmark(
         "oversized",

@@ -112,10 +112,16 @@ def log_progress(text: str) -> None:
     print(f"{time.strftime('%H:%M:%S')} {text}", file=sys.stderr, flush=True)
 
 
-async def start_controller(bed: Bed, *flags: str) -> Controller:
+async def start_controller(bed: Bed, *flags: str, checkout: Path | None = None) -> Controller:
     """Start a controller and wait until it has listed everything."""
     return await asyncio.to_thread(
-        controllers.start_controller, bed, *FLAGS, *flags, values=VALUES, seconds=TIMEOUT_SECONDS
+        controllers.start_controller,
+        bed,
+        *FLAGS,
+        *flags,
+        values=VALUES,
+        checkout=checkout,
+        seconds=TIMEOUT_SECONDS,
     )
 
 
@@ -208,18 +214,12 @@ async def measure_edits(
         [await time_direct_writes(client, number, 50 + number % 49) for number in range(rounds)]
     )
     figures["both_writes_ms"] = written[rounds // 2] * 1000
-    p99 = max(0, int(rounds * 0.99) - 1)
-    figures["both_writes_p99_ms"] = written[p99] * 1000
+    figures["both_writes_p99_ms"] = get_p99(written) * 1000
     controller = await start_controller(bed, "--no-mass-change-guard")  # for the domain change
     await wait_until_idle(controller)
     log_progress("edits")
-    before = processes.read_cpu_seconds(controller.pid)
-    times = [await time_edit(client, number, 1 + number % 49) for number in range(rounds)]
-    times.sort()
-    figures["edit_p50_ms"] = times[len(times) // 2] * 1000
+    figures |= await time_edits(client, controller, rounds)
     figures["edit_to_both_writes"] = figures["edit_p50_ms"] / figures["both_writes_ms"]
-    figures["edit_p99_ms"] = times[p99] * 1000
-    figures["edit_cpu_ms"] = (processes.read_cpu_seconds(controller.pid) - before) / rounds * 1000
     log_figures(figures)
     log_progress("changing the domain")
     began = time.monotonic()
@@ -231,6 +231,25 @@ async def measure_edits(
     await cluster.wait_for_count(lambda: count_moved(marker), 2 * size, "routes have moved")
     figures["domain_wall"] = time.monotonic() - began
     await stop_controller(bed, controller)
+
+
+async def time_edits(
+    client: RestClient, controller: Controller, count: int, turn: int = 0
+) -> dict[str, float]:
+    """Edit `count` canaries one at a time. Each turn sets other weights than the one before."""
+    before = processes.read_cpu_seconds(controller.pid)
+    times = [await time_edit(client, number, 1 + (number + turn) % 49) for number in range(count)]
+    times.sort()
+    return {
+        "edit_p50_ms": times[count // 2] * 1000,
+        "edit_p99_ms": get_p99(times) * 1000,
+        "edit_cpu_ms": (processes.read_cpu_seconds(controller.pid) - before) / count * 1000,
+    }
+
+
+def get_p99(ordered: list[float]) -> float:
+    """Return the 99th percentile of sorted values."""
+    return ordered[max(0, int(len(ordered) * 0.99) - 1)]
 
 
 async def time_edit(

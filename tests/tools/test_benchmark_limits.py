@@ -127,6 +127,16 @@ def test_a_benchmark_that_runs_the_release_is_not_run_by_the_release(monkeypatch
             assert list(bench.collect_rows(benchmark, run))
 
 
+def test_each_benchmark_belongs_to_one_target():
+    selected = [*bench.select([]), *bench.select(["--long"])]
+    assert sorted(item.name for item in selected) == sorted(item.name for item in BENCHMARKS)
+
+
+def test_the_default_benchmarks_measure_the_readmes_figures():
+    keys = {key for benchmark in bench.select([]) for key, *_ in benchmark.rows}
+    assert keys >= {"one", "cold_ratio", "warm_rps_ratio", "limited_rps_ratio"}
+
+
 def test_every_goal_names_a_figure_with_a_limit():
     for benchmark in BENCHMARKS:
         limited = {key for key, *_, limit in benchmark.rows if limit}

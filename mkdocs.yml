@@ -2,6 +2,7 @@
 site_name: ingressctl
 site_dir: build/site
 strict: true
+exclude_docs: moved.toml
 validation:
   omitted_files: warn
   absolute_links: warn
@@ -34,15 +35,12 @@ nav:
           - getting-started/local.md
           - getting-started/cluster.md
           - getting-started/production.md
-          - getting-started/local-models.md
   - concepts.md
   - guarantees.md
   - Install:
       - install/helm.md
       - install/istio-mesh.md
       - install/kubeflow.md
-      - install/platforms.md
-      - install/cli.md
       - install/upgrade.md
       - install/from-kserve.md
       - install/from-knative.md
@@ -53,10 +51,7 @@ nav:
       - guides/preview.md
       - guides/gitops.md
       - guides/deployers.md
-      - guides/explain.md
-      - guides/probe.md
       - guides/hosts.md
-      - guides/choose-gateways.md
       - guides/move-gateways.md
       - guides/tls.md
       - guides/private-models.md
@@ -69,23 +64,17 @@ nav:
       - gateways/istio.md
       - gateways/gateway-api.md
       - gateways/envoy-gateway.md
-      - gateways/contour.md
       - gateways/ingress.md
       - gateways/envoy.md
-      - gateways/second-hop.md
       - gateways/custom.md
   - Knative:
-      - knative/network-layer.md
       - knative/scale-to-zero.md
       - knative/services.md
-      - knative/autoscaling.md
-      - knative/commands.md
   - Operations:
       - operations/troubleshooting.md
       - operations/monitoring.md
       - operations/sizing.md
       - operations/security.md
-      - operations/admission.md
       - operations/mass-change-guard.md
       - operations/backup.md
   - Reference:

@@ -24,7 +24,7 @@ from e2e.mesh.scenarios import build_model, fetch
 from e2e.terminal import Terminal
 from ingressctl.api.access import settings
 
-PAGE = terminal.ROOT / "docs" / "gateways" / "second-hop.md"
+PAGE = terminal.ROOT / "docs" / "gateways" / "envoy.md"
 MODEL_HOST = "models.example.com"
 OLD_KEY, NEW_KEY = "the-key-before-the-rotation", "the-key-after-the-rotation"
 

@@ -1,6 +1,6 @@
 """The optional HTTPRoute features, and the Gateway API implementations known to lack some.
 
-docs/install/platforms.md names the version that each entry describes.
+docs/reference/platforms.md names the version that each entry describes.
 """
 
 from __future__ import annotations

@@ -9,7 +9,7 @@ _CLOSE_KNATIVE_HOSTS = (
     "use Standard mode, make ingressctl Knative's networking layer with the chart value "
     "knative.ingressClasses, or set the label networking.knative.dev/visibility=cluster-local"
 )
-_HOP_NEEDS = "see docs/gateways/second-hop.md for the other settings that the hop needs"
+_HOP_NEEDS = "see docs/gateways/envoy.md for the other settings that the hop needs"
 
 INVALID_ACCESS_SETTING = define(
     "IC8001",
@@ -111,7 +111,7 @@ ingressctl check -f example.yaml --against none --provider istio
 ```
 
 Fix: Set the chart value `gateway.secondHop.enabled`, which puts the built-in gateway behind yours;
-see docs/gateways/second-hop.md. Otherwise, remove the annotation and use your gateway's own
+see docs/gateways/envoy.md. Otherwise, remove the annotation and use your gateway's own
 authentication.
 """
 
@@ -480,7 +480,7 @@ spec:
 ingressctl check -f example.yaml --against none --provider istio
 ```
 
-Fix: Set the chart value `gateway.secondHop.enabled`; see docs/gateways/second-hop.md. Otherwise,
+Fix: Set the chart value `gateway.secondHop.enabled`; see docs/gateways/envoy.md. Otherwise,
 remove the annotation and use your gateway's own rate limits.
 """
 
@@ -498,7 +498,7 @@ cannot check them. The service would lose its public routes, so the webhook deni
 Example: With the `istio` provider and no second hop, you run
 `kubectl annotate isvc iris ingressctl.dev/api-keys=iris-keys`.
 
-Fix: Set the chart value `gateway.secondHop.enabled` first; see docs/gateways/second-hop.md. To take
+Fix: Set the chart value `gateway.secondHop.enabled` first; see docs/gateways/envoy.md. To take
 the service off the public gateway on purpose, label it `cluster-local`.
 """
 

@@ -172,7 +172,7 @@ spec:
 ```
 
 Fix: Select one of the gateways in the message, or ask an administrator to add this one. See
-docs/guides/choose-gateways.md.
+docs/guides/hosts.md.
 """
 
 INGRESS_GENERATED_FOR_ISTIO = define(
@@ -329,7 +329,7 @@ Example: The namespace `hr` has `allowedGateways: ["edge/staff"]`, and a service
 `edge/public`.
 
 Fix: Select an allowed gateway, or ask an administrator to change `allowedGateways`. Choosing a
-gateway needs the `istio` or `gateway_api` provider. See docs/guides/choose-gateways.md.
+gateway needs the `istio` or `gateway_api` provider. See docs/guides/hosts.md.
 """
 
 KNATIVE_IGNORES_GATEWAY_CHOICE = define(

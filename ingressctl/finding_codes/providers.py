@@ -273,7 +273,7 @@ so the route is not served as written.
 Example: A route at NGINX Gateway Fabric matches a regular expression that does not start with `/`.
 
 Fix: Remove the field, or use a Gateway of another class. For a generated route, the `help` line
-names the setting. See docs/install/platforms.md.
+names the setting. See docs/install/helm.md.
 """
 
 UNSUPPORTED_BY_GATEWAY_CLASS = define(
@@ -307,7 +307,7 @@ gateway's own `kgateway.dev/Programmed`, or a True one that names a problem, suc
 
 Example: A gateway without regular expressions reports `Accepted=False` for a generated route.
 
-Fix: Follow the gateway's message. See docs/install/platforms.md for the usual causes.
+Fix: Follow the gateway's message. See docs/install/helm.md for the usual causes.
 """
 
 ROUTE_FAILED_AT_GATEWAY = define(

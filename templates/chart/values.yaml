@@ -447,7 +447,7 @@ gateway:
   enabled: false
   secondHop:
     # -- Deploy the gateway behind Istio, Gateway API or Contour, for the services that have
-    # authentication, rate limits or models. See docs/gateways/second-hop.md.
+    # authentication, rate limits or models. See docs/gateways/envoy.md.
     enabled: false
     # -- NetworkPolicy peers (`from`) that may call it, such as the namespace of your gateway's pods.
     # Empty allows all sources, which can then forge a client's address.

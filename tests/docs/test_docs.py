@@ -12,6 +12,11 @@ each_page = pytest.mark.parametrize(
 )
 
 
+def list_anchors(page):
+    headings = re.findall(r"^#+ (.*)", page.read_text("utf-8").lower(), re.MULTILINE)
+    return {re.sub(r"[^\w -]", "", text).replace(" ", "-") for text in headings}
+
+
 @each_page
 def test_generated_blocks_are_current(page):
     text = page.read_text("utf-8")
@@ -27,8 +32,7 @@ def test_relative_links_resolve(page):
         target = page.parent / path if path else page
         assert target.exists()
         if anchor:
-            headings = re.findall(r"^#+ (.*)", target.read_text("utf-8").lower(), re.MULTILINE)
-            assert anchor in {re.sub(r"[^\w -]", "", text).replace(" ", "-") for text in headings}
+            assert anchor in list_anchors(target)
 
 
 def test_every_table_is_published():

@@ -1,6 +1,6 @@
 # A cluster with a Gateway API implementation, but without KServe. Set gatewayResource.className.
 # On GKE, NGINX Gateway Fabric, the AWS Load Balancer Controller or Traefik, also set
-# configuration.ingress.gatewayImplementation to gke, kong, nginx, aws-alb or traefik. See docs/install/platforms.md.
+# configuration.ingress.gatewayImplementation to gke, kong, nginx, aws-alb or traefik. See docs/install/helm.md.
 providers: [gateway_api]
 provider: gateway_api
 gateway:

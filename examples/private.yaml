@@ -5,6 +5,7 @@ metadata:
   namespace: demo
   labels:
     networking.kserve.io/visibility: cluster-local
+    networking.knative.dev/visibility: cluster-local
   annotations:
     serving.kserve.io/deploymentMode: Standard
 spec:

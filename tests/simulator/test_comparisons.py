@@ -197,6 +197,7 @@ def test_the_comparison_waits_for_an_update_of_the_stable_version(cluster):
     rollout.desired = replace(rollout.desired, stable=Model("v1b"))
     rollout.start(RIGHT)
     rollout.reach("Deployment m-predictor to be available and up to date")
+    rollout.reach("put the previous model back in spec.predictor")
     rollout.reach("all steps")
     assert set(cluster.compared) == {"v1b", RIGHT}
 

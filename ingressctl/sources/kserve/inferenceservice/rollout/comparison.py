@@ -125,4 +125,6 @@ def _check_stable(scope: ServiceScope, name: str) -> Wait | None:
     if workload_progress.count_pods(stored) and workload_progress.is_rolled_out(stored):
         return None
     subject = f"Deployment {name} to be available and up to date, for the comparison"
+    if workload_progress.count_old_pods(stored):
+        subject += "; if its new pods cannot start, put the previous model back in spec.predictor"
     return Wait(Reason.STABLE, subject)

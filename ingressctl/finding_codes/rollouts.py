@@ -302,11 +302,12 @@ MODEL_ROLLED_BACK = define(
     "IC7211",
     "warning",
     "model was rolled back",
-    "the model of {canary} was rolled back {effect}: {reason}",
+    "the model of {canary} was rolled back {effect}: {reason}{risk}",
     "revert or replace the model, or raise attempt in the plan to try it again",
 )
 """Cause: The manifest asks for a model that its rollout plan has rejected. An earlier one
 serves once the routes have followed, and until then the message gives the rejected model's share.
+Beside KServe, only the pin on Knative's Route keeps that model from serving.
 
 Example: A model fails its comparison, and stays in the manifest.
 

@@ -155,6 +155,7 @@ def test_the_set_up_is_detected(tmp_path, flags, role):
         ("rest", "v9", "IC7206", "predictor-00002 100% -> 0%"),
         ("rejected", "v2", "00005 0% -> 100%", "00004 0% ->"),
         ("rejected", f"v4{WRONG}", "IC7211", "0% ->"),
+        ("rejected", f"v4{WRONG}", "gets all traffic if the Knative Service", "0% ->"),
     ],
 )
 def test_a_preview_continues_the_stored_rollout(tmp_path, state, version, expected, unexpected):

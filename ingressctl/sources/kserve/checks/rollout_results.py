@@ -23,6 +23,10 @@ from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
 
 _ONE_EDIT = timedelta(seconds=10)
 """Revisions of two components that are created this close together come from one edit."""
+_LOST_PIN = (
+    "; while it is in the spec, it gets all traffic if the Knative Service or the webhook for "
+    "Routes is deleted, or is missing from a restore"
+)
 
 
 def check(obj: Raw, progress: Progress, reader: Reader) -> Iterator[Finding]:
@@ -52,6 +56,7 @@ def check(obj: Raw, progress: Progress, reader: Reader) -> Iterator[Finding]:
         canary=progress.canary,
         effect=remaining if progress.share else "and gets no traffic",
         reason=progress.message,
+        risk=_LOST_PIN if progress.kserve else "",
     )
     for name in _list_released_followers(scope, progress.canary):
         yield Finding.of(

@@ -1,5 +1,6 @@
 """The step decision, driven by a simulated clock."""
 
+import math
 from datetime import UTC, datetime, timedelta
 
 import pytest
@@ -8,7 +9,14 @@ from ingressctl.api.formats import request_metrics
 from ingressctl.api.kserve import rollout_plans, rollouts
 from ingressctl.api.kserve.rollout_waits import Reason, Wait
 from ingressctl.api.records import replace
-from ingressctl.reconcile.writes.rollout_steps import GateCheck, GateResult, build_query, decide
+from ingressctl.reconcile.writes.rollout_steps import (
+    GateCheck,
+    GateResult,
+    apply_comparison,
+    build_query,
+    decide,
+    evaluate_gate,
+)
 
 START = datetime(2030, 1, 1, tzinfo=UTC)
 STEPS = "steps: [{weight: 10, pause: 100s}, {weight: 100}]\n"
@@ -168,3 +176,42 @@ def test_nothing_rolls_an_accepted_model_back():
     progress = replace(progress, shortcut="Accepted", pod_crashes={}, waiting_since=START)
     state = rollouts.RolloutState(plan, progress, {}, False, STARTING, pod_crashes={"a": 9})
     assert decide(state, None, START + timedelta(hours=1)).progress.stage == "Promoting"
+
+
+@pytest.mark.parametrize(
+    ("values", "verdict", "reported"),
+    [
+        ([1, 5], "passed", 5),
+        ([3, 5.1], "failed", 5.1),
+        ([3, 0.9], "failed", 0.9),
+        ([math.nan, 6], "failed", 6),
+        ([3, math.nan], "inconclusive", None),
+        ([], "inconclusive", None),
+    ],
+)
+def test_every_value_must_be_within_the_inclusive_bounds(values, verdict, reported):
+    result = evaluate_gate(rollout_plans.Gate("queue", "up", min=1, max=5), values)
+    assert (result.verdict, result.value) == (verdict, reported)
+
+
+@pytest.mark.parametrize(
+    ("results", "seconds", "stage"),
+    [
+        (["Passed"], [0], "Serving"),
+        (["Failed"], [0], "RolledBack"),
+        (["Inconclusive", "Passed"], [0, 30], "Serving"),
+        (["Inconclusive", "Inconclusive"], [0, 30], "RolledBack"),
+    ],
+)
+def test_only_an_inconclusive_comparison_is_repeated(results, seconds, stage):
+    plan = rollout_plans.parse(STEPS + "compare: {configMap: requests}\ninconclusiveLimit: 2")
+    progress, attempts = rollouts.start_step(plan, 1, "blue", "a"), []
+    progress = replace(progress, weight=0, held=True, comparison=rollouts.Comparison("Pending"))
+    for second in range(90):
+        now = START + timedelta(seconds=second)
+        state = rollouts.RolloutState(plan, progress, {}, True, None)
+        progress, _, is_due = decide(state, None, now)
+        if is_due:
+            progress = apply_comparison(state, rollouts.Comparison(results[len(attempts)]), now)
+            attempts.append(second)
+    assert (attempts, progress.stage) == (seconds, stage)

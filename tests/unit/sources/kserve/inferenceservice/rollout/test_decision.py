@@ -95,6 +95,31 @@ def test_a_stable_revision_that_was_never_accepted_is_a_bypass(verdict, shortcut
 
 
 @pytest.mark.parametrize(
+    ("stable", "stored", "model", "verdict", "state", "shortcut"),
+    [
+        ("v1", COMPLETE, "other", "", FIRST, ""),
+        ("v1", REJECTED, "other", "", HELD, ""),
+        ("v1", HALF, "m", "", HALF, ""),
+        ("v1", COMPLETE, "other", "rejected", REJECTED, ""),
+        ("v1", COMPLETE, "other", "accepted", ACCEPTED, "Accepted"),
+        ("v1", HALF, "other", "accepted", HELD, "Accepted"),
+        ("v1", REJECTED, "m", "accepted", ACCEPTED, "Accepted"),
+        ("", None, "", "", COMPLETE, ""),
+        ("", REJECTED, "other", "accepted", COMPLETE, ""),
+        ("", REJECTED, "m", "rejected", COMPLETE, "Unchecked"),
+        ("", HALF, "m", "", COMPLETE, "Unchecked"),
+    ],
+)
+def test_the_history_selects_the_state_of_a_revision_without_kserve(
+    stable, stored, model, verdict, state, shortcut
+):
+    progress = stored and build_progress("predictor", stored, model)
+    history, scope = History(progress, build_record(verdict, "m")), build_scope("Knative", stable)
+    decided = decision.decide_revision(scope, PLAN, "predictor", history, "m", ())
+    assert (get_state(decided), decided.shortcut) == (state, shortcut)
+
+
+@pytest.mark.parametrize(
     ("phase", "weights", "expected"),
     [
         ("Progressing", (10, 50, 100), ("Progressing", 2, 50)),

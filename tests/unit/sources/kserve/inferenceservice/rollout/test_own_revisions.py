@@ -16,6 +16,7 @@ from tests.unit.sources.kserve.inferenceservice.rollout.knative_objects import A
 STABLE = {"predictor": "v1", "transformer": "t1"}
 LATEST = {"latestRevision": True, "percent": 100}
 ACCEPTED = Progress("predictor", "Progressing", 1, 1, 100, shortcut="Accepted")
+UNPAUSED = "steps: [{weight: 50, pause: 1m}, {weight: 100}]\n"
 
 
 def build_scope(service):
@@ -48,4 +49,26 @@ def test_knative_may_promote_an_accepted_model_unless_it_needs_its_transformer(i
         name: [{**LATEST, "percent": 0}, *build_targets(stable, 100)]
         for name, stable in withheld.items()
     }
+    assert steering.scope.service.raw == knative_traffic.override(scope.service.raw, traffic)
+
+
+@pytest.mark.parametrize(
+    ("plan", "weight", "stable_ready", "shares"),
+    [
+        (PLAN, 50, "True", {}),
+        (PLAN, 100, "True", {"v2": 100, "v1": 0}),
+        (PLAN, 100, "False", {"v2": 100}),
+        (UNPAUSED, 100, "True", {}),
+        (UNPAUSED + "gates: [{metric: latency, max: 1s}]", 100, "True", {"v2": 100, "v1": 0}),
+    ],
+)
+def test_a_step_of_100_names_its_revisions_while_it_can_fail(plan, weight, stable_ready, shares):
+    service = Service(**STABLE)
+    service.commit(predictor="v2")
+    service.set_health("v1", stable_ready, {})
+    scope, children = build_scope(service)
+    progress = Progress("predictor", "Progressing", 2 if weight == 100 else 1, 2, weight)
+    steering = own_revisions.steer(scope, rollout_plans.parse(plan), progress, children)
+    targets = [target for name, share in shares.items() for target in build_targets(name, share)]
+    traffic = {"predictor": targets} if targets else {}
     assert steering.scope.service.raw == knative_traffic.override(scope.service.raw, traffic)

@@ -1,0 +1,78 @@
+"""Which models of a Standard-mode predictor are accepted, and which have bypassed the plan."""
+
+import pytest
+
+from ingressctl.api.kserve import rollout_plans
+from ingressctl.api.kserve.model_records import MAX_ENTRIES, ModelRecord
+from ingressctl.api.records import replace
+from ingressctl.sources.kserve.inferenceservice.rollout import acceptance, model_identity
+from tests.unit.sources.kserve.inferenceservice import builders
+from tests.unit.sources.kserve.inferenceservice.rollout.standard_objects import (
+    AVAILABLE,
+    SERVING,
+    STABLE,
+    STEPS,
+    UNAVAILABLE,
+    build_scope,
+    build_service,
+)
+
+EARLIER = ModelRecord(("earlier.model",))
+BYPASS = ["IC7210"]
+
+
+@pytest.fixture
+def model():
+    return model_identity.identify_component(build_scope(build_service()), "predictor")
+
+
+def load(progress, record, plan="", status=AVAILABLE):
+    """Return the updated record, and the codes of the findings."""
+    deployment = builders.owned("Deployment", STABLE, status)
+    scope = build_scope(build_service(progress, record), deployment)
+    history = acceptance.load_history(scope, rollout_plans.parse(STEPS + plan))
+    return history.record, [finding.code for finding in acceptance.check(scope, history, None)]
+
+
+@pytest.mark.parametrize(
+    ("changes", "is_accepted"),
+    [
+        ({}, True),
+        ({"phase": "Succeeded"}, True),
+        ({"held": True, "weight": 0}, False),
+        ({"phase": "RolledBack", "weight": 0}, False),
+        ({"phase": "Succeeded", "weight": 100, "shortcut": "Unchecked"}, False),
+        ({"model": "another.model"}, False),
+    ],
+)
+def test_a_promotion_accepts_only_a_model_that_has_reached_its_steps(model, changes, is_accepted):
+    record, codes = load(replace(SERVING, **{"model": model, **changes}), EARLIER)
+    assert (model in record.accepted, codes) == (is_accepted, [] if is_accepted else BYPASS)
+
+
+@pytest.mark.parametrize(("status", "is_accepted"), [(AVAILABLE, True), (UNAVAILABLE, False)])
+def test_the_first_model_is_accepted_once_it_has_served(model, status, is_accepted):
+    record, codes = load(None, None, status=status)
+    assert (model in record.accepted, codes) == (is_accepted, [])
+
+
+@pytest.mark.parametrize(
+    ("stored", "is_accepted"),
+    [
+        pytest.param(EARLIER, True, id="first value"),
+        pytest.param(EARLIER.use_skip("INC-1"), True, id="new value"),
+        pytest.param(EARLIER.use_skip("INC-2").use_skip("INC-3"), False, id="used value"),
+        pytest.param(None, False, id="lost record"),
+    ],
+)
+def test_each_value_of_skip_accepts_one_model(model, stored, is_accepted):
+    record, _ = load(None, stored, "skip: INC-2", UNAVAILABLE)
+    assert (model in record.accepted, record.skips.count("INC-2")) == (is_accepted, 1)
+
+
+def test_canaries_do_not_push_the_stable_model_out_of_the_record(model):
+    record = ModelRecord((model,))
+    for number in range(MAX_ENTRIES):
+        progress = replace(SERVING, phase="Succeeded", weight=100, model=f"canary.{number}")
+        record, codes = load(progress, record)
+    assert (model in record.accepted, codes) == (True, [])

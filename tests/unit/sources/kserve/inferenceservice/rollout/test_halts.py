@@ -1,0 +1,65 @@
+"""How a rollout beside KServe explains an edit that gets no Revision."""
+
+from datetime import timedelta
+
+import pytest
+
+from ingressctl.api.formats.timestamps import format_timestamp
+from tests.unit.sources.kserve.inferenceservice.builders import NOW
+from tests.unit.sources.kserve.inferenceservice.rollout.knative_objects import Service
+
+
+@pytest.fixture
+def service():
+    """A service whose new model KServe has not applied."""
+    service = Service(predictor="v1")
+    service.edit(predictor="v2")
+    service.settle()
+    return service
+
+
+def list_events(service, seconds):
+    """Reconcile this long after the last write of the service."""
+    time = format_timestamp(NOW - timedelta(seconds=seconds))
+    entry = {"manager": "kubectl", "operation": "Update", "time": time}
+    service.obj["metadata"]["managedFields"] = [entry]
+    service.reconcile()
+    return [event.reason for event in service.outcome.events]
+
+
+@pytest.mark.parametrize(
+    ("stored_wait", "seconds", "events"),
+    [("KServe", 119, []), ("KServe", 120, ["RolloutHalted"]), ("Knative", 120, []), ("", 120, [])],
+)
+def test_a_rollout_halts_after_two_minutes_of_the_same_wait(service, stored_wait, seconds, events):
+    service.store(wait=stored_wait)
+    assert list_events(service, seconds) == events
+
+
+def test_a_halt_outlasts_further_writes_until_the_revision_exists(service):
+    service.store(wait="KServe")
+    assert list_events(service, 120) == list_events(service, 0) == ["RolloutHalted"]
+    service.commit(predictor="v2")
+    assert list_events(service, 120) == []
+
+
+@pytest.mark.parametrize(
+    ("key", "used", "is_full"),
+    [
+        ("count/pods", "3", False),
+        ("count/pods", "4", True),
+        ("cpu", "3500m", False),
+        ("requests.cpu", "3501m", True),
+        ("limits.cpu", "2", False),
+        ("limits.cpu", "3", True),
+        ("requests.nvidia.com/gpu", "4", True),
+        ("services", "5", False),
+    ],
+)
+def test_a_quota_is_named_if_it_has_no_room_for_one_more_pod(service, key, used, is_full):
+    pod = service.objects["Service", "iris-predictor"]["spec"]["template"]["spec"]
+    resources = {"requests": {"cpu": "500m"}, "limits": {"cpu": "2", "nvidia.com/gpu": "1"}}
+    pod["containers"][0]["resources"] = resources
+    service.put("v1", "ResourceQuota", "team", status={"hard": {key: "4"}, "used": {key: used}})
+    service.reconcile()
+    assert ("ResourceQuota team" in service.state.wait.subject) == is_full

@@ -45,13 +45,8 @@ def identify_canary(scope: ServiceScope, name: str) -> str:
     """Return the hash of the model that a plan rolls out, or "" if its runtime is unknown."""
     if not scope.is_standard:
         return identify_component(scope, name)
-    spec = target.get_spec(scope.service, scope.mode, name)
     try:
-        stable = _resolve_predictor(scope)
-        if stable.effects:  # KServe applies a canary's server defaults twice, to the same effect
-            stable = replace(stable, effects=replace(stable.effects, model=stable.written["model"]))
-        canary = canaries.select_runtime(spec, stable, scope.service, reader=scope.reader)
-        return _hash_predictor(scope, canary)
+        return _hash_predictor(scope, _resolve_canary(scope, name))
     except ComponentError:
         return ""
 
@@ -100,7 +95,10 @@ def hash_spec(scope: ServiceScope, canary: str) -> str:
     """Hash all that can decide whether a canary's pods start: its whole spec, and its runtime."""
     spec = omit_keys(target.get_spec(scope.service, scope.mode, canary), "canaryTrafficPercent")
     try:
-        choice = _resolve_predictor(scope).choice
+        if scope.is_standard:
+            choice = _resolve_canary(scope, canary).choice
+        else:
+            choice = _resolve_predictor(scope).choice
     except ComponentError:
         choice = None
     return _hash([spec, choice.serves.spec if choice else None])
@@ -111,6 +109,13 @@ def _resolve_predictor(scope: ServiceScope) -> ResolvedPredictor:
     spec = predictor_pod.normalize(scope.get_component_spec("predictor"))
     serving = inferenceservices.get_recorded_runtime(service.status, service.namespace)
     return predictor_pod.select_runtime(spec, service, reader=scope.reader, serving=serving)
+
+
+def _resolve_canary(scope: ServiceScope, name: str) -> ResolvedPredictor:
+    spec, stable = target.get_spec(scope.service, scope.mode, name), _resolve_predictor(scope)
+    if stable.effects:  # KServe applies a canary's server defaults twice, to the same effect
+        stable = replace(stable, effects=replace(stable.effects, model=stable.written["model"]))
+    return canaries.select_runtime(spec, stable, scope.service, reader=scope.reader)
 
 
 def _hash_predictor(scope: ServiceScope, predictor: ResolvedPredictor) -> str:

@@ -268,7 +268,8 @@ def _finish_step(state: RolloutState, check: GateCheck) -> Progress:
     if check.is_idle or is_intermediate or not state.request_timeout:
         return _advance(plan, progress)
     since = progress.serving_since or check.time
-    counted_at = since + timedelta(seconds=state.request_timeout) + SCRAPE_DELAY
+    seconds = state.request_timeout + progress.suspended_seconds
+    counted_at = since + timedelta(seconds=seconds) + SCRAPE_DELAY
     if check.time >= counted_at:
         return _advance(plan, progress)
     message = f"pausing until {format_timestamp(counted_at)}, so that hanging requests are counted"

@@ -24,15 +24,13 @@ GATED = STEPS + "gates: [{name: errors, query: up, max: 1e-3}]\n"
 STARTING = Wait(Reason.STARTING, "pods")
 
 
-def simulate(text, verdict=lambda _: "passed", unready=(), timeout=0, idle=()):
+def simulate(text, verdict=lambda _: "passed", unready=(), timeout=0, idle=(), wait=STARTING):
     """Return the final phase and the second at which each weight was set."""
     plan = rollout_plans.parse(text)
     progress, weights = rollouts.start_step(plan, 1, "blue", "a"), {}
     for second in range(600):
         now = START + timedelta(seconds=second)
-        state = rollouts.RolloutState(
-            plan, progress, {}, True, STARTING if second in unready else None
-        )
+        state = rollouts.RolloutState(plan, progress, {}, True, wait if second in unready else None)
         state = replace(state, request_timeout=timeout)
         decision = decide(state, None, now)
         if decision.needs_check:
@@ -76,6 +74,13 @@ def test_the_first_and_last_share_wait_until_a_hanging_request_is_counted():
     assert simulate(plan, fail_from(100), timeout=60) == ("RolledBack", {10: 0, 0: 180})
     assert simulate(plan, fail_from(250), timeout=60)[0] == "RolledBack"
     assert simulate(plan, timeout=60, idle=range(600))[1] == {10: 0, 50: 30, 100: 61}
+
+
+def test_an_outage_does_not_use_up_the_wait_for_hanging_requests():
+    plan = "steps: [{weight: 10}, {weight: 100}]\ngates: [{metric: latency, max: 1s}]"
+    evicted = Wait(Reason.UNAVAILABLE, "pods")
+    _, weights = simulate(plan, timeout=60, unready=range(5, 205), wait=evicted)
+    assert weights[100] == 200 + 60 + 60
 
 
 def test_ready_timeout():

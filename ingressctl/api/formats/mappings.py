@@ -18,6 +18,11 @@ def omit_keys(values: Mapping[str, Any], *keys: str) -> dict[str, Any]:
     return {key: value for key, value in values.items() if key not in keys}
 
 
+def select_keys(values: Mapping[str, Any], *keys: str) -> dict[str, Any]:
+    """Return a shallow copy with only these keys. Those that are missing are left out."""
+    return {key: values[key] for key in keys if key in values}
+
+
 def get_mapping(value: object, *path: str) -> Raw:
     """Return the mapping at a path of keys, or an empty one if there is none."""
     for key in path:

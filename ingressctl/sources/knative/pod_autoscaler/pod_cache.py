@@ -2,9 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
-from typing import Any
-
+from ingressctl.api.formats.mappings import select_keys
 from ingressctl.api.knative import keys
 from ingressctl.api.refs import Raw, labels_of
 
@@ -21,17 +19,13 @@ def trim_pod(pod: Raw) -> Raw | None:
         return None
     status = pod.get("status") or {}
     containers = {
-        name: [_select(item, _CONTAINER_STATUS) for item in status[name]]
+        name: [select_keys(item, *_CONTAINER_STATUS) for item in status[name]]
         for name in ("containerStatuses", "initContainerStatuses")
         if status.get(name)
     }
     return {
         "apiVersion": "v1",
         "kind": "Pod",
-        "metadata": _select(pod["metadata"], _METADATA),
-        "status": {**_select(status, _STATUS), **containers},
+        "metadata": select_keys(pod["metadata"], *_METADATA),
+        "status": {**select_keys(status, *_STATUS), **containers},
     }
-
-
-def _select(fields: Raw, names: Iterable[str]) -> dict[str, Any]:
-    return {name: fields[name] for name in names if name in fields}

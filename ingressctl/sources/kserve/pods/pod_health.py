@@ -5,10 +5,10 @@ A Deployment's or Revision's conditions lag behind its pods, and do not show an 
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable, Mapping
+from collections.abc import Iterable, Mapping
 from datetime import datetime
 
-from ingressctl.api.formats.mappings import get_mapping, get_text, list_items
+from ingressctl.api.formats.mappings import get_mapping, get_text, list_items, select_keys
 from ingressctl.api.formats.merge_patch import apply_merge_patch
 from ingressctl.api.formats.timestamps import parse_timestamp
 from ingressctl.api.knative import keys
@@ -120,19 +120,18 @@ def trim_pod(pod: Raw) -> Raw | None:
     if names.SERVICE_LABEL not in labels_of(pod):
         return None
     status = get_mapping(pod, "status")
-    metadata = {**_select(pod["metadata"], _METADATA), "labels": _select(labels_of(pod), _LABELS)}
+    metadata = {
+        **select_keys(pod["metadata"], *_METADATA),
+        "labels": select_keys(labels_of(pod), *_LABELS),
+    }
     containers = list_items(status, "containerStatuses")
     kept = {
-        **_select(status, ("phase",)),
+        **select_keys(status, "phase"),
         "conditions": [
             item for item in list_items(status, "conditions") if item.get("type") in _CONDITIONS
         ],
-        "containerStatuses": [_select(item, _CONTAINER_FIELDS) for item in containers],
+        "containerStatuses": [select_keys(item, *_CONTAINER_FIELDS) for item in containers],
     }
     health = {"apiVersion": "v1", "kind": "Pod", "metadata": metadata, "status": kept}
     trimmed: Raw = apply_merge_patch(download_failures.trim_pod(pod) or {}, health)
     return trimmed
-
-
-def _select(fields: Raw, wanted: Collection[str]) -> Raw:
-    return {name: fields[name] for name in wanted if name in fields}

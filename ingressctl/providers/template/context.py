@@ -10,7 +10,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import Any
 
-from ingressctl.api.refs import Ref
+from ingressctl.api.refs import Raw, Ref
 from ingressctl.core.model import (
     Cors,
     External,
@@ -151,34 +151,46 @@ def _convert_match(match: Match) -> dict[str, Any]:
     return {"path": path, "headers": headers, "method": match.method}
 
 
+def _find_port(reader: Reader, namespace: str, service: str, port: int) -> Raw:
+    ports = list_ports(reader.get(Ref("", "Service", namespace, service)))
+    return next((item for item in ports if item.get("port") == port), {})
+
+
 def resolve_target_port(reader: Reader, namespace: str, service: str, port: int) -> int | str:
     """Return a Service port's name, or else its targetPort.
 
     Gateways that connect directly to endpoints (OpenShift) need this. If the Service does not
     exist, `port` is returned unchanged.
     """
-    for item in list_ports(reader.get(Ref("", "Service", namespace, service))):
-        if item.get("port") == port:
-            return str(item.get("name") or "") or item.get("targetPort") or port
-    return port
+    item = _find_port(reader, namespace, service, port)
+    return str(item.get("name") or "") or item.get("targetPort") or port
 
 
-def resolve_shared_port(reader: Reader, splits: list[dict[str, Any]]) -> int | str:
+def resolve_shared_port(
+    reader: Reader, losses: list[str], splits: list[dict[str, Any]]
+) -> int | str:
     """Return a name or pod port that selects the port of all backends, or else of the first.
 
-    KServe names a port after its Service, so a canary usually shares only the number.
+    KServe names a port after its Service, so a canary usually shares only the number. Each backend
+    whose port the result does not select is described in `losses`.
     """
     ports = [
-        item
-        for split in splits
-        for item in list_ports(reader.get(Ref("", "Service", split["namespace"], split["service"])))
-        if item.get("port") == split["port"]
+        _find_port(reader, item["namespace"], item["service"], item["port"]) for item in splits
     ]
-    names, numbers = ({item.get(key) for item in ports} for key in ("name", "targetPort"))
+    names, numbers = ({item.get(key) for item in ports if item} for key in ("name", "targetPort"))
     if len(names) > 1 and len(numbers) == 1 and isinstance(number := numbers.pop(), int):
         return number
     first = splits[0]
-    return resolve_target_port(reader, first["namespace"], first["service"], first["port"])
+    shared = resolve_target_port(reader, first["namespace"], first["service"], first["port"])
+    for split, port in zip(splits, ports, strict=True):
+        if port and ports[0]:
+            is_selected = shared in (port.get("name"), port.get("targetPort") or port["port"])
+        else:
+            is_selected = split["port"] == first["port"]
+        if not is_selected:
+            backend = f"port {split['port']} of {split['service']}"
+            losses.append(f"a split between different ports, so {backend} gets no traffic")
+    return shared
 
 
 def resolve_service_port(

@@ -12,7 +12,7 @@ import yaml
 
 from ingressctl.api import dns
 from ingressctl.api.refs import Raw, Ref, kind_of, ref_of
-from ingressctl.core import lowering
+from ingressctl.core import emitting, lowering
 from ingressctl.core.extensions import Extensions
 from ingressctl.core.model import Route
 from ingressctl.core.provider import (
@@ -35,6 +35,7 @@ from ingressctl.providers.template.definition import (
 from ingressctl.providers.template.errors import ProviderTemplateError
 
 READ = "read.yaml.j2"
+_USE_ONE_PORT = "give all backends the same container port"
 
 
 def _format_object_name(name: str, suffix: str = "") -> str:
@@ -96,13 +97,18 @@ class TemplateProvider(Extensions):
         limits = lowering.Limits(self.name, self.capabilities, self._definition.maxBackends)
         lowered, findings = lowering.lower(routes, limits)
         owner = routes[0].owner
+        losses: list[str] = []
         try:
-            objects = tuple(self._render(lowered, _build_globals(reads)))
+            objects = tuple(self._render(lowered, _build_globals(reads, losses)))
         except ProviderTemplateError as error:
             failed = Finding.of(
                 codes.PROVIDER_TEMPLATE_FAILED, owner.ref, provider=self.name, text=str(error)
             )
             return ProviderOutput(owner, findings=(*findings, failed), failure=str(error))
+        findings += tuple(
+            emitting.loss(routes[0], self.name, what, _USE_ONE_PORT).with_args(effects=("split",))
+            for what in dict.fromkeys(losses)
+        )
         return ProviderOutput(owner, objects, findings=findings)
 
     def _render(
@@ -147,7 +153,7 @@ class TemplateProvider(Extensions):
             for obj in matching
             for ref in [ref_of(obj)]
         }
-        shared = {"peers": peers, **_build_globals(reads)}
+        shared = {"peers": peers, **_build_globals(reads, losses=[])}
 
         def describe(obj: Raw) -> list[dict[str, Any]]:
             text = sandbox.render(self._read, file, {"object": obj, **shared})
@@ -170,12 +176,12 @@ class TemplateProvider(Extensions):
         return Readiness(True)
 
 
-def _build_globals(reader: Reader) -> dict[str, Any]:
+def _build_globals(reader: Reader, losses: list[str]) -> dict[str, Any]:
     """Return the variables that are available in every template."""
     return {
         "settings": {"clusterDomain": reader.settings.cluster_domain},
         "targetPort": partial(context.resolve_target_port, reader),
-        "sharedPort": partial(context.resolve_shared_port, reader),
+        "sharedPort": partial(context.resolve_shared_port, reader, losses),
         "servicePort": partial(context.resolve_service_port, reader),
     }
 

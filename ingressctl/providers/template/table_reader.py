@@ -13,6 +13,7 @@ from typing import Any, Literal
 import pydantic
 
 from ingressctl.api.formats import pydantic_errors
+from ingressctl.api.observed_generation import is_outdated
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.core.model import (
@@ -198,6 +199,9 @@ def check_readiness(obj: Raw, rule: definition.Readiness) -> Readiness:
             1.0,
             wait=GatewayWait.FIRST_REPORT,
         )
+    if any(is_outdated({**obj, "status": item}) for item in (obj["status"], *matching)):
+        message = f"the status of {ref_of(obj)} is for an earlier generation"
+        return Readiness(None, "StatusOutdated", message, 1.0, wait=GatewayWait.CURRENT_REPORT)
     failing = next((item for item in matching if item.get("status") != "True"), None)
     if failing is None:
         return Readiness(True)

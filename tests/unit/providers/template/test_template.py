@@ -6,7 +6,7 @@ import pytest
 
 from ingressctl.api.records import replace
 from ingressctl.cli import templates
-from ingressctl.core import findings
+from ingressctl.core import findings, losses
 from ingressctl.core.model import Host, HostGroup, Match, PathMatch, Route
 from ingressctl.core.table import Hop, NoRoute, Request
 from ingressctl.providers.template import provider as template
@@ -43,6 +43,32 @@ def test_an_openshift_route_selects_a_port_that_the_canary_has_too() -> None:
     output = SHIPPED["openshift"].emit((routes.ROUTE,), reads=routes.reads(*services))
     splits = [obj["spec"] for obj in output.objects if "alternateBackends" in obj["spec"]]
     assert {spec["port"]["targetPort"] for spec in splits} == {8080}
+    assert not any(map(losses.has_lost_split, output.findings))
+
+
+@pytest.mark.parametrize(("targets", "count"), [((8080, 9000), 1), ((8080,), 0), ((), 0)])
+def test_openshift_reports_a_canary_that_is_known_to_use_another_port(targets, count) -> None:
+    names = ("iris-predictor", "iris-v2-predictor")
+    services = (
+        routes.service(name, target=port) for name, port in zip(names, targets, strict=False)
+    )
+    output = SHIPPED["openshift"].emit((routes.ROUTE,), reads=routes.reads(*services))
+    lost = map(findings.format_message, filter(losses.has_lost_split, output.findings))
+    message = (
+        "provider openshift cannot express a split between different ports, "
+        "so port 80 of iris-v2-predictor gets no traffic"
+    )
+    assert list(lost) == count * [message]
+
+
+@pytest.mark.parametrize(("observed", "ready"), [(1, None), (2, True), (None, True)])
+def test_a_condition_for_an_earlier_generation_does_not_count(observed, ready) -> None:
+    provider = SHIPPED["openshift"]
+    obj = provider.emit((routes.ROUTE,), reads=routes.reads()).objects[0]
+    obj["metadata"]["generation"] = 2
+    condition = {"type": "Admitted", "status": "True", "observedGeneration": observed}
+    obj["status"] = {"ingress": [{"conditions": [condition]}]}
+    assert provider.readiness(routes.ROUTE, reads=routes.reads(obj)).ready is ready
 
 
 @pytest.mark.parametrize("name", SHIPPED)

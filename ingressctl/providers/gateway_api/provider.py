@@ -123,7 +123,7 @@ class GatewayAPI(Extensions):
         (lowered,) = lowering.lower((route,), self._limits)[0] if has_rules else (route,)
         for group in overflow.iter_groups(_adapt_to_gateways(lowered, reads, [])):
             verdict = status.check_readiness(
-                lowered, emit.get_object_name(route, group), reader=reads
+                lowered.with_groups((group,)), emit.get_object_name(route, group), reader=reads
             )
             if verdict.ready is not True:
                 return verdict

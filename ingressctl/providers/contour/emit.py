@@ -63,7 +63,19 @@ def _build_spec(route: Route, group: HostGroup, host: Host, reader: Reader) -> d
         corsPolicy=is_public and route.cors and _build_cors_policy(route.cors),
     )
     ingress_class = _select_class(group, host, reader)
-    return {"ingressClassName": ingress_class, "virtualhost": virtual_host, "routes": routes}
+    return {
+        "ingressClassName": ingress_class,
+        "virtualhost": virtual_host,
+        "routes": _drop_shadowed(routes),
+    }
+
+
+def _drop_shadowed(routes: list[dict[str, Any]]) -> list[dict[str, Any]]:
+    """Keep the first of the routes with equal conditions, because Contour would use the last."""
+    first: dict[str, dict[str, Any]] = {}
+    for route in routes:
+        first.setdefault(repr(route.get("conditions")), route)
+    return list(first.values())
 
 
 def _select_class(group: HostGroup, host: Host, reader: Reader) -> str:

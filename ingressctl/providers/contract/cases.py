@@ -47,6 +47,8 @@ class Case(Record):
     """Whether the routes are a real service's. `needs` is empty, because any feature may occur."""
     field: str = ""
     """The field of the route model that the case varies. Its requests depend on the provider."""
+    check: str = ""
+    """The one of `_CHECKS` that the case runs instead of sending `probes`."""
 
     @property
     def routes(self) -> tuple[Route, ...]:
@@ -128,7 +130,10 @@ PLAIN = Case(
     "one host",
     (),
     _route(_DEFAULT),
-    (_expect("/v1/iris:predict?raw=1", STABLE), _expect(f"//x{HOST}/", status=404)),
+    (
+        _expect("/v1/iris:predict?raw=1", STABLE),
+        *(_expect(f"//{host}/", status=404) for host in (f"x{HOST}", f"www.{HOST}", "example.com")),
+    ),
 )
 
 NEIGHBORS = (_build_neighbor("models", "before"), _build_neighbor("team", "iris"))
@@ -178,12 +183,6 @@ _MATCHES = (
         ("exact-path",),
         _select_canary(Match(PathMatch("exact", "/iris"))),
         (_expect("/iris?raw=1", CANARY), _expect("/iris/v1", STABLE)),
-    ),
-    Case(
-        "exact path with a trailing slash",
-        ("exact-path",),
-        _select_canary(Match(PathMatch("exact", "/iris/"))),
-        (_expect("/iris/", CANARY), _expect("/iris", STABLE)),
     ),
     Case(
         "regex path",
@@ -323,6 +322,8 @@ _UNREPORTED = (
     ),
 )
 
+_CHECKS = ("all features together", "calls", "readiness")
+
 CASES = (
     *_HOSTS,
     *_MATCHES,
@@ -334,4 +335,5 @@ CASES = (
         Case(name, (), field.specimens[0][0], (), field=name)
         for name, field in catalog.FIELDS.items()
     ),
+    *(Case(name, (), PLAIN.route, (), check=name) for name in _CHECKS),
 )

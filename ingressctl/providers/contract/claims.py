@@ -8,6 +8,7 @@ from ingressctl.core.kinds import SERVICE
 from ingressctl.core.model import GatewayRef, HostGroup, Route, Rule, Service
 from ingressctl.core.provider import Provider, get_traits
 from ingressctl.core.routing import alias_service
+from ingressctl.providers.contract.fields import catalog
 from ingressctl.providers.contract.fields.specimens import Routes, share_gateways
 
 
@@ -19,12 +20,20 @@ def restrict(
     gateways = {entry for route in routes for group in route.groups for entry in group.entries}
     if traits.has_ingress_classes and len(gateways) > 1:  # a service has one class
         routes = share_gateways(routes)
+    if not catalog.is_strict(provider):  # all routes may share one object, as in an Ingress
+        routes = (*routes[:1], *(replace(item, labels=(), annotations=()) for item in routes[1:]))
     has_mesh_ports = traits.in_cluster_split == "mesh"
     limits = lowering.Limits(
         provider.name, provider.capabilities, backends, has_mesh_ports, remedy=""
     )
     offered = (drop_unreported_features(provider, route, mirrors) for route in routes)
     return lowering.lower(tuple(_apply_traits(provider, route) for route in offered), limits)[0]
+
+
+def is_offered(provider: Provider, routes: Routes) -> bool:
+    """Return whether the provider must either translate the routes in full or report a loss."""
+    limits = lowering.Limits(provider.name, provider.capabilities, remedy="")
+    return restrict(provider, routes) == routes or bool(lowering.lower(routes, limits)[1])
 
 
 def _apply_traits(provider: Provider, route: Route) -> Route:

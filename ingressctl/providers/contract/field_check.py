@@ -2,26 +2,34 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from functools import cache
-from itertools import product
+from itertools import chain, groupby, product
 
 import msgspec
 
 from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.records import Record, replace
 from ingressctl.api.refs import Raw, is_alias, ref_of
-from ingressctl.core.model import GatewayRef, Route
-from ingressctl.core.provider import Provider, ProviderOutput
+from ingressctl.core.model import GatewayRef, Match, PathMatch, Route
+from ingressctl.core.provider import Provider, ProviderOutput, concat_outputs
 from ingressctl.core.snapshot import Snapshot
-from ingressctl.core.table import NoRoute, Request, Table
+from ingressctl.core.table import NoRoute, Request, Table, TableMatch
 from ingressctl.finding_codes import codes
 from ingressctl.providers.contract import claims, environment, probes, reference, translation
-from ingressctl.providers.contract.fields import catalog, placement, sampling, specimens, variants
+from ingressctl.providers.contract.fields import (
+    catalog,
+    combinations,
+    placement,
+    sampling,
+    specimens,
+    variants,
+)
 from ingressctl.providers.contract.fields.specimens import Routes
 
 _LIMITS = (codes.UNSUPPORTED_FEATURE, codes.ROUTE_EXCEEDS_LIMIT)
 _DEFAULTED = ("timeout", "start timeout", "retries")
+_ANY, _ANY_PATH = (TableMatch(Match()),), (TableMatch(Match(PathMatch("prefix", "/"))),)
 
 
 class _Result(Record):
@@ -29,48 +37,67 @@ class _Result(Record):
 
     routes: Routes
     stored: Snapshot
-    output: ProviderOutput
+    outputs: Mapping[Route, ProviderOutput]
+    """The output of each owner, by its first route."""
     objects: Sequence[Raw]
     written: Sequence[Raw]
     """`objects`, and the settings that a proxy's xDS server applies once it has their Secrets."""
 
     @property
     def has_loss(self) -> bool:
-        return any(finding.code in _LIMITS for finding in self.output.findings)
+        findings = concat_outputs(self.outputs.values()).findings
+        return any(finding.code in _LIMITS for finding in findings)
 
 
 class FieldCheck:
-    """The variants of one field for one provider, which can look up the additional `objects`."""
+    """The variants of routes for one provider, which can look up the additional `objects`."""
 
-    def __init__(self, provider: Provider, name: str, objects: Iterable[Raw] = ()) -> None:
-        self._provider, self._name, self._objects = provider, name, tuple(objects)
-        self._field = catalog.FIELDS[name]
+    def __init__(self, provider: Provider, objects: Iterable[Raw] = ()) -> None:
+        self._provider, self._objects = provider, tuple(objects)
         self._send_plain = cache(self._send_plain_request)
+        self._sampled_matches: list[object] = []
 
-    def find_violations(self) -> list[str]:
+    def check_field(self, name: str) -> list[str]:
         """Return the first change that the output does not follow, and what is wrong with it."""
-        changes = list(self.iter_changes())
+        changes = list(self.iter_changes(name))
         is_ignored = all(base.written == result.written for _, base, result in changes)
-        if is_ignored and not self._field.is_claimed(self._provider):
+        if is_ignored and not catalog.FIELDS[name].is_claimed(self._provider):
             return []
         for change, base, result in changes:
-            if lines := list(self._check(base, result)):
+            if lines := [*_check_change(name, base, result), *self._check(base, result, [name])]:
                 return [f"with {change}:", *lines]
         return []
 
-    def iter_changes(self) -> Iterator[tuple[str, _Result, _Result]]:
+    def check_combinations(self) -> Iterator[str]:
+        """Add to each specimen all the features that the provider supports together with it."""
+        for base in filter(None, map(self._fit, combinations.SPECIMENS)):
+            names: list[str] = []
+            combined = base
+            for stage in combinations.STAGES:
+                for name, change in stage.items():
+                    routes = variants.substitute_all(combined.routes, name, change)
+                    is_claimed = catalog.FIELDS[name].is_claimed(self._provider)
+                    if is_claimed and routes != combined.routes and (added := self._offer(routes)):
+                        combined = added
+                        names.append(name)
+                if lines := list(self._check(combined, combined, names)):
+                    yield from (f"with {', '.join(names)}:", *lines)
+                    return
+
+    def iter_changes(self, name: str) -> Iterator[tuple[str, _Result, _Result]]:
         """Yield each change that the provider supports, with its output before and after."""
-        for base in filter(None, map(self._fit, self._field.specimens)):
+        for base in filter(None, map(self._fit, catalog.FIELDS[name].specimens)):
             seen = {base.routes}
-            for position in variants.find_positions(base.routes, self._name):
-                for value in self._field.values(position.value):
-                    routes = variants.substitute(base.routes, position, value)
-                    if routes in seen or claims.restrict(self._provider, routes) != routes:
-                        continue
-                    seen.add(routes)
-                    if not (result := self._translate(routes)).has_loss:
-                        change = f"routes{variants.format_path(position.path)} = {value!r:.200}"
-                        yield change, base, result
+            for change, routes in _iter_variants(self._provider, base.routes, name):
+                if routes not in seen and (result := self._offer(routes)):
+                    yield change, base, result
+                seen.add(routes)
+
+    def _offer(self, routes: Routes) -> _Result | None:
+        if not claims.is_offered(self._provider, routes):
+            return None
+        result = self._translate(routes)
+        return None if result.has_loss else result
 
     def _fit(self, specimen: Routes) -> _Result | None:
         """Shorten the lists until no loss is reported, so that a limit excuses no other field."""
@@ -84,39 +111,56 @@ class FieldCheck:
 
     def _translate(self, routes: Routes) -> _Result:
         stored = Snapshot.of(environment.build_objects(routes)).overlay(self._objects)
-        output = translation.emit(self._provider, routes, stored)
-        objects = self._provider.merge([output]).objects
-        secured = [part for route in output.routes for part in (*route.tls, route.access)]
-        return _Result(routes, stored, output, objects, (*objects, *msgspec.to_builtins(secured)))
+        by_owner = (tuple(owned) for _, owned in groupby(routes, lambda route: route.owner))
+        outputs = {owned[0]: translation.emit(self._provider, owned, stored) for owned in by_owner}
+        objects = self._provider.merge(list(outputs.values())).objects
+        served = concat_outputs(outputs.values()).routes
+        secured = [part for route in served for part in (*route.tls, route.access)]
+        return _Result(routes, stored, outputs, objects, (*objects, *msgspec.to_builtins(secured)))
 
-    def _check(self, base: _Result, result: _Result) -> Iterator[str]:
-        if result.output.failure:
-            yield f"emit failed: {result.output.failure}"
-            return
-        yield from translation.check_metadata(self._provider, result.output, result.routes[0])
+    def _check(self, base: _Result, result: _Result, names: Iterable[str]) -> Iterator[str]:
+        for route, output in result.outputs.items():
+            if output.failure:
+                yield f"emit failed: {output.failure}"
+                return
+            yield from translation.check_metadata(self._provider, output, route)
         if any(route.alias for route in base.routes):
             yield from _check_aliases(result)
         yield from self._check_requests(base, result)
-        if self._field.is_written and result.written == base.written:
-            yield "the output does not change"
-        elif self._name == "Cors.credentials" and _count_true(result) < _count_true(base):
-            yield "the output has the opposite value"
-        # A certificate must also follow each change of its hosts.
-        for name in dict.fromkeys((self._name, "Tls.secret")):
-            field = catalog.FIELDS[name]
-            if field.is_written and (positions := [*variants.find_positions(result.routes, name)]):
-                document = placement.Document(result.written)
-                yield from placement.check(document, result.routes, positions, field.not_below)
+        if any(route.tls for route in result.routes):  # it must follow each change of its hosts
+            names = (*names, "Tls.secret")
+        written = [name for name in dict.fromkeys(names) if catalog.FIELDS[name].is_written]
+        document = placement.Document(result.written if written else ())
+        for name in written:
+            if positions := list(variants.find_positions(result.routes, name)):
+                not_below = catalog.FIELDS[name].not_below
+                yield from placement.check(document, result.routes, positions, not_below)
 
     def _check_requests(self, base: _Result, result: _Result) -> Iterator[str]:
         table = translation.read(self._provider, result.objects, result.stored)
         yield from (f"read failed for {item.source}: {item.reason}" for item in table.unknown)
         intended = reference.build_table(result.routes, self._send_plain)
-        both = tuple(dict.fromkeys((*result.routes, *base.routes)))
+        # A host that has lost its certificate need not serve HTTPS.
+        former = (replace(route, tls=()) for route in base.routes if route not in result.routes)
+        both = (*result.routes, *former)
         entries = (entry for route in both for group in route.groups for entry in group.entries)
         gateways = dict(item for entry in entries for item in self._send_plain(entry).items())
-        for sample, (gateway, defaults) in product(sampling.list_requests(both), gateways.items()):
-            yield from _compare(replace(sample, entry=gateway), intended, table, defaults)
+        samples = sampling.list_requests(both, has_misses=self._needs_misses(intended, table))
+        for host, (gateway, defaults) in product(samples, gateways.items()):
+            probe = Request("POST", host, "/", entry=gateway)
+            if not any(chain(intended.candidates(probe), table.candidates(probe))):
+                continue
+            for sample in samples[host]:
+                request = replace(sample, host=host, entry=gateway)
+                yield from _compare(request, intended, table, defaults)
+
+    def _needs_misses(self, intended: Table, table: Table) -> bool:
+        """Requests that miss a match show nothing if it was copied, or if they were sent before."""
+        desired, actual = _list_matches(intended), _list_matches(table)
+        if desired == actual or (desired, actual) in self._sampled_matches:
+            return False
+        self._sampled_matches.append((desired, actual))
+        return True
 
     def _send_plain_request(self, entry: GatewayRef) -> dict[str, Raw]:
         """Return the provider's names for a gateway, each with the defaults that it applies."""
@@ -126,6 +170,32 @@ class FieldCheck:
         request = Request("POST", group.hosts[0].name, "/", port=80)
         hops = (table.find_hop(replace(request, entry=name)) for name in table.entries or ("",))
         return {hop.entry: probes.observe(hop) for hop in hops if hop}
+
+
+def _list_matches(table: Table) -> list[list[object]]:
+    return [
+        [_ANY if rule.matches == _ANY_PATH else rule.matches for rule in host.rules]
+        for host in table.hosts
+    ]
+
+
+def _iter_variants(provider: Provider, routes: Routes, name: str) -> Iterator[tuple[str, Routes]]:
+    field = catalog.FIELDS[name]
+    for index, position in enumerate(variants.find_positions(routes, name)):
+        further = field.strict_values(position.value) if catalog.is_strict(provider) else ()
+        for value in (*field.values(position.value), *further):
+            change = f"routes{variants.format_path(position.path)} = {value!r:.200}"
+            yield change, variants.substitute(routes, position, value)
+            if field.has_twins and index == 0:
+                for twins in variants.add_twin(routes, position, value):
+                    yield f"{change}, beside an item that differs only in this", twins
+
+
+def _check_change(name: str, base: _Result, result: _Result) -> Iterator[str]:
+    if catalog.FIELDS[name].is_written and result.written == base.written:
+        yield "the output does not change"
+    elif name == "Cors.credentials" and _count_true(result) < _count_true(base):
+        yield "the output has the opposite value"
 
 
 def _compare(request: Request, intended: Table, table: Table, defaults: Raw) -> Iterator[str]:
@@ -147,7 +217,7 @@ def _count_true(result: _Result) -> int:
 
 
 def _check_aliases(result: _Result) -> Iterator[str]:
-    services = filter(is_alias, result.output.objects)
+    services = filter(is_alias, concat_outputs(result.outputs.values()).objects)
     targets = {ref_of(obj).name: get_mapping(obj, "spec").get("externalName") for obj in services}
     for route in result.routes:
         if (target := targets.get(route.ref.name, "")) != route.alias:

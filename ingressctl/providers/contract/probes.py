@@ -2,14 +2,16 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections import defaultdict
+from collections.abc import Iterable, Iterator, Mapping
+from functools import lru_cache
 from itertools import islice
-from typing import Literal
+from typing import Any, Literal
 
 from ingressctl.api.formats import durations
 from ingressctl.api.records import Record
 from ingressctl.core.model import External, WeightedBackend
-from ingressctl.core.table import Hop, NoRoute, Request
+from ingressctl.core.table import Hop, NoRoute, Request, TableRule
 
 Gateway = Literal["public", "local", "mesh"]
 
@@ -34,24 +36,32 @@ class Probe(Record):
         return f"{request.method} {url}{headers} at the {self.gateway} gateway"
 
 
-def observe(result: Hop | NoRoute) -> dict[str, object]:
+def observe(result: Hop | NoRoute) -> dict[str, Any]:
     """Return the gateway's own response, or the backends and the request that they receive."""
     if isinstance(result, NoRoute):
         return {"status": result.status}
-    rule = result.rule
+    try:
+        settings = _observe_rule(result.rule, result.host)
+    except TypeError:  # a plugin's rule may contain a list, which cannot be a key of the cache
+        settings = _observe_rule.__wrapped__(result.rule, result.host)
+    if "status" in settings:
+        return {**settings, "location": result.location}
+    headers = {f"header {name}": value for name, value in result.headers.items()}
+    return {**settings, "path": result.path, **headers}
+
+
+@lru_cache(maxsize=256)
+def _observe_rule(rule: TableRule, host: str) -> Mapping[str, object]:
     if rule.status:
-        return {"status": rule.status, "location": result.location}
+        return {"status": rule.status}
+    valid = (item for item in rule.shares() if item[0] in rule.splits)
     return {
-        "backends": compute_percents(result),
-        "host": result.host,
-        "path": result.path,
+        "backends": _sum_percents(valid, host),
+        "host": host,
         "timeout": _parse_timeout(rule.timeout),
         "start timeout": durations.parse_seconds(rule.start_timeout),
         "retries": rule.retries,
-        "mirrors": {
-            format_address(split): round(100 * share) for split, share in rule.mirrors if share
-        },
-        **{f"header {name}": value for name, value in result.headers.items()},
+        "mirrors": _sum_percents(rule.mirrors, host),
     }
 
 
@@ -87,15 +97,12 @@ def explain_failure(result: Hop | NoRoute) -> str:
     return f"a {result.status}: {causes}"
 
 
-def compute_percents(result: Hop | NoRoute) -> dict[str, int]:
-    """Return the percentage of each valid backend that gets requests, by NAME.NAMESPACE:PORT."""
-    if isinstance(result, NoRoute) or result.rule.status:
-        return {}
-    return {
-        _resolve_placeholder(split, result.host): round(100 * share)
-        for split, share in result.rule.shares()
-        if share and split in result.rule.splits
-    }
+def _sum_percents(shares: Iterable[tuple[WeightedBackend, float]], host: str) -> dict[str, int]:
+    """Return the percentage of each backend that gets requests, by NAME.NAMESPACE:PORT."""
+    totals: dict[str, float] = defaultdict(float)
+    for split, share in shares:
+        totals[_resolve_placeholder(split, host)] += share
+    return {address: round(100 * share) for address, share in totals.items() if share}
 
 
 def _resolve_placeholder(split: WeightedBackend, host: str) -> str:
@@ -109,4 +116,4 @@ def format_address(split: WeightedBackend) -> str:
     target = split.target
     if isinstance(target, External):
         return f"{target.host.removesuffix(_SUFFIX)}:{split.port}"
-    return f"{target.name}.{target.namespace}:{split.port}"
+    return f"{target.name}.{target.namespace}:{split.port!r}"

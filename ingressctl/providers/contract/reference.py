@@ -47,7 +47,7 @@ def build_table(
     routes: Iterable[Route], name_gateway: Callable[[GatewayRef], Iterable[str]] | None = None
 ) -> Table:
     """Return the routes as a table. By default, its gateways are "public", "local" and "mesh"."""
-    hosts = []
+    served: dict[tuple[str, str], list[TableRule]] = {}
     for route in routes:
         for group in route.groups:
             rules = tuple(_convert_rule(route, rule) for rule in group.rules)
@@ -56,9 +56,11 @@ def build_table(
                 names = tuple(
                     host.name for host in group.hosts if is_local or host.reach == "public"
                 )
-                served = rules if is_local else _add_public_policies(route, rules)
+                applied = rules if is_local else _add_public_policies(route, rules)
                 gateways = name_gateway(entry) if name_gateway else (_classify(entry),)
-                hosts += [VirtualHost((gateway,), names, served) for gateway in gateways]
+                for key in itertools.product(gateways, names):
+                    served.setdefault(key, []).extend(applied)
+    hosts = (VirtualHost((key[0],), (key[1],), tuple(found)) for key, found in served.items())
     return Table("reference", tuple(hosts))
 
 

@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
+
+import msgspec
 
 from ingressctl.api import dns
 from ingressctl.api.records import replace
-from ingressctl.api.refs import Raw, ref_of
+from ingressctl.api.refs import Raw, controller_ref, ref_of
 from ingressctl.core.extensions import list_resources
 from ingressctl.core.kinds import SERVICE
 from ingressctl.core.model import GatewayRef, Route
@@ -21,7 +23,7 @@ def emit(provider: Provider, routes: tuple[Route, ...], stored: Snapshot) -> Pro
     """Translate routes as the pipeline does: for their kind of gateway, and after the safeguard."""
     if get_traits(provider).has_ingress_classes:
         routes = tuple(map(_use_ingress_class, routes))
-    reader = _create_reader(provider, stored)
+    reader = create_reader(provider, stored)
     routes, _ = visibility.apply(routes, reader)
     return provider.emit(routes, reads=reader)
 
@@ -35,16 +37,22 @@ def _use_ingress_class(route: Route) -> Route:
     return route.with_groups(tuple(groups))
 
 
-def _create_reader(provider: Provider, stored: Snapshot) -> Reader:
+def create_reader(provider: Provider, stored: Snapshot) -> Reader:
+    """Return a reader for a cluster in which this is the only provider."""
     return Reader(stored, Settings(provider=provider.name), providers={provider.name: provider})
 
 
 def read(provider: Provider, emitted: Sequence[Raw], stored: Snapshot) -> Table:
     """Return the route table once the objects are stored."""
     if not provider.kinds:  # its output is a proxy's configuration, which no cluster stores
-        return provider.read(emitted, reads=_create_reader(provider, stored))
-    applied = stored.overlay(emitted)
-    return provider.read(applied, reads=_create_reader(provider, applied))
+        return provider.read(emitted, reads=create_reader(provider, stored))
+    applied = stored.overlay(store(emitted))
+    return provider.read(applied, reads=create_reader(provider, applied))
+
+
+def store(objects: Iterable[Raw]) -> list[Raw]:
+    """Return copies as the API server returns them, which does not keep the order of keys."""
+    return list(msgspec.json.decode(msgspec.json.encode(list(objects), order="sorted")))
 
 
 def check_metadata(provider: Provider, output: ProviderOutput, route: Route) -> Iterator[str]:
@@ -52,10 +60,13 @@ def check_metadata(provider: Provider, output: ProviderOutput, route: Route) -> 
     versions = {item.identity: item.versions for item in list_resources(provider)}
     kinds = provider.kinds or (SERVICE,)  # even a proxy needs the Service of `Route.alias`
     refs = [ref_of(obj) for obj in output.objects]
+    if output.objects and output.owner != route.owner:
+        yield f"the output's owner is {output.owner.ref}, not {route.owner.ref}"
     for ref, obj in zip(refs, output.objects, strict=True):
         if ref.group_kind not in kinds:
             yield f"{ref} is not among the provider's kinds"
-        if ref.namespace != route.ref.namespace or not route.owner.controls(obj):
+        is_owned = route.owner.controls(obj) and controller_ref(obj) == route.owner.ref
+        if ref.namespace != route.ref.namespace or not is_owned:
             yield f"{ref} needs the route's namespace and owner reference"
         if refs.count(ref) > 1:
             yield f"{ref} is emitted twice"

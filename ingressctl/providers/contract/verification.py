@@ -15,11 +15,13 @@ from ingressctl.core.snapshot import Snapshot
 from ingressctl.core.table import Hop, NoRoute, Request, Table
 from ingressctl.finding_codes import codes
 from ingressctl.providers.contract import (
+    calls,
     cases,
     claims,
     environment,
     ordering,
     probes,
+    readiness,
     reference,
     translation,
 )
@@ -37,12 +39,22 @@ class ContractError(AssertionError):
 
 def verify(provider: Provider, case: Case, *, objects: Iterable[Raw] = ()) -> None:
     """Raise ContractError unless the provider passes. It can look up the additional `objects`."""
+    _report(provider, case, _run(provider, case, tuple(objects)))
+
+
+def _run(provider: Provider, case: Case, objects: Sequence[Raw]) -> Iterable[str]:
     if case.field:
-        _report(provider, case, FieldCheck(provider, case.field, objects).find_violations())
-        return
+        return FieldCheck(provider, objects).check_field(case.field)
     stored = Snapshot.of(environment.OBJECTS).overlay(objects)
-    for variant in _list_variants(provider, case):
-        _report(provider, case, _find_violations(provider, variant, stored))
+    match case.check:
+        case "all features together":
+            return FieldCheck(provider, objects).check_combinations()
+        case "calls":
+            return calls.check(provider, stored)
+        case "readiness":
+            return readiness.check(provider, objects)
+    variants = _list_variants(provider, case)
+    return (line for variant in variants for line in _find_violations(provider, variant, stored))
 
 
 def _report(provider: Provider, case: Case, violations: Iterable[str]) -> None:
@@ -154,6 +166,6 @@ def _send(probe: Probe, table: Table, public: Sequence[str]) -> Hop | NoRoute:
 def _check_fallback(probe: Probe, result: Hop | NoRoute, intended: Table) -> Iterator[str]:
     """Without a feature, a request may fail or reach the stable backend, but no rule may widen."""
     limits = reference.compute_limits(intended, probe)
-    for backend, percent in probes.compute_percents(result).items():
+    for backend, percent in probes.observe(result).get("backends", {}).items():
         if percent > limits.get(backend, 0):
             yield f"{probe}: {backend} gets {percent}%, which is more than the route gives it"

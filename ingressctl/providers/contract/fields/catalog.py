@@ -7,10 +7,13 @@ A test requires an entry for every field that a `Route` can contain. "Mirror" st
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Mapping
+from itertools import permutations
 from typing import Any, get_args
 
 from ingressctl.api.records import Record, replace
+from ingressctl.api.refs import Owner
 from ingressctl.core import model
+from ingressctl.core.extensions import list_resources
 from ingressctl.core.provider import Provider, get_traits
 from ingressctl.providers.contract.fields import specimens
 from ingressctl.providers.contract.fields.specimens import (
@@ -19,13 +22,18 @@ from ingressctl.providers.contract.fields.specimens import (
     CORS,
     EXTERNAL,
     HOSTS,
+    LONG_NAMES,
     MATCHES,
     MESH,
     MIRRORS,
+    MODEL_HOST,
     ONE_GATEWAY,
     REWRITES,
     ROUTE,
+    SAME_PATH,
     SHARED_GATEWAYS,
+    SHARED_HOST,
+    SIMILAR_RULES,
     SPLITS,
     Routes,
 )
@@ -47,6 +55,18 @@ class Field(Record):
     """A word in the keys of the objects that marks the place of a similar field."""
     is_claimed: Callable[[Provider], bool] = lambda _: True
     """A provider that does not claim the field may ignore it, but only in every position."""
+    has_twins: bool = False
+    """Whether two items of a list may differ in this field alone."""
+    strict_values: Values = lambda _: ()
+    """Further values that the model allows, but no source sets yet. See `is_strict`."""
+
+
+def is_strict(provider: Provider) -> bool:
+    """Return whether the rules apply that a plugin for 0.8.0 or earlier could not know.
+
+    Those releases had no `resources`.
+    """
+    return bool(list_resources(provider))
 
 
 def _try(*values: object) -> Values:
@@ -74,6 +94,7 @@ def _vary_pairs(*values: str) -> Values:
     def vary(pairs: model.Pairs) -> Iterator[model.Pairs]:
         pairs = pairs or specimens.build_pairs("new")
         yield from (pairs, (), specimens.build_pairs("many", _MANY))
+        yield tuple((f"{name}_v1.0", "Same") for name, _ in pairs)
         for index, (name, _) in enumerate(pairs):
             yield from ((*pairs[:index], (name, value), *pairs[index + 1 :]) for value in values)
 
@@ -81,14 +102,34 @@ def _vary_pairs(*values: str) -> Values:
 
 
 def _vary_metadata(pairs: model.Pairs) -> Iterable[object]:
-    qualified = (("serving.kserve.io/owner", "Team1"), ("example.org/tier", "Gold2"))
+    domains = ("serving.kserve.io", "app.kubernetes.io", "ingressctl.dev", "example.org")
+    qualified = tuple((f"{name}/Tier", f"Of-{name}".ljust(63, "x")) for name in domains)
     return (*_vary_pairs("")(pairs), qualified)
+
+
+def _vary_annotations(pairs: model.Pairs) -> Iterable[object]:
+    return (*_vary_metadata(pairs), (("x-long", '{"Text": "a, b"}\n' * 20),))
+
+
+def _vary_groups(groups: tuple[model.HostGroup, ...]) -> Iterator[object]:
+    yield from (*_rearrange(groups), groups[1:2], ())
+    first = groups[0]
+    yield tuple(replace(group, rules=first.rules) for group in groups)
+    yield tuple(replace(group, suffix=group.suffix.rjust(50, "x")) for group in groups)
+    many = (specimens.build_group(first.suffix + item, items="a") for item in _MANY)
+    yield tuple(replace(group, entries=first.entries[:1]) for group in many)
+    other = specimens.build_group("new", items="a")
+    yield (first, replace(other, hosts=first.hosts, entries=(specimens.LOCAL,)))
+    yield (first, replace(first, entries=other.entries, suffix=other.suffix))
 
 
 def _vary_rules(rules: tuple[model.Rule, ...]) -> Iterable[object]:
     """The order of the long list is lost if positions are compared as text."""
     nested = (specimens.build_rule(f"depth{depth}", "/d" * depth) for depth in range(12, 0, -1))
-    return (*_drop_each(rules), tuple(nested))
+    alike = (replace(rules[0], name=rule.name, matches=rule.matches) for rule in rules)
+    same_backends = (replace(rule, splits=rules[0].splits) for rule in rules)
+    alternating = (*rules[:-1], replace(rules[0], name="last", matches=rules[-1].matches))
+    return (*_drop_each(rules), *map(tuple, (nested, alike, same_backends)), alternating)
 
 
 def _vary_hosts(hosts: tuple[model.Host, ...]) -> Iterable[object]:
@@ -98,7 +139,8 @@ def _vary_hosts(hosts: tuple[model.Host, ...]) -> Iterable[object]:
 
 def _vary_splits(splits: tuple[model.WeightedBackend, ...]) -> Iterable[object]:
     many = (replace(specimens.build_rule(f"many{item}").splits[0], weight=10) for item in _MANY)
-    return (*_rearrange(splits), tuple(many))
+    repeated = (*splits[:-1], replace(splits[-1], target=splits[0].target))
+    return (*_rearrange(splits), tuple(many), repeated)
 
 
 def _vary_matches(matches: tuple[model.Match, ...]) -> Iterable[object]:
@@ -106,17 +148,45 @@ def _vary_matches(matches: tuple[model.Match, ...]) -> Iterable[object]:
     return (*_rearrange(matches), many)
 
 
+def _vary_conditions(headers: tuple[model.HeaderMatch, ...]) -> Iterable[object]:
+    return (*_drop_any(headers), tuple(replace(header, value="Same") for header in headers))
+
+
+def _repeat_header(headers: tuple[model.HeaderMatch, ...]) -> Iterator[object]:
+    for header in headers[:1]:
+        yield from permutations((header, model.HeaderMatch(header.name, "prefix", header.value)))
+
+
 def _vary_certificates(certificates: tuple[model.Tls, ...]) -> Iterable[object]:
     hosts = tuple(host for tls in certificates for host in tls.hosts)
-    return (*_drop_any(certificates), (model.Tls(hosts, "for-all-groups"),))
+    separate = tuple(model.Tls((host,), f"own{index}cert") for index, host in enumerate(hosts))
+    return (*_drop_any(certificates), (model.Tls(hosts, "for-all-groups"),), separate)
+
+
+def _vary_host(name: str) -> Iterable[str]:
+    label, _, domain = name.partition(".")
+    return (f"{'0' + label[1:]:x<63}.{domain}", name.replace(".com", ".com.example"), f"www.{name}")
+
+
+def _vary_owner(owner: Owner) -> Iterable[Owner]:
+    graph = owner.ref._replace(kind="InferenceGraph")
+    return (Owner(graph, "graph-uid", "serving.kserve.io/v1alpha1"),)
+
+
+def _vary_path(path: str) -> Iterable[str]:
+    return (f"{path}/v1/a:b+c%20{'d' * 130}", f"{path}/", path.lower())
 
 
 def _vary_gateway(name: str) -> Iterable[str]:
-    return (f"new-{name[1:]}", name.replace("gw", "-edge"))
+    return (f"new-{name[1:]}", name.replace("gw", "-edge.v1".ljust(50, "x")))
 
 
 def _has_trait(*names: str) -> Callable[[Provider], bool]:
     return lambda provider: any(getattr(get_traits(provider), name) for name in names)
+
+
+def _copies_metadata(provider: Provider) -> bool:
+    return bool(get_traits(provider).route_api) or is_strict(provider)
 
 
 def _is_never_claimed(_: Provider) -> bool:
@@ -124,23 +194,30 @@ def _is_never_claimed(_: Provider) -> bool:
     return False
 
 
+def _key(routes: tuple[Routes, ...], values: Values, **options: Any) -> Field:
+    return Field(routes, values, has_twins=True, **options)
+
+
 def _written(routes: Routes, values: Values, **options: Any) -> Field:
     return Field((routes,), values, is_written=True, **options)
 
 
 _HEADERS = _vary_pairs("", "Text: a=b, C")
-_DURATIONS = _try("", model.NO_TIMEOUT, "1s", "60s", "86400s", "1500ms", "2m")
-_PORTS = _try(443, 8080, 65535)  # not the gRPC port, as a rule's backends have one protocol
-_PERCENTS = _try(0, 1, 50, 100)
+_DURATIONS = _try("", model.NO_TIMEOUT, "1s", "60s", "86400s", "250ms", "1500ms", "2m", "1h")
+_PORTS = _try(443, 8080, 9000, 65535)
+_PERCENTS = _try(0, 1, 50, 99, 100)
 
 FIELDS: Mapping[str, Field] = {
-    "Route.ref": Field((HOSTS,), lambda ref: [ref._replace(name=ref.name.ljust(63, "x"))]),
-    "Route.groups": Field((SHARED_GATEWAYS, ALIASES), lambda groups: (*_rearrange(groups), ())),
+    "Route.ref": Field(
+        (HOSTS, LONG_NAMES), lambda ref: [ref._replace(name=ref.name[:62].ljust(63, "x"))]
+    ),
+    "Route.owner": Field((SHARED_HOST,), _vary_owner),
+    "Route.groups": Field((SHARED_GATEWAYS, ALIASES), _vary_groups),
     "Route.labels": _written(
-        ROUTE, _vary_metadata, not_below="annotations", is_claimed=_has_trait("route_api")
+        ALIASES, _vary_metadata, not_below="annotations", is_claimed=_copies_metadata
     ),
     "Route.annotations": _written(
-        ROUTE, _vary_metadata, not_below="labels", is_claimed=_has_trait("route_api")
+        ALIASES, _vary_annotations, not_below="labels", is_claimed=_copies_metadata
     ),
     "Route.tls": _written(HOSTS, _vary_certificates),
     "Route.regex_paths": Field((MATCHES,), _try(False)),
@@ -152,13 +229,15 @@ FIELDS: Mapping[str, Field] = {
     "HostGroup.entries": Field(
         (HOSTS,), lambda entries: (*_rearrange(entries), (specimens.LOCAL, *entries))
     ),
-    "HostGroup.rules": Field((SPLITS,), _vary_rules),
+    "HostGroup.rules": Field(
+        (SPLITS, SAME_PATH, SIMILAR_RULES), _vary_rules, strict_values=lambda rules: [rules[::-1]]
+    ),
     "HostGroup.suffix": Field((HOSTS,), _try("")),
-    "Host.name": Field((SHARED_GATEWAYS,), _rename),
-    "Host.kind": Field((SHARED_GATEWAYS,), _try("wildcard")),
+    "Host.name": _key((SHARED_GATEWAYS, MODEL_HOST), _vary_host),
+    "Host.kind": _key((SHARED_GATEWAYS,), _try("wildcard")),
     "Host.reach": Field((HOSTS,), _try("local")),
     "Host.origin": Field((SHARED_GATEWAYS[:1],), _try(*get_args(model.Origin))),
-    "GatewayRef.name": Field(
+    "GatewayRef.name": _key(
         (HOSTS, ONE_GATEWAY),
         _vary_gateway,
         is_written=True,
@@ -167,38 +246,44 @@ FIELDS: Mapping[str, Field] = {
     "GatewayRef.listener": _written(ROUTE, _try("extra-listener"), is_claimed=_is_never_claimed),
     "GatewayRef.port": _written(MESH, _try(8080, 9000)),
     "Tls.hosts": _written(HOSTS, _drop_each),
-    "Tls.secret": _written(HOSTS, _try("new.example-tls", "onecert")),
+    "Tls.secret": _written(HOSTS, _try("new.example-tls".ljust(100, "x"), "onecert")),
     "Tls.namespace": _written(HOSTS, _try("vault"), is_claimed=_is_never_claimed),
-    "Rule.name": Field((SPLITS,), _rename),
+    "Rule.name": Field((SPLITS,), lambda name: [name.rjust(63, "x")]),
     "Rule.splits": Field((SPLITS,), _vary_splits),
     "Rule.matches": Field((MATCHES,), _vary_matches),
     "Rule.filters": Field((SPLITS, REWRITES), lambda filters: (*_rearrange(filters), ())),
-    "Rule.timeout": Field((SPLITS, EXTERNAL), _DURATIONS),
+    "Rule.timeout": Field((SPLITS, EXTERNAL), _DURATIONS, strict_values=_try("1m30s", "2.5s")),
     "Rule.start_timeout": Field((SPLITS,), _try("1s", "600s")),
     "Rule.retries": Field((SPLITS, EXTERNAL), _try(model.Retries(0))),
     "Rule.reason": Field((SPLITS,), _try('a "reason": #1')),
     "Rule.mirrors": Field((MIRRORS,), _drop_any),
     "Rule.pinned": Field((MATCHES,), _try(True)),
     "Rule.tag": Field((MATCHES,), _try("blue")),
-    "Match.path": Field((MATCHES,), lambda path: [path or model.PathMatch("prefix", "/")]),
-    "Match.headers": Field((MATCHES,), _drop_any),
-    "Match.method": Field((MATCHES,), _try("", "GET", "POST")),
-    "PathMatch.kind": Field((MATCHES,), _try(*get_args(model.PathKind))),
-    "PathMatch.value": Field((MATCHES,), lambda path: (f"{path}/v1/a:b", f"{path}/")),
-    "HeaderMatch.name": Field((MATCHES,), _rename),
-    "HeaderMatch.kind": Field((MATCHES,), _try("prefix", "regex", "present")),
-    "HeaderMatch.value": Field((MATCHES,), _try("", "0", "true", "a/b+c; D")),
-    "SetHeaders.headers": Field((SPLITS,), _vary_pairs("", "010", "Text: a=b, C" * 25)),
+    "Match.path": Field(
+        (MATCHES,),
+        lambda path: [path or model.PathMatch("prefix", "/"), model.PathMatch("exact", "/")],
+    ),
+    "Match.headers": _key((MATCHES,), _vary_conditions, strict_values=_repeat_header),
+    "Match.method": _key((MATCHES,), _try("", "GET", "POST", "HEAD", "OPTIONS")),
+    "PathMatch.kind": _key((MATCHES,), _try(*get_args(model.PathKind))),
+    "PathMatch.value": _key((MATCHES, SAME_PATH), _vary_path),
+    "HeaderMatch.name": _key((MATCHES,), _rename),
+    "HeaderMatch.kind": _key((MATCHES,), _try("prefix", "regex", "present")),
+    "HeaderMatch.value": _key((MATCHES,), _try("", "0", "true", "a/b+c; D,e" * 30)),
+    "SetHeaders.headers": Field(
+        (SPLITS,), _vary_pairs("", "010", '5% of "$a"', "Text: a=b, C" * 25)
+    ),
     "SetHeaders.add": Field(
         (SPLITS,), _try(specimens.build_pairs("new")), is_claimed=_is_never_claimed
     ),
     "SetHeaders.remove": Field(
         (SPLITS,), _try(("x-oldb", "x-oldc", "x-olda")), is_claimed=_has_trait("has_model_host")
     ),
-    "RewriteHost.host": Field((REWRITES,), _rename),
+    "RewriteHost.host": Field((REWRITES,), _try("iris.example.com", "new.internal:8080")),
     "RewritePath.value": Field((REWRITES,), _try("/", "/New/v2", "/New/")),
     "RewritePath.pattern": Field((REWRITES,), lambda pattern: [pattern.replace("(b.)", "(b).")]),
-    "WeightedBackend.port": Field((SPLITS, EXTERNAL), _PORTS),
+    "WeightedBackend.target": _key((EXTERNAL,), _try(model.Service("models", "local"))),
+    "WeightedBackend.port": _key((SPLITS, EXTERNAL), _PORTS),
     "WeightedBackend.weight": Field((SPLITS,), _PERCENTS),
     "WeightedBackend.role": Field((SPLITS,), _try(*get_args(model.Role))),
     "WeightedBackend.headers": _written(SPLITS, _HEADERS, not_below="response"),
@@ -206,11 +291,13 @@ FIELDS: Mapping[str, Field] = {
     "WeightedBackend.cookie": _written(
         SPLITS, _try("v=Blue; Path=/; HttpOnly"), not_below="request"
     ),
-    "Mirror.port": Field((MIRRORS,), _PORTS),
+    "Mirror.port": _key((MIRRORS,), _PORTS),
     "Mirror.weight": Field((MIRRORS,), _PERCENTS),
-    "Service.name": Field((SPLITS, MIRRORS), lambda name: (name.ljust(63, "x"), "no")),
-    "Service.namespace": Field((SPLITS, MIRRORS), _try("gateways")),
-    "External.host": Field((EXTERNAL,), _try("other.edge.svc.cluster.local")),
+    "Service.name": _key((SPLITS, MIRRORS), lambda name: (name.ljust(63, "x"), "no")),
+    "Service.namespace": _key((SPLITS, MIRRORS), _try("gateways")),
+    "External.host": _key(
+        (EXTERNAL,), _try("other.gateways.svc.cluster.local", "local.edge.svc.cluster.local")
+    ),
     "External.entry": Field((EXTERNAL,), _try(specimens.LOCAL.name)),
     "Cors.origins": Field(
         (CORS,), lambda origins: (*_drop_each(origins), ("*",), ("https://*.example.net:8443",))
@@ -241,12 +328,10 @@ _READ_ONLY = "only `read` produces it, from objects that others wrote"
 _OWN_ENVOY = "only the built-in gateway gets it, and tests/envoy sends real requests through that"
 
 UNVARIED: Mapping[str, str] = {
-    "Route.owner": "every case checks the owner references, beside routes of other owners",
     "HostGroup.dead": "it only reproduces rules of KServe's VirtualServices that serve no request",
     "GatewayRef.kind": "it follows from the provider, and the mesh has a case of its own",
     "GatewayRef.reach": "it cannot differ from that of the hosts; the specimens have both values",
     "RewritePath.kind": "it cannot differ from the kind of the match; a specimen has each value",
-    "WeightedBackend.target": "the fields of both its types are varied",
     "WeightedBackend.subset": _READ_ONLY,
     "WeightedBackend.protocol": _OWN_ENVOY,
     "Mirror.target": "the fields of a Service are varied",

@@ -8,7 +8,9 @@ metadata.
 
 from __future__ import annotations
 
+import re
 from collections.abc import Collection, Iterator, Mapping, Sequence
+from functools import cache
 
 from ingressctl.api.refs import Raw
 from ingressctl.core.model import (
@@ -34,11 +36,19 @@ class Document:
         self._paths: dict[str, list[Path]] = {}
         for path, value in _flatten(objects, ()):
             self._paths.setdefault(str(value), []).append(path)
+        self.find = cache(self._find)
 
-    def find(self, text: str) -> list[Path]:
+    def _find(self, text: str) -> list[Path]:
         """Return where a text occurs. A lower-case one, such as a header's name, has any case."""
         found = (leaf for leaf in self._paths if text in leaf or text in leaf.lower())
         return [path for leaf in found for path in self._paths[leaf]]
+
+    def is_only_embedded(self, text: str) -> bool:
+        """Return whether a text occurs, but always with a prefix or a suffix."""
+        if text in self._paths or not self.find(text):
+            return False
+        word = re.compile(rf"(?<![\w-]){re.escape(text)}(?![\w-])", re.IGNORECASE)
+        return not any(map(word.search, self._paths))
 
     def check(self, text: str, own: Collection[str], subjects: Collection[str]) -> Iterator[str]:
         """Yield what is wrong with the places of a text that belongs to its `own` subjects."""
@@ -67,6 +77,9 @@ def check(
     for position in positions:
         for text in _list_texts(position):
             owners.setdefault(text, []).extend(_list_subjects(position))
+            is_literal = isinstance(position.parents[-1], Route | Tls | WeightedBackend)
+            if is_literal and document.is_only_embedded(text):
+                yield f"{text} occurs only as a part of a longer name"
         yield from _check_pairs(document, position.value)
     for text, own in owners.items():
         yield from document.check(text, own, subjects if own else ())
@@ -78,9 +91,9 @@ def check(
 def _check_pairs(document: Document, value: object) -> Iterator[str]:
     items = value if isinstance(value, tuple) else ()
     pairs: dict[str, object] = dict(item for item in items if isinstance(item, tuple))
-    for name, text in pairs.items():
+    for text in pairs.values():
         if text and isinstance(text, str):
-            yield from document.check(text, (name,), pairs)
+            yield from document.check(text, [name for name in pairs if pairs[name] == text], pairs)
 
 
 def _list_texts(position: Position) -> list[str]:
@@ -110,7 +123,7 @@ def _list_subjects(position: Position) -> list[str]:
 
 def _get_label(host: str) -> str:
     """The first label identifies a specimen's host, and is the same in a regular expression."""
-    return host.removeprefix("*.").partition(".")[0]
+    return host.removeprefix("*.").removeprefix("www.").partition(".")[0]
 
 
 def _find_nearest(path: Path, located: Sequence[tuple[str, Path]]) -> set[str]:

@@ -4,15 +4,16 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator
-from itertools import product
 
 from ingressctl.api.records import replace
 from ingressctl.core.model import (
     ACME_PATH,
+    ANY,
     HeaderMatch,
     HostGroup,
     Match,
     PathMatch,
+    RewritePath,
     Route,
     SetHeaders,
 )
@@ -20,50 +21,73 @@ from ingressctl.core.table import Request
 from ingressctl.providers.contract.fields.specimens import Routes
 
 
-def list_requests(routes: Routes) -> list[Request]:
-    """Return distinct requests for every host, which name no gateway yet."""
-    requests = (
-        replace(request, host=host.name.replace("*", "any"))
-        for route in routes
-        for group in route.groups
-        if not group.mesh_port  # each mesh has its own way to name a Service's port
-        for host, request in product(group.hosts, _sample_group(route, group))
-    )
-    return list({repr(request): request for request in requests}.values())
+def list_requests(routes: Routes, *, has_misses: bool) -> dict[str, list[Request]]:
+    """Return distinct requests by host. They name neither it nor a gateway yet."""
+    by_host: dict[str, dict[object, Request]] = {}
+    for route in routes:
+        for group in route.groups:
+            if group.mesh_port:  # each mesh has its own way to name a Service's port
+                continue
+            samples = {
+                (item.method, item.scheme, item.path, *item.headers.items()): item
+                for item in _sample_group(route, group, has_misses)
+            }
+            for host in group.hosts:
+                by_host.setdefault(host.name.replace("*", "any"), {}).update(samples.items())
+    return {host: list(found.values()) for host, found in by_host.items()}
 
 
-def _sample_group(route: Route, group: HostGroup) -> Iterator[Request]:
+def _sample_group(route: Route, group: HostGroup, has_misses: bool) -> Iterator[Request]:
     # The client sends every header that any rule changes, so each rule shows what it does to them.
     changes = filter(None, (rule.filter(SetHeaders) for rule in group.rules))
     names = (name for item in changes for name in (*dict(item.headers + item.add), *item.remove))
     plain = Request("POST", "", "/", dict.fromkeys(names, "forged"), port=80)
-    for match in (match for rule in group.rules for match in rule.matches):
-        yield from _sample_match(match, plain)
-    if route.https_redirect:
-        yield replace(plain, path=f"{ACME_PATH}/token")
-        if group.has_public_entry:
-            yield replace(plain, scheme="https", port=443)
+    if route.https_redirect and group.has_public_entry:
+        yield from (_build_hit(match, plain) for rule in group.rules for match in rule.matches)
+        if any(rule.matches == ANY and not rule.mirrors for rule in group.rules):
+            yield replace(plain, path=f"{ACME_PATH}/token")
+            yield replace(plain, path="/.well-known/other")
+        plain = replace(plain, scheme="https", port=443)
+    secured = {name for tls in route.tls for name in tls.hosts}
+    if group.has_only_public_gateways and secured.issuperset(host.name for host in group.hosts):
+        yield replace(plain, scheme="https", port=443)
+    for rule in group.rules:
+        for match in rule.matches:
+            request = _build_hit(match, plain)
+            yield request
+            if rule.filter(RewritePath) or has_misses:
+                yield replace(request, path=f"{request.path.rstrip('/')}/More?raw=1")
+            if has_misses:
+                yield from _iter_misses(match, request)
     for allowed in route.cors.origins if route.cors else ():
         origin = allowed.replace("*", "any")
-        for sent in (origin, f"{origin}0"):
+        for sent in (
+            origin,
+            f"{origin}0",
+            origin.replace(".", "-"),
+            origin.replace("https", "http"),
+        ):
             headers = {"origin": sent, "access-control-request-method": "PUT"}
             yield replace(plain, method="OPTIONS", headers=headers)
 
 
-def _sample_match(match: Match, plain: Request) -> Iterator[Request]:
+def _build_hit(match: Match, plain: Request) -> Request:
     path = _find_accepted(match.path) if match.path else "/"
     conditions = {header.name.lower(): _find_accepted(header) for header in match.headers}
     headers = {**plain.headers, **conditions}
-    request = replace(plain, method=match.method or plain.method, path=path, headers=headers)
-    yield request
+    return replace(plain, method=match.method or plain.method, path=path, headers=headers)
+
+
+def _iter_misses(match: Match, request: Request) -> Iterator[Request]:
+    headers = request.headers
     if match != Match():
         yield replace(request, method="DELETE")
-    if stem := path.strip("/"):
-        for other in (stem, f"{stem}/More?raw=1", *_list_similar(stem)):
+    if stem := request.path.strip("/"):
+        for other in (stem, f"{stem}/", *_list_similar(stem)):
             yield replace(request, path=f"/{other}")
-    for name, value in conditions.items():
+    for name in (header.name.lower() for header in match.headers):
         yield replace(request, headers={key: headers[key] for key in headers if key != name})
-        for other in _list_similar(value):
+        for other in _list_similar(headers[name]):
             yield replace(request, headers={**headers, name: other})
 
 

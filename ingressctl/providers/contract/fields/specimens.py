@@ -100,6 +100,33 @@ def _build_rewrite(name: str, path: PathMatch, *filters: model.Filter) -> Rule:
     return replace(rule, matches=(Match(path),), filters=(*filters, *rule.filters))
 
 
+def _share_host(namespace: str, name: str) -> Route:
+    """Return a service's route on the host of a pathTemplate."""
+    ref = REF._replace(namespace=namespace, name=name)
+    rule = replace(
+        build_rule("path", f"/{namespace}/{name}"),
+        splits=(model.WeightedBackend(model.Service(namespace, name), 80),),
+        filters=(model.RewritePath("prefix", "/"),),
+    )
+    group = HostGroup((Host("example.com", origin="shared"),), (PUBLIC,), (rule,), "path")
+    return Route(ref, OWNER._replace(ref=ref, uid=f"{namespace}-{name}"), (group,))
+
+
+def _serve_each(*matches: Match) -> Routes:
+    return _serve(
+        *(replace(build_rule(f"if{index}"), matches=(item,)) for index, item in enumerate(matches))
+    )
+
+
+def _forward_model_host() -> Route:
+    """Return the route to the second hop, which is in the hop's namespace and has no service."""
+    ref = model.Service("gateways", "hop-models").ref
+    hop = model.WeightedBackend(model.Service("gateways", "hop"), 80, 100, role="gateway")
+    rule = Rule("second-hop", (hop,), timeout=model.NO_TIMEOUT, retries=model.Retries(0))
+    group = HostGroup((Host("models.example.com"),), (PUBLIC,), (rule,))
+    return Route(ref, Owner(ref, "hop-uid", "v1"), (group,), regex_paths=False)
+
+
 _MAIN = _build_route(
     "iris", build_group("one"), build_group("two", "local"), build_group("end", items="a")
 )
@@ -139,6 +166,21 @@ MATCHES = _serve(
     ),
     build_rule("paths", *(f"/Path.{item}" for item in _ITEMS)),
     build_rule("rest"),
+)
+_PATH = PathMatch("prefix", "/same")
+SAME_PATH = _serve_each(Match(replace(_PATH, kind="exact")), Match(_PATH))
+SIMILAR_RULES = _serve_each(
+    *(Match(_PATH, method=method) for method in ("PUT", "GET")),
+    Match(_PATH, _CONDITIONS[:2]),
+    *(Match(_PATH, (replace(_CONDITIONS[0], value=value),)) for value in ("V1.b", "v1.b")),
+    Match(_PATH, (replace(_CONDITIONS[0], name="X-Other"),)),
+    Match(_PATH),
+)
+SHARED_HOST = tuple(map(_share_host, ("models", "team", "models"), ("iris", "iris", "iris2")))
+MODEL_HOST = (_forward_model_host(),)
+LONG_NAMES = tuple(
+    _build_route(item.rjust(63, "x"), replace(build_group(f"long{item}", items="a"), suffix=""))
+    for item in "ba"
 )
 SPLITS = _serve(
     _build_split_rule("one", "30s", "/one/more", "/more"),

@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
+from functools import reduce
+from itertools import permutations
 from typing import Any
 
 from ingressctl.api.records import Record, replace
@@ -11,6 +13,9 @@ from ingressctl.core.values import Value
 from ingressctl.providers.contract.fields.specimens import Routes, add_certificates
 
 Path = tuple[str | int, ...]
+
+_SETS = ("hosts", "entries", "matches", "splits", "mirrors")
+"""The lists whose order does not decide which item applies."""
 
 
 class Position(Record):
@@ -39,13 +44,37 @@ def find_positions(
             value = getattr(node, name)
             if field == f"{kind}.{name}":
                 yield Position((*path, name), (*parents, node), value)
-            elif isinstance(value, tuple | Value):
+            elif value and isinstance(value, tuple | Value):
                 yield from find_positions(value, field, (*path, name), (*parents, node))
 
 
 def substitute(routes: Routes, position: Position, value: object) -> Routes:
     """Return the routes with the value, and with the least that must change to keep them valid."""
     return tuple(_substitute(routes, position.path, value))
+
+
+def substitute_all(routes: Routes, field: str, change: Callable[[Any], object]) -> Routes:
+    """Set a field in every position to what `change` returns for the item that has the field."""
+    for position in list(find_positions(routes, field)):
+        routes = substitute(routes, position, change(position.parents[-1]))
+    return routes
+
+
+def add_twin(routes: Routes, position: Position, value: object) -> Iterator[Routes]:
+    """Put a copy with the value before and after the list item that has the field.
+
+    A provider that merges items by a key without this field then loses one of the two.
+    """
+    path = position.path
+    depth = max(index for index, step in enumerate(path) if step in _SETS) + 1
+    item: Any = reduce(_get_child, path[: depth + 1], routes)
+    twin = _substitute(item, path[depth + 1 :], value)
+    if twin != item:
+        yield from (_substitute(routes, path[:depth], pair) for pair in permutations((item, twin)))
+
+
+def _get_child(node: Any, step: str | int) -> Any:
+    return node[step] if isinstance(step, int) else getattr(node, step)
 
 
 def _substitute(node: Any, path: Path, value: object) -> Any:
@@ -61,7 +90,7 @@ def _substitute(node: Any, path: Path, value: object) -> Any:
 def _repair(node: Value, original: Any) -> Value:
     match node:
         case PathMatch(kind="regex") | HeaderMatch(kind="regex"):
-            return replace(node, value=f"^{node.value}$")
+            return replace(node, value=f"^{node.value.strip('^$')}$")
         case HeaderMatch(kind="present"):
             return replace(node, value="")
         case Host(kind="wildcard", reach="local"):
@@ -83,6 +112,8 @@ def _balance(
         return splits if splits[0].weight is None else (replace(splits[0], weight=100),)
     if sum(split.weight or 0 for split in splits) == 100:
         return splits
+    if len({split.weight for split in splits}) == 1:  # twins
+        return tuple(replace(split, weight=100 // len(splits)) for split in splits)
     kept = [split for split in splits if split in original]
     rest = 100 - sum(split.weight or 0 for split in splits if split not in kept)
     shares = {split: (rest + index) // len(kept) for index, split in enumerate(kept)}

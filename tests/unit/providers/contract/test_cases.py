@@ -26,9 +26,16 @@ for provider in plugins.load_providers().values():
 """
 
 
+def is_long(case):
+    return case.field or case.check == "all features together"
+
+
 @pytest.mark.parametrize(
     "case",
-    [pytest.param(case, marks=pytest.mark.slow if case.field else ()) for case in contract.CASES],
+    [
+        pytest.param(case, marks=pytest.mark.slow if is_long(case) else ())
+        for case in contract.CASES
+    ],
     ids=str,
 )
 @pytest.mark.parametrize("provider", PROVIDERS)

@@ -40,8 +40,8 @@ def test_every_field_has_either_values_or_a_reason():
 
 @pytest.mark.parametrize("field", catalog.FIELDS)
 def test_the_values_of_every_field_reach_a_provider(field):
-    checks = (FieldCheck(module.provider, field) for module in (istio, envoy))
-    assert any(next(check.iter_changes(), None) for check in checks)
+    checks = (FieldCheck(module.provider) for module in (istio, envoy))
+    assert any(next(check.iter_changes(field), None) for check in checks)
 
 
 @pytest.mark.parametrize("case", contract.CASES, ids=str)
@@ -105,6 +105,7 @@ COPY = "__import__('msgspec').structs.replace"
         ("Match.method", "if match.method:", "if match.method and not match.headers:"),
         ("Match.method", "if match.method:", "if match.method not in ('', 'POST'):"),
         ("PathMatch.value", "path.value}}", "path.value.lower()}}"),
+        ("PathMatch.value", "path.value}}", "path.value.rstrip('/') or '/'}}"),
         ("RewritePath.pattern", "path.pattern", "rule.matches[0].path.value"),
         (
             "RewritePath.value",

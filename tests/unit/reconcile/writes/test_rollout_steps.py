@@ -220,3 +220,142 @@ def test_only_an_inconclusive_comparison_is_repeated(results, seconds, stage):
             progress = apply_comparison(state, rollouts.Comparison(results[len(attempts)]), now)
             attempts.append(second)
     assert (attempts, progress.stage) == (seconds, stage)
+
+
+def at(second):
+    return START + timedelta(seconds=second)
+
+
+def build_state(text, stored, **facts):
+    plan = rollout_plans.parse(text)
+    progress = replace(rollouts.start_step(plan, stored.get("step", 1), "blue", "a"), **stored)
+    return replace(rollouts.RolloutState(plan, progress, {"canary": "v2"}, True, None), **facts)
+
+
+SERVING, LAST = {"serving_since": START}, {"step": 2}
+HELD = {"held": True, "weight": 0}
+COMPARING = {**HELD, "comparison": rollouts.Comparison("Pending")}
+BESIDE = {"kserve": rollouts.Observed(revision="v2")}
+GATEWAY = Wait(Reason.GATEWAY, "routes")
+
+
+@pytest.mark.parametrize(
+    ("stored", "facts", "expected"),
+    [
+        (HELD, {"wait": GATEWAY}, {"held": False, "weight": 10}),
+        (HELD, {"wait": STARTING, "is_updated": False}, {**HELD, "message": "waiting for pods"}),
+        (COMPARING, {"wait": STARTING}, {**HELD, "message": "waiting for pods"}),
+        ({**COMPARING, "waiting_since": START}, {}, {**HELD, "waiting_since": None}),
+        ({}, {"has_started": True}, {"started": "v2", "serving_since": at(10)}),
+        ({"pod_crashes": {"a": 1}}, {}, {"pod_crashes": {"a": 1}, "started": ""}),
+        (
+            {"pod_crashes": {"a": 2}},
+            {"pod_crashes": {"a": 1, "b": 1}},
+            {"failures": 1, "crashes": 1},
+        ),
+        ({"pod_crashes": {}, "failures": 2}, {"pod_crashes": {"a": 1}}, {"phase": "RolledBack"}),
+        ({"pod_crashes": {}, "phase": "Succeeded"}, {"pod_crashes": {"a": 9}}, {"crashes": 0}),
+        (SERVING, {"wait": GATEWAY}, {"serving_since": None}),
+        (
+            {**SERVING, "recovered_at": START},
+            {"wait": GATEWAY},
+            {**SERVING, "suspended_since": at(10)},
+        ),
+        (
+            {**SERVING, "suspended_since": at(5)},
+            {"wait": GATEWAY},
+            {**SERVING, "suspended_since": at(5)},
+        ),
+        ({**SERVING, "recovered_at": START}, {"wait": STARTING}, {"serving_since": None}),
+        ({}, {"wait": Wait(Reason.KNATIVE, "it")}, {"suspended_since": None}),
+        (
+            {"waiting_since": START},
+            {"wait": STARTING, "is_stable_down": True},
+            {"waiting_since": None},
+        ),
+        (LAST, {}, {"phase": "Succeeded", "message": "all steps completed"}),
+        ({**LAST, **BESIDE}, {}, {"stage": "Promoting", "next_stable": "v2"}),
+        ({**LAST, **BESIDE, "weight": 80}, {}, {"stage": "Succeeded", "next_stable": ""}),
+        ({**BESIDE, "next_stable": "v2"}, {}, {"stage": "Succeeded", "next_stable": ""}),
+        ({**BESIDE, "next_stable": "v2"}, {"wait": GATEWAY}, {"stage": "Promoting"}),
+    ],
+)
+def test_the_fields_that_a_decision_sets_ten_seconds_into_a_step(stored, facts, expected):
+    progress = decide(build_state(STEPS, stored, **facts), None, at(10)).progress
+    assert {name: getattr(progress, name) for name in expected} == expected
+
+
+@pytest.mark.parametrize(
+    ("text", "stored", "wait", "due", "message"),
+    [
+        (STEPS, SERVING, None, 100, "pausing until 2030-01-01T00:01:40Z"),
+        (GATED, {**SERVING, "message": "gate failed"}, None, 30, "gate failed"),
+        (
+            GATED,
+            {**SERVING, "suspended_since": at(5)},
+            None,
+            30,
+            "pausing until 2030-01-01T00:01:45Z",
+        ),
+        (GATED, {"checked_at": START}, None, 40, "pausing"),
+        (STEPS + "readyTimeout: 1m", {}, STARTING, 70, "waiting"),
+        (STEPS, {**COMPARING, "checked_at": START, "message": "no answer"}, None, 30, "no answer"),
+        (STEPS, COMPARING, None, None, "comparing"),
+        (
+            STEPS,
+            {**LAST, "shortcut": "Accepted"},
+            None,
+            None,
+            "skipped, because the model is already accepted",
+        ),
+    ],
+)
+def test_a_decision_states_what_comes_next_and_when(text, stored, wait, due, message):
+    decision = decide(build_state(text, stored, wait=wait), None, at(10))
+    assert decision.due == (due and at(due))
+    assert message in decision.progress.message
+
+
+@pytest.mark.parametrize(("weights", "default"), [((10, 100), 1), ((0, 100), 0), ((10, 50), 0)])
+def test_an_idle_stable_version_passes_the_4xx_gate_only_after_an_earlier_share(weights, default):
+    steps = [{"weight": weight} for weight in weights]
+    canary, stable = ((request_metrics.select_envoy_cluster(name),) for name in "ab")
+    gates = "[{metric: client-error-rate, max: 0.1}]"
+    state = build_state(
+        f"steps: {steps}\ngates: {gates}", LAST | SERVING, series=canary, stable_series=stable
+    )
+    expected = request_metrics.build_client_error_excess(canary, stable, 60, default=default)
+    assert build_query(state.plan.gates[0], state, at(60)) == expected
+
+
+SERIES = (request_metrics.select_envoy_cluster("a"),)
+
+
+@pytest.mark.parametrize(
+    ("gate", "query"),
+    [
+        ("metric: error-rate, max: 0.1, window: 5m", request_metrics.build_error_rate(SERIES, 300)),
+        ("metric: latency, max: 1s", request_metrics.build_latency(SERIES, 120, 99)),
+        ("""name: a, max: 1, query: 'up{service="${canary}"}'""", 'up{service="v2"}'),
+    ],
+)
+def test_each_kind_of_gate_has_its_query(gate, query):
+    state = build_state(f"{STEPS}gates: [{{{gate}}}]", SERVING, series=SERIES)
+    assert build_query(state.plan.gates[0], state, at(600)) == query
+
+
+@pytest.mark.parametrize(
+    ("metric", "values", "ending"),
+    [
+        ("latency", [2], "2s is above 1s"),
+        ("error-rate", [2], "2 is above 1"),
+        ("latency", [], "the gateway is scraped"),
+        ("latency", [math.nan], "no requests to the canary were found"),
+        (None, [], "no data"),
+        (None, [math.nan], "NaN or infinity"),
+    ],
+)
+def test_a_gate_that_does_not_pass_gives_the_reason(metric, values, ending):
+    assert evaluate_gate(rollout_plans.Gate("a", metric=metric, max=1), values).message.endswith(
+        ending
+    )

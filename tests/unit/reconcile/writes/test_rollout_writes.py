@@ -1,12 +1,14 @@
-"""The Events that report a rollout's progress."""
+"""How a rollout waits for its routes, and stores and reports its progress."""
 
 import pytest
 
 from ingressctl.api.kserve import rollouts
+from ingressctl.api.kserve.rollout_waits import Reason, Wait
 from ingressctl.api.records import replace
+from ingressctl.core.results.outcome import PrunePolicy, ReconcileFailure
 from ingressctl.reconcile.writes import rollout_writes
 from ingressctl.reconcile.writes.planner import WritePlan
-from tests.unit.reconcile.writes.plans import OWNER, READY, obj, step
+from tests.unit.reconcile.writes.plans import NOW, OWNER, READY, obj, step
 
 STORED = rollouts.Progress("blue", "Progressing", step=1, steps=2, weight=10)
 
@@ -65,3 +67,111 @@ def test_a_share_is_final_once_its_route_is_written_and_propagated(is_written, d
     result = step(routes=routes, changed=() if is_written else routes, status=READY)
     state = rollouts.RolloutState(None, STORED, {}, True, None, is_split_by_routes=True)
     assert rollout_writes.wait_for_routes(state, result, delay).is_share_final == is_final
+
+
+@pytest.mark.parametrize(
+    ("status", "is_created", "delay", "changes", "waits"),
+    [
+        (READY, False, 0, {}, False),
+        (None, False, 0, {}, True),
+        (READY, True, 0, {}, True),
+        (READY, False, 5, {}, True),
+        (READY, False, 5, {"serving_since": NOW}, False),
+        (READY, False, 5, {"serving_since": NOW, "suspended_since": NOW}, True),
+        (None, True, 5, {"kserve": rollouts.Observed()}, False),
+    ],
+)
+def test_a_pause_starts_once_the_weight_has_reached_the_gateway(
+    status, is_created, delay, changes, waits
+):
+    routes = [obj("HTTPRoute", "iris")]
+    result = step(routes=routes, created=routes * is_created, status=status)
+    state = rollouts.RolloutState(None, replace(STORED, **changes), {}, True, None)
+    state = rollout_writes.wait_for_routes(state, result, delay)
+    assert (state.wait and state.wait.reason) == ("Gateway" if waits else None)
+    assert state.is_share_final  # these routes do not have the split
+
+
+@pytest.mark.parametrize(
+    "fields",
+    [
+        {"errors": (ReconcileFailure("invalid", "routes"),)},
+        {"keep": PrunePolicy(names=frozenset({"iris"}))},
+    ],
+)
+@pytest.mark.parametrize(
+    ("wait", "reason"), [(None, "Gateway"), (Wait(Reason.CRASHED, "it"), "Crashed")]
+)
+def test_retained_routes_cause_a_wait_unless_there_is_one(fields, wait, reason):
+    result = step(status=READY)
+    result = replace(result, outcome=replace(result.outcome, **fields))
+    state = rollouts.RolloutState(None, STORED, {}, True, wait)
+    assert rollout_writes.wait_for_routes(state, result, 0).wait.reason == reason
+
+
+@pytest.mark.parametrize(
+    ("changes", "share", "expected"),
+    [
+        ({}, None, (None, "Knative", True)),
+        ({}, 0, (0, "Knative", True)),
+        ({"phase": "RolledBack", "weight": 0}, 10, (10, "Knative", True)),
+        ({"phase": "RolledBack", "weight": 0}, 0, (None, "", True)),
+        ({"phase": "Succeeded", "weight": 100}, 100, (None, "", False)),
+    ],
+)
+def test_observations_are_stored_while_they_matter(changes, share, expected):
+    state = rollouts.RolloutState(
+        None,
+        STORED,
+        {},
+        True,
+        Wait(Reason.KNATIVE, "it"),
+        share=share,
+        is_share_final=False,
+        is_stable_down=True,
+    )
+    progress = rollout_writes.add_observations(state, replace(STORED, **changes), None)
+    assert (progress.served, progress.wait, progress.is_stable_down) == expected
+
+
+PENDING, PASSED = ({"comparison": rollouts.Comparison(result)} for result in ("Pending", "Passed"))
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "events"),
+    [
+        (None, {}, ["Normal RolloutStepStarted"]),
+        (None, {"held": True}, []),
+        (None, {"held": True, "is_stable_down": True}, ["Warning RolloutStableDown"]),
+        ({"is_stable_down": True}, {"is_stable_down": True}, []),
+        ({"held": True}, {}, ["Normal RolloutStepStarted"]),
+        ({}, {"revision": "other"}, ["Normal RolloutStepStarted"]),
+        ({}, {"step": 2}, ["Normal RolloutStepStarted"]),
+        ({}, {"weight": 20}, ["Normal RolloutStepStarted"]),
+        ({"wait": "Crashed", "served": 0}, {}, []),
+        (PENDING, PASSED, ["Normal RolloutComparisonPassed"]),
+        (PENDING, PENDING, []),
+        (PENDING, {}, []),
+        (PASSED, PASSED, []),
+    ],
+)
+def test_an_event_reports_a_transition_once(old, new, events):
+    stored = None if old is None else replace(STORED, **old)
+    owner = {**OWNER, "status": rollouts.with_progress({}, stored)}
+    plan = rollout_writes.add_progress(WritePlan(status=READY), owner, replace(STORED, **new))
+    assert [f"{event.type} {event.reason}" for event in plan.events] == events
+
+
+@pytest.mark.parametrize(
+    ("status", "weight", "written"),
+    [(None, 10, None), (None, 20, {"url": "stored"}), (READY, 10, READY), (READY, 20, READY)],
+)
+@pytest.mark.parametrize("is_transient", [True, False])
+def test_a_changed_progress_is_written_at_once(status, weight, written, is_transient):
+    owner = {**OWNER, "status": rollouts.with_progress({"url": "stored"}, STORED)}
+    progress = replace(STORED, weight=weight)
+    plan = rollout_writes.add_progress(
+        WritePlan(status=status, is_transient=is_transient), owner, progress
+    )
+    assert plan.status == (written and rollouts.with_progress(written, progress))
+    assert plan.is_transient == (is_transient and progress == STORED)

@@ -2,10 +2,11 @@
 
 from ingressctl.api.formats.merge_patch import apply_merge_patch
 from ingressctl.api.knative import keys
-from ingressctl.api.kserve import rollouts, route_pins
+from ingressctl.api.kserve import model_records, rollouts, route_pins
 from ingressctl.api.records import replace
 from ingressctl.api.refs import ref_of
 from ingressctl.core.settings import Settings
+from ingressctl.sources.kserve.inferenceservice.rollout import scopes
 from ingressctl.sources.kserve.pods.names import SERVICE_LABEL
 from tests.kingress.builders import build
 from tests.unit.sources.kserve.inferenceservice import builders
@@ -16,10 +17,17 @@ API = "serving.knative.dev/v1"
 READY = {"conditions": [{"type": "Ready", "status": "True"}]}
 CRASHED = {"containerStatuses": [{"state": {"terminated": {"exitCode": 1}}}]}
 UNSCHEDULABLE = {"conditions": [{"type": "PodScheduled", "status": "False", "message": "no GPU"}]}
+REJECTED = {"phase": "RolledBack", "weight": 0}
+ROUTE, KNATIVE_SERVICE = ("Route", "iris-predictor"), ("Service", "iris-predictor")
+DELETED = {"deletionTimestamp": "2026-01-01T00:00:00Z"}
+COMPARE = "compare: {configMap: requests}\n"
+GATE = "gates: [{metric: latency, max: 1s}]\n"
 
 
 class Service:
     """Revisions are named after their images. It starts at rest, with the given images."""
+
+    mode = "Knative"
 
     def __init__(self, **images):
         self.objects, self.settings = {}, SETTINGS
@@ -32,6 +40,37 @@ class Service:
     @property
     def state(self):
         return self.outcome.rollout
+
+    @property
+    def progress(self):
+        return rollouts.read_progress(self.obj)
+
+    @property
+    def record(self):
+        return model_records.parse(self.obj["status"].get("annotations", {}))
+
+    @property
+    def reason(self):
+        return self.state.wait and self.state.wait.reason
+
+    @property
+    def warnings(self):
+        """The codes of the findings about the rollout, and the reasons of its Events."""
+        codes = [finding.code for finding in self.outcome.findings]
+        reasons = [event.reason for event in self.outcome.events]
+        return [name for name in codes + reasons if name.startswith(("IC72", "Rollout"))]
+
+    def build_reader(self):
+        return builders.reads([builders.config(self.mode), *self.objects.values()], self.settings)
+
+    def build_scope(self):
+        return scopes.build(self.obj, self.build_reader())
+
+    def patch(self, **fields):
+        self.obj = apply_merge_patch(self.obj, fields)
+
+    def annotate(self, annotations):
+        self.patch(metadata={"annotations": annotations})
 
     def put(self, api, kind, name, **fields):
         obj = build(api, kind, name, "team-a", **fields)
@@ -70,13 +109,13 @@ class Service:
             del self.objects["Pod", revision]
 
     def store(self, **changes):
-        progress = replace(rollouts.read_progress(self.obj), **changes)
+        progress = replace(self.progress, **changes)
         self.obj["status"] = rollouts.with_progress(self.obj["status"], progress)
 
     def reconcile(self):
         """Apply one outcome. The step machine does not run."""
         objects = self.objects.values()
-        self.outcome = builders.reconcile(self.obj, *objects, mode="Knative", chosen=self.settings)
+        self.outcome = builders.reconcile(self.obj, *objects, mode=self.mode, chosen=self.settings)
         self.obj["status"] = self.outcome.status
         for patch in self.outcome.patches:
             if patch.ref == ref_of(self.obj):

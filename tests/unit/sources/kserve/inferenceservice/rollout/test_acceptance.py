@@ -2,11 +2,14 @@
 
 import pytest
 
-from ingressctl.api.kserve import rollout_plans
+from ingressctl.api.kserve import rollout_plans, rollouts
 from ingressctl.api.kserve.model_records import MAX_ENTRIES, ModelRecord
+from ingressctl.api.kserve.rollouts import MODELS_ANNOTATION, PROGRESS_ANNOTATION
 from ingressctl.api.records import replace
 from ingressctl.sources.kserve.inferenceservice.rollout import acceptance, model_identity
 from tests.unit.sources.kserve.inferenceservice import builders
+from tests.unit.sources.kserve.inferenceservice.rollout.knative_objects import REJECTED
+from tests.unit.sources.kserve.inferenceservice.rollout.managed_objects import ManagedService
 from tests.unit.sources.kserve.inferenceservice.rollout.standard_objects import (
     AVAILABLE,
     SERVING,
@@ -76,3 +79,19 @@ def test_canaries_do_not_push_the_stable_model_out_of_the_record(model):
         progress = replace(SERVING, phase="Succeeded", weight=100, model=f"canary.{number}")
         record, codes = load(progress, record)
     assert (model in record.accepted, codes) == (True, [])
+
+
+@pytest.mark.parametrize(("mode", "component"), [("Standard", "canary"), ("Knative", "predictor")])
+def test_an_entry_of_0_7_0_stands_for_the_model_in_the_manifest(mode, component):
+    service = ManagedService(mode, predictor="v1")
+    service.commit(**{component: "v2"})
+    service.store(**REJECTED)
+    service.reconcile()
+    record = service.record
+    old = record.rename(lambda model: rollouts.split_model(model)[0])
+    service.patch(
+        status={"annotations": {PROGRESS_ANNOTATION: None, MODELS_ANNOTATION: old.encode()}}
+    )
+    service.reconcile()
+    assert (service.progress.stage, service.warnings) == ("RolledBack", [])
+    assert service.record.rejected == record.rejected

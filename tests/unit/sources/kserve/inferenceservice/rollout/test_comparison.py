@@ -3,9 +3,15 @@
 import pytest
 
 from ingressctl.api.formats.merge_patch import apply_merge_patch
+from ingressctl.api.knative import keys
+from ingressctl.api.kserve.rollout_waits import Reason, Wait
 from ingressctl.api.kserve.rollouts import Comparison
+from ingressctl.api.records import replace
+from ingressctl.core.model import ROUTED
 from ingressctl.sources.kserve.inferenceservice.rollout import comparison
 from tests.unit.sources.kserve.inferenceservice import builders
+from tests.unit.sources.kserve.inferenceservice.rollout.knative_objects import COMPARE, REJECTED
+from tests.unit.sources.kserve.inferenceservice.rollout.managed_objects import ManagedService
 from tests.unit.sources.kserve.inferenceservice.rollout.standard_objects import (
     AVAILABLE,
     CANARY,
@@ -62,3 +68,72 @@ def test_only_an_http_port_of_the_canarys_own_service_is_called(patch, text):
 def test_the_stable_service_must_lead_to_one_model(status, reason):
     wait = add_job({}, status).wait
     assert (wait and wait.reason) == reason
+
+
+def test_a_deployment_is_compared_with_its_template_and_selector():
+    service = ManagedService("Standard", predictor="v1")
+    service.commit(COMPARE, canary="v2")
+    job = service.state.comparison_job
+    for backend, name in ((job.stable, STABLE), (job.canary, CANARY)):
+        assert backend.pod_template == service.objects["Deployment", name]["spec"]["template"]
+        assert backend.selector == service.objects["Service", name]["spec"]["selector"]
+        assert backend.headers == {ROUTED.name: ROUTED.value}
+    assert (job.component, job.paths[""]) == ("predictor", "/v1/models/iris:predict")
+
+
+def add_revision_job(wait=None, stable="v1", label="v2", result="Pending", **changes):
+    services = [
+        apply_merge_patch(
+            builders.owned("Service", name, spec=SPEC),
+            {"metadata": {"labels": {keys.REVISION: value}}},
+        )
+        for name, value in (("v1", "v1"), ("v2", label))
+    ]
+    scope = replace(build_scope(build_service(), *services), mode="Knative")
+    state = build_state(
+        scope,
+        "compare: {configMap: requests, path: /score}",
+        canary="transformer",
+        comparison=Comparison(result),
+        **changes,
+    )
+    state = replace(state, names={"stable": stable, "canary": "v2"}, wait=wait and Wait(wait, "it"))
+    return comparison.add_job(scope, state)
+
+
+def test_a_revision_is_called_with_the_activators_headers():
+    job = add_revision_job().comparison_job
+    assert job.canary.headers == {
+        "knative-serving-namespace": "team-a",
+        "knative-serving-revision": "v2",
+    }
+    assert (job.component, job.paths) == ("transformer", {"": "/score"})
+
+
+@pytest.mark.parametrize(
+    ("facts", "action", "reason"),
+    [
+        ({}, "compare", None),
+        ({"wait": Reason.CRASHED}, "compare", "Crashed"),
+        ({"result": "Passed"}, "", None),
+        (REJECTED, "", None),
+        ({"stable": ""}, "", "Configuration"),
+        ({"label": "other"}, "", "Configuration"),
+        ({"wait": Reason.IDLE}, "wake", "Idle"),
+        ({"wait": Reason.IDLE, "label": "other"}, "", "Idle"),
+        ({"wait": Reason.IDLE, **REJECTED}, "", "Idle"),
+    ],
+)
+def test_only_a_running_rollout_wakes_or_compares_its_own_revision(facts, action, reason):
+    state = add_revision_job(**facts)
+    assert (bool(state.comparison_job), state.wait and state.wait.reason) == (
+        action == "compare",
+        reason,
+    )
+    woken = state.idle_canary and state.idle_canary.host
+    assert woken == ("v2.team-a.svc.cluster.local" if action == "wake" else None)
+
+
+@pytest.mark.parametrize(("status", "is_advised"), [(UNAVAILABLE, False), (UPDATING, True)])
+def test_a_stable_version_that_is_updating_can_be_reverted(status, is_advised):
+    assert ("put the previous model back" in add_job({}, status).wait.subject) == is_advised

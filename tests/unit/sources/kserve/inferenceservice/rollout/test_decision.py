@@ -11,9 +11,11 @@ from ingressctl.sources.kserve.inferenceservice.rollout import (
     decision,
     model_identity,
     scopes,
+    target,
 )
 from ingressctl.sources.kserve.inferenceservice.rollout.acceptance import History
 from tests.unit.sources.kserve.inferenceservice import builders
+from tests.unit.sources.kserve.inferenceservice.rollout.knative_objects import COMPARE, GATE
 
 STEPS = "steps: [{weight: 10}, {weight: 50}, {weight: 100}]\n"
 PLAN = rollout_plans.parse(STEPS)
@@ -161,3 +163,134 @@ def test_a_step_keeps_what_belongs_to_the_rollout_and_resets_its_own_counts():
     kept = {"attempt": 3, "comparison": Comparison("Passed"), "next_stable": "a", "revision": "r"}
     first = build_progress("next", FIRST, "m", failures=2, inconclusive=1, **kept)
     assert rollouts.move_to_step(PLAN, 2, first) == build_progress("next", HALF, "m", **kept)
+
+
+@pytest.mark.parametrize(
+    ("stored", "shortcut", "attempt", "is_retried"),
+    [
+        (COMPLETE, "", 3, False),
+        (ACCEPTED, "Accepted", 3, False),
+        (HALF, "", 1, True),
+        (("Succeeded", 50, False), "", 1, False),
+        (("Succeeded", 50, False), "", 2, False),
+        (("Succeeded", 50, False), "", 3, True),
+    ],
+)
+def test_another_attempt_retries_only_an_unaccepted_model(stored, shortcut, attempt, is_retried):
+    scope = build_scope("Standard")
+    progress = build_progress(
+        "next", stored, model_identity.identify_canary(scope, "next"), attempt=2, shortcut=shortcut
+    )
+    decided = decision.decide_canary(
+        scope, replace(PLAN, attempt=attempt), "next", History(progress, ModelRecord())
+    )
+    assert (get_state(decided) == FIRST, decided.attempt) == (is_retried, attempt)
+
+
+@pytest.mark.parametrize(
+    ("stored", "is_same_spec", "stable", "stage"),
+    [
+        (COMPLETE, True, "edited", "Bypassed"),
+        (COMPLETE, True, "stable", "Serving"),
+        (COMPLETE, False, "edited", "Serving"),
+        (HALF, True, "edited", "Serving"),
+    ],
+)
+def test_a_finished_canary_keeps_its_traffic_after_an_edit_of_the_runtime(
+    stored, is_same_spec, stable, stage
+):
+    scope = build_scope("Standard")
+    revision = (
+        target.compute_revision(scope.service, "Standard", "next", PLAN) if is_same_spec else ""
+    )
+    history = History(
+        build_progress("next", stored, "old", revision=revision), build_record("", ""), stable
+    )
+    assert decision.decide_canary(scope, PLAN, "next", history).stage == stage
+
+
+def test_a_canary_with_the_stable_model_takes_its_steps():
+    scope = build_scope("Standard")
+    model = model_identity.identify_canary(scope, "next")
+    history = History(None, build_record("accepted", model), model)
+    assert get_state(decision.decide_canary(scope, PLAN, "next", history)) == FIRST
+
+
+@pytest.mark.parametrize(
+    ("stored", "stored_model", "is_same_spec", "model", "state"),
+    [
+        (None, "", True, "", HELD),
+        (COMPLETE, "m", True, "", HELD),
+        (HALF, "m", True, "", HALF),
+        (HALF, "m", False, "", HELD),
+        (HALF, "", True, "m", HELD),
+        (COMPLETE, "m", True, "m", HELD),
+        pytest.param(REJECTED, "", True, "m", REJECTED, id="aborted before its Revision"),
+    ],
+)
+def test_the_spec_stands_in_for_a_model_without_a_revision(
+    stored, stored_model, is_same_spec, model, state
+):
+    scope = build_scope("Knative")
+    revision = (
+        target.compute_revision(scope.service, "Knative", "predictor", PLAN) if is_same_spec else ""
+    )
+    history = History(
+        stored and build_progress("predictor", stored, stored_model, revision=revision),
+        ModelRecord(),
+    )
+    decided = decision.decide_observed(scope, PLAN, "predictor", history, model, is_stable=False)
+    assert (get_state(decided), decided.model) == (state, model if state == HELD else "m")
+
+
+@pytest.mark.parametrize(
+    ("stored", "model", "shortcut", "is_kept"),
+    [
+        (COMPLETE, "m", "", True),
+        (COMPLETE, "other", "", False),
+        (COMPLETE, "m", "Unchecked", False),
+        (HALF, "m", "", False),
+    ],
+)
+def test_an_accepted_stable_revision_keeps_only_its_own_success(stored, model, shortcut, is_kept):
+    progress = build_progress("predictor", stored, model, shortcut=shortcut, message="stored")
+    history, scope = History(progress, build_record("accepted", "m")), build_scope("Knative")
+    decided = decision.decide_observed(scope, PLAN, "predictor", history, "m", is_stable=True)
+    assert (decided.stage, decided.step, decided.message == "stored") == ("Succeeded", 3, is_kept)
+
+
+def test_a_first_revision_is_not_accepted_before_it_is_stable():
+    history, scope = History(None, ModelRecord()), build_scope("Knative", "")
+    decided = decision.decide_observed(scope, PLAN, "predictor", history, "m", is_stable=False)
+    assert (decided.stage, decided.model) == ("Succeeded", "")
+
+
+@pytest.mark.parametrize(
+    ("stable", "shortcut", "verdict", "stage"),
+    [
+        ("", "", "", "Succeeded"),
+        ("", "Unchecked", "", "Bypassed"),
+        ("v1", "Unchecked", "", "Bypassed"),
+        ("v1", "Unchecked", "accepted", "Promoting"),
+        ("v1", "", "accepted", "Succeeded"),
+    ],
+)
+def test_only_accepting_its_model_ends_a_bypass(stable, shortcut, verdict, stage):
+    history = History(
+        build_progress("predictor", COMPLETE, "m", shortcut=shortcut), build_record(verdict, "m")
+    )
+    assert (
+        decision.decide_revision(
+            build_scope("Knative", stable), PLAN, "predictor", history, "m", ()
+        ).stage
+        == stage
+    )
+
+
+@pytest.mark.parametrize(("mode", "weight"), [("Standard", 80), ("Knative", 100)])
+def test_an_accepted_model_has_one_unchecked_step(mode, weight):
+    plan = rollout_plans.parse("steps: [{weight: 10}, {weight: 80, pause: 1m}]\n" + COMPARE + GATE)
+    progress = build_progress("next", ACCEPTED, "m", shortcut="Accepted")
+    assert decision.select_plan(build_scope(mode), plan, progress) == rollout_plans.Plan(
+        (rollout_plans.Step(weight),)
+    )

@@ -5,8 +5,13 @@ from datetime import timedelta
 import pytest
 
 from ingressctl.api.formats.timestamps import format_timestamp
+from ingressctl.api.kserve.rollout_waits import Reason, Wait
+from ingressctl.api.kserve.rollouts import Observed
+from ingressctl.api.records import replace
+from ingressctl.sources.kserve.inferenceservice.rollout.beside_kserve import halts
+from ingressctl.sources.kserve.inferenceservice.views import DISABLE_AUTO_UPDATE
 from tests.unit.sources.kserve.inferenceservice.builders import NOW
-from tests.unit.sources.kserve.inferenceservice.rollout.knative_objects import Service
+from tests.unit.sources.kserve.inferenceservice.rollout.knative_objects import READY, Service
 
 
 @pytest.fixture
@@ -39,6 +44,7 @@ def test_a_rollout_halts_after_two_minutes_of_the_same_wait(service, stored_wait
 def test_a_halt_outlasts_further_writes_until_the_revision_exists(service):
     service.store(wait="KServe")
     assert list_events(service, 120) == list_events(service, 0) == ["RolloutHalted"]
+    assert "IC7218" in service.state.wait.subject
     service.commit(predictor="v2")
     assert list_events(service, 120) == []
 
@@ -63,3 +69,35 @@ def test_a_quota_is_named_if_it_has_no_room_for_one_more_pod(service, key, used,
     service.put("v1", "ResourceQuota", "team", status={"hard": {key: "4"}, "used": {key: used}})
     service.reconcile()
     assert ("ResourceQuota team" in service.state.wait.subject) == is_full
+
+
+def test_a_wait_is_checked_again_two_minutes_after_the_last_write(service):
+    service.store(wait="KServe")
+    list_events(service, 20)
+    scope = service.build_scope()
+    assert halts.check(scope, service.state.wait, service.progress, NOW) is None
+    assert scope.reader.delays == [100]
+
+
+@pytest.mark.parametrize(
+    ("reason", "disabled", "remedy"),
+    [
+        (Reason.KSERVE, "true", "remove the annotation"),
+        (Reason.KSERVE, "false", "check that KServe's"),
+        (Reason.KNATIVE, "true", "check that Knative's"),
+        (Reason.STARTING, "true", None),
+    ],
+)
+def test_only_a_wait_for_a_controller_halts(service, reason, disabled, remedy):
+    service.annotate({DISABLE_AUTO_UPDATE: disabled})
+    stored = replace(service.progress, wait=reason, kserve=Observed(is_halted=True))
+    finding = halts.check(service.build_scope(), Wait(reason, "it"), stored, NOW)
+    assert (finding and dict(finding.args)["remedy"][: len(remedy)]) == remedy
+
+
+@pytest.mark.parametrize(("status", "is_blocked"), [({}, True), (READY, False)])
+def test_a_full_quota_is_stored_only_while_the_service_is_not_ready(service, status, is_blocked):
+    service.patch(status=status)
+    service.put("v1", "ResourceQuota", "team", status={"hard": {"pods": "0"}})
+    service.reconcile()
+    assert service.progress.kserve.is_quota_full == is_blocked

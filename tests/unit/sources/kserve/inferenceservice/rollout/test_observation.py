@@ -3,16 +3,20 @@
 import pytest
 
 from ingressctl.api.kserve import rollout_plans
+from ingressctl.api.kserve.route_pins import build_targets
 from ingressctl.api.records import replace
 from ingressctl.sources.kserve.inferenceservice.rollout import observation
 from ingressctl.sources.kserve.pods.pod_health import TEMPLATE_LABEL
 from tests.kingress.builders import build
 from tests.unit.sources.kserve.inferenceservice import builders
 from tests.unit.sources.kserve.inferenceservice.rollout.knative_objects import (
+    API,
     CRASHED,
+    KNATIVE_SERVICE,
     READY,
     UNSCHEDULABLE,
 )
+from tests.unit.sources.kserve.inferenceservice.rollout.managed_objects import ManagedService
 from tests.unit.sources.kserve.inferenceservice.rollout.standard_objects import (
     AVAILABLE,
     CANARY,
@@ -104,3 +108,111 @@ def test_only_crashes_of_the_current_template_count(status, pods, crashes):
 )
 def test_a_failed_stable_model_is_reported_until_a_fix_is_accepted(status, pods, shortcut, is_down):
     assert observe(STABLE, status, pods, shortcut=shortcut).is_stable_down == is_down
+
+
+@pytest.fixture
+def service():
+    service = ManagedService("Standard", predictor="v1")
+    service.commit(canary="v2")
+    return service
+
+
+@pytest.mark.parametrize(
+    ("image", "generation", "is_current"), [("v2", 1, True), ("v2", 2, False), ("v3", 1, False)]
+)
+def test_only_the_status_of_the_desired_template_counts(service, image, generation, is_current):
+    service.edit(canary=image)
+    service.put(
+        "apps/v1",
+        "Deployment",
+        CANARY,
+        meta={"generation": generation},
+        status={"observedGeneration": 1},
+    )
+    service.reconcile()
+    state = service.state
+    assert state.is_updated == state.has_started == (state.pod_crashes is not None) == is_current
+
+
+@pytest.mark.parametrize(("image", "reason"), [("v2", None), ("v3", "KServe")])
+def test_a_deployment_of_kserve_must_have_the_model_of_the_spec(service, image, reason):
+    service.settings = builders.settings().with_setup("beside")
+    service.edit(canary=image)
+    service.reconcile()
+    assert service.reason == reason
+    assert service.state.is_updated == (service.state.pod_crashes is not None) == (reason is None)
+
+
+@pytest.mark.parametrize(
+    ("settings", "reason", "share"),
+    [
+        ({"provider": "ingress"}, "Configuration", 0),
+        ({"write": frozenset({"workloads"})}, "Gateway", 50),
+    ],
+)
+def test_a_step_needs_routes_with_weights(service, settings, reason, share):
+    service.settings = builders.settings(**settings)
+    service.reconcile()
+    assert (service.reason, service.state.share) == (reason, share)
+
+
+def test_a_private_service_waits_for_an_in_cluster_split(service):
+    service.patch(metadata={"labels": {"networking.kserve.io/visibility": "cluster-local"}})
+    service.settle()
+    assert (service.reason, service.state.share) == ("Gateway", 0)
+    assert "annotate the service" in service.state.wait.subject
+
+
+def test_a_stable_model_that_is_scaled_to_zero_is_not_down(service):
+    service.put(
+        "apps/v1",
+        "Deployment",
+        STABLE,
+        spec={"replicas": 0},
+        status={**OVER_QUOTA, "availableReplicas": 0},
+    )
+    service.reconcile()
+    assert not service.state.is_stable_down
+
+
+@pytest.mark.parametrize(("mode", "component"), [("Standard", "canary"), ("Knative", "predictor")])
+def test_the_step_machine_gets_each_pods_highest_count_and_its_cause(mode, component):
+    service = ManagedService(mode, predictor="v1")
+    service.commit(**{component: "v2"})
+    service.store(pod_crashes={"v2": 2})
+    rebooted = {
+        "conditions": [],
+        "containerStatuses": [{"state": {"terminated": {"reason": "Unknown"}}}],
+    }
+    service.put("v1", "Pod", "v2", meta={"labels": {"app": f"isvc.{CANARY}"}}, status=rebooted)
+    service.reconcile()
+    assert (service.state.pod_crashes, service.state.interrupted_pods) == ({"v2": 2}, {"v2"})
+
+
+def build_conditions(ready="True", configured="True", reason=""):
+    return {
+        "conditions": [
+            {"type": "Ready", "status": ready},
+            {"type": "ConfigurationsReady", "status": configured, "reason": reason},
+        ]
+    }
+
+
+@pytest.mark.parametrize(
+    ("status", "started", "reason"),
+    [
+        ({"latestReadyRevisionName": "v1"}, "", "Starting"),
+        (build_conditions(configured="Unknown"), "", "Starting"),
+        (build_conditions(configured="Unknown"), "v2", None),
+        (build_conditions(configured="Unknown", reason="OutOfDate"), "", "Knative"),
+        (build_conditions(ready="Unknown"), "", "Knative"),
+        ({"traffic": build_targets("v1", 100)}, "", "Knative"),
+    ],
+)
+def test_a_step_waits_until_knative_reports_its_revision_and_weight(status, started, reason):
+    service = ManagedService("Knative", predictor="v1")
+    service.commit(predictor="v2")
+    service.store(started=started)
+    service.put(API, *KNATIVE_SERVICE, status=status)
+    service.reconcile()
+    assert service.reason == reason

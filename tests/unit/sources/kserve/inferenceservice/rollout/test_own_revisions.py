@@ -11,7 +11,14 @@ from ingressctl.core.results.outcome import Child
 from ingressctl.sources.kserve.inferenceservice.rollout import own_revisions, scopes
 from ingressctl.sources.kserve.inferenceservice.workloads import knative_traffic
 from tests.unit.sources.kserve.inferenceservice import builders
-from tests.unit.sources.kserve.inferenceservice.rollout.knative_objects import API, PLAN, Service
+from tests.unit.sources.kserve.inferenceservice.rollout.knative_objects import (
+    API,
+    CRASHED,
+    PLAN,
+    REJECTED,
+    Service,
+)
+from tests.unit.sources.kserve.inferenceservice.rollout.managed_objects import ManagedService
 
 STABLE = {"predictor": "v1", "transformer": "t1"}
 LATEST = {"latestRevision": True, "percent": 100}
@@ -72,3 +79,70 @@ def test_a_step_of_100_names_its_revisions_while_it_can_fail(plan, weight, stabl
     targets = [target for name, share in shares.items() for target in build_targets(name, share)]
     traffic = {"predictor": targets} if targets else {}
     assert steering.scope.service.raw == knative_traffic.override(scope.service.raw, traffic)
+
+
+def list_targets(service, component="predictor"):
+    body = builders.child(service.outcome, "serving.knative.dev/Service", f"iris-{component}")
+    return [
+        (item.get("revisionName", "latest"), item["percent"], item.get("tag"))
+        for item in body["spec"]["traffic"]
+    ]
+
+
+PRIVATE = {"networking.kserve.io/visibility": "cluster-local"}
+
+
+@pytest.mark.parametrize(
+    ("stored", "labels", "targets"),
+    [
+        ({}, {}, [("v2", 0, None), ("v1", 100, "prev")]),
+        ({"step": 2, "weight": 100}, {}, [("v2", 0, None), ("v1", 100, None)]),
+        (REJECTED, {}, [("v1", 100, "prev")]),
+        ({}, PRIVATE, [("v1", 100, "prev")]),
+    ],
+)
+def test_a_crashed_canary_stands_by_unless_it_is_rejected_or_private(stored, labels, targets):
+    service = ManagedService("Knative", predictor="v1")
+    service.patch(metadata={"labels": labels})
+    service.commit(predictor="v2")
+    service.store(**stored)
+    service.set_health("v2", "True", CRASHED)
+    service.settle()
+    assert list_targets(service) == targets
+    service.is_live = False  # a preview keeps what the controller has withheld
+    service.reconcile()
+    assert list_targets(service) == targets
+
+
+@pytest.mark.parametrize(("plan", "percents"), [("", [50, 0]), ("skip: INC-1", [100, 100])])
+def test_a_preview_shows_the_end_of_a_start(plan, percents):
+    service = ManagedService("Knative", **STABLE)
+    service.commit(predictor="v2", transformer="t2")
+    service.set_health("v2", "True", CRASHED)
+    service.settle()
+    service.is_live, service.settings = False, builders.settings(assume="ready")
+    service.edit(plan, predictor="v3")
+    service.reconcile()
+    assert [list_targets(service, name)[0] for name in STABLE] == [
+        ("latest", percent, None) for percent in percents
+    ]
+
+
+@pytest.mark.parametrize(
+    ("crashed", "held", "serving"),
+    [
+        ("t1", False, {"v2", "t2"}),
+        ("t2", False, {"v1", "t1"}),
+        ("v2", False, {"v1", "t1"}),
+        ("t1", True, {"v1", "t1"}),
+    ],
+)
+def test_a_skip_switches_both_components_once_both_are_ready(crashed, held, serving):
+    service = ManagedService("Knative", **STABLE)
+    service.commit(predictor="v2", transformer="t2")
+    service.set_health(crashed, "True", CRASHED)
+    service.edit("skip: INC-1")
+    service.reconcile()
+    assert not service.state.is_stable_down
+    service.store(held=held, weight=0 if held else 100)
+    assert service.settle().keys() == serving

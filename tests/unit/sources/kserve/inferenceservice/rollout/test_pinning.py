@@ -11,14 +11,15 @@ from tests.unit.sources.kserve.inferenceservice.builders import NOW
 from tests.unit.sources.kserve.inferenceservice.rollout.knative_objects import (
     API,
     CRASHED,
+    KNATIVE_SERVICE,
     READY,
+    REJECTED,
+    ROUTE,
     UNSCHEDULABLE,
     Service,
 )
 
 ALONE, STANDBY, HALVES = {"v1": 100}, {"v1": 100, "v2": 0}, {"v1": 50, "v2": 50}
-REJECTED = {"phase": "RolledBack", "weight": 0}
-ROUTE, KNATIVE_SERVICE = ("Route", "iris-predictor"), ("Service", "iris-predictor")
 
 
 @pytest.fixture
@@ -31,10 +32,6 @@ def service():
     assert service.settle() == HALVES
     assert (service.state.wait, service.state.share) == (None, 50)
     return service
-
-
-def get_reason(service):
-    return service.state.wait and service.state.wait.reason
 
 
 @pytest.mark.parametrize(
@@ -59,7 +56,7 @@ def test_a_canary_has_its_share_only_while_it_can_serve(
     service.store(started=started)
     service.set_health("v2", ready, pod, min_scale)
     assert service.reconcile() == service.reconcile() == (ALONE if reason else HALVES)
-    assert (get_reason(service), service.state.share) == (reason, 50)
+    assert (service.reason, service.state.share) == (reason, 50)
     assert service.state.is_updated == (reason is None)
     assert service.settle() == (STANDBY if reason else HALVES)
 
@@ -102,7 +99,7 @@ def test_the_revision_of_an_earlier_edit_is_not_the_canary(service, is_written, 
     service.edit(plan, predictor="v3")
     if is_written:
         service.write_template("predictor", "v3")
-    assert (service.settle(), get_reason(service)) == (ALONE, "Knative" if is_written else "KServe")
+    assert (service.settle(), service.reason) == (ALONE, "Knative" if is_written else "KServe")
     service.commit(predictor="v3")
     assert service.settle() == ({"v3": 100} if plan else {"v1": 100, "v3": 0})
 
@@ -119,7 +116,7 @@ def test_a_skip_accepts_no_later_model(service):
 def test_a_late_write_of_an_earlier_edit_is_not_the_current_one(service):
     service.commit(predictor="v3")
     service.edit("skip: INC-1", predictor="v4")
-    assert (service.settle(), get_reason(service)) == (ALONE, "KServe")
+    assert (service.settle(), service.reason) == (ALONE, "KServe")
 
 
 def test_a_full_quota_is_named(service):
@@ -127,7 +124,7 @@ def test_a_full_quota_is_named(service):
         "v1", "ResourceQuota", "gpus", status={"hard": {"pods": "2"}, "used": {"pods": "2"}}
     )
     service.edit(predictor="v3")
-    assert (service.settle(), get_reason(service)) == (ALONE, "Draining")
+    assert (service.settle(), service.reason) == (ALONE, "Draining")
     service.set_health("v2", "True", None)
     service.reconcile()
     assert "ResourceQuota gpus (pods: 2 of 2); raise" in service.state.wait.subject
@@ -137,7 +134,7 @@ def test_a_wait_for_the_pods_of_an_earlier_canary_does_not_time_out(service):
     service.commit(predictor="v3")
     service.set_health("v3", "False", UNSCHEDULABLE)
     service.settle()
-    assert (get_reason(service), service.state.wait.times_out) == ("Draining", False)
+    assert (service.reason, service.state.wait.times_out) == ("Draining", False)
 
 
 def test_tags_keep_a_rejected_revision_until_the_spec_changes(service):
@@ -165,7 +162,7 @@ def test_tags_keep_a_rejected_revision_until_the_spec_changes(service):
 def test_a_dead_stable_revision_blocks_only_a_split(service, changes, shares, reason):
     service.set_health("v1", "False", CRASHED)
     service.store(**changes)
-    assert (service.settle(), get_reason(service)) == (shares, reason)
+    assert (service.settle(), service.reason) == (shares, reason)
 
 
 def test_an_accepted_model_is_promoted_only_once_it_can_serve(service):
@@ -180,7 +177,7 @@ def test_an_accepted_model_is_promoted_only_once_it_can_serve(service):
 def test_gates_without_prometheus_give_no_share(service):
     service.settings = replace(service.settings, lacks_prometheus=True)
     service.edit("gates: [{name: errors, query: up, max: 1}]")
-    assert (service.settle(), get_reason(service)) == (STANDBY, "Configuration")
+    assert (service.settle(), service.reason) == (STANDBY, "Configuration")
     assert not service.state.is_updated
 
 
@@ -212,7 +209,7 @@ def test_a_transformer_is_released_together_with_its_model():
     assert service.settle() == {"v1": 100, "t1": 100}
     service.edit("skip: INC-1")
     service.set_health("t2", "Unknown", {})
-    assert (service.settle(), get_reason(service)) == (STANDBY | {"t1": 100, "t2": 0}, "Component")
+    assert (service.settle(), service.reason) == (STANDBY | {"t1": 100, "t2": 0}, "Component")
     service.set_health("t2", "True", READY)
     assert service.reconcile() == {"v2": 100, "t2": 100}
     service.commit(transformer="t3")

@@ -1,4 +1,4 @@
-"""When a revision with restarted pods counts as available."""
+"""What a Revision and its pods show about whether it can serve."""
 
 from datetime import timedelta
 
@@ -9,7 +9,14 @@ from ingressctl.api.knative import keys
 from ingressctl.api.records import replace
 from ingressctl.sources.kserve.inferenceservice.rollout import revision_state, scopes
 from tests.unit.sources.kserve.inferenceservice import builders
-from tests.unit.sources.kserve.inferenceservice.rollout.knative_objects import API, READY, Service
+from tests.unit.sources.kserve.inferenceservice.rollout.knative_objects import (
+    API,
+    CRASHED,
+    DELETED,
+    READY,
+    UNSCHEDULABLE,
+    Service,
+)
 
 
 def build_restarted(seconds_ago):
@@ -37,3 +44,79 @@ def test_one_trusted_pod_is_enough_while_another_has_just_restarted(other_pod, p
     reader = builders.reads([builders.config("Knative"), *service.objects.values()])
     scope = replace(scopes.build(service.obj, reader), now=builders.NOW)
     assert revision_state.read(scope, "v1").is_available == is_available
+
+
+@pytest.mark.parametrize(
+    ("ready", "pod", "is_down"),
+    [
+        ("False", READY, False),
+        ("False", None, True),
+        ("True", CRASHED, True),
+        ("True", None, False),
+        ("Unknown", {}, False),
+    ],
+)
+def test_a_revision_is_down_if_a_failure_has_left_no_ready_pod(ready, pod, is_down):
+    service = Service(predictor="v1")
+    service.set_health("v1", ready, pod)
+    assert revision_state.read(service.build_scope(), "v1").is_down == is_down
+
+
+def test_a_terminating_revision_counts_as_missing():
+    service = Service(predictor="v1")
+    service.put(API, "Revision", "v1", meta=DELETED)
+    revision = revision_state.read(service.build_scope(), "v1")
+    assert (revision.model, revision.is_down) == ("", True)
+
+
+def test_a_restarted_pod_is_read_again_when_its_slowest_probe_could_have_failed():
+    service = Service(predictor="v1")
+    service.set_health("v1", "True", build_restarted(10))
+    service.put(
+        API, "Revision", "v1", spec={"containers": [{}, {"readinessProbe": {"periodSeconds": 1}}]}
+    )
+    scope = replace(service.build_scope(), now=builders.NOW)
+    assert (revision_state.read(scope, "v1").is_available, scope.reader.delays) == (False, [25])
+    assert revision_state.read(service.build_scope(), "v1").is_available  # a command has no clock
+
+
+@pytest.mark.parametrize(
+    ("condition", "pod", "started", "reason", "text"),
+    [
+        ({"reason": "FailedCreate", "message": "no quota"}, None, "", "Capacity", "no quota"),
+        ({"reason": "FailedCreate", "message": "no quota"}, None, "v2", "Unavailable", "no quota"),
+        ({"reason": "Unschedulable"}, None, "", "Capacity", "no pod was created"),
+        ({"reason": "Unschedulable"}, UNSCHEDULABLE, "", "Capacity", "no GPU"),
+        ({"reason": "ContainerMissing"}, READY, "", "Starting", "to become ready"),
+    ],
+)
+def test_the_wait_names_a_lack_of_room(condition, pod, started, reason, text):
+    service = Service(predictor="v1")
+    service.commit(predictor="v2")
+    service.reconcile()
+    service.store(started=started)
+    service.set_health("v2", "False", pod)
+    status = {
+        "conditions": [{"type": "Ready", "status": "False", **condition}],
+        "containerStatuses": None,
+    }
+    service.put(API, "Revision", "v2", status=status)
+    service.reconcile()
+    assert (service.reason, text in service.state.wait.subject) == (reason, True)
+
+
+@pytest.mark.parametrize(
+    ("pod", "retired"),
+    [({}, "v1"), ({"meta": DELETED}, "v1"), ({"status": {"phase": "Failed"}}, "")],
+)
+def test_a_pod_takes_up_room_until_it_has_ended(pod, retired):
+    service = Service(predictor="v1")
+    service.put("v1", "Pod", "v1", **pod)
+    assert revision_state.find_retired(service.build_scope(), "iris-predictor", "v2") == retired
+
+
+def test_an_accepted_model_may_serve_from_zero():
+    service = Service(predictor="v1")
+    service.commit("skip: INC-1", predictor="v2")
+    service.set_health("v2", "True", None, min_scale="0")
+    assert service.settle() == {"v2": 100}

@@ -3,14 +3,18 @@
 import pytest
 
 from ingressctl.api.kserve import rollouts
-from ingressctl.sources.kserve.inferenceservice.rollout import served_state
-from tests.unit.sources.kserve.inferenceservice import builders
+from ingressctl.api.kserve.rollout_holds import STABLE_FIELD
+from ingressctl.api.kserve.rollouts import Observed
+from ingressctl.api.records import replace
+from ingressctl.sources.kserve.inferenceservice.rollout import revision_traffic, served_state
 from tests.unit.sources.kserve.inferenceservice.rollout.knative_objects import (
+    API,
     CRASHED,
     READY,
-    SETTINGS,
+    ROUTE,
     Service,
 )
+from tests.unit.sources.kserve.inferenceservice.rollout.standard_objects import SERVING
 
 
 @pytest.fixture
@@ -26,8 +30,7 @@ def service():
 
 
 def read_progress(service):
-    reader = builders.reads([builders.config("Knative"), *service.objects.values()], SETTINGS)
-    return served_state.update(service.obj, rollouts.read_progress(service.obj), reader)
+    return served_state.update(service.obj, service.progress, service.build_reader())
 
 
 @pytest.mark.parametrize(
@@ -54,3 +57,86 @@ def test_the_stable_models_pods_override_its_stored_health(service, pod, is_down
     service.store(is_stable_down=not is_down)
     service.set_health("v1", "True", pod)
     assert read_progress(service).is_stable_down == is_down
+
+
+@pytest.mark.parametrize(
+    "change",
+    [
+        pytest.param(lambda service: service.patch(metadata={"uid": None}), id="a manifest"),
+        pytest.param(
+            lambda service: service.patch(status={"deploymentMode": "Standard"}), id="Standard mode"
+        ),
+        pytest.param(lambda service: service.store(shortcut="Accepted"), id="accepted"),
+        pytest.param(lambda service: service.commit(predictor="v3"), id="a later revision"),
+        pytest.param(lambda service: service.store(kserve=None), id="no stable revision"),
+        pytest.param(lambda service: service.put(API, *ROUTE, status=None), id="no traffic"),
+    ],
+)
+def test_the_stored_share_stands_if_knative_shows_no_better_one(service, change):
+    service.store(weight=20)
+    change(service)
+    assert read_progress(service) == service.progress
+
+
+def test_an_unread_stable_revision_is_not_reported_as_down(service):
+    del service.objects["Revision", "v1"]
+    assert not read_progress(service).is_stable_down
+
+
+@pytest.mark.parametrize(
+    ("edit", "message", "wait"),
+    [
+        ("", "pausing", ""),
+        ("", "waiting for KServe to write", "KServe"),
+        ("", "waiting for Knative to route", "Knative"),
+        ("", "waiting for pods", "Starting"),
+        ("1", "waiting for pods", ""),
+    ],
+)
+def test_only_a_wait_of_0_8_0_is_read_from_its_message(service, edit, message, wait):
+    service.store(message=message, kserve=replace(service.progress.kserve, edit=edit))
+    assert read_progress(service).wait == wait
+
+
+@pytest.mark.parametrize(
+    ("desired", "served", "has_all"), [(0, 0, True), (10, 0, False), (0, 10, False)]
+)
+def test_a_revision_has_all_traffic_unless_another_has_or_gets_some(
+    service, desired, served, has_all
+):
+    spec, status = (
+        {"traffic": revision_traffic.split("v1", "v2", share, ())} for share in (desired, served)
+    )
+    service.put(API, *ROUTE, spec=spec, status=status)
+    assert (
+        served_state.has_all_traffic(service.obj, "predictor", "v1", service.build_reader())
+        == has_all
+    )
+
+
+SEEN = Observed(edit="1", revision="v2")
+
+
+@pytest.mark.parametrize(
+    ("changes", "follows_latest", "shares"),
+    [
+        ({}, False, {"ready": 10, "v1": 90}),
+        ({}, True, {}),
+        ({"canary": "transformer"}, False, {}),
+        ({"kserve": SEEN, "served": 5}, True, {"v2": 5, "v1": 95}),
+        ({"kserve": replace(SEEN, edit="")}, True, {}),
+        ({"kserve": replace(SEEN, revision="")}, True, {}),
+        ({"kserve": SEEN, "phase": "Succeeded", "weight": 100}, False, {"v2": 100}),
+    ],
+)
+def test_traffic_by_name_is_summarized_as_kserve_would_write_it(changes, follows_latest, shares):
+    predictor = {
+        STABLE_FIELD: "v1",
+        "latestReadyRevision": "ready",
+        "traffic": [{"latestRevision": follows_latest}, {}],
+    }
+    progress = replace(SERVING, **{"canary": "predictor", **changes})
+    status = rollouts.with_progress({"components": {"predictor": predictor}}, progress)
+    targets = served_state.summarize_traffic({"status": status})
+    assert {item["revisionName"]: item["percent"] for item in targets} == shares
+    assert all(item.get("latestRevision") or item["tag"] == "prev" for item in targets)

@@ -4,8 +4,14 @@ import pytest
 
 from ingressctl.api.kserve import rollout_plans
 from ingressctl.api.kserve.inferenceservices import InferenceService
+from ingressctl.api.records import replace
 from ingressctl.sources.kserve.inferenceservice.rollout import target
 from tests.unit.sources.kserve.inferenceservice import builders
+from tests.unit.sources.kserve.inferenceservice.rollout.standard_objects import (
+    SERVING,
+    STEPS,
+    build_service,
+)
 
 
 def select(percents, plan):
@@ -38,3 +44,47 @@ def test_a_plan_controls_the_named_canary_or_the_only_one(percents, plan, name):
 def test_a_plan_must_fit_the_canaries(plan, problem):
     with pytest.raises(rollout_plans.PlanError, match=problem):
         select({"a": 21, "b": 0}, plan)
+
+
+@pytest.mark.parametrize(
+    ("progress", "percents", "full"),
+    [(None, [10, 0], ""), (replace(SERVING, weight=100), [100, 0], "next")],
+)
+def test_the_stored_weight_overrides_only_its_own_canary(progress, percents, full):
+    obj = build_service(progress)
+    obj["spec"]["canary"].append({"trafficPercent": 0, "predictor": {"name": "other"}})
+    service = target.with_stored_weight(InferenceService(obj), "Standard")
+    assert [canary.trafficPercent for canary in service.canaries] == percents
+    assert target.find_full_canary(service.raw) == full
+    assert target.get_spec(service, "Standard", "other") == {"name": "other"}
+
+
+@pytest.mark.parametrize(
+    ("canary", "followers"), [("predictor", {"transformer", "explainer"}), ("transformer", set())]
+)
+def test_only_the_predictor_has_followers(canary, followers):
+    obj = builders.service({"predictor": {}, "transformer": {}, "explainer": {}})
+    assert set(target.list_followers(InferenceService(obj), canary)) == followers
+
+
+@pytest.mark.parametrize(
+    ("spec", "plan", "is_same"),
+    [
+        ({"minReplicas": 2, "volumes": []}, "interval: 5s", True),
+        ({}, "attempt: 2", False),
+        ({"volumes": [{"name": "a"}]}, "", False),
+        ({"model": {"storageUri": "a"}}, "", False),
+        ({"art": {"storageUri": "a"}}, "", False),
+        ({"storageUris": [{"uri": "a"}]}, "", False),
+        ({"containers": [{"image": "a"}]}, "", False),
+        ({"initContainers": [{"image": "a"}]}, "", False),
+    ],
+)
+def test_the_hash_of_0_6_0_covers_the_model_and_the_attempt(spec, plan, is_same):
+    def compute(spec, plan):
+        service = InferenceService(builders.service({"predictor": spec}))
+        return target.compute_revision(
+            service, "Knative", "predictor", rollout_plans.parse(STEPS + plan)
+        )
+
+    assert (compute(spec, plan) == compute({}, "")) == is_same

@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from pathlib import Path
 
 import pytest
 
+from ingressctl.cli import plugins
 from tests import tiers
 from tests.apiserver import builders, fake_controllers
 from tests.apiserver.replica import build_config, eventually, running_replica, wait_until_stable
@@ -98,3 +100,26 @@ async def test_frozen_or_paused_routes_are_served_unchanged_after_a_restart(
         assert public(second) == public(first)
         annotate(server, annotation, None)
         await eventually("stopped", lambda: not public(second))
+
+
+async def test_the_previous_routes_stay_until_openshift_admits_the_new_ones(
+    server: ApiServer, kubeconfig: Path
+) -> None:
+    before = traefik()
+    after = replace(
+        before,
+        settings=replace(before.settings, provider="openshift"),
+        providers={**before.providers, "openshift": plugins.load_providers()["openshift"]},
+        options=replace(before.options, settle=0),
+    )
+    server.put(builders.service("iris"))
+    async with fake_controllers.run(server), running_replica(kubeconfig, before):
+        await wait_until_ready(server)
+    async with running_replica(kubeconfig, after):
+        await eventually("created", lambda: list_kind(server, "Route"))
+        await wait_until_stable(lambda: len(server.written))
+        assert list_kind(server, "IngressRoute")
+        status = {"ingress": [{"conditions": [{"type": "Admitted", "status": "True"}]}]}
+        server.put(*({**route, "status": status} for route in list_kind(server, "Route")))
+        await wait_until_ready(server)
+        await eventually("pruned", lambda: not list_kind(server, "IngressRoute"))

@@ -168,6 +168,8 @@ def only(bed: Bed, provider: str) -> None:
     def there() -> bool:
         if provider == "gateway_api":
             accept_routes(bed)
+        elif provider == "openshift":
+            admit_routes(bed)
         words = ("get", ",".join(KINDS.values()), "-n", "team-a", "-o=name")
         kinds = {line.partition("/")[0] for line in bed.kubectl(*words).split()}
         return kinds == {KINDS[provider]}
@@ -180,6 +182,14 @@ def accept_routes(bed: Bed) -> None:
     kind = KINDS["gateway_api"]
     for route in json.loads(bed.kubectl("get", kind, "-n", "team-a", "-o=json"))["items"]:
         let_serve(bed, kind, route["metadata"]["name"], build_accepted_status(route))
+
+
+def admit_routes(bed: Bed) -> None:
+    """Admit the Routes as OpenShift's router would."""
+    kind = KINDS["openshift"]
+    status = {"ingress": [{"conditions": [{"type": "Admitted", "status": "True"}]}]}
+    for route in json.loads(bed.kubectl("get", kind, "-n", "team-a", "-o=json"))["items"]:
+        let_serve(bed, kind, route["metadata"]["name"], status)
 
 
 def used(log: Path) -> Used:

@@ -11,6 +11,7 @@ import jinja2
 import yaml
 
 from ingressctl.api import dns
+from ingressctl.api.formats import durations
 from ingressctl.api.refs import Raw, Ref, kind_of, ref_of
 from ingressctl.core import emitting, lowering
 from ingressctl.core.extensions import Extensions
@@ -22,6 +23,7 @@ from ingressctl.core.provider import (
     concat_outputs,
     empty_output,
 )
+from ingressctl.core.results.gateway_waits import GatewayWait
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Kind, Reader
 from ingressctl.core.table import Table
@@ -52,6 +54,7 @@ _FILTERS: Mapping[str, Callable[..., Any]] = {
     "objectName": _format_object_name,
     "regex_escape": re.escape,
     "regex_groups": table_reader.find_regex_groups,
+    "seconds": durations.parse_seconds,
 }
 
 
@@ -162,18 +165,32 @@ class TemplateProvider(Extensions):
         return table_reader.read_objects(self.name, matching, describe, file)
 
     def readiness(self, route: Route, *, reads: Reader) -> Readiness:
-        """Check the conditions named in provider.yaml on each of the owner's objects."""
+        """Check the conditions named in provider.yaml on the owner's objects, which must exist."""
         for rule in self._definition.readiness:
             if not rule.condition:
                 continue
-            group = next(kind.group for kind in self._definition.kinds if kind.kind == rule.kind)
-            for obj in reads.list((group, rule.kind), route.ref.namespace):
-                if not route.owner.controls(obj):
-                    continue
+            kind = next((group, name) for group, name in self.kinds if name == rule.kind)
+            owned = list(filter(route.owner.controls, reads.list(kind, route.ref.namespace)))
+            for obj in owned:
                 verdict = table_reader.check_readiness(obj, rule)
                 if verdict.ready is not True:
                     return verdict
+            if missing := self._find_missing(route, kind, owned, reads):
+                reason, message = f"{rule.kind}NotCreated", f"{missing} is not created yet"
+                return Readiness(None, reason, message, 1.0, wait=GatewayWait.FIRST_REPORT)
         return Readiness(True)
+
+    def _find_missing(
+        self, route: Route, kind: Kind, owned: list[Raw], reader: Reader
+    ) -> Ref | None:
+        """Return an object of this kind that the route needs, but that its owner does not have."""
+        if reader.assumes_ready(route.owner.ref):
+            return None
+        if owned and self._definition.unit == "owner":  # names may depend on the other routes
+            return None
+        stored = set(map(ref_of, owned))
+        desired = map(ref_of, self.emit((route,), reads=reader).objects)
+        return next((ref for ref in desired if ref.group_kind == kind and ref not in stored), None)
 
 
 def _build_globals(reader: Reader, losses: list[str]) -> dict[str, Any]:

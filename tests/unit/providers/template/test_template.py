@@ -5,6 +5,7 @@ from __future__ import annotations
 import pytest
 
 from ingressctl.api.records import replace
+from ingressctl.api.refs import Raw
 from ingressctl.cli import templates
 from ingressctl.core import findings, losses
 from ingressctl.core.model import Host, HostGroup, Match, PathMatch, Route
@@ -32,6 +33,15 @@ def answer(provider: TemplateProvider, host: str, path: str) -> Hop | NoRoute:
 def backends(hop: Hop | NoRoute) -> dict[str, int | None]:
     assert isinstance(hop, Hop)
     return {f"{part.target.name}:{part.port}": part.weight for part in hop.rule.splits}  # type: ignore[union-attr]
+
+
+def admit(observed: int | None = None) -> tuple[Raw, ...]:
+    objects = SHIPPED["openshift"].emit((routes.ROUTE,), reads=routes.reads()).objects
+    condition = {"type": "Admitted", "status": "True", "observedGeneration": observed}
+    for obj in objects:
+        obj["metadata"]["generation"] = 2
+        obj["status"] = {"ingress": [{"conditions": [condition]}]}
+    return objects
 
 
 def test_an_openshift_route_selects_a_port_that_the_canary_has_too() -> None:
@@ -64,11 +74,27 @@ def test_openshift_reports_a_canary_that_is_known_to_use_another_port(targets, c
 @pytest.mark.parametrize(("observed", "ready"), [(1, None), (2, True), (None, True)])
 def test_a_condition_for_an_earlier_generation_does_not_count(observed, ready) -> None:
     provider = SHIPPED["openshift"]
-    obj = provider.emit((routes.ROUTE,), reads=routes.reads()).objects[0]
-    obj["metadata"]["generation"] = 2
-    condition = {"type": "Admitted", "status": "True", "observedGeneration": observed}
-    obj["status"] = {"ingress": [{"conditions": [condition]}]}
-    assert provider.readiness(routes.ROUTE, reads=routes.reads(obj)).ready is ready
+    assert provider.readiness(routes.ROUTE, reads=routes.reads(*admit(observed))).ready is ready
+
+
+@pytest.mark.parametrize(("count", "missing"), [(0, "iris"), (2, "iris--path")])
+def test_a_route_is_not_ready_while_an_object_is_missing(count, missing) -> None:
+    provider, reads = SHIPPED["openshift"], routes.reads(*admit()[:count])
+    verdict = provider.readiness(routes.ROUTE, reads=reads)
+    assert (verdict.ready, verdict.reason) == (None, "RouteNotCreated")
+    assert f"team-a/{missing} is not created" in verdict.message
+    assert provider.readiness(routes.ROUTE, reads=reads.assuming_ready()).ready
+
+
+@pytest.mark.parametrize(
+    ("timeout", "written"),
+    [("60s", "60s"), ("1m30s", "90000ms"), ("2.5s", "2500ms"), ("0s", "24d"), ("999h1s", "24d")],
+)
+def test_an_openshift_timeout_has_one_unit(timeout, written) -> None:
+    group = replace(routes.ROUTE.groups[1], rules=(replace(routes.BELOW, timeout=timeout),))
+    route = routes.ROUTE.with_groups((group,))
+    [obj] = SHIPPED["openshift"].emit((route,), reads=routes.reads()).objects
+    assert obj["metadata"]["annotations"]["haproxy.router.openshift.io/timeout"] == written
 
 
 @pytest.mark.parametrize("name", SHIPPED)

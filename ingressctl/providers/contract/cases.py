@@ -322,7 +322,7 @@ _UNREPORTED = (
     ),
 )
 
-_CHECKS = ("all features together", "calls", "readiness")
+_CHECKS = ("all features together", "calls", "host names", "readiness")
 
 CASES = (
     *_HOSTS,

@@ -18,12 +18,16 @@ from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.core.table import Table
 
+DEFAULT_DOMAIN = "cluster.local"
 
-def emit(provider: Provider, routes: tuple[Route, ...], stored: Snapshot) -> ProviderOutput:
+
+def emit(
+    provider: Provider, routes: tuple[Route, ...], stored: Snapshot, domain: str = DEFAULT_DOMAIN
+) -> ProviderOutput:
     """Translate routes as the pipeline does: for their kind of gateway, and after the safeguard."""
     if get_traits(provider).has_ingress_classes:
         routes = tuple(map(_use_ingress_class, routes))
-    reader = create_reader(provider, stored)
+    reader = create_reader(provider, stored, domain)
     routes, _ = visibility.apply(routes, reader)
     return provider.emit(routes, reads=reader)
 
@@ -37,17 +41,20 @@ def _use_ingress_class(route: Route) -> Route:
     return route.with_groups(tuple(groups))
 
 
-def create_reader(provider: Provider, stored: Snapshot) -> Reader:
+def create_reader(provider: Provider, stored: Snapshot, domain: str = DEFAULT_DOMAIN) -> Reader:
     """Return a reader for a cluster in which this is the only provider."""
-    return Reader(stored, Settings(provider=provider.name), providers={provider.name: provider})
+    settings = Settings(provider=provider.name, cluster_domain=domain)
+    return Reader(stored, settings, providers={provider.name: provider})
 
 
-def read(provider: Provider, emitted: Sequence[Raw], stored: Snapshot) -> Table:
+def read(
+    provider: Provider, emitted: Sequence[Raw], stored: Snapshot, domain: str = DEFAULT_DOMAIN
+) -> Table:
     """Return the route table once the objects are stored."""
     if not provider.kinds:  # its output is a proxy's configuration, which no cluster stores
-        return provider.read(emitted, reads=create_reader(provider, stored))
+        return provider.read(emitted, reads=create_reader(provider, stored, domain))
     applied = stored.overlay(store(emitted))
-    return provider.read(applied, reads=create_reader(provider, applied))
+    return provider.read(applied, reads=create_reader(provider, applied, domain))
 
 
 def store(objects: Iterable[Raw]) -> list[Raw]:

@@ -19,6 +19,7 @@ from ingressctl.providers.contract import (
     cases,
     claims,
     environment,
+    host_names,
     ordering,
     probes,
     readiness,
@@ -51,6 +52,8 @@ def _run(provider: Provider, case: Case, objects: Sequence[Raw]) -> Iterable[str
             return FieldCheck(provider, objects).check_combinations()
         case "calls":
             return calls.check(provider, stored)
+        case "host names":
+            return host_names.check(provider, stored)
         case "readiness":
             return readiness.check(provider, objects)
     variants = _list_variants(provider, case)

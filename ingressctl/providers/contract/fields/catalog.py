@@ -58,7 +58,7 @@ class Field(Record):
     has_twins: bool = False
     """Whether two items of a list may differ in this field alone."""
     strict_values: Values = lambda _: ()
-    """Further values that the model allows, but no source sets yet. See `is_strict`."""
+    """Further values that the model allows, but sources rarely set. See `is_strict`."""
 
 
 def is_strict(provider: Provider) -> bool:

@@ -176,6 +176,7 @@ def test_tag_rules_do_not_count_as_weights(provider, kind, rules, backends):
         (MIRROR, "blue", "cannot mirror to 'c0'"),
         ({"ingressctl.dev/mirror": "c0=101"}, "c0", "from 0 to 100"),
         ({"ingressctl.dev/mirror": "c0,c0=1"}, "c0", "listed twice"),
+        ({"ingressctl.dev/tag-header": "Content-Type"}, "c0", "not a custom header name"),
         ({"ingressctl.dev/tag-header": "Host"}, "c0", "not a custom header name"),
         ({"ingressctl.dev/tag-header": "a\n"}, "c0", "not a custom header name"),
         ({"ingressctl.dev/sticky-cookie": "a; b"}, "c0", "not a cookie name"),

@@ -5,16 +5,12 @@ import re
 import pytest
 
 from ingressctl.plan import doc_tables
+from tests.docs.anchors import list_anchors
 from tools.docs import generator
 
 each_page = pytest.mark.parametrize(
     "page", generator.PAGES, ids=lambda page: str(page.relative_to(generator.ROOT))
 )
-
-
-def list_anchors(page):
-    headings = re.findall(r"^#+ (.*)", page.read_text("utf-8").lower(), re.MULTILINE)
-    return {re.sub(r"[^\w -]", "", text).replace(" ", "-") for text in headings}
 
 
 @each_page

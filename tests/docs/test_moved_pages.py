@@ -3,7 +3,7 @@
 import pytest
 
 from tests.cli.cli_runner import run
-from tests.docs.test_docs import list_anchors
+from tests.docs.anchors import list_anchors
 from tools.docs import redirects
 
 DOCS = redirects.TABLE.parent

@@ -359,3 +359,28 @@ def test_a_gate_that_does_not_pass_gives_the_reason(metric, values, ending):
     assert evaluate_gate(rollout_plans.Gate("a", metric=metric, max=1), values).message.endswith(
         ending
     )
+
+
+@pytest.mark.parametrize(
+    ("verdict", "second", "stored", "message"),
+    [
+        ("passed", 30, {}, "pausing until"),
+        ("passed", 100, {}, "hanging requests"),
+        ("failed", 30, {}, "reason (failed check 1 of 3)"),
+        ("failed", 30, {"failures": 2}, "reason (failed check 3 of 3)"),
+        ("inconclusive", 100, {}, "reason (inconclusive check 1 of 10)"),
+    ],
+)
+def test_each_check_replaces_the_message(verdict, second, stored, message):
+    state = build_state(GATED, {**SERVING, **stored, "message": "earlier"}, request_timeout=60)
+    check = GateCheck(at(second), (GateResult(verdict, "reason"),))
+    assert message in decide(state, check, at(second)).progress.message
+
+
+@pytest.mark.parametrize("result", ["Passed", "Failed", "Inconclusive"])
+def test_the_message_has_the_summary_of_a_comparison(result):
+    progress = apply_comparison(
+        build_state(STEPS, COMPARING), rollouts.Comparison(result, "summary"), START
+    )
+    assert progress.message.startswith(f"comparison {result.lower()}: summary")
+    assert progress.inconclusive == (result == "Inconclusive")

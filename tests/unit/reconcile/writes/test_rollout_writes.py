@@ -39,6 +39,7 @@ def test_each_change_of_progress_has_its_event(changes, reasons):
     [
         (10, True, "", 10),
         (0, False, "", 10),
+        (None, False, "", 10),
         (50, False, "", 50),
         (0, True, "", 0),
         (0, False, "b", 0),

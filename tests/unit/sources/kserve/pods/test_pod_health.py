@@ -2,6 +2,7 @@
 
 import pytest
 
+from ingressctl.api.formats.timestamps import format_timestamp
 from ingressctl.sources.kserve.pods import names, pod_health
 
 EARLY, LATE = "2030-01-01T00:00:00Z", "2030-01-01T00:01:00Z"
@@ -75,3 +76,57 @@ def test_an_evicted_pod_is_neither_ready_nor_crashed(part, fields):
 def test_a_stored_count_falls_only_once_the_pod_is_ready(ready, count):
     health = observe(build_pod(RESTARTED, 1, KILLED, ready=ready))
     assert health.merge_crashes({"a": 2, "deleted": 1}) == {"a": count}
+
+
+def test_a_pod_has_the_highest_count_and_the_last_restart_of_its_containers():
+    pod = build_pod(RESTARTED, 1, REBOOTED)
+    pod["status"]["containerStatuses"] += build_pod(RUNNING, 2, KILLED)["status"][
+        "containerStatuses"
+    ]
+    assert (observe(pod).crashes, observe(pod).is_crashed) == ({"a": 2}, True)
+    assert format_timestamp(pod_health.find_last_restart(pod)) == LATE
+    assert pod_health.find_last_restart(build_pod(RUNNING)) is None
+
+
+@pytest.mark.parametrize(
+    ("is_container_ready", "status", "second", "is_crashed"),
+    [
+        (False, "False", 6, True),
+        (False, "False", 5, False),
+        (False, "Unknown", 6, False),
+        (True, "False", 6, False),
+    ],
+)
+def test_a_container_hangs_if_it_has_made_a_ready_pod_unready(
+    is_container_ready, status, second, is_crashed
+):
+    pod = build_pod(RUNNING, ready=is_container_ready, since=f"2030-01-01T00:00:0{second}Z")
+    pod["status"]["conditions"][0]["status"] = status
+    assert observe(pod).is_crashed == is_crashed
+
+
+@pytest.mark.parametrize(
+    ("condition", "text"),
+    [
+        ({"status": "True"}, ""),
+        ({"status": "False"}, "Unschedulable"),
+        ({"status": "False", "message": "no GPU"}, "no GPU"),
+    ],
+)
+def test_the_schedulers_refusal_is_kept(condition, text):
+    pod = build_pod({})
+    pod["status"]["conditions"].append({"type": "PodScheduled", **condition})
+    assert observe(pod).unschedulable == text
+
+
+def test_a_failed_download_is_cached_but_is_no_crash():
+    pod = build_pod({"waiting": {}})
+    pod["status"]["initContainerStatuses"] = [
+        {"name": "storage-initializer", "state": {"terminated": {"exitCode": 1, "reason": "Error"}}}
+    ]
+    assert observe(pod).crashes == {}
+    assert "initContainerStatuses" in pod_health.trim_pod(pod)["status"]
+
+
+def test_pods_of_other_workloads_are_not_cached():
+    assert pod_health.trim_pod({**build_pod(RUNNING), "metadata": {"name": "a"}}) is None

@@ -6,6 +6,7 @@ from ingressctl.api.kserve import rollout_plans, rollouts
 from ingressctl.api.kserve.model_records import MAX_ENTRIES, ModelRecord
 from ingressctl.api.kserve.rollouts import MODELS_ANNOTATION, PROGRESS_ANNOTATION
 from ingressctl.api.records import replace
+from ingressctl.api.refs import ref_of
 from ingressctl.sources.kserve.inferenceservice.rollout import acceptance, model_identity
 from tests.unit.sources.kserve.inferenceservice import builders
 from tests.unit.sources.kserve.inferenceservice.rollout.knative_objects import REJECTED
@@ -95,3 +96,34 @@ def test_an_entry_of_0_7_0_stands_for_the_model_in_the_manifest(mode, component)
     service.reconcile()
     assert (service.progress.stage, service.warnings) == ("RolledBack", [])
     assert service.record.rejected == record.rejected
+
+
+@pytest.mark.parametrize(
+    ("mode", "canary", "component"),
+    [("Standard", "next", "predictor"), ("Knative", "transformer", "transformer")],
+)
+def test_a_skip_accepts_the_predictor_or_the_planned_knative_component(mode, canary, component):
+    obj = build_service(None, EARLIER)
+    obj["spec"]["transformer"] = {"containers": [{"image": "t1"}]}
+    scope = replace(build_scope(obj), mode=mode)
+    history = acceptance.load_history(
+        scope, rollout_plans.parse(f"{STEPS}canary: {canary}\nskip: INC-1")
+    )
+    assert history.record.accepted[1:] == (model_identity.identify_component(scope, component),)
+
+
+def test_a_skip_is_not_used_up_while_the_runtime_is_unknown():
+    obj = {**build_service(None, EARLIER), "spec": {"predictor": {"model": builders.model()}}}
+    assert (
+        acceptance.load_history(build_scope(obj), rollout_plans.parse(STEPS + "skip: INC-1")).record
+        == EARLIER
+    )
+
+
+@pytest.mark.parametrize("record", [None, ModelRecord(), EARLIER])
+def test_files_are_assumed_to_have_served_their_first_or_promoted_model(model, record):
+    obj = build_service(
+        replace(SERVING, model=model, held=True) if record == EARLIER else None, record
+    )
+    scope = build_scope(obj, fresh=frozenset({ref_of(obj)}))
+    assert model in acceptance.load_history(scope, rollout_plans.parse(STEPS)).record.accepted

@@ -8,7 +8,8 @@ from ingressctl.api import backups
 from ingressctl.api.formats.merge_patch import apply_merge_patch
 from ingressctl.api.kserve import rollout_holds, rollouts
 from ingressctl.api.kserve.inferenceservices import STOP_ANNOTATION
-from ingressctl.api.kserve.rollouts import PLAN_ANNOTATION
+from ingressctl.api.kserve.rollouts import PLAN_ANNOTATION, Observed
+from ingressctl.api.records import replace
 from ingressctl.sources.kserve.inferenceservice.rollout.beside_kserve import admission
 from ingressctl.sources.kserve.inferenceservice.views import DISABLE_AUTO_UPDATE
 from tests.unit.sources.kserve.inferenceservice import builders
@@ -166,6 +167,7 @@ def test_a_field_or_a_plan_without_effect_draws_a_warning(old, new, codes):
         (50, PLANNED, "v2", None, (0, "")),
         (50, {}, "v1", 50, (None, "")),
         (50, {}, "v1", 20, (20, "")),
+        (None, {}, "v1", 20, (20, "")),
         (None, PLANNED, "v1", 20, (20, "a")),
         (None, PLANNED, "v2", 20, (20, "")),
     ],
@@ -174,3 +176,29 @@ def test_the_hold_of_0_8_0_is_kept_while_it_is_needed(stored, annotations, image
     old, new = build(PLANNED, percent=stored, stamp="a"), build(annotations, image, percent=given)
     obj, _ = admission.mutate(new, old, build_reader())
     assert obj == rollout_holds.with_hold(new, "predictor", *expected)
+
+
+def test_a_users_own_percentage_outlasts_the_plan():
+    progress = replace(SERVING, canary="predictor", kserve=Observed(edit="1"))
+    old = build(PLANNED, status=rollouts.with_progress({}, progress), percent=20, stamp="a")
+    assert admission.mutate(build({}, percent=20, stamp="a"), old, build_reader())[0] == build(
+        {}, percent=20
+    )
+
+
+@pytest.mark.parametrize(
+    ("annotations", "patch", "codes"),
+    [
+        ({}, {"metadata": {"annotations": None}}, REFUSED),
+        ({}, {"metadata": {"annotations": None}, "spec": {"transformer": None}}, []),
+        ({}, {"metadata": {"annotations": PLANNED}}, REFUSED),
+        ({STOP_ANNOTATION: "true"}, {}, []),
+    ],
+)
+def test_an_unaccepted_component_may_be_removed_or_stay_stopped(annotations, patch, codes):
+    service = Service(predictor="v1", transformer="t1")
+    service.commit("canary: transformer", transformer="t2")
+    service.settle()
+    service.annotate(annotations)
+    findings = admission.review(apply_merge_patch(service.obj, patch), service.obj, build_reader())
+    assert [finding.code for finding in findings] == codes

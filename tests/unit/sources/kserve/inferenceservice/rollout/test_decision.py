@@ -4,7 +4,7 @@ import pytest
 
 from ingressctl.api.kserve import rollout_plans, rollouts
 from ingressctl.api.kserve.model_records import ModelRecord, Rejection
-from ingressctl.api.kserve.rollouts import Comparison, Progress
+from ingressctl.api.kserve.rollouts import PLAN_ANNOTATION, Comparison, Progress
 from ingressctl.api.records import replace
 from ingressctl.sources.kserve.inferenceservice.rollout import (
     comparison,
@@ -16,6 +16,7 @@ from ingressctl.sources.kserve.inferenceservice.rollout import (
 from ingressctl.sources.kserve.inferenceservice.rollout.acceptance import History
 from tests.unit.sources.kserve.inferenceservice import builders
 from tests.unit.sources.kserve.inferenceservice.rollout.knative_objects import COMPARE, GATE
+from tests.unit.sources.kserve.inferenceservice.rollout.managed_objects import ManagedService
 
 STEPS = "steps: [{weight: 10}, {weight: 50}, {weight: 100}]\n"
 PLAN = rollout_plans.parse(STEPS)
@@ -149,6 +150,7 @@ def test_an_edited_plan_continues_at_the_weight_that_was_reached(phase, weights,
         (True, None, HELD, "Pending"),
         (True, "Passed", HALF, "Passed"),
         (False, None, HALF, None),
+        (False, "Passed", HALF, "Passed"),
         (False, "Inconclusive", HALF, None),
     ],
 )
@@ -294,3 +296,31 @@ def test_an_accepted_model_has_one_unchecked_step(mode, weight):
     assert decision.select_plan(build_scope(mode), plan, progress) == rollout_plans.Plan(
         (rollout_plans.Step(weight),)
     )
+
+
+@pytest.mark.parametrize(("mode", "weight"), [("Standard", 80), ("Knative", 100)])
+def test_a_lower_final_weight_applies_to_a_canary_but_not_to_a_promoted_revision(mode, weight):
+    service = ManagedService(mode, predictor="v1")
+    service.commit(**{"canary" if mode == "Standard" else "predictor": "v2"})
+    service.store(phase="Succeeded", step=2, weight=100)
+    service.annotate({PLAN_ANNOTATION: "steps: [{weight: 80}]"})
+    service.reconcile()
+    assert (service.progress.stage, service.progress.weight) == ("Succeeded", weight)
+
+
+@pytest.mark.parametrize(("held", "weight"), [(True, 0), (False, 50)])
+def test_a_shorter_plan_renumbers_the_step_and_keeps_its_counts(held, weight):
+    scope, plan = build_scope("Standard"), rollout_plans.parse("steps: [{weight: 50}]")
+    stored = Progress(
+        "next",
+        "Progressing",
+        2,
+        3,
+        weight,
+        held=held,
+        failures=1,
+        model=model_identity.identify_canary(scope, "next"),
+    )
+    revision = target.compute_revision(scope.service, "Standard", "next", plan)
+    decided = decision.decide_canary(scope, plan, "next", History(stored, ModelRecord()))
+    assert decided == replace(stored, step=1, steps=1, revision=revision)

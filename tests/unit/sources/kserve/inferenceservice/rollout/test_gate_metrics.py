@@ -206,3 +206,12 @@ def test_a_step_of_zero_checks_shadow_traffic_that_the_gateway_counts(provider, 
     service.annotate({PLAN_ANNOTATION: "steps: [{weight: 0}]\n", "ingressctl.dev/mirror": mirror})
     service.commit(GATE, canary="v2")
     assert (bool(service.state.plan.gates), service.reason) == (is_checked, None)
+
+
+def test_a_query_for_the_built_in_gateway_stays_a_warning_on_an_unidentified_one():
+    routes = builders.step(
+        build_service(), builders.owned("Deployment", STABLE, AVAILABLE)
+    ).output.objects
+    plan = rollout_plans.parse(f"{STEPS}gates: [{OWN_QUERY}]")
+    (finding,), _ = gate_metrics.check(build_scope(build_service(), *routes), plan, "next")
+    assert not finding.is_minor

@@ -5,6 +5,7 @@ import pytest
 from ingressctl.api.kserve import rollout_plans
 from ingressctl.api.kserve.route_pins import build_targets
 from ingressctl.api.records import replace
+from ingressctl.api.refs import ref_of
 from ingressctl.sources.kserve.inferenceservice.rollout import observation
 from ingressctl.sources.kserve.pods.pod_health import TEMPLATE_LABEL
 from tests.kingress.builders import build
@@ -216,3 +217,56 @@ def test_a_step_waits_until_knative_reports_its_revision_and_weight(status, star
     service.put(API, *KNATIVE_SERVICE, status=status)
     service.reconcile()
     assert service.reason == reason
+
+
+def test_a_deployment_of_kserve_is_not_trusted_without_the_runtime(service):
+    service.settings = builders.settings().with_setup("beside")
+    service.obj["spec"]["predictor"] = {"model": builders.model("unknown")}
+    state = observation.observe(
+        service.build_scope(), service.state.plan, service.progress, service.outcome
+    )
+    assert state.wait.reason == "KServe"
+
+
+@pytest.mark.parametrize(
+    ("is_file", "status", "name"),
+    [
+        (True, {}, "iris-predictor-00001"),
+        (False, {}, ""),
+        (True, {"latestCreatedRevisionName": "v2"}, "v2"),
+    ],
+)
+def test_a_baseline_of_files_is_at_its_first_revision(is_file, status, name):
+    obj = build_service()
+    scope = build_scope(
+        obj,
+        builders.owned("KService", STABLE, status),
+        write=frozenset({"routes"}),
+        fresh=frozenset([ref_of(obj)] * is_file),
+    )
+    assert observation.find_revision(scope, "predictor", ()).name == name
+
+
+def test_a_route_by_tag_is_no_share(service):
+    service.annotate({"serving.kserve.io/enable-tag-routing": "true"})
+    service.settle()
+    assert service.state.share == 50
+
+
+@pytest.mark.parametrize(
+    ("latest", "configured", "is_rolled_out"),
+    [("v1", "True", True), ("v1", "Unknown", False), ("v2", "True", False)],
+)
+def test_a_template_is_rolled_out_once_knative_confirms_its_revision(
+    latest, configured, is_rolled_out
+):
+    service = ManagedService("Knative", predictor="v1")
+    service.put(
+        API,
+        *KNATIVE_SERVICE,
+        status={**build_conditions(configured=configured), "latestCreatedRevisionName": latest},
+    )
+    assert (
+        observation.is_rolled_out(service.build_scope(), "predictor", service.outcome.children)
+        == is_rolled_out
+    )

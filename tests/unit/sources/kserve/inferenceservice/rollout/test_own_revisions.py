@@ -3,8 +3,8 @@
 import pytest
 
 from ingressctl.api.kserve import rollout_plans
-from ingressctl.api.kserve.rollout_holds import STABLE_FIELD
-from ingressctl.api.kserve.rollouts import Progress
+from ingressctl.api.kserve.rollout_holds import PREVIOUS_FIELD, STABLE_FIELD
+from ingressctl.api.kserve.rollouts import PLAN_ANNOTATION, Progress
 from ingressctl.api.kserve.route_pins import build_targets
 from ingressctl.api.refs import ref_of
 from ingressctl.core.results.outcome import Child
@@ -146,3 +146,38 @@ def test_a_skip_switches_both_components_once_both_are_ready(crashed, held, serv
     assert not service.state.is_stable_down
     service.store(held=held, weight=0 if held else 100)
     assert service.settle().keys() == serving
+
+
+def test_a_crash_at_100_returns_to_the_previous_revision_in_one_write():
+    service = ManagedService("Knative", predictor="v1")
+    service.annotate({PLAN_ANNOTATION: "steps: [{weight: 100}]"})
+    assert service.commit(predictor="v2") == {"v2": 100}
+    service.set_health("v2", "True", CRASHED)
+    service.reconcile()
+    assert list_targets(service) == [("v1", 100, None)]
+
+
+def test_a_finished_rollout_withholds_nothing():
+    service = ManagedService("Knative", **STABLE)
+    service.set_health("v1", "True", CRASHED)
+    assert service.commit(transformer="t2") == {"v1": 100, "t2": 100}
+    assert (list_targets(service), service.reason) == ([("latest", 100, None)], None)
+
+
+def test_a_revision_that_knative_has_just_rolled_out_is_the_stable_one():
+    service = ManagedService("Knative", predictor="v1")
+    service.commit("skip: INC-1", predictor="v2")
+    service.store(phase="Succeeded", next_stable="")
+    service.patch(status={"components": {"predictor": {STABLE_FIELD: "v1", PREVIOUS_FIELD: None}}})
+    service.edit(predictor="v3")
+    service.reconcile()
+    assert list_targets(service) == [("latest", 0, None), ("v2", 100, "prev")]
+
+
+@pytest.mark.parametrize("followers", [{}, {"transformer": "t1"}], ids=["added", "scaled"])
+def test_a_transformer_without_a_new_model_is_not_held(followers):
+    service = ManagedService("Knative", predictor="v1", **followers)
+    service.edit(predictor="v2", transformer="t1")
+    service.patch(spec={"transformer": {"minReplicas": 2}})
+    service.reconcile()
+    assert list_targets(service, "transformer") == [("latest", 100, None)]

@@ -7,7 +7,8 @@ from ingressctl.api.kserve.inferenceservices import STOP_ANNOTATION
 from ingressctl.api.kserve.rollouts import PLAN_ANNOTATION
 from ingressctl.api.records import replace
 from ingressctl.core import backend_metrics
-from ingressctl.sources.kserve.inferenceservice.rollout import model_identity
+from ingressctl.core.results.outcome import Outcome, ReconcileFailure
+from ingressctl.sources.kserve.inferenceservice.rollout import model_identity, phase
 from tests.unit.sources.kserve.inferenceservice import builders
 from tests.unit.sources.kserve.inferenceservice.builders import NOW
 from tests.unit.sources.kserve.inferenceservice.rollout.knative_objects import (
@@ -275,3 +276,33 @@ def test_the_revision_before_the_plan_counts_as_accepted(image, shortcut):
     service.reconcile()
     assert (service.progress.shortcut, service.reason) == (shortcut, "Knative")
     assert (service.state.share, service.state.is_share_final) == (0, False)
+
+
+def test_a_running_rollout_is_still_observed_after_an_error():
+    service = start("Standard")
+    failed = Outcome(errors=(ReconcileFailure("invalid", "routes"),))
+    assert (
+        phase.reconcile(service.build_scope(), lambda _: failed).rollout.progress
+        == service.progress
+    )
+
+
+def test_a_simulated_service_is_reconciled_again_for_its_gates():
+    service = ManagedService("Standard", predictor="v1")
+    service.settings = builders.settings(assume="ready")
+    service.edit(GATE)
+    scope = service.build_scope()
+    phase.reconcile(scope, lambda _: Outcome())
+    assert scope.reader.delays == [1]
+
+
+@pytest.mark.parametrize(("serving", "shortcut"), [("v2", ""), ("v3", "Accepted")])
+def test_the_predictor_is_kept_only_for_its_own_accepted_model(serving, shortcut):
+    service = ManagedService("Standard", predictor=serving)
+    service.commit(canary="v2")
+    service.store(shortcut=shortcut)
+    service.commit(predictor="v1")
+    assert (
+        service.objects["Deployment", STABLE]["spec"]["template"]["spec"]["containers"][0]["image"]
+        == "v1"
+    )

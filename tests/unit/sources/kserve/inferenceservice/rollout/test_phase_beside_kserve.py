@@ -15,8 +15,10 @@ from tests.unit.sources.kserve.inferenceservice.rollout.knative_objects import (
     KNATIVE_SERVICE,
     REJECTED,
     ROUTE,
+    SETTINGS,
     Service,
 )
+from tests.unit.sources.kserve.inferenceservice.rollout.managed_objects import ManagedService
 
 
 @pytest.fixture
@@ -198,3 +200,29 @@ def test_a_released_transformer_has_its_own_percentage(service, has_stable, shar
     if not has_stable:
         del service.objects["Revision", "t1"]
     assert service.settle() == {"v2": 100, **shares}
+
+
+def test_two_followers_are_released_together():
+    service = Service(predictor="v1", transformer="t1", explainer="e1")
+    service.commit(transformer="t2", explainer="e2")
+    service.set_health("e2", "Unknown", {})
+    assert service.settle() == {"v1": 100, "t1": 100, "t2": 0, "e1": 100, "e2": 0}
+
+
+def test_a_removed_plan_keeps_its_pin_until_the_next_model_has_a_revision(service):
+    service.edit(predictor="v3")
+    service.annotate({PLAN_ANNOTATION: None})
+    service.put(API, *KNATIVE_SERVICE, status={"latestReadyRevisionName": "v1"})
+    service.settle()
+    assert route_pins.is_pinned(service.objects[ROUTE])
+
+
+def test_an_installation_with_routes_runs_each_mode_once(service):
+    standard = ManagedService("Standard", predictor="v1")
+    standard.commit(canary="v2")
+    for planned in (service, standard):
+        before = planned.progress
+        planned.settings = replace(SETTINGS, write=frozenset({"routes", "rollouts"}))
+        planned.reconcile()
+        assert (planned.state.progress, planned.warnings) == (before, [])
+        assert bool(planned.outcome.patches) == (planned.mode == "Knative")

@@ -6,7 +6,10 @@ import pytest
 
 from ingressctl.api.formats.timestamps import format_timestamp
 from ingressctl.api.kserve import rollout_holds, rollouts, route_pins
+from ingressctl.api.kserve.rollout_holds import STABLE_FIELD
+from ingressctl.api.kserve.rollouts import Observed, Pin
 from ingressctl.api.records import replace
+from ingressctl.sources.kserve.inferenceservice.rollout.beside_kserve import pinning, revisions
 from tests.unit.sources.kserve.inferenceservice.builders import NOW
 from tests.unit.sources.kserve.inferenceservice.rollout.knative_objects import (
     API,
@@ -267,3 +270,59 @@ def test_a_removed_plan_keeps_its_pin_until_the_model_is_replaced(service):
     assert service.obj["status"] == {
         "components": {"predictor": {rollout_holds.STABLE_FIELD: "v1"}}
     }
+
+
+@pytest.mark.parametrize(
+    ("canary", "stable", "shares"),
+    [("True", "True", {"v2": 100, "v1": 0}), ("False", "False", STANDBY)],
+)
+def test_a_step_of_100_keeps_the_stable_revision_for_a_rollback(service, canary, stable, shares):
+    service.store(step=2, weight=100)
+    service.set_health("v1", stable, READY)
+    service.set_health("v2", canary, READY)
+    assert service.settle() == shares
+
+
+@pytest.mark.parametrize(
+    ("changes", "stable", "kinds"),
+    [({}, "v1", ["Service"]), ({}, "v2", ["Route"]), ({}, "", []), ({"route": {}}, "v1", [])],
+)
+def test_a_pin_is_written_to_the_route_first_and_needs_a_revision(service, changes, stable, kinds):
+    component = revisions.observe(service.build_scope(), "predictor", Pin(), NOW)
+    traffic = pinning.Traffic(stable, route_pins.list_targets(component.route))
+    assert [
+        patch.ref.kind for patch in pinning.pin(replace(component, **changes), traffic)
+    ] == kinds
+
+
+@pytest.mark.parametrize(
+    ("is_pinned", "reported", "requested", "kinds"),
+    [
+        (True, "retired", "v1", ["InferenceService"]),
+        (True, "v1", "retired", []),
+        (True, "v1", "v1", ["Service"]),
+        (False, "retired", "retired", ["Service"]),
+    ],
+)
+def test_kserve_learns_the_stable_revision_before_a_pin_ends(
+    service, is_pinned, reported, requested, kinds
+):
+    service.patch(status={"components": {"predictor": {STABLE_FIELD: reported}}})
+    service.put(
+        API,
+        *KNATIVE_SERVICE,
+        spec={"traffic": [{"latestRevision": True}, {"revisionName": requested}]},
+    )
+    if not is_pinned:
+        del service.objects[ROUTE]
+    assert [
+        patch.ref.kind for patch in pinning.unpin(service.build_scope(), ["predictor", "explainer"])
+    ] == kinds
+
+
+@pytest.mark.parametrize(("stable", "count"), [("v1", 1), ("", 0)])
+def test_the_hold_of_0_8_0_stays_until_the_route_is_pinned(service, stable, count):
+    service.store(
+        phase="Succeeded", kserve=Observed(has_hold=True, pins={"predictor": Pin(stable)})
+    )
+    assert len(list(pinning.remove_hold(service.obj, service.progress))) == count

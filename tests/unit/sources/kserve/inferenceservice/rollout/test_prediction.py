@@ -133,6 +133,7 @@ def test_only_a_manifest_is_assumed_to_have_an_accepted_model(service, uid, stag
     )
     assert predict(service) == [100, 100]
     assert (service.progress and service.progress.stage) == stage
+    assert (service.state and service.state.progress.stage) == stage
 
 
 def test_a_stored_bypass_is_reported(service):
@@ -244,3 +245,32 @@ def test_a_dry_run_does_not_change_the_hold_of_0_8_0(service):
     service.obj = rollout_holds.with_hold(service.obj, "predictor", 50, "stored")
     obj, _ = admit(service, **rollout_holds.with_hold(service.obj, "predictor", 0, "dry run"))
     assert obj["spec"] == service.obj["spec"]
+
+
+def test_a_baseline_records_the_models_that_a_later_edit_is_compared_with(service):
+    stable = {"predictor": {STABLE_FIELD: "v1"}, "transformer": {STABLE_FIELD: "t1"}}
+    service.patch(metadata={"uid": None}, status={"annotations": None, "components": stable})
+    predict(service)
+    service.obj, _ = admit(service)
+    assert predict(service, predictor="v2", transformer="t2") == [50, 0]
+
+
+@pytest.mark.parametrize(
+    ("edit", "image", "pins"),
+    [
+        ("", "v1", {}),
+        ("", "v2", {"predictor": "v1"}),
+        ("1", "v1", {"predictor": "", "transformer": ""}),
+        ("1", "v2", {"predictor": "v1", "transformer": ""}),
+    ],
+)
+def test_only_a_new_model_is_predicted_to_pin_the_route(service, edit, image, pins):
+    service.patch(status={"components": {"predictor": {STABLE_FIELD: "v1"}}})
+    service.store(kserve=replace(service.progress.kserve, edit=edit, pins={}))
+    assert predict(service, predictor=image)[1] == 100
+    assert {name: pin.stable for name, pin in service.progress.kserve.pins.items()} == pins
+
+
+def test_without_a_stable_revision_the_latest_one_has_all_traffic(service):
+    service.store(**REJECTED, kserve=replace(service.progress.kserve, pins={}))
+    assert predict(service) == [100, 100]

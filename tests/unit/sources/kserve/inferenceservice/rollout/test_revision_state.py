@@ -17,6 +17,7 @@ from tests.unit.sources.kserve.inferenceservice.rollout.knative_objects import (
     UNSCHEDULABLE,
     Service,
 )
+from tests.unit.sources.kserve.inferenceservice.rollout.standard_objects import build_state
 
 
 def build_restarted(seconds_ago):
@@ -120,3 +121,13 @@ def test_an_accepted_model_may_serve_from_zero():
     service.commit("skip: INC-1", predictor="v2")
     service.set_health("v2", "True", None, min_scale="0")
     assert service.settle() == {"v2": 100}
+
+
+@pytest.mark.parametrize(("name", "is_down"), [("deleted", True), ("", False)])
+def test_only_a_known_stable_revision_can_be_down(name, is_down):
+    scope = Service(predictor="v2").build_scope()
+    stable, canary = revision_state.read(scope, name), revision_state.read(scope, "v2")
+    assert (
+        revision_state.add_health(scope, build_state(scope, ""), stable, canary).is_stable_down
+        == is_down
+    )

@@ -155,3 +155,13 @@ def test_the_latest_revision_has_the_template_or_is_confirmed_by_knative(
     service.put(API, *KNATIVE_SERVICE, spec={"template": template}, status=status)
     service.put(API, "Revision", "v2", **revision)
     assert observe(service).latest.name == name
+
+
+def test_a_deleted_knative_service_has_no_revisions(service):
+    service.patch(
+        spec={"predictor": {"canaryTrafficPercent": 10}},
+        status={"components": {"predictor": {STABLE_FIELD: "v1"}}},
+    )
+    del service.objects[KNATIVE_SERVICE]
+    component = observe(service, generation=2)
+    assert (component.is_written, component.stable.name, component.latest.name) == (False, "", "")

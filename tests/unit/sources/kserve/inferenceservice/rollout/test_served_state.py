@@ -7,6 +7,7 @@ from ingressctl.api.kserve.rollout_holds import STABLE_FIELD
 from ingressctl.api.kserve.rollouts import Observed
 from ingressctl.api.records import replace
 from ingressctl.sources.kserve.inferenceservice.rollout import revision_traffic, served_state
+from tests.unit.sources.kserve.inferenceservice import builders
 from tests.unit.sources.kserve.inferenceservice.rollout.knative_objects import (
     API,
     CRASHED,
@@ -14,6 +15,7 @@ from tests.unit.sources.kserve.inferenceservice.rollout.knative_objects import (
     ROUTE,
     Service,
 )
+from tests.unit.sources.kserve.inferenceservice.rollout.managed_objects import ManagedService
 from tests.unit.sources.kserve.inferenceservice.rollout.standard_objects import SERVING
 
 
@@ -140,3 +142,18 @@ def test_traffic_by_name_is_summarized_as_kserve_would_write_it(changes, follows
     targets = served_state.summarize_traffic({"status": status})
     assert {item["revisionName"]: item["percent"] for item in targets} == shares
     assert all(item.get("latestRevision") or item["tag"] == "prev" for item in targets)
+
+
+@pytest.mark.parametrize(("weight", "served"), [(0, 50), (50, None)])
+def test_the_share_of_a_revision_that_ingressctl_writes(weight, served):
+    service = ManagedService("Knative", predictor="v1")
+    service.commit(predictor="v2")
+    service.store(weight=weight)
+    assert read_progress(service).served == served
+
+
+def test_a_malformed_service_has_no_traffic(service):
+    obj, reader = builders.service({"predictor": 1}), service.build_reader()
+    assert served_state.read_service(obj, "predictor", reader) == {}
+    assert served_state.summarize_traffic(obj) == []
+    assert not served_state.has_all_traffic(obj, "predictor", "v1", reader)

@@ -273,6 +273,12 @@ GATEWAY = Wait(Reason.GATEWAY, "routes")
             {"wait": STARTING, "is_stable_down": True},
             {"waiting_since": None},
         ),
+        ({"waiting_since": START}, {}, {"waiting_since": None, "waited_seconds": 0}),
+        (
+            {"waiting_since": START, "recovered_at": START},
+            {},
+            {"waited_seconds": 10, "recovered_at": at(10)},
+        ),
         (LAST, {}, {"phase": "Succeeded", "message": "all steps completed"}),
         ({**LAST, **BESIDE}, {}, {"stage": "Promoting", "next_stable": "v2"}),
         ({**LAST, **BESIDE, "weight": 80}, {}, {"stage": "Succeeded", "next_stable": ""}),
@@ -384,3 +390,18 @@ def test_the_message_has_the_summary_of_a_comparison(result):
     )
     assert progress.message.startswith(f"comparison {result.lower()}: summary")
     assert progress.inconclusive == (result == "Inconclusive")
+
+
+@pytest.mark.parametrize(
+    ("verdicts", "expected"),
+    [(("passed", "passed"), (2, 0, 0)), (("inconclusive", "failed"), (1, 1, 0))],
+)
+def test_the_worst_gate_decides_a_check(verdicts, expected):
+    state = build_state(GATED.replace("100s", "30s"), SERVING)
+    progress = decide(state, GateCheck(at(30), tuple(map(GateResult, verdicts))), at(30)).progress
+    assert (progress.step, progress.failures, progress.inconclusive) == expected
+
+
+def test_a_timeout_after_a_crash_does_not_judge_a_model_that_never_started():
+    progress, _ = run_outages(STEPS + "readyTimeout: 1m", (1,), 600, has_started=False)
+    assert (progress.phase, progress.unstarted_spec) == ("RolledBack", "spec")

@@ -176,3 +176,17 @@ def test_a_changed_progress_is_written_at_once(status, weight, written, is_trans
     )
     assert plan.status == (written and rollouts.with_progress(written, progress))
     assert plan.is_transient == (is_transient and progress == STORED)
+
+
+@pytest.mark.parametrize(("phase", "text"), [("Progressing", "weight 10%"), ("Succeeded", "done")])
+def test_an_event_names_the_canary_and_its_step(phase, text):
+    (event,) = rollout_writes.add_progress(
+        WritePlan(), OWNER, replace(STORED, phase=phase, message="done")
+    ).events
+    assert event.message == f"Canary blue, step 1 of 2: {text}"
+
+
+def test_a_recovery_clears_the_stored_observations():
+    stored = replace(STORED, is_stable_down=True, wait="Stable", served=0)
+    state = rollouts.RolloutState(None, stored, {}, True, None)
+    assert rollout_writes.add_observations(state, stored, stored) == STORED

@@ -35,6 +35,8 @@ def observe(pod):
         pytest.param(build_pod(RUNNING, ready=True, since=LATE), 0, False, id="ready"),
         pytest.param(build_pod(RUNNING, since=LATE), 1, True, id="hanging"),
         pytest.param(build_pod(KILLED), 1, True, id="killed"),
+        pytest.param(build_pod(KILLED, 1, KILLED), 2, True, id="killed again"),
+        pytest.param(build_pod(RUNNING, since=None), 0, False, id="no transition time"),
         pytest.param(build_pod(RESTARTED, 1, KILLED), 1, True, id="loading again"),
         pytest.param(build_pod(RESTARTED, 1, KILLED, ready=True), 1, False, id="recovered"),
         pytest.param(

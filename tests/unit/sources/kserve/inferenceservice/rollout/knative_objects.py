@@ -1,5 +1,7 @@
 """A planned service beside KServe, whose Knative objects each test sets by hand."""
 
+import copy
+
 from ingressctl.api.formats.merge_patch import apply_merge_patch
 from ingressctl.api.knative import keys
 from ingressctl.api.kserve import model_records, rollouts, route_pins
@@ -23,15 +25,25 @@ DELETED = {"deletionTimestamp": "2026-01-01T00:00:00Z"}
 COMPARE = "compare: {configMap: requests}\n"
 GATE = "gates: [{metric: latency, max: 1s}]\n"
 
+_AT_REST = {}
+"""The initial states, which take several reconciles to build."""
+
 
 class Service:
     """Revisions are named after their images. It starts at rest, with the given images."""
 
-    mode = "Knative"
+    mode, settings = "Knative", SETTINGS
 
     def __init__(self, **images):
-        self.objects, self.settings = {}, SETTINGS
+        self.objects = {}
         self.obj = builders.service({}, annotations={rollouts.PLAN_ANNOTATION: PLAN}, generation=0)
+        key = type(self), self.mode, *images.items()
+        if key not in _AT_REST:
+            self.create(**images)
+            _AT_REST[key] = self.obj, self.objects
+        self.obj, self.objects = copy.deepcopy(_AT_REST[key])
+
+    def create(self, **images):
         self.commit(**images)
         for component in images:
             self.put(API, "Route", f"iris-{component}", spec={"traffic": [{"percent": 100}]})

@@ -2,14 +2,12 @@
 
 from ingressctl.api.knative import keys
 from ingressctl.api.kserve import route_pins
-from ingressctl.api.kserve.rollouts import PLAN_ANNOTATION
 from ingressctl.sources.kserve.inferenceservice.reconcile import reconcile
 from ingressctl.sources.kserve.pods import names
 from tests.unit.sources.kserve.inferenceservice import builders
 from tests.unit.sources.kserve.inferenceservice.builders import NOW
 from tests.unit.sources.kserve.inferenceservice.rollout.knative_objects import (
     API,
-    PLAN,
     READY,
     Service,
 )
@@ -24,8 +22,10 @@ class ManagedService(Service):
     """It starts at rest, with the given images. `canary` is that of the canary `next`."""
 
     def __init__(self, mode, **images):
-        self.mode, self.objects, self.settings, self.is_live = mode, {}, builders.settings(), True
-        self.obj = builders.service({}, annotations={PLAN_ANNOTATION: PLAN}, generation=0)
+        self.mode, self.settings, self.is_live = mode, builders.settings(), True
+        super().__init__(**images)
+
+    def create(self, **images):
         self.commit(**images)
 
     def edit(self, plan="", canary="", **images):

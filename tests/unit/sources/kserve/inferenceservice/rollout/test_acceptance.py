@@ -3,7 +3,7 @@
 import pytest
 
 from ingressctl.api.kserve import rollout_plans, rollouts
-from ingressctl.api.kserve.model_records import MAX_ENTRIES, ModelRecord
+from ingressctl.api.kserve.model_records import MAX_ENTRIES, ModelRecord, Rejection
 from ingressctl.api.kserve.rollouts import MODELS_ANNOTATION, PROGRESS_ANNOTATION
 from ingressctl.api.records import replace
 from ingressctl.api.refs import ref_of
@@ -127,3 +127,14 @@ def test_files_are_assumed_to_have_served_their_first_or_promoted_model(model, r
     )
     scope = build_scope(obj, fresh=frozenset({ref_of(obj)}))
     assert model in acceptance.load_history(scope, rollout_plans.parse(STEPS)).record.accepted
+
+
+def test_a_bypass_is_reported_before_its_pods_start():
+    assert load(None, EARLIER, status=UNAVAILABLE) == (EARLIER, BYPASS)
+
+
+def test_an_entry_of_0_7_0_in_both_lists_accepts_the_stable_model(model):
+    prefix, _ = rollouts.split_model(model)
+    rejected = (Rejection(prefix, 1, "wrong"),)
+    record, codes = load(None, ModelRecord(("earlier.model", prefix), rejected))
+    assert (record, codes) == (ModelRecord(("earlier.model", model), rejected), [])

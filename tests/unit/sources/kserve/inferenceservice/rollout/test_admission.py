@@ -60,7 +60,7 @@ def test_only_an_unused_skip_admits_a_new_model_with_a_stop(skip, codes):
 
 SKIPPED = {PLAN_ANNOTATION: PLAN + "skip: INC-1"}
 INVALID = {PLAN_ANNOTATION: "steps: []"}
-UNPINNED = {"components": {"predictor": {"latestReadyRevision": "v1"}}}
+HAS_REVISION = {"components": {"predictor": {"latestReadyRevision": "v1"}}}
 
 
 def build(annotations, image="v1", status=None, percent=None, stamp=""):
@@ -81,9 +81,17 @@ def build_reader():
         (build(STOPPED), build(PLANNED, "v2"), "resume the service first"),
         (build(STOPPED | SKIPPED), build(SKIPPED, "v2"), "resume the service first"),
         (build(STOPPED | SKIPPED), build(PLANNED, "v2"), "resume the service first"),
-        (build({}, status=UNPINNED), build(PLANNED, "v2"), "add the plan in a commit of its own"),
-        (build({}, status=UNPINNED), build(SKIPPED, "v2"), "add the plan in a commit of its own"),
-        (build(PLANNED, status=UNPINNED), build(PLANNED, "v2"), "try again"),
+        (
+            build({}, status=HAS_REVISION),
+            build(PLANNED, "v2"),
+            "add the plan in a commit of its own",
+        ),
+        (
+            build({}, status=HAS_REVISION),
+            build(SKIPPED, "v2"),
+            "add the plan in a commit of its own",
+        ),
+        (build(PLANNED, status=HAS_REVISION), build(PLANNED, "v2"), "try again"),
         (None, build(INVALID), "invalid rollout plan"),
         (build({}), build(INVALID), "invalid rollout plan"),
         (build(PLANNED), build(INVALID), "invalid rollout plan"),
@@ -110,12 +118,12 @@ def test_a_refusal_names_its_cause_or_its_remedy(old, new, text):
         pytest.param(
             build({STOP_ANNOTATION: "true"}), build(PLANNED, "v2"), id="stopped without a plan"
         ),
-        pytest.param(build({}, status=UNPINNED), build(PLANNED), id="only the plan"),
+        pytest.param(build({}, status=HAS_REVISION), build(PLANNED), id="only the plan"),
         pytest.param(build({}), build(PLANNED, "v2"), id="nothing serves yet"),
         pytest.param(build(PLANNED), build({}, "v2"), id="no stable revision"),
         pytest.param(build(INVALID), build(INVALID, "v2"), id="already invalid"),
         pytest.param(
-            build(PLANNED, "v1", UNPINNED, 0, "a"), build(PLANNED, "v2"), id="held by 0.8.0"
+            build(PLANNED, "v1", HAS_REVISION, 0, "a"), build(PLANNED, "v2"), id="held by 0.8.0"
         ),
     ],
 )
@@ -202,3 +210,24 @@ def test_an_unaccepted_component_may_be_removed_or_stay_stopped(annotations, pat
     service.annotate(annotations)
     findings = admission.review(apply_merge_patch(service.obj, patch), service.obj, build_reader())
     assert [finding.code for finding in findings] == codes
+
+
+def test_a_pinned_service_that_serves_may_get_a_new_model():
+    service = Service(predictor="v1")
+    service.patch(status=HAS_REVISION)
+    assert review(service, PLANNED, "v2") == []
+
+
+def test_naming_the_selected_runtime_is_no_new_model():
+    old = builders.service({"predictor": {"model": builders.model()}}, annotations=STOPPED)
+    new = apply_merge_patch(old, {"spec": {"predictor": {"model": {"runtime": "sklearn"}}}})
+    reader = builders.reads(
+        [builders.config("Knative"), builders.runtime("sklearn", builders.SKLEARN)], SETTINGS
+    )
+    assert list(admission.review(new, old, reader)) == []
+
+
+def test_a_hold_without_a_stamp_is_kept_too():
+    progress = replace(SERVING, canary="predictor", kserve=Observed(has_hold=True))
+    old = build(PLANNED, status=rollouts.with_progress({}, progress), percent=20)
+    assert admission.mutate(build(PLANNED), old, build_reader())[0] == build(PLANNED, percent=20)

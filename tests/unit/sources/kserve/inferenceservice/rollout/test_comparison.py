@@ -4,6 +4,7 @@ import pytest
 
 from ingressctl.api.formats.merge_patch import apply_merge_patch
 from ingressctl.api.knative import keys
+from ingressctl.api.kserve import rollout_plans
 from ingressctl.api.kserve.rollout_waits import Reason, Wait
 from ingressctl.api.kserve.rollouts import Comparison
 from ingressctl.api.records import replace
@@ -15,7 +16,9 @@ from tests.unit.sources.kserve.inferenceservice.rollout.managed_objects import M
 from tests.unit.sources.kserve.inferenceservice.rollout.standard_objects import (
     AVAILABLE,
     CANARY,
+    SERVING,
     STABLE,
+    STEPS,
     UNAVAILABLE,
     UPDATING,
     build_scope,
@@ -137,3 +140,20 @@ def test_only_a_running_rollout_wakes_or_compares_its_own_revision(facts, action
 @pytest.mark.parametrize(("status", "is_advised"), [(UNAVAILABLE, False), (UPDATING, True)])
 def test_a_stable_version_that_is_updating_can_be_reverted(status, is_advised):
     assert ("put the previous model back" in add_job({}, status).wait.subject) == is_advised
+
+
+@pytest.mark.parametrize("phase", ["Succeeded", "RolledBack"])
+def test_adding_a_comparison_reopens_no_rollout(phase):
+    progress = replace(SERVING, phase=phase)
+    assert comparison.hold(rollout_plans.parse(STEPS + COMPARE), progress) == progress
+
+
+@pytest.mark.parametrize(("target_port", "port"), [(8080, 8080), ("http", 80)])
+def test_only_the_http_ports_own_numeric_target_is_used(target_port, port):
+    ports = [
+        {"name": "grpc", "port": 81, "targetPort": 8081},
+        {"name": "http", "port": 80, "targetPort": target_port},
+    ]
+    assert (
+        add_job({"spec": {"clusterIP": "None", "ports": ports}}).comparison_job.canary.port == port
+    )

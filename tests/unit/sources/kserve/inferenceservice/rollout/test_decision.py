@@ -15,7 +15,12 @@ from ingressctl.sources.kserve.inferenceservice.rollout import (
 )
 from ingressctl.sources.kserve.inferenceservice.rollout.acceptance import History
 from tests.unit.sources.kserve.inferenceservice import builders
-from tests.unit.sources.kserve.inferenceservice.rollout.knative_objects import COMPARE, GATE
+from tests.unit.sources.kserve.inferenceservice.rollout.knative_objects import (
+    API,
+    COMPARE,
+    GATE,
+    KNATIVE_SERVICE,
+)
 from tests.unit.sources.kserve.inferenceservice.rollout.managed_objects import ManagedService
 
 STEPS = "steps: [{weight: 10}, {weight: 50}, {weight: 100}]\n"
@@ -107,6 +112,7 @@ def test_a_stable_revision_that_was_never_accepted_is_a_bypass(verdict, shortcut
         ("v1", COMPLETE, "other", "accepted", ACCEPTED, "Accepted"),
         ("v1", HALF, "other", "accepted", HELD, "Accepted"),
         ("v1", REJECTED, "m", "accepted", ACCEPTED, "Accepted"),
+        ("v1", None, "", "accepted", ACCEPTED, "Accepted"),
         ("", None, "", "", COMPLETE, ""),
         ("", REJECTED, "other", "accepted", COMPLETE, ""),
         ("", REJECTED, "m", "rejected", COMPLETE, "Unchecked"),
@@ -128,6 +134,7 @@ def test_the_history_selects_the_state_of_a_revision_without_kserve(
         ("Progressing", (10, 50, 100), ("Progressing", 2, 50)),
         ("Progressing", (50, 100), ("Progressing", 1, 50)),
         ("Progressing", (10, 20, 100), ("Progressing", 2, 20)),
+        ("Progressing", (10, 20, 50, 100), ("Progressing", 3, 50)),
         ("Progressing", (60, 100), ("Progressing", 1, 60)),
         ("Succeeded", (10, 50), ("Succeeded", 2, 50)),
         ("Succeeded", (10, 50, 80, 100), ("Progressing", 3, 80)),
@@ -324,3 +331,46 @@ def test_a_shorter_plan_renumbers_the_step_and_keeps_its_counts(held, weight):
     revision = target.compute_revision(scope.service, "Standard", "next", plan)
     decided = decision.decide_canary(scope, plan, "next", History(stored, ModelRecord()))
     assert decided == replace(stored, step=1, steps=1, revision=revision)
+
+
+def test_a_recalled_rejection_has_its_reason():
+    history = History(None, build_record("rejected", "m"))
+    decided = decision.decide_revision(build_scope("Knative"), PLAN, "predictor", history, "m", ())
+    assert decided.message.endswith("rolled back before: wrong")
+
+
+def test_a_promotion_keeps_its_progress():
+    history = History(
+        build_progress("predictor", HELD, "m", shortcut="Accepted"), build_record("accepted", "m")
+    )
+    assert decision.decide_revision(
+        build_scope("Knative"), PLAN, "predictor", history, "m", ()
+    ).held
+
+
+def test_a_preview_shows_the_first_step_after_a_rollback():
+    service = ManagedService("Knative", predictor="v1")
+    service.settings = builders.settings(assume="ready")
+    history = History(build_progress("predictor", REJECTED, "other"), ModelRecord())
+    assert (
+        get_state(
+            decision.decide_revision(service.build_scope(), PLAN, "predictor", history, "m", ())
+        )
+        == FIRST
+    )
+
+
+@pytest.mark.parametrize(("model", "state"), [("m", ACCEPTED), ("m@moved", FIRST)])
+def test_the_stable_template_with_another_digest_is_a_new_model(model, state):
+    service = ManagedService("Knative", predictor="v1")
+    service.reconcile()
+    service.put(API, *KNATIVE_SERVICE, status={"latestCreatedRevisionName": "next"})
+    decided = decision.decide_revision(
+        service.build_scope(),
+        PLAN,
+        "predictor",
+        History(None, ModelRecord()),
+        model,
+        service.outcome.children,
+    )
+    assert get_state(decided) == state

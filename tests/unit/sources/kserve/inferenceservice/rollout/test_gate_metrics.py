@@ -11,7 +11,12 @@ from ingressctl.api.records import replace
 from ingressctl.core.results.outcome import Outcome
 from ingressctl.sources.kserve.inferenceservice.rollout import gate_metrics
 from tests.unit.sources.kserve.inferenceservice import builders
-from tests.unit.sources.kserve.inferenceservice.rollout.knative_objects import API, GATE, Service
+from tests.unit.sources.kserve.inferenceservice.rollout.knative_objects import (
+    API,
+    GATE,
+    KNATIVE_SERVICE,
+    Service,
+)
 from tests.unit.sources.kserve.inferenceservice.rollout.managed_objects import ManagedService
 from tests.unit.sources.kserve.inferenceservice.rollout.standard_objects import (
     AVAILABLE,
@@ -215,3 +220,38 @@ def test_a_query_for_the_built_in_gateway_stays_a_warning_on_an_unidentified_one
     plan = rollout_plans.parse(f"{STEPS}gates: [{OWN_QUERY}]")
     (finding,), _ = gate_metrics.check(build_scope(build_service(), *routes), plan, "next")
     assert not finding.is_minor
+
+
+def test_the_longest_timeout_of_the_canarys_own_rules_applies():
+    obj, deployments = (
+        build_service(),
+        [builders.owned("Deployment", name, AVAILABLE) for name in (STABLE, CANARY)],
+    )
+    scope = build_scope(obj, *deployments, provider="envoy")
+    route = builders.reconcile(obj, *deployments, chosen=scope.reader.settings).routes[0]
+    rule = next(rule for rule in route.groups[0].rules if len(rule.splits) > 1)
+    stable = tuple(split for split in rule.splits if split.target.name == STABLE)
+    rules = (
+        replace(rule, timeout="70s", start_timeout="80s"),
+        replace(rule, timeout="90s", splits=stable),
+    )
+    outcome = Outcome(routes=(replace(route, groups=(replace(route.groups[0], rules=rules),)),))
+    assert (
+        gate_metrics.add_series(scope, build_state(scope, GATE), outcome, "").request_timeout == 80
+    )
+
+
+@pytest.mark.parametrize("exists", [True, False])
+def test_the_ingress_class_is_that_of_the_knative_service_if_it_exists(exists):
+    service = Service(predictor="v1")
+    service.put(
+        API,
+        *KNATIVE_SERVICE,
+        meta={"annotations": {"networking.knative.dev/ingress-class": "other"}},
+    )
+    if not exists:
+        service.objects.clear()
+    _, obstacle = gate_metrics.check(
+        service.build_scope(), rollout_plans.parse(STEPS + GATE), "predictor"
+    )
+    assert bool(obstacle) == exists

@@ -8,10 +8,12 @@ from ingressctl.api.formats.timestamps import format_timestamp
 from ingressctl.api.kserve.rollout_waits import Reason, Wait
 from ingressctl.api.kserve.rollouts import Observed
 from ingressctl.api.records import replace
+from ingressctl.core.drift import managed_fields
 from ingressctl.sources.kserve.inferenceservice.rollout.beside_kserve import halts
 from ingressctl.sources.kserve.inferenceservice.views import DISABLE_AUTO_UPDATE
 from tests.unit.sources.kserve.inferenceservice.builders import NOW
 from tests.unit.sources.kserve.inferenceservice.rollout.knative_objects import READY, Service
+from tests.unit.sources.kserve.inferenceservice.rollout.standard_objects import SERVING
 
 
 @pytest.fixture
@@ -101,3 +103,25 @@ def test_a_full_quota_is_stored_only_while_the_service_is_not_ready(service, sta
     service.put("v1", "ResourceQuota", "team", status={"hard": {"pods": "0"}})
     service.reconcile()
     assert service.progress.kserve.is_quota_full == is_blocked
+
+
+def test_a_write_of_the_status_postpones_a_halt(service):
+    service.store(wait="KServe")
+    list_events(service, 119)
+    entry = {
+        "manager": managed_fields.get_manager_name("InferenceService"),
+        "subresource": "status",
+        "time": format_timestamp(NOW),
+    }
+    service.obj["metadata"]["managedFields"].append(entry)
+    assert (
+        halts.check(
+            service.build_scope(), service.state.wait, service.progress, NOW + timedelta(seconds=60)
+        )
+        is None
+    )
+
+
+@pytest.mark.parametrize("stored", [None, replace(SERVING, wait="KServe")])
+def test_a_rollout_cannot_halt_at_its_first_reconcile(service, stored):
+    assert halts.check(service.build_scope(), service.state.wait, stored, NOW) is None

@@ -5,6 +5,7 @@ import pytest
 from ingressctl.api.kserve import rollouts, route_pins
 from ingressctl.api.kserve.rollouts import MODELS_ANNOTATION, Observed, Pin
 from ingressctl.api.kserve.route_pins import build_targets
+from ingressctl.api.records import replace
 from ingressctl.sources.kserve.inferenceservice.rollout import revision_state
 from ingressctl.sources.kserve.inferenceservice.rollout.beside_kserve import history, revisions
 from tests.unit.sources.kserve.inferenceservice.builders import NOW
@@ -115,3 +116,15 @@ def test_an_edit_ends_a_progress_unless_revisions_can_tell_the_models_apart(
         del service.objects["Revision", image]
     progress = load(service)[0].progress
     assert (progress.model, progress.revision) == ((model, "spec") if is_kept else ("", ""))
+
+
+@pytest.mark.parametrize(
+    ("image", "is_waiting", "promoted"), [("v2", True, "v2"), ("v3", False, "v2"), ("v3", True, "")]
+)
+def test_an_edit_cancels_a_promotion_that_needs_its_transformer(
+    service, image, is_waiting, promoted
+):
+    pins = {"predictor": Pin(), "transformer": Pin(is_waiting=is_waiting)}
+    service.store(next_stable="v2", kserve=replace(service.progress.kserve, pins=pins))
+    service.edit(predictor=image)
+    assert load(service)[0].progress.next_stable == promoted

@@ -126,3 +126,8 @@ def test_an_image_is_identified_by_its_digest_in_any_registry(field):
     )
     assert first == mirrored != other
     assert unresolved == ""
+
+
+def test_the_runtimes_workers_do_not_belong_to_a_single_node_model():
+    workers = {"workerSpec": {"containers": [{"name": "worker-container", "image": "a"}]}}
+    assert identify({"model": {"runtime": "sklearn"}}, workers) == identify({})

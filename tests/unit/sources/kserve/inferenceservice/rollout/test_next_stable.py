@@ -82,6 +82,7 @@ def test_a_controller_records_the_resolved_revision_of_a_fix(
         ({}, ("v2", 0, True)),
         (REJECTED, ("v2", 0, False)),
         ({"shortcut": "Accepted"}, ("", 50, False)),
+        ({"shortcut": "Accepted", "next_stable": "v3"}, ("v3", 50, False)),
         ({"phase": "Succeeded", "shortcut": "Accepted", "next_stable": "v2"}, ("", 50, False)),
         ({"canary": "transformer"}, ("", 50, False)),
     ],

@@ -89,6 +89,7 @@ def test_the_share_is_read_from_the_routes(status, weight, share, reason):
         (UNAVAILABLE, [CRASHED], {"pod-0": 1}),
         (UPDATING, [READY, CRASHED], {"pod-1": 1}),
         (UPDATING, [CRASHED, READY], {}),
+        pytest.param(UNAVAILABLE, [{"phase": "Failed"}, CRASHED], {"pod-1": 1}, id="evicted"),
         pytest.param(UPDATING, [CRASHED], None, id="the cache lacks the new pod"),
         pytest.param(AVAILABLE, [CRASHED, READY], None, id="the cache still has the old pod"),
     ],
@@ -101,6 +102,7 @@ def test_only_crashes_of_the_current_template_count(status, pods, crashes):
     ("status", "pods", "shortcut", "is_down"),
     [
         (AVAILABLE, [READY], "", False),
+        (AVAILABLE, [CRASHED], "", False),
         (UNAVAILABLE, [{}], "", False),
         (UNAVAILABLE, [CRASHED], "", True),
         (OVER_QUOTA, [], "", True),
@@ -261,6 +263,7 @@ def test_a_template_is_rolled_out_once_knative_confirms_its_revision(
     latest, configured, is_rolled_out
 ):
     service = ManagedService("Knative", predictor="v1")
+    service.reconcile()
     service.put(
         API,
         *KNATIVE_SERVICE,

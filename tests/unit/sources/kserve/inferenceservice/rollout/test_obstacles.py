@@ -2,11 +2,16 @@
 
 import pytest
 
+from ingressctl.api.formats.merge_patch import apply_merge_patch
 from ingressctl.api.records import replace
-from ingressctl.sources.kserve.inferenceservice.rollout import obstacles
+from ingressctl.sources.kserve.inferenceservice import in_cluster
+from ingressctl.sources.kserve.inferenceservice.rollout import obstacles, scopes
 from ingressctl.sources.kserve.inferenceservice.views import DISABLE_AUTO_UPDATE
 from tests.unit.sources.kserve.inferenceservice import builders
-from tests.unit.sources.kserve.inferenceservice.rollout.standard_objects import build_scope
+from tests.unit.sources.kserve.inferenceservice.rollout.standard_objects import (
+    build_scope,
+    build_service,
+)
 
 
 def build(mode, write, release, annotations=None):
@@ -63,4 +68,19 @@ def test_a_disabled_auto_update_matters_if_kserve_obeys_it(write, release, value
     scope = build("Knative", write, release, {DISABLE_AUTO_UPDATE: value})
     scope = replace(scope, config=replace(scope.config, disallowed_annotations=disallowed))
     finding = obstacles.check_auto_update(scope)
+    assert (finding and finding.code) == code
+
+
+@pytest.mark.parametrize(
+    ("mode", "has_split", "code"),
+    [("Standard", "false", "IC7213"), ("Standard", "true", None), ("Knative", "false", None)],
+)
+def test_a_transformer_needs_an_in_cluster_split_in_standard_mode(mode, has_split, code):
+    patch = {
+        "metadata": {"annotations": {in_cluster.ANNOTATION: has_split}},
+        "spec": {"transformer": {"containers": [{"image": "t1"}]}},
+    }
+    reader = builders.reads([], builders.settings(provider="envoy"))
+    scope = scopes.build(apply_merge_patch(build_service(), patch), reader)
+    finding = obstacles.check_transformer(replace(scope, mode=mode))
     assert (finding and finding.code) == code

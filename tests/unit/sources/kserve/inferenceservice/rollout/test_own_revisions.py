@@ -6,6 +6,7 @@ from ingressctl.api.kserve import rollout_plans
 from ingressctl.api.kserve.rollout_holds import PREVIOUS_FIELD, STABLE_FIELD
 from ingressctl.api.kserve.rollouts import PLAN_ANNOTATION, Progress
 from ingressctl.api.kserve.route_pins import build_targets
+from ingressctl.api.records import replace
 from ingressctl.api.refs import ref_of
 from ingressctl.core.results.outcome import Child
 from ingressctl.sources.kserve.inferenceservice.rollout import own_revisions, scopes
@@ -14,6 +15,7 @@ from tests.unit.sources.kserve.inferenceservice import builders
 from tests.unit.sources.kserve.inferenceservice.rollout.knative_objects import (
     API,
     CRASHED,
+    KNATIVE_SERVICE,
     PLAN,
     REJECTED,
     Service,
@@ -181,3 +183,71 @@ def test_a_transformer_without_a_new_model_is_not_held(followers):
     service.patch(spec={"transformer": {"minReplicas": 2}})
     service.reconcile()
     assert list_targets(service, "transformer") == [("latest", 100, None)]
+
+
+def steer(service, progress):
+    """Return the targets that the rollout dictates for the predictor."""
+    steering = own_revisions.steer(
+        service.build_scope(), rollout_plans.parse(PLAN), progress, service.outcome.children
+    )
+    targets = knative_traffic.get_override(steering.scope.service, "predictor")
+    return {item.get("revisionName", "latest"): item["percent"] for item in targets}
+
+
+@pytest.fixture
+def service():
+    service = ManagedService("Knative", predictor="v1")
+    service.commit(predictor="v2")
+    return service
+
+
+@pytest.mark.parametrize(
+    ("shortcut", "ready", "has_stable", "targets"),
+    [
+        ("", "v1", True, {"latest": 0, "v1": 100}),
+        ("Accepted", "retired", True, {"v1": 100}),
+        ("", "v1", False, {}),
+    ],
+)
+def test_a_starting_revision_is_withheld_if_a_stable_one_can_serve(
+    service, shortcut, ready, has_stable, targets
+):
+    service.set_health("v2", "Unknown", {})
+    service.put(API, *KNATIVE_SERVICE, status={"latestReadyRevisionName": ready})
+    if not has_stable:
+        del service.objects["Revision", "v1"]
+    assert steer(service, replace(ACCEPTED, shortcut=shortcut)) == targets
+
+
+@pytest.mark.parametrize(("served", "targets"), [(None, {}), (0, {"latest": 50, "v1": 50})])
+def test_a_preview_keeps_the_stored_split_of_a_canary_without_a_share(service, served, targets):
+    service.is_live = False
+    assert steer(service, replace(service.progress, served=served)) == targets
+
+
+@pytest.mark.parametrize(
+    ("shortcut", "previous", "stable"),
+    [("", "v1", "v1"), ("", None, "v2"), ("Accepted", "v1", "v2")],
+)
+def test_only_an_unaccepted_revision_stops_being_the_stable_one(
+    service, shortcut, previous, stable
+):
+    service.patch(
+        status={"components": {"predictor": {STABLE_FIELD: "v2", PREVIOUS_FIELD: previous}}}
+    )
+    service.put(API, *KNATIVE_SERVICE, status={"traffic": None})
+    service.set_health("v2", "True", CRASHED)
+    assert steer(service, replace(ACCEPTED, shortcut=shortcut)) == {stable: 100}
+
+
+@pytest.mark.parametrize(
+    ("stable", "expected"), [("v1", ("v2", "v1")), ("v2", ("v2", None)), (None, (None, None))]
+)
+def test_a_promotion_is_recorded_once(stable, expected):
+    service = ManagedService("Knative", predictor="v1")
+    service.patch(status={"components": {"predictor": {STABLE_FIELD: stable}}})
+    service.put(API, *KNATIVE_SERVICE, spec={"traffic": build_targets("v2", 100)})
+    scope = service.build_scope()
+    own_revisions.record_promotion(scope, replace(service.progress, started="v2"))
+    status = scope.get_component_status("predictor")
+    assert (status.get(STABLE_FIELD), status.get(PREVIOUS_FIELD)) == expected

@@ -306,3 +306,20 @@ def test_the_predictor_is_kept_only_for_its_own_accepted_model(serving, shortcut
         service.objects["Deployment", STABLE]["spec"]["template"]["spec"]["containers"][0]["image"]
         == "v1"
     )
+
+
+def test_the_canarys_own_crash_is_reported_before_its_transformers():
+    service = ManagedService("Knative", predictor="v1", transformer="t1")
+    service.commit(predictor="v2", transformer="t2")
+    for revision in ("v2", "t2"):
+        service.set_health(revision, "True", CRASHED)
+    service.reconcile()
+    assert service.reason == "Crashed"
+
+
+def test_a_service_can_be_stopped_before_its_first_rollout():
+    service = ManagedService("Standard", predictor="v1")
+    record = service.record
+    service.annotate({STOP_ANNOTATION: "true"})
+    service.reconcile()
+    assert (service.progress, service.record) == (None, record)

@@ -226,3 +226,51 @@ def test_an_installation_with_routes_runs_each_mode_once(service):
         planned.reconcile()
         assert (planned.state.progress, planned.warnings) == (before, [])
         assert bool(planned.outcome.patches) == (planned.mode == "Knative")
+
+
+def test_one_dead_follower_is_enough_to_report_the_stable_version_as_down():
+    service = Service(predictor="v1", transformer="t1", explainer="e1")
+    service.commit(predictor="v2", transformer="t2")
+    service.set_health("t1", "True", CRASHED)
+    service.reconcile()
+    assert service.state.is_stable_down
+    assert service.state.progress == service.progress
+
+
+def test_a_promotion_keeps_its_step_while_it_is_routed():
+    service = Service(predictor="v1")
+    service.commit(predictor="v2")
+    service.reconcile()
+    service.store(held=False, step=2, weight=100, next_stable="v2", message="promoting")
+    before = service.progress
+    assert (service.reconcile(), service.progress) == ({"v2": 100}, before)
+
+
+def test_a_service_at_rest_waits_for_nothing():
+    service = Service(predictor="v1")
+    service.store(shortcut="Accepted")
+    service.set_health("v1", "True", CRASHED)
+    service.reconcile()
+    assert (service.reason, service.progress.next_stable) == (None, "")
+
+
+@pytest.mark.parametrize(("plan", "image"), [("", "v3"), ("skip: INC-1", "v2")])
+def test_a_skip_is_lost_only_if_its_model_is_replaced(plan, image):
+    service = Service(predictor="v1")
+    service.edit(plan, predictor="v2")
+    service.reconcile()
+    service.edit(predictor=image)
+    service.reconcile()
+    assert service.warnings == []
+
+
+def test_an_edit_that_only_removes_a_field_waits_for_kserve():
+    service = Service(predictor="v1")
+    service.patch(spec={"predictor": {"serviceAccountName": "reader"}})
+    template = {"spec": {"serviceAccountName": "reader"}}
+    service.put(API, *KNATIVE_SERVICE, meta={"generation": 2}, spec={"template": template})
+    service.reconcile()
+    assert service.reason == "Knative"
+    service.patch(spec={"predictor": {"serviceAccountName": None}})
+    service.reconcile()
+    assert service.reason == "KServe"

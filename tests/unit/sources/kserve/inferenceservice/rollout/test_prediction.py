@@ -9,7 +9,7 @@ from ingressctl.api.formats.merge_patch import apply_merge_patch
 from ingressctl.api.kserve import rollout_holds, rollouts, route_pins
 from ingressctl.api.kserve.inferenceservices import STOP_ANNOTATION
 from ingressctl.api.kserve.rollout_holds import STABLE_FIELD
-from ingressctl.api.kserve.rollouts import MODELS_ANNOTATION, PLAN_ANNOTATION
+from ingressctl.api.kserve.rollouts import MODELS_ANNOTATION, PLAN_ANNOTATION, Observed
 from ingressctl.api.records import replace
 from ingressctl.api.refs import annotations_of
 from ingressctl.sources.kserve.inferenceservice.rollout.beside_kserve import prediction
@@ -274,3 +274,27 @@ def test_only_a_new_model_is_predicted_to_pin_the_route(service, edit, image, pi
 def test_without_a_stable_revision_the_latest_one_has_all_traffic(service):
     service.store(**REJECTED, kserve=replace(service.progress.kserve, pins={}))
     assert predict(service) == [100, 100]
+
+
+def test_an_unknown_runtime_leaves_the_progress_as_it_is(service):
+    before = service.progress
+    service.obj["spec"]["predictor"] = {"model": builders.model("unknown")}
+    predict(service)
+    assert service.progress == before
+
+
+@pytest.mark.parametrize("patch", [{"status": None}, {"metadata": {"annotations": None}}])
+def test_a_pin_needs_both_a_plan_and_a_progress(service, patch):
+    service.patch(**patch)
+    assert prediction.apply_progress(service.obj) == service.obj
+
+
+@pytest.mark.parametrize("stored", [{"kserve": None}, {"canary": "transformer"}])
+def test_the_progress_of_another_kind_of_rollout_is_replaced(service, stored):
+    service.store(**REJECTED, **stored)
+    assert rollouts.read_progress(admit(service)[0]).stage == "Succeeded"
+
+
+def test_a_progress_of_0_8_0_gets_no_edit(service):
+    service.store(kserve=Observed(stamp="a"))
+    assert rollouts.read_progress(admit(service)[0]) == service.progress

@@ -88,3 +88,14 @@ def test_the_hash_of_0_6_0_covers_the_model_and_the_attempt(spec, plan, is_same)
         )
 
     assert (compute(spec, plan) == compute({}, "")) == is_same
+
+
+def test_the_remedy_has_the_highest_weight_that_fits():
+    with pytest.raises(rollout_plans.PlanError, match=r"steps\[1\]") as caught:
+        select({"a": 21, "b": 0}, "canary: b")
+    assert "at most 79" in caught.value.remedy
+
+
+def test_a_weight_does_not_bring_back_a_removed_component():
+    service = InferenceService(builders.service({"predictor": {}}))
+    assert target.with_weight(service, "Knative", "transformer", 10).raw == service.raw

@@ -128,7 +128,8 @@ class Service:
         """Apply one outcome. The step machine does not run."""
         objects = self.objects.values()
         self.outcome = builders.reconcile(self.obj, *objects, mode=self.mode, chosen=self.settings)
-        self.obj["status"] = self.outcome.status
+        if self.outcome.status is not None:
+            self.obj["status"] = self.outcome.status
         for patch in self.outcome.patches:
             if patch.ref == ref_of(self.obj):
                 self.obj = apply_merge_patch(self.obj, patch.body)

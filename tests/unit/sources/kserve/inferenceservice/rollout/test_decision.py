@@ -137,6 +137,7 @@ def test_the_history_selects_the_state_of_a_revision_without_kserve(
         ("Progressing", (10, 20, 50, 100), ("Progressing", 3, 50)),
         ("Progressing", (60, 100), ("Progressing", 1, 60)),
         ("Succeeded", (10, 50), ("Succeeded", 2, 50)),
+        ("Succeeded", (10, 50, 100), ("Progressing", 3, 100)),
         ("Succeeded", (10, 50, 80, 100), ("Progressing", 3, 80)),
     ],
 )

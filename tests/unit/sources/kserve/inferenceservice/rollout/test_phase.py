@@ -182,6 +182,7 @@ def test_a_reverted_promotion_keeps_the_predictors_pods(canary, final, result, i
         service.objects["Deployment", name]["spec"]["template"]["spec"] for name in (STABLE, CANARY)
     ]
     assert [pod["containers"][0]["image"] for pod in pods] == [image, canary]
+    assert service.objects["Deployment", CANARY]["metadata"]["name"] == CANARY
 
 
 @pytest.mark.parametrize(
@@ -323,3 +324,20 @@ def test_a_service_can_be_stopped_before_its_first_rollout():
     service.annotate({STOP_ANNOTATION: "true"})
     service.reconcile()
     assert (service.progress, service.record) == (None, record)
+
+
+def test_the_revision_that_a_resume_restores_does_not_pass_for_the_rejected_model():
+    service = start("Knative")
+    service.store(**REJECTED)
+    model = service.progress.model
+    service.annotate({STOP_ANNOTATION: "true"})
+    service.reconcile()
+    service.objects.clear()
+    service.put(
+        API, "Revision", "v1", status={**READY, "containerStatuses": [{"imageDigest": "stable"}]}
+    )
+    service.annotate({STOP_ANNOTATION: None})
+    service.patch(spec={"predictor": {"canaryTrafficPercent": 0}})
+    assert (service.settle(), service.progress.model) == ({"v1": 100}, model)
+    assert service.commit(predictor="v3") == {"v1": 100}
+    assert service.progress.stage == "Held"

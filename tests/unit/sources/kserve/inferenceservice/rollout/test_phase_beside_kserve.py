@@ -2,11 +2,14 @@
 
 import pytest
 
-from ingressctl.api.kserve import rollout_holds, route_pins
+from ingressctl.api.kserve import rollout_holds, rollouts, route_pins
 from ingressctl.api.kserve.inferenceservices import STOP_ANNOTATION
 from ingressctl.api.kserve.rollouts import MODELS_ANNOTATION, PLAN_ANNOTATION
 from ingressctl.api.records import replace
 from ingressctl.api.refs import annotations_of
+from ingressctl.core.results.outcome import Outcome
+from ingressctl.sources.kserve.inferenceservice.rollout.beside_kserve import phase
+from tests.unit.sources.kserve.inferenceservice.builders import NOW
 from tests.unit.sources.kserve.inferenceservice.rollout.knative_objects import (
     API,
     COMPARE,
@@ -274,3 +277,33 @@ def test_an_edit_that_only_removes_a_field_waits_for_kserve():
     service.patch(spec={"predictor": {"serviceAccountName": None}})
     service.reconcile()
     assert service.reason == "KServe"
+
+
+def test_a_transformer_that_cannot_serve_leaves_its_route_before_it_stands_by(service):
+    service.commit(transformer="t3")
+    service.set_health("t3", "False", CRASHED)
+    assert "t3" not in service.reconcile()
+    assert service.settle()["t3"] == 0
+
+
+def test_removing_the_plan_with_its_component_ends_the_pin():
+    service = Service(predictor="v1", transformer="t1")
+    service.commit("canary: transformer", transformer="t2")
+    service.settle()
+    service.patch(metadata={"annotations": None}, spec={"transformer": None})
+    service.settle()
+    assert not any(map(route_pins.get_stable, service.objects.values()))
+    assert "transformer" not in service.obj["status"].get("components", {})
+
+
+def test_the_progress_is_added_to_the_status_of_the_routes(service):
+    outcome = phase.reconcile(
+        service.obj, Outcome(status={"url": "new"}), service.build_reader(), NOW
+    )
+    assert outcome.status["url"] == "new"
+    assert rollouts.read_progress({"status": outcome.status}) == service.progress
+
+
+def test_a_rollout_that_ingressctl_ran_alone_starts_over(service):
+    service.store(kserve=None, held=False, weight=50)
+    assert service.reconcile()["v2"] == 0

@@ -112,15 +112,18 @@ def test_the_documented_upgrade(bed, pods, layer, released):
         # The new release has to change the routes that the old one wrote.
         list(pool.map(lambda history: history.run(["canary"], seed=1), histories))
         assert [read_position(bed, service) for service in planned] == positions
+        chart.check_controllers(bed)
         before = list_replica_sets(bed)
         shell.run(f"helm rollback ingressctl {revision} -n ingressctl")
         chart.wait_for_release(bed)
         assert "released" in bed.kubectl("get", "pods", "-n", "ingressctl", "-o=yaml")
         assert list_replica_sets(bed) == before
-    for service, position in zip(planned, positions, strict=True):
-        wait_for_reconcile(bed, service)
-        assert read_position(bed, service) == position
+        for service, position in zip(planned, positions, strict=True):
+            wait_for_reconcile(bed, service)
+            assert read_position(bed, service) == position
+        # Check before the namespaces terminate, when the API server refuses their Events with 403.
+        chart.check_controllers(bed)
+    for service in planned:
         bed.kubectl("delete", "namespace", service.namespace, "--wait=false")
     failures = [failure for history in histories for failure in history.load.failures]
     assert not failures, "\n".join(load.summarize(failures))
-    chart.check_controllers(bed)

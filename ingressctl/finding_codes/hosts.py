@@ -149,7 +149,9 @@ cannot connect.
 Example: Knative has automatic TLS and reports `https://iris-predictor.demo.example.com`, while
 `urlScheme` is still `http`.
 
-Fix: Set `ingress.urlScheme` in `inferenceservice-config` to the scheme that Knative serves.
+Fix: Set `ingress.urlScheme` in `inferenceservice-config` to the scheme that Knative serves. If your
+gateway terminates TLS without Knative's knowledge, set `default-external-scheme: https` in
+`config-network` instead.
 """
 
 DOMAIN_IS_CLUSTER_LOCAL = define(

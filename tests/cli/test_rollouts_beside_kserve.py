@@ -13,6 +13,7 @@ from ingressctl.api.formats.merge_patch import apply_merge_patch
 from ingressctl.api.kserve import rollout_holds, rollouts, route_pins
 from ingressctl.api.records import replace
 from ingressctl.api.refs import ref_of
+from ingressctl.cli.inputs import cluster_watch
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.core.source.canary_edits import CanaryError, Request
@@ -390,6 +391,48 @@ def fail_model(objects):
     status = find_service(objects)["status"]
     status["modelStatus"] = {"transitionStatus": "BlockedByFailedLoad"}
     status["conditions"] = [{"type": "Ready", "status": "False"}]
+
+
+@pytest.mark.parametrize(("state", "is_said"), [("rejected", True), ("step", False)])
+def test_the_headline_says_who_serves_after_a_crash(tmp_path, state, is_said):
+    objects, _ = load(state, *ROLLOUTS)
+    fail_model(objects)
+    text = " ".join(query(tmp_path, objects, "canary", "m").out.split())
+    assert ("the stable one has all traffic" in text) == is_said, text
+
+
+def test_serving_does_not_need_the_controller_for_rollouts(tmp_path):
+    objects, _ = load("step", *ROLLOUTS)
+    objects[-1]["status"] = {}
+    assert "keeps its traffic split" in query(tmp_path, objects, "canary", "m").out
+
+
+@pytest.mark.parametrize(("later", "code", "warns"), [("rest", 0, True), ("step", 3, False)])
+def test_wait_warns_that_its_model_was_replaced(api, tmp_path, monkeypatch, later, code, warns):
+    def watch(_ref, _context, _base, _printer, handle, seconds):
+        handle(Snapshot.of(load(later, *ROLLOUTS)[0]))
+
+    monkeypatch.setattr(cluster_watch, "watch", watch)
+    api.groups += ("serving.knative.dev",)
+    api.manifests += load("step", *ROLLOUTS)[0]
+    config = api.kubeconfig(tmp_path / "config", namespace=SERVICE.namespace)
+    result = run("wait", "isvc/m", "--for=rollout", "-q", "--kubeconfig", config)
+    assert (result.code, "replaced the model" in result.err) == (code, warns), result.err
+
+
+def test_compare_advises_no_wait_for_a_rejected_model(api, tmp_path):
+    with start() as team:
+        team.annotations["serving.kserve.io/enable-tag-routing"] = "true"
+        team.ship_wrong()
+        objects = copy.deepcopy(list(team.cluster.api.objects.values()))
+    for kind in ("Route", "Service"):  # as after a crash
+        for target in find_knative(objects, kind)["status"]["traffic"]:
+            target["revisionName"] = "m-predictor-00001"
+    api.groups += ("serving.knative.dev",)
+    api.manifests += objects
+    config = api.kubeconfig(tmp_path / "config", namespace=SERVICE.namespace)
+    result = run("canary", "m", "compare", "-d", "{}", "--kubeconfig", config)
+    assert "; revert or replace it" in " ".join(result.err.split()), result.err
 
 
 @pytest.mark.parametrize("is_seen", [True, False])

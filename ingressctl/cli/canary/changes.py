@@ -196,8 +196,8 @@ def _list_obstacles(target: Target, edit: Edit) -> list[Problem]:
     errors = _attribute_to_target(rejections, target, effect)
     snapshot = target.context.overlay.snapshot
     outage = installation_outages.find(target.ref.namespace, snapshot, uses_gateway=False)
-    if outage and _edits_status(target, edit):
-        errors.append(Problem(outage, "traffic moves as soon as the controller runs again"))
+    if outage.text and _edits_status(target, edit):
+        errors.append(Problem(outage.text, "traffic moves as soon as the controller runs again"))
     return [*errors, *_find_pauses(target)]
 
 

@@ -7,6 +7,7 @@ from typing import Annotated
 
 import typer
 
+from ingressctl.api.kserve.rollouts import Progress
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.cli import (
@@ -122,6 +123,7 @@ class _Waiter:
         self._repeated = False
         self._status = WaitStatus(False)
         self._ref = Ref("", "", "", "")
+        self._rollout: Progress | None = None
 
     @property
     def is_done(self) -> bool:
@@ -168,8 +170,19 @@ class _Waiter:
             owner = description.owners[-1].ref if description.owners else None
             raise _build_no_readiness_error(self._ref, owner)
         self._status = wait_conditions.evaluate(description, self._condition, context.settings)
+        if self._condition.is_rollout and description.rollout and description.rollout.model:
+            self._follow(description.rollout)
         if self._status.cause is not None:
             self._print_progress(self._status.cause.text)
+
+    def _follow(self, rollout: Progress) -> None:
+        """Warn if the result will not be about the model that the caller has deployed."""
+        earlier, self._rollout = self._rollout, rollout
+        if earlier and earlier.phase != "Succeeded" and not earlier.has_same_model(rollout):
+            self._printer.warn(
+                f"warning: a later edit replaced the model at step {earlier.step} of "
+                f"{earlier.steps}; the result is that of the new edit"
+            )
 
     def _print_progress(self, text: str) -> None:
         """Print a new reason with the elapsed time, or "..." on its first repeat."""

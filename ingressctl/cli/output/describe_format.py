@@ -62,7 +62,13 @@ def format_headline(description: Description) -> str:
     """Return ``KIND ns/name is ready``, or the reason that it is not."""
     if description.cause is not None:
         detail = description.cause.format_for(description.ref)
-        return f"{description.ref} is not ready: {detail or 'no reason reported'}"
+        headline = f"{description.ref} is not ready: {detail or 'no reason reported'}"
+        rollout = description.rollout
+        if rollout and rollout.kserve and rollout.stage == "RolledBack":
+            headline += "; the latest model was rolled back, and the stable one has all traffic"
+        return headline
+    if description.outage and not description.is_serving_in_doubt:
+        return f"{description.ref} keeps its traffic split: {description.outage}"
     if description.outage:
         return f"{description.ref} may not be serving: {description.outage}"
     if description.node.state.status == "True":

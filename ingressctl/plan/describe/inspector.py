@@ -149,6 +149,8 @@ class Description(Record):
     """The workloads that lack an edit of the spec."""
     outage: str = ""
     """The outage of the controller or the gateway that the stored status does not reflect."""
+    is_serving_in_doubt: bool = False
+    """Whether that outage can fail requests."""
 
     @property
     def ref(self) -> Ref:
@@ -260,7 +262,7 @@ def describe(
     # Find out why the object is not Ready, or why its stored status may be outdated.
     is_partial = bool(forbidden - kind_names.DETAIL_KINDS)
     own_result = result if ref_of(state.root) == node.ref else None
-    outage = ""
+    outage = installation_outages.Outage("", can_fail_requests=False)
     if state.is_live or uid_of(state.root):
         outage = installation_outages.find(node.ref.namespace, snapshot, uses_gateway=bool(tables))
     cause = _find_cause(node, splits, reported, own_result, is_partial=is_partial)
@@ -285,7 +287,8 @@ def describe(
         rollout=progress,
         scales=revision_scales.find(node, shown),
         pending_workloads=tuple(pending),
-        outage=outage,
+        outage=outage.text,
+        is_serving_in_doubt=outage.can_fail_requests,
     )
 
 

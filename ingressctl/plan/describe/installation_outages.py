@@ -5,19 +5,29 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ingressctl.api.formats.mappings import get_mapping
+from ingressctl.api.records import Record
 from ingressctl.api.refs import Raw, ref_of, uid_of
 from ingressctl.core.kinds import DEPLOYMENT
 from ingressctl.core.snapshot import Snapshot
-from ingressctl.core.source.permissions import WRITES
+from ingressctl.core.source.permissions import OBJECTS, ROLLOUTS, WRITES
 from ingressctl.plan.installation import controllers
 
 
-def find(namespace: str, snapshot: Snapshot, *, uses_gateway: bool) -> str:
-    """Describe the outage that affects the services of a namespace, or return ""."""
-    return "; ".join(_list_outages(namespace, snapshot, uses_gateway=uses_gateway))
+class Outage(Record):
+    """What is down. `text` is empty if nothing is."""
+
+    text: str
+    can_fail_requests: bool = True
 
 
-def _list_outages(namespace: str, snapshot: Snapshot, *, uses_gateway: bool) -> Iterator[str]:
+def find(namespace: str, snapshot: Snapshot, *, uses_gateway: bool) -> Outage:
+    """Describe the outage that affects the services of a namespace."""
+    found = list(_list_outages(namespace, snapshot, uses_gateway=uses_gateway))
+    text = "; ".join(outage.text for outage in found)
+    return Outage(text, any(outage.can_fail_requests for outage in found))
+
+
+def _list_outages(namespace: str, snapshot: Snapshot, *, uses_gateway: bool) -> Iterator[Outage]:
     for controller in controllers.find(snapshot):
         is_watching = not controller.namespaces or namespace in controller.namespaces
         if not is_watching or WRITES not in controller.features:
@@ -25,15 +35,17 @@ def _list_outages(namespace: str, snapshot: Snapshot, *, uses_gateway: bool) -> 
         labels = controllers.build_labels("gateway")
         for gateway in snapshot.list(DEPLOYMENT, controller.ref.namespace, labels):
             if uses_gateway and _is_down(gateway):
-                yield f"the gateway ({ref_of(gateway)}) has no ready pod, so requests fail"
-        if _is_down(snapshot.get(controller.ref) or {}):
+                yield Outage(f"the gateway ({ref_of(gateway)}) has no ready pod, so requests fail")
+        if not _is_down(snapshot.get(controller.ref) or {}):
+            continue
+        problem = f"the controller ({controller.ref}) has no ready pod"
+        if ROLLOUTS in controller.features and OBJECTS not in controller.features:
+            yield Outage(f"{problem}, so no rollout plan runs", can_fail_requests=False)
+        else:
             effect = "edits do not take effect"
             if uses_gateway:
                 effect = "the gateway does not learn of new pods"
-            yield (
-                f"the controller ({controller.ref}) has no ready pod, so the status is not "
-                f"updated and {effect}"
-            )
+            yield Outage(f"{problem}, so the status is not updated and {effect}")
 
 
 def _is_down(deployment: Raw) -> bool:

@@ -177,6 +177,8 @@ def _require_settled(share: Share, split: TrafficSplit, state: Description) -> N
     else:
         return
     remedy = f"run ingressctl wait {kind_names.format_arguments(ref)} --for rollout"
+    if state.rollout and state.rollout.phase == "RolledBack":
+        remedy = f"the model was rolled back ({state.rollout.message}); revert or replace it"
     raise CommandError.of(f"{ref}: {share.variant} {problem}", remedy)
 
 

@@ -140,6 +140,9 @@ def add_health(
 def _explain(scope: ServiceScope, stable: Revision, canary: Revision, *, has_started: bool) -> Wait:
     if canary.pods.is_crashed:
         return Wait(Reason.CRASHED, f"revision {canary.name} to recover from a crash")
+    if has_started and canary.may_be_loading:
+        subject = f"the restarted pods of revision {canary.name} to stay ready"
+        return Wait(Reason.UNAVAILABLE, subject)
     shortage = canary.pods.unschedulable
     if canary.ready_condition.get("reason") in ("FailedCreate", "Unschedulable"):
         shortage = shortage or canary.ready_condition.get("message") or "no pod was created"

@@ -81,6 +81,17 @@ def test_a_restarted_pod_is_read_again_when_its_slowest_probe_could_have_failed(
     assert revision_state.read(service.build_scope(), "v1").is_available  # a command has no clock
 
 
+def test_the_wait_names_the_restart_of_a_pod_that_looks_ready():
+    service = Service(predictor="v1")
+    service.commit(predictor="v2")
+    service.reconcile()
+    service.set_health("v2", "True", build_restarted(10))
+    scope = replace(service.build_scope(), now=builders.NOW)
+    stable, canary = (revision_state.read(scope, name) for name in ("v1", "v2"))
+    wait = revision_state.add_health(scope, service.state, stable, canary).wait
+    assert wait.subject == "the restarted pods of revision v2 to stay ready"
+
+
 @pytest.mark.parametrize(
     ("condition", "pod", "started", "reason", "text"),
     [

@@ -43,17 +43,6 @@ FILES = {
     "binary.json": b"\0\1\2",
     "empty.yaml": "",
 }
-EXPECTED_FAILURES = {
-    **dict.fromkeys(
-        (
-            "activator-policy-blocks-plan",
-            "plan-behind-activator-false-denial",
-            "plan-needs-credentials",
-        ),
-        "once a Knative Service turns on the simulation of Serving, the component of a new service "
-        "with a plan loses its assumed status, so explain calls its model unknown",
-    ),
-}
 
 
 def list_objects(namespace):
@@ -102,9 +91,7 @@ def collect_answers(urls):
 
 
 @pytest.mark.parametrize("path", tiers.sample(INPUTS, 2), ids=lambda path: path.parent.name)
-def test_unrelated_additions_change_nothing(path, tmp_path, monkeypatch, request):
-    if reason := EXPECTED_FAILURES.get(path.parent.name):
-        request.applymarker(pytest.mark.xfail(reason=reason, strict=True))
+def test_unrelated_additions_change_nothing(path, tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
     shutil.copytree(
         path.parent, ".", ignore=shutil.ignore_patterns("case.yaml"), dirs_exist_ok=True

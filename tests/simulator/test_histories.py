@@ -84,6 +84,11 @@ def test_a_closing_label_is_removed_although_writes_fail_meanwhile():
     History.draw(215).check()
 
 
+@pytest.mark.slow
+def test_a_graph_waits_for_its_new_routers_although_a_status_write_fails():
+    History.draw(100).check()
+
+
 def list_writes(seed):
     history = History.draw(seed)
     return replace(history, steps=history.steps[:7]).run().api.writes

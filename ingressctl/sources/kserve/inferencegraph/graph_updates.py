@@ -15,11 +15,12 @@ _FAILED = "RouterUpdateFailed"
 
 
 def check_progress(
-    scope: GraphScope, router: ConditionState, previous_reason: str
+    scope: GraphScope, router: ConditionState, previous_reason: str, *, was_unresolved: bool
 ) -> ConditionState:
     """Return RouterReady, which is `router` unless an edit has not reached every router.
 
     Other rollouts, such as a restart, do not change what is served and leave the graph Ready.
+    A target that has just been resolved counts as an edit, because its address may have changed.
     """
     workload = router_status.get_workload(scope)
     if workload is None or router.status == "False" or not scope.writes_workloads:
@@ -28,7 +29,7 @@ def check_progress(
         return router
     if not _has_current_graph(scope, workload):
         return UPDATING
-    is_unseen = not is_observed(scope.graph.raw)
+    is_unseen = was_unresolved or not is_observed(scope.graph.raw)
     may_be_edited = previous_reason in (UPDATING.reason, _FAILED) or (is_unseen and router.ready)
     if not may_be_edited:
         return router

@@ -38,7 +38,10 @@ def build_status(scope: GraphScope, results: PhaseResults) -> dict[str, Any]:
     graph = scope.graph
     if results.valid.ready and results.resolved.ready:
         previous = get_reason(graph.status, ROUTER)
-        router = graph_updates.check_progress(scope, results.router, previous)
+        was_unresolved = get_condition(graph.status, RESOLVED).get("status") in ("False", "Unknown")
+        router = graph_updates.check_progress(
+            scope, results.router, previous, was_unresolved=was_unresolved
+        )
         results = replace(results, router=router)
     routed = scope.is_standard or results.routing.lost or results.routing.replaces_knative
     dependents = (VALID, RESOLVED, ROUTER, *((ROUTE,) if routed else ()))

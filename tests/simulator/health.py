@@ -17,11 +17,13 @@ class Health:
         """The first failure that was reported without a cause."""
         self._cluster, self._desired = cluster, desired
         self._is_excused = False
+        self._has_new_stable = False
         self._ready = {}
         cluster.api.watchers.append(self._watch)
         cluster.on_event = self._handle_event
 
     def record_edit(self, desired):
+        self._has_new_stable |= desired.stable != self._desired.stable
         self._desired = desired
         self._is_excused |= not self._is_healthy()
 
@@ -32,6 +34,7 @@ class Health:
     def reset(self):
         """Forget the earlier manifests and faults."""
         self._is_excused = not self._is_healthy()
+        self._has_new_stable = False
 
     def _is_healthy(self):
         desired = self._desired
@@ -48,7 +51,9 @@ class Health:
             self._report(ref, f"Ready is False: {ready.get('reason')}: {ready.get('message')}")
 
     def _handle_event(self, obj, event):
-        if event.type == "Warning":
+        # No plan can hold back a Standard-mode predictor that is changed in place.
+        can_bypass = self._desired.mode == "Standard" and self._has_new_stable
+        if event.type == "Warning" and not (can_bypass and event.reason == "RolloutBypassed"):
             self._report(ref_of(obj), f"Warning {event.reason}: {event.message}")
 
     def _report(self, ref, text):

@@ -5,9 +5,9 @@ from __future__ import annotations
 import asyncio
 import socket
 import ssl
+import sys
 from collections.abc import Awaitable, Callable, Collection, Coroutine, Mapping, Sequence
 from typing import Any, TypeVar
-from weakref import WeakSet
 
 from yarl import URL
 
@@ -19,6 +19,11 @@ from ingressctl.core.table import Request
 from ingressctl.plan.probe import observations
 from ingressctl.plan.probe.observations import Observation, Outcome, Signature
 from ingressctl.plan.probe.probes import KNATIVE_HEADERS, MAX_SAMPLES, Probe
+
+if sys.platform == "win32":
+    from asyncio import SelectorEventLoop as Loop
+else:
+    from uvloop import Loop  # it needs less CPU for each TLS connection
 
 CONCURRENCY = 16
 """The requests in progress at each port of an address."""
@@ -52,16 +57,20 @@ class Options(Record):
     wakes: bool
 
 
-class _TrackingLoop(asyncio.SelectorEventLoop):
-    """An event loop that knows its TLS connections."""
+class _TrackingLoop(Loop):
+    """An event loop that knows its TLS connections, and ends those that are closing."""
 
     def __init__(self) -> None:
         super().__init__()
-        self.connections: WeakSet[asyncio.Transport] = WeakSet()
+        self.connections: set[asyncio.Transport] = set()
 
     async def create_connection(self, *args: Any, **options: Any) -> Any:
+        transport: Any  # uvloop's stubs declare it as a protocol
         transport, protocol = await super().create_connection(*args, **options)
         if options.get("ssl"):
+            for finished in [item for item in self.connections if item.is_closing()]:
+                finished.abort()
+                self.connections.remove(finished)
             self.connections.add(transport)
         return transport, protocol
 

@@ -58,7 +58,7 @@ async def take_turns(bed: Bed, size: int, checkouts: list[Path]) -> dict[Path, l
         marking = asyncio.create_task(marker.run())
         try:
             await client.send("PATCH", bench.CONFIG_PATH, None, bench.HEADLESS, MERGE_PATCH)
-            await bench.measure_new_services(bed, client, size, {})
+            await fill(bed, client, marker, size)
             for turn, checkout in enumerate(checkouts * ROUNDS):
                 bench.log_progress(f"running {checkout.name}")
                 turns[checkout].append(await measure(bed, client, marker, checkout, turn))
@@ -66,6 +66,18 @@ async def take_turns(bed: Bed, size: int, checkouts: list[Path]) -> dict[Path, l
         finally:
             marking.cancel()
     return turns
+
+
+async def fill(bed: Bed, client: RestClient, marker: cluster.ReadinessMarker, size: int) -> None:
+    """Create the services. Their routes show progress long before the first one is Ready."""
+    bench.log_progress(f"creating {size} services")
+    services = map(cluster.build_service, range(size))
+    await cluster.run_concurrently(cluster.create(client, service) for service in services)
+    controller = await bench.start_controller(bed)
+    await cluster.wait_for_count(lambda: len(marker.hosts), 2 * size, "routes exist")
+    await marker.wait_until_idle()
+    await bench.wait_until_idle(controller)
+    await bench.stop_controller(bed, controller)
 
 
 async def measure(

@@ -468,6 +468,7 @@ BENCHMARKS = (
                 THROUGHPUT_RATIO,
             ),
             ("limited_rps_ratio", "the same with containerConcurrency", "", ">= 0.5"),
+            ("bare_rps_ratio", "the same for bare Envoys, by which both are divided", "", ""),
         ),
         runs=1,
     ),

@@ -34,6 +34,7 @@ RATIOS = {
     "warm_rps_ratio": "warm_rps",
     "limited_cpu_ratio": "limited_cpu_ms",
     "limited_rps_ratio": "limited_rps",
+    "bare_rps_ratio": "bare_rps",
     "memory_ratio": "memory_mib",
     "fill_ratio": "fill_seconds",
 }
@@ -75,6 +76,10 @@ def run(options: argparse.Namespace) -> Figures:
     for ratio, name in RATIOS.items():
         if all(f"{stack}_{name}" in figures for stack in STACKS):
             figures[ratio] = figures[f"ingressctl_{name}"] / figures[f"knative_{name}"]
+    if "bare_rps_ratio" in figures:
+        # The stacks run minutes apart. The same bare Envoys show how the machine's speed changed.
+        for ratio in ("warm_rps_ratio", "limited_rps_ratio"):
+            figures[ratio] /= figures["bare_rps_ratio"]
     if "knative_warm_cpu_ms" in figures:
         figures["bare_cpu_ratio"] = figures["knative_bare_cpu_ms"] / figures["knative_warm_cpu_ms"]
     return figures

@@ -91,7 +91,7 @@ class Observation(Record):
     variant: str = ""
     requests: int = 1
     failures: int = 0
-    """How many of the `requests` failed. If several did, the other fields describe the last."""
+    """The number of failed requests. If there are several, the other fields describe the last."""
 
     @property
     def may_have_reached_model(self) -> bool:

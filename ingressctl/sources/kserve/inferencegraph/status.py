@@ -11,7 +11,13 @@ from typing import Any
 from ingressctl.api.records import replace
 from ingressctl.api.switches import Switch
 from ingressctl.core.results.outcome import Event
-from ingressctl.core.status.conditions import Conditions, ConditionState, get_condition, get_reason
+from ingressctl.core.status.conditions import (
+    Conditions,
+    ConditionState,
+    get_condition,
+    get_reason,
+    get_status,
+)
 from ingressctl.core.values import Value
 from ingressctl.sources.kserve.inferencegraph import graph_updates, route_builder, router_status
 from ingressctl.sources.kserve.inferencegraph.route_phase import GraphRoutingResult
@@ -38,7 +44,7 @@ def build_status(scope: GraphScope, results: PhaseResults) -> dict[str, Any]:
     graph = scope.graph
     if results.valid.ready and results.resolved.ready:
         previous = get_reason(graph.status, ROUTER)
-        was_unresolved = get_condition(graph.status, RESOLVED).get("status") in ("False", "Unknown")
+        was_unresolved = get_status(graph.status, RESOLVED) in ("False", "Unknown")
         router = graph_updates.check_progress(
             scope, results.router, previous, was_unresolved=was_unresolved
         )

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from functools import lru_cache
+from typing import Literal, get_args
 from urllib.parse import urlsplit
 
 from ingressctl.api.records import Record, replace
@@ -30,6 +31,8 @@ _EXPLAIN = PathMatch("regex", r"^/iris(/v1/[\w-]+:explain)$")
 _MODEL_HEADER = {"backends": {STABLE: 100}, "host": HOST, "path": "/", "header x-model": "iris"}
 _PREFLIGHT = {"origin": "https://app.example.com", "access-control-request-method": "POST"}
 
+_Check = Literal["all features together", "calls", "host names", "readiness"]
+
 
 class Case(Record):
     """A route, and its behavior on a provider that has the capabilities in `needs`."""
@@ -47,8 +50,8 @@ class Case(Record):
     """Whether the routes are a real service's. `needs` is empty, because any feature may occur."""
     field: str = ""
     """The field of the route model that the case varies. Its requests depend on the provider."""
-    check: str = ""
-    """The one of `_CHECKS` that the case runs instead of sending `probes`."""
+    check: _Check | None = None
+    """The check of the whole provider that the case runs instead of sending `probes`."""
 
     @property
     def routes(self) -> tuple[Route, ...]:
@@ -322,8 +325,6 @@ _UNREPORTED = (
     ),
 )
 
-_CHECKS = ("all features together", "calls", "host names", "readiness")
-
 CASES = (
     *_HOSTS,
     *_MATCHES,
@@ -335,5 +336,5 @@ CASES = (
         Case(name, (), field.specimens[0][0], (), field=name)
         for name, field in catalog.FIELDS.items()
     ),
-    *(Case(name, (), PLAIN.route, (), check=name) for name in _CHECKS),
+    *(Case(name, (), PLAIN.route, (), check=name) for name in get_args(_Check)),
 )

@@ -39,14 +39,14 @@ class _Result(Record):
     stored: Snapshot
     outputs: Mapping[Route, ProviderOutput]
     """The output of each owner, by its first route."""
+    unmerged: ProviderOutput
     objects: Sequence[Raw]
     written: Sequence[Raw]
     """`objects`, and the settings that a proxy's xDS server applies once it has their Secrets."""
 
     @property
     def has_loss(self) -> bool:
-        findings = concat_outputs(self.outputs.values()).findings
-        return any(finding.code in _LIMITS for finding in findings)
+        return any(finding.code in _LIMITS for finding in self.unmerged.findings)
 
 
 class FieldCheck:
@@ -114,9 +114,10 @@ class FieldCheck:
         by_owner = (tuple(owned) for _, owned in groupby(routes, lambda route: route.owner))
         outputs = {owned[0]: translation.emit(self._provider, owned, stored) for owned in by_owner}
         objects = self._provider.merge(list(outputs.values())).objects
-        served = concat_outputs(outputs.values()).routes
-        secured = [part for route in served for part in (*route.tls, route.access)]
-        return _Result(routes, stored, outputs, objects, (*objects, *msgspec.to_builtins(secured)))
+        unmerged = concat_outputs(outputs.values())
+        secured = [part for route in unmerged.routes for part in (*route.tls, route.access)]
+        written = (*objects, *msgspec.to_builtins(secured))
+        return _Result(routes, stored, outputs, unmerged, objects, written)
 
     def _check(self, base: _Result, result: _Result, names: Iterable[str]) -> Iterator[str]:
         for route, output in result.outputs.items():
@@ -217,7 +218,7 @@ def _count_true(result: _Result) -> int:
 
 
 def _check_aliases(result: _Result) -> Iterator[str]:
-    services = filter(is_alias, concat_outputs(result.outputs.values()).objects)
+    services = filter(is_alias, result.unmerged.objects)
     targets = {ref_of(obj).name: get_mapping(obj, "spec").get("externalName") for obj in services}
     for route in result.routes:
         if (target := targets.get(route.ref.name, "")) != route.alias:

@@ -56,8 +56,9 @@ def _run(provider: Provider, case: Case, objects: Sequence[Raw]) -> Iterable[str
             return host_names.check(provider, stored)
         case "readiness":
             return readiness.check(provider, objects)
-    variants = _list_variants(provider, case)
-    return (line for variant in variants for line in _find_violations(provider, variant, stored))
+        case None:
+            variants = _list_variants(provider, case)
+            return (line for item in variants for line in _find_violations(provider, item, stored))
 
 
 def _report(provider: Provider, case: Case, violations: Iterable[str]) -> None:

@@ -26,7 +26,8 @@ LOAD_SECONDS = (1.0, 2.0)
 """The range of a model's load time, which varies so that no polling interval is favored."""
 WARM_REQUESTS = 500
 CONNECTIONS = 32
-LOAD_TEST_SECONDS = 15
+ROUNDS = 10
+TURN_SECONDS = 2
 SETTLE_SECONDS = 5
 IDLE_SECONDS = 30
 
@@ -37,6 +38,13 @@ class _Start(NamedTuple):
     after_probe: float
     after_listening: float
     overhead: float
+
+
+class _Target(NamedTuple):
+    """Where to send load, and the processes whose CPU time counts."""
+
+    address: bare_envoy.Address
+    pids: list[int]
 
 
 class Measurements:
@@ -90,7 +98,8 @@ class Measurements:
     async def load_activator(self, address: str) -> Figures:
         """Saturate one pod through the gateway at `address` and the activator.
 
-        The limit is never reached, but makes the activator count each request against it.
+        The limit is never reached, but makes the activator count each request against it. Two
+        bare Envoys in front of the warm pod show what the machine can do at that time.
         """
         limits = {"warm": 0, "limited": 2 * CONNECTIONS}
         scaling = {"min-scale": "1", "max-scale": "1", "target-burst-capacity": "-1"}
@@ -100,20 +109,14 @@ class Measurements:
         await services.deploy(self._api, built.values())
         activator = self._stack.components["activator"]
         pids = await asyncio.to_thread(stacks.list_processes, self._bed, *activator)
-        figures: Figures = {}
-        for name in limits:
-            figures |= await _saturate(name, (address, 80), pids)
-        return figures | await self._load_bare_envoy()
-
-    async def _load_bare_envoy(self) -> Figures:
-        """Saturate the warm pod through two bare Envoys, as the gateway and the activator."""
+        targets = dict.fromkeys(limits, _Target((address, 80), pids))
         _, pod = stacks.find_pod(self._bed, client.NAMESPACE, "warm-v1-deployment")
         logs = self._bed.logs
         with (
-            bare_envoy.run((pod, ports.HTTP), logs / "bare-activator.log") as (activator, pid),
-            bare_envoy.run(activator, logs / "bare-gateway.log") as (gateway, _),
+            bare_envoy.run((pod, ports.HTTP), logs / "bare-activator.log") as (bare, pid),
+            bare_envoy.run(bare, logs / "bare-gateway.log") as (gateway, _),
         ):
-            return await _saturate("bare", gateway, [pid])
+            return await _saturate_in_turns(targets | {"bare": _Target(gateway, [pid])})
 
     async def fill(self, size: int) -> Figures:
         """Create `size` Services at zero, then measure the resting control plane."""
@@ -164,18 +167,28 @@ class Measurements:
             return await response.json(content_type=None)
 
 
-async def _saturate(name: str, address: bare_envoy.Address, pids: list[int]) -> Figures:
-    """Send load to a Service, and measure the CPU time that these processes take for it."""
+async def _saturate_in_turns(targets: dict[str, _Target]) -> Figures:
+    """Load the targets in short turns, so that a change in the machine's speed affects all."""
+    for name, target in targets.items():
+        await _saturate(name, target, SETTLE_SECONDS)
+    turns: dict[str, list[Figures]] = {name: [] for name in targets}
+    for name in list(targets) * ROUNDS:
+        turns[name].append(await _saturate(name, targets[name], TURN_SECONDS))
+    figures: Figures = {}
+    for name, results in turns.items():
+        figures[f"{name}_cpu_ms"] = statistics.mean(result["cpu_ms"] for result in results)
+        figures[f"{name}_rps"] = statistics.mean(result["rps"] for result in results)
+        figures[f"{name}_errors"] = sum(result["errors"] for result in results)
+    return figures
+
+
+async def _saturate(name: str, target: _Target, seconds: float) -> Figures:
+    """Send load to a Service, and add the CPU time per request to the load generator's figures."""
     request = f"GET / HTTP/1.1\r\nHost: {client.get_public_host(name)}\r\n\r\n".encode()
-    await load.send_load(address, request, CONNECTIONS, SETTLE_SECONDS)
-    used = sum(map(processes.read_cpu_seconds, pids))
-    result = await load.send_load(address, request, CONNECTIONS, LOAD_TEST_SECONDS)
-    used = sum(map(processes.read_cpu_seconds, pids)) - used
-    return {
-        f"{name}_cpu_ms": used * 1000 / result["requests"],
-        f"{name}_rps": result["rps"],
-        f"{name}_errors": result["errors"],
-    }
+    used = sum(map(processes.read_cpu_seconds, target.pids))
+    result = await load.send_load(target.address, request, CONNECTIONS, seconds)
+    used = sum(map(processes.read_cpu_seconds, target.pids)) - used
+    return result | {"cpu_ms": used * 1000 / result["requests"]}
 
 
 def _median_ms(seconds: Iterable[float]) -> float:

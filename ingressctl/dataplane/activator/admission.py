@@ -88,6 +88,8 @@ class Admission:
             return f"the response did not {'start' if self._awaits_start else 'finish'}"
         if not self._throttler.endpoints:
             return "no replica became ready"
+        if self._throttler.is_at_ramp_limit:
+            return "earlier held requests were still being released"
         return f"every replica was at its containerConcurrency of {self._throttler.limit}"
 
 

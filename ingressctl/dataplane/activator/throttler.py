@@ -11,6 +11,9 @@ from ingressctl.extensions.serving.activator import affinity
 
 MAX_REQUESTS = 10_000
 
+RAMP_START, RAMP_STEP, RAMP_STEP_SECONDS = 100, 5, 0.1
+"""How many queued requests may run at the start of a ramp, and how fast that number grows."""
+
 
 class UnavailableError(Exception):
     """A request cannot be served. The message is sent in the 503 response."""
@@ -20,7 +23,7 @@ class Throttler:
     """The queue and the request slots of one revision.
 
     `max_requests` bounds waiting and running requests together. It does not apply while endpoints
-    without a concurrency limit exist, because no request waits then.
+    without a concurrency limit exist, because requests then wait only for a ramp.
     """
 
     def __init__(self, max_requests: int, policy: Policy = Policy.LEAST_BUSY) -> None:
@@ -34,6 +37,8 @@ class Throttler:
         """Requests that left the head of the queue to wait for one endpoint, by that endpoint."""
         self._running: Counter[str] = Counter()
         self._drained = asyncio.Event()
+        self._ramp_limit = 0
+        """The most requests that may run at all endpoints together, or 0 outside a ramp."""
 
     @property
     def waiting(self) -> int:
@@ -46,8 +51,15 @@ class Throttler:
         return self._running.total()
 
     @property
+    def is_at_ramp_limit(self) -> bool:
+        """Whether a ramp keeps further requests waiting."""
+        return 0 < self._ramp_limit <= self.running
+
+    @property
     def has_free_slot(self) -> bool:
         """Whether a new request would be forwarded at once."""
+        if self.is_at_ramp_limit:
+            return False
         return any(not 0 < self.limit <= self._running[endpoint] for endpoint in self.endpoints)
 
     def configure(self, endpoints: Sequence[str], limit: int) -> None:
@@ -56,11 +68,31 @@ class Throttler:
         self._requeue_pinned()
         self._dispatch()
 
+    def start_ramp(self) -> None:
+        """Release a long queue gradually, so that its requests do not all connect at once.
+
+        A request that ends still passes on its slot, and with it an open connection.
+        """
+        if self.waiting > RAMP_START and not self._ramp_limit:
+            self._ramp_limit = self.running + RAMP_START
+            asyncio.get_running_loop().call_later(RAMP_STEP_SECONDS, self._advance_ramp)
+
+    def _advance_ramp(self) -> None:
+        self._ramp_limit += RAMP_STEP
+        self._requeue_pinned()
+        self._dispatch()
+        if self.is_at_ramp_limit:
+            asyncio.get_running_loop().call_later(RAMP_STEP_SECONDS, self._advance_ramp)
+        else:
+            self._ramp_limit = 0
+
     def try_acquire(self, key: str = "") -> str | None:
         """Take a slot if one is free, and return its endpoint.
 
         This never overtakes the queue, because a slot that becomes free is passed on at once.
         """
+        if self.is_at_ramp_limit:
+            return None
         endpoint: str | None
         if self._is_pinned(key):
             endpoint = self._balancer.find_pinned(key, self.endpoints)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import time
-from collections.abc import Awaitable, Callable
+from collections.abc import Awaitable, Callable, Sequence
 
 from ingressctl.dataplane.activator.throttler import Throttler
 from ingressctl.extensions.serving.activator.backends import Backends, ProbeOutcome
@@ -88,13 +88,22 @@ class RevisionPods:
         self.throttler.reject_waiting(cause)
 
     def _refresh(self) -> None:
-        self.throttler.configure(*self._backends.assign())
+        endpoints, limit = self._backends.assign()
+        if endpoints and not self.throttler.endpoints and self._is_in_mesh(endpoints):
+            # Each connection costs the sidecar a TLS handshake. While it works through thousands,
+            # the gateways' connections to this pod time out, whichever revision they are for.
+            self.throttler.start_ramp()
+        self.throttler.configure(endpoints, limit)
         self._targets = self._backends.list_probe_targets()
         for address in self._tasks.keys() - self._targets:
             self._stop_probing(address)
         if self._has_requests():
             self.start_probing()
         self._on_change()
+
+    def _is_in_mesh(self, endpoints: Sequence[str]) -> bool:
+        """Without passthrough, a mesh shows in that only the revision's Service can be reached."""
+        return self.state.mesh.is_passthrough or self.state.service.address in endpoints
 
     def _has_requests(self) -> bool:
         return bool(self.throttler.waiting or self.throttler.running or self._warm_load)

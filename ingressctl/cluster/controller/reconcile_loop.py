@@ -25,6 +25,7 @@ from ingressctl.cluster.controller.baseline_store import BaselineStore
 from ingressctl.cluster.controller.gate_comparer import GateComparer
 from ingressctl.cluster.controller.gateway_probe import GatewayProber
 from ingressctl.cluster.controller.guard_reporter import GuardReporter
+from ingressctl.cluster.controller.hop_gate import HopGate
 from ingressctl.cluster.controller.mass_change_guard import GuardOptions, MassChangeGuard
 from ingressctl.cluster.controller.owner_delay import OwnerDelay
 from ingressctl.cluster.controller.reconcile_reporter import ReconcileReporter
@@ -177,6 +178,7 @@ class Controller:
         self._config = cache_filter.get_config_map_ref(settings)
         self._restores = RestoreGate(options.restore_quiet, self.cache.store, sources)
         self.cache.handle_creation = self._restores.handle_creation
+        self._hop_gate = HopGate(self._publisher.is_loading, self.queue)
         self._tasks = tuple(self._create_tasks(client, recorder))
         self._writer = PlanWriter(
             client,
@@ -203,7 +205,7 @@ class Controller:
         self, client: RestClient, recorder: EventRecorder
     ) -> Iterator[BackgroundTask]:
         options = self._options
-        yield from (self._restores, self._guard, self._secrets, self._rollouts)
+        yield from (self._restores, self._hop_gate, self._guard, self._secrets, self._rollouts)
         yield from source_tasks.create(
             client,
             self.cache,
@@ -377,9 +379,11 @@ class Controller:
             if plan.revokes_access and not is_written:
                 self.queue.add_after(ref, CLOSING_RETRY_SECONDS)
 
+    def _create_reader(self) -> Reader:
+        return Reader(self.cache.store, self.cache.settings, providers=self._providers)
+
     async def _adopt_orphans(self, obj: Raw, result: ReconcileResult) -> bool:
-        store = self.cache.store
-        reader = Reader(store, self.cache.settings, providers=self._providers)
+        store, reader = self.cache.store, self._create_reader()
         orphans = adoption.find_orphans(obj, result.blocked, self._kinds, reader)
         if reader.lookups:
             own = Lookup("get", result.ref, True)
@@ -412,6 +416,7 @@ class Controller:
             now=self._now(),
         )
         plan = self._advance_rollout(obj, result, plan)
+        plan = self._hop_gate.hold(plan, result, self._create_reader())
         self.cache.store.release_caches()
         if self._should_defer_status(ref, plan):
             plan = plan.without_status()

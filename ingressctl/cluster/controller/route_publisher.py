@@ -141,6 +141,10 @@ class RoutePublisher:
             self._uids.pop(owner, None)
             self._sink.forget(owner)
 
+    def is_loading(self, owner: Ref) -> bool:
+        """Return whether proxies are served, but have yet to acknowledge the owner's routes."""
+        return self._is_complete and self._sink is not None and self._sink.has_unacked_routes(owner)
+
     def find_unacknowledged(self, result: ReconcileResult) -> frozenset[Ref]:
         """Return a set with the owner if proxies have not acknowledged its latest routes."""
         if result.policy.translates_routes:  # it waits for probes instead, or has no routes

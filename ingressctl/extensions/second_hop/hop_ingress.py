@@ -33,6 +33,8 @@ class Forwarding(Value, frozen=True):
     routes: tuple[model.Route, ...] = ()
     pending: adapters.Pending | None = None
     """Set while the hop cannot answer. A KIngress that was Ready is not probed again."""
+    is_open: bool = False
+    """Whether a stored route still admits anonymous requests, although credentials are required."""
 
 
 def split(
@@ -62,19 +64,22 @@ def split(
     probed = replace(ingress, hash=version)
     rules = tuple(_forward_rule(rule, services.get(rule.visibility)) for rule in ingress.rules)
     needed = {services[rule.visibility] for rule in rules if rule.visibility in services}
-    if needed and access and access.requires_credentials and _is_open(obj, needed, reader):
+    is_open = False
+    if needed and access and access.requires_credentials and _predates_policy(obj, needed, reader):
         # The spec is unchanged, but it must be probed again.
         probed = replace(probed, is_ready=False)
+        is_open = reader.snapshot.is_live and hop_usage.is_bypassed(ingress.owner, hop, reader)
     outage = hop_usage.describe_outage(hop, reader) if needed else ""
     return Forwarding(
         replace(probed, rules=rules),
         probed,
         (_build_inner(probed, hop, reader),),
         pending=adapters.Pending(hop_usage.UNAVAILABLE, outage, is_failed=True) if outage else None,
+        is_open=is_open,
     )
 
 
-def _is_open(obj: Raw, needed: set[Ref], reader: Reader) -> bool:
+def _predates_policy(obj: Raw, needed: set[Ref], reader: Reader) -> bool:
     """Return whether a KIngress's routes, or its status after a restart, predate its policy."""
     if not needed.issubset(hop_usage.list_forwarded(obj, reader)):
         return True

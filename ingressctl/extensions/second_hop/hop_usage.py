@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from datetime import datetime
 
 from ingressctl.api.formats.mappings import list_items
@@ -59,8 +60,12 @@ def is_served(obj: Raw, hop: EnvoyHop) -> bool:
 
 def list_forwarded(obj: Raw, reader: Reader) -> set[Ref]:
     """Return the hop's Services to which the object's stored route objects lead."""
-    objects = stored_routes.list_objects(owner_of(obj), reader)
-    backends = stored_routes.iter_object_backends(objects, reader.providers)
+    return list_hop_backends(stored_routes.list_objects(owner_of(obj), reader), reader)
+
+
+def list_hop_backends(routes: Iterable[Raw], reader: Reader) -> set[Ref]:
+    """Return the hop's Services to which these route objects lead."""
+    backends = stored_routes.iter_object_backends(routes, reader.providers)
     return {backend.service for backend in backends if envoy_hop.is_hop(backend.service, reader)}
 
 

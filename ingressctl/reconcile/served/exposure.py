@@ -80,7 +80,7 @@ def _record(served: Served, ref: Ref, *, fallback: Patch | None) -> Served:
 
 
 def _list_forbidden_hosts(served: Served, obj: Raw, reader: Reader) -> set[str]:
-    hosts = _list_public_hosts(obj, reader)
+    hosts = list_public_hosts(obj, reader)
     if served.outcome.keep.remove_public or served.is_withdrawn:
         return hosts
     if served.is_protected and not _is_forwarded_to_hop(obj, reader):
@@ -102,7 +102,8 @@ def _list_intended_hosts(served: Served, stored: Raw, desired: Raw, reader: Read
     }
 
 
-def _list_public_hosts(obj: Raw, reader: Reader) -> set[str]:
+def list_public_hosts(obj: Raw, reader: Reader) -> set[str]:
+    """Return the hosts at which a route object is public, or "*" if it is but names none."""
     route_format, domain = get_format(obj, reader.providers), reader.settings.cluster_domain
     if not route_format.is_exposed(obj, domain):
         return set()
@@ -130,6 +131,6 @@ def _build_closed_spec(served: Served, obj: Raw, hosts: set[str], reader: Reader
         return spec
     if visibility.has_forwarded_requests:
         return route_format.remove_tags(spec, visibility.private_tags, hosts=None)
-    if public := _list_public_hosts(obj, reader):
+    if public := list_public_hosts(obj, reader):
         return route_format.remove_tags(spec, visibility.private_tags, public)
     return spec

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Container, Mapping
 from typing import Any, Literal
 
 from ingressctl.api.records import replace
@@ -109,6 +109,16 @@ class WritePlan(Value, frozen=True):
     def without_status(self) -> WritePlan:
         """Return the plan without status and Events, for a caller that will requeue soon."""
         return replace(self, status=None, events=())
+
+    def without_routes(self, refs: Container[Ref]) -> WritePlan:
+        """Return the plan without some route updates, and without the deletions that follow."""
+        stages = (tuple(apply for apply in stage if apply.ref not in refs) for stage in self.stages)
+        return replace(
+            self,
+            stages=tuple(filter(None, stages)),
+            fallbacks=tuple(item for item in self.fallbacks if item.delete.ref not in refs),
+            deletes=tuple(delete for delete in self.deletes if delete.first),
+        )
 
     @property
     def is_empty(self) -> bool:

@@ -20,7 +20,7 @@ from ingressctl.core.results.outcome import FREEZE, Outcome, PrunePolicy, Reconc
 from ingressctl.core.results.shared_objects import Finalizers
 from ingressctl.core.snapshot import Reader
 from ingressctl.extensions.kingress import adapter_registry
-from ingressctl.extensions.kingress.adapter import Translation, TranslationError
+from ingressctl.extensions.kingress.adapter import Pending, Translation, TranslationError
 from ingressctl.extensions.second_hop import hop_ingress
 from ingressctl.sources.knative.common import access
 from ingressctl.sources.knative.ingress import (
@@ -128,7 +128,11 @@ class _Reconciler:
         translation = self._adapter.translate(
             parts.outer, reader=self._reads, has_passed=self._gateways.has_passed
         )
-        translation = replace(translation, pending=parts.pending or translation.pending)
+        pending = parts.pending or translation.pending
+        if parts.is_open and pending is None:
+            # A backend that is not a revision passes the probes on the open route too.
+            pending = Pending(is_configured=True)
+        translation = replace(translation, pending=pending)
         outcome = replace(
             self._base,
             objects=translation.objects,

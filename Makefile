@@ -27,7 +27,7 @@ help:
 	@echo "make image  build the image for amd64 and arm64 (needs Docker Buildx)"
 
 .PHONY: help test test-slow e2e e2e-full e2e-node e2e-conformance e2e-traffic e2e-rest e2e-knative e2e-llama soak e2e-shell node-shell mesh-shell check bench bench-long demo docs readme chart lock clean
-.PHONY: venv e2e-build e2e-groups e2e-pairs e2e-history-istio e2e-history-others llama-files check-workflows record-interfaces dist image site
+.PHONY: venv e2e-build e2e-groups e2e-pairs e2e-history e2e-history-istio e2e-history-others llama-files check-workflows record-interfaces dist image site
 
 # Repositories are tested with kustomize, kubectl and Helm. Without micromamba, those on the PATH
 # are used.
@@ -55,7 +55,7 @@ PROGRAMS = build
 # Many tests mostly wait, so several groups run at a time, each in its own network namespace. The
 # longest start first. With more groups than cores, idle clusters starve the steps of the tests.
 JOBS ?= 2
-e2e: GROUPS = e2e-rest e2e-node e2e-traffic e2e-history-istio e2e-history-others
+e2e: GROUPS = e2e-rest e2e-node e2e-traffic e2e-history
 e2e-full: GROUPS = e2e-traffic e2e-history-others e2e-history-istio e2e-rest e2e-node e2e-conformance
 # `make test` has a sample of these folders' seeds and variants, and the release check has the rest.
 SAMPLED_TESTS = tests/simulator tests/properties
@@ -92,6 +92,10 @@ KNATIVE_TESTS = $(addprefix e2e/tests/,conformance knative serving)
 
 e2e-node:
 	$(E2E) $(NODE_TESTS)
+
+# These tests send requests at a fixed rate, so two at once leave their steps little of two cores.
+e2e-history:
+	$(E2E) $(HISTORY_TESTS) --deselect $(PAIR_TEST)
 
 e2e-history-istio:
 	$(E2E) $(HISTORY_TESTS) --deselect $(PAIR_TEST) -k 'istio or kubeflow'

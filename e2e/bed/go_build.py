@@ -29,6 +29,10 @@ _FLAGS = ("-buildvcs=false", "-gcflags=all=-dwarf=false")
 _COMPILER_GOGC = "400"
 """The compiler is faster with less garbage collection, and without debug information."""
 
+_IS_QUICK = os.environ.get("INGRESSCTL_E2E_BUILD") == "quick"
+_QUICK_FLAGS = ("-gcflags=all=-dwarf=false -l", "-gcflags=std=-dwarf=false") if _IS_QUICK else ()
+"""Without inlining, the programs compile sooner but run slower, so benchmarks must not use them."""
+
 
 def find_go() -> str:
     """Return the path of the go command. Raises UnavailableError."""
@@ -72,7 +76,7 @@ def _compute_cache_key(program: Program) -> str:
     for part in (
         (folder / "go.mod").read_bytes(),
         (folder / "go.sum").read_bytes(),
-        program.ldflags.encode(),
+        " ".join((program.ldflags, *_QUICK_FLAGS)).encode(),
         f"{sys.platform} {platform.machine()}".encode(),
     ):
         digest.update(hashlib.sha256(part).digest())
@@ -85,7 +89,7 @@ def _build(program: Program, path: Path) -> None:
     with tempfile.TemporaryDirectory(prefix="building-", dir=get_cache_dir()) as folder:
         output = Path(folder) / program.name
         verb = ("test", "-c", "-vet=off", "-tags=e2e") if program.is_test else ("build",)
-        command = (find_go(), *verb, *_FLAGS, "-ldflags", program.ldflags)
+        command = (find_go(), *verb, *_FLAGS, *_QUICK_FLAGS, "-ldflags", program.ldflags)
         _run((*command, "-o", str(output), program.package), program)
         output.replace(path)
 

@@ -58,7 +58,7 @@ JOBS ?= 2
 e2e: GROUPS = e2e-rest e2e-node e2e-traffic e2e-history
 e2e-full: GROUPS = e2e-traffic e2e-history-others e2e-history-istio e2e-rest e2e-node e2e-conformance
 # `make test` has a sample of these folders' seeds and variants, and the release check has the rest.
-SAMPLED_TESTS = tests/simulator tests/properties
+SAMPLED_TESTS = $(addprefix tests/,simulator properties advice docs fuzz oversized unit/providers/contract)
 e2e: SKIPPED = $(SAMPLED_TESTS)
 e2e: STAGES = e2e-groups
 e2e-full: STAGES = e2e-groups e2e-pairs

@@ -23,9 +23,10 @@ from ingressctl.core import waits
 from ingressctl.core.control_annotations import is_paused
 from ingressctl.finding_codes import codes
 from ingressctl.reconcile.pipeline import ReconcileResult
-from ingressctl.reconcile.writes import rollout_steps, rollout_writes
+from ingressctl.reconcile.writes import rollout_gates, rollout_steps, rollout_writes
 from ingressctl.reconcile.writes.planner import WritePlan
-from ingressctl.reconcile.writes.rollout_steps import Decision, GateCheck, GateResult
+from ingressctl.reconcile.writes.rollout_gates import GateCheck, GateResult
+from ingressctl.reconcile.writes.rollout_steps import Decision
 
 QUERY_TIMEOUT_SECONDS = 10.0
 MAX_CONCURRENT_QUERIES, MAX_QUERIES_PER_NAMESPACE = 32, 8
@@ -184,7 +185,7 @@ class RolloutDriver(PerOwnerTask[_PendingCheck | _PendingComparison | _PendingWa
         # This comes first, so that the gates count every request that had ended by then.
         is_idle = await self._is_idle(namespace, state)
         queries = (
-            self._check_gate(namespace, gate, rollout_steps.build_query(gate, state, now))
+            self._check_gate(namespace, gate, rollout_gates.build_query(gate, state, now))
             for gate in state.plan.gates
         )
         return GateCheck(now, tuple(await asyncio.gather(*queries)), is_idle)
@@ -205,7 +206,7 @@ class RolloutDriver(PerOwnerTask[_PendingCheck | _PendingComparison | _PendingWa
             samples = await self._query(namespace, expression)
         except prometheus.PrometheusError as error:
             return GateResult("inconclusive", f"gate {gate.title}: {error}"[:MAX_ERROR_LENGTH])
-        return rollout_steps.evaluate_gate(gate, [sample.value for sample in samples])
+        return rollout_gates.evaluate_gate(gate, [sample.value for sample in samples])
 
     async def _query(self, namespace: str, expression: str) -> list[prometheus.Sample]:
         if not self._url:

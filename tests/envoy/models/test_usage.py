@@ -16,7 +16,7 @@ from ingressctl.api.kserve import rollouts
 from ingressctl.api.kserve.rollout_plans import Gate
 from ingressctl.cluster.client import prometheus
 from ingressctl.proxy.local import https
-from ingressctl.reconcile.writes.rollout_steps import evaluate_gate
+from ingressctl.reconcile.writes.rollout_gates import evaluate_gate
 from tests.envoy import backends
 from tests.envoy.local_proxy import TIMEOUT_SECONDS
 from tests.envoy.models.host import CHAT, serve

@@ -10,7 +10,7 @@ from aiohttp import test_utils, web
 from ingressctl.api.formats import promql
 from ingressctl.api.kserve.rollout_plans import Gate
 from ingressctl.cluster.client.prometheus import Credentials, PrometheusError, query
-from ingressctl.reconcile.writes.rollout_steps import evaluate_gate
+from ingressctl.reconcile.writes.rollout_gates import evaluate_gate
 from tests import tls
 from tests.prometheus import running_prometheus
 

@@ -9,14 +9,13 @@ from ingressctl.api.formats import request_metrics
 from ingressctl.api.kserve import rollout_plans, rollouts
 from ingressctl.api.kserve.rollout_waits import Reason, Wait
 from ingressctl.api.records import replace
-from ingressctl.reconcile.writes.rollout_steps import (
+from ingressctl.reconcile.writes.rollout_gates import (
     GateCheck,
     GateResult,
-    apply_comparison,
     build_query,
-    decide,
     evaluate_gate,
 )
+from ingressctl.reconcile.writes.rollout_steps import apply_comparison, decide
 
 START = datetime(2030, 1, 1, tzinfo=UTC)
 STEPS = "steps: [{weight: 10, pause: 100s}, {weight: 100}]\n"

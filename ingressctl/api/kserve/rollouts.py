@@ -11,6 +11,7 @@ import msgspec
 from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.formats.request_metrics import Series
 from ingressctl.api.kserve import rollout_plans
+from ingressctl.api.kserve.gate_tallies import Tally
 from ingressctl.api.kserve.rollout_plans import Compare, Plan, PlanError
 from ingressctl.api.kserve.rollout_waits import STABLE_DOWN, Wait
 from ingressctl.api.records import replace
@@ -107,6 +108,8 @@ class Progress(msgspec.Struct, frozen=True, omit_defaults=True, rename="camel"):
     """The number of this step's checks in which a gate failed, and of its crashes."""
     inconclusive: int = 0
     """The number of checks after the pause in which a gate had no usable result."""
+    tallies: Mapping[str, Tally] = {}
+    """The evidence of each gate that has recently been over its limit in this step."""
     comparison: Comparison | None = None
     """The comparison of this model, if the plan has asked for one."""
     model: str = ""

@@ -76,6 +76,7 @@ def _omit_counters(progress: Progress) -> Progress:
         checked_at=None,
         failures=0,
         inconclusive=0,
+        tallies={},
         served=None,
         wait="",
         is_stable_down=False,

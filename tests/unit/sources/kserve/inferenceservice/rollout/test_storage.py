@@ -2,6 +2,7 @@
 
 import pytest
 
+from ingressctl.api.kserve.gate_tallies import Tally
 from ingressctl.api.kserve.model_records import ModelRecord
 from ingressctl.api.kserve.rollouts import Comparison
 from ingressctl.api.records import replace
@@ -24,6 +25,7 @@ TRANSIENT = {
     "checked_at": NOW,
     "failures": 1,
     "inconclusive": 1,
+    "tallies": {"0:error-rate": Tally(1, NOW)},
     "served": 5,
     "wait": "Crashed",
     "is_stable_down": True,

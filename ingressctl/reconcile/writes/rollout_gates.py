@@ -9,7 +9,8 @@ from typing import Literal, NamedTuple
 
 from ingressctl.api.formats import promql, request_metrics
 from ingressctl.api.kserve.rollout_plans import DEFAULT_PERCENTILE, DEFAULT_WINDOW, Gate
-from ingressctl.api.kserve.rollouts import RolloutState
+from ingressctl.api.kserve.rollouts import Progress, RolloutState
+from ingressctl.api.records import replace
 from ingressctl.api.traffic import FULL_PERCENT
 
 SCRAPE_DELAY = timedelta(minutes=1)
@@ -32,6 +33,14 @@ class GateCheck(NamedTuple):
     results: tuple[GateResult, ...]
     is_idle: bool = False
     """Whether the gateway reports that no request to the canary is in progress."""
+
+
+class CountedCheck(NamedTuple):
+    """The progress with a check's counts, and what kept the check from passing, or ""."""
+
+    progress: Progress
+    problem: str = ""
+    is_rejected: bool = False
 
 
 def build_query(gate: Gate, state: RolloutState, now: datetime) -> str:
@@ -77,3 +86,19 @@ def evaluate_gate(gate: Gate, values: Sequence[float]) -> GateResult:
         return GateResult("inconclusive", f"{subject}: no requests to the canary were found{hint}")
     returned = "NaN or infinity" if values else "no data"
     return GateResult("inconclusive", f"{subject}: the query returned {returned}")
+
+
+def count_check(state: RolloutState, check: GateCheck, *, is_final: bool) -> CountedCheck:
+    """Count a check toward the plan's limits. Missing data counts only if `is_final`."""
+    plan, progress = state.plan, state.progress
+    problems = [result for result in check.results if result.verdict != "passed"]
+    message = "; ".join(result.message for result in problems)
+    if any(result.verdict == "failed" for result in problems):
+        progress = replace(progress, failures=progress.failures + 1)
+        message += f" (failed check {progress.failures} of {plan.failure_limit})"
+        return CountedCheck(progress, message, progress.failures >= plan.failure_limit)
+    if problems and is_final:
+        progress = replace(progress, inconclusive=progress.inconclusive + 1)
+        message += f" (inconclusive check {progress.inconclusive} of {plan.inconclusive_limit})"
+        return CountedCheck(progress, message, progress.inconclusive >= plan.inconclusive_limit)
+    return CountedCheck(progress, message)

@@ -24,6 +24,7 @@ from ingressctl.api.kserve.rollout_waits import STABLE_DOWN, Wait
 from ingressctl.api.kserve.rollouts import Comparison, Progress, RolloutState
 from ingressctl.api.records import replace
 from ingressctl.api.traffic import FULL_PERCENT
+from ingressctl.reconcile.writes import rollout_gates
 from ingressctl.reconcile.writes.rollout_gates import SCRAPE_DELAY, GateCheck, had_traffic
 
 
@@ -174,20 +175,13 @@ def _resume(progress: Progress, now: datetime) -> Progress:
 def _apply_check(state: RolloutState, check: GateCheck, end: datetime) -> Progress:
     """Count a check. Missing data is expected early in a step, so it counts only after `end`."""
     is_final = check.time >= end
-    plan, progress = state.plan, replace(state.progress, checked_at=check.time)
-    problems = [result for result in check.results if result.verdict != "passed"]
-    if not problems:
-        return _finish_step(replace(state, progress=progress), check) if is_final else progress
-    message = "; ".join(result.message for result in problems)
-    if any(result.verdict == "failed" for result in problems):
-        progress = replace(progress, failures=progress.failures + 1)
-        message += f" (failed check {progress.failures} of {plan.failure_limit})"
-    elif is_final:
-        progress = replace(progress, inconclusive=progress.inconclusive + 1)
-        message += f" (inconclusive check {progress.inconclusive} of {plan.inconclusive_limit})"
-    if progress.failures >= plan.failure_limit or progress.inconclusive >= plan.inconclusive_limit:
-        return _roll_back(progress, message)
-    return replace(progress, message=message)
+    counted = rollout_gates.count_check(state, check, is_final=is_final)
+    progress = replace(counted.progress, checked_at=check.time)
+    if counted.is_rejected:
+        return _roll_back(progress, counted.problem)
+    if counted.problem:
+        return replace(progress, message=counted.problem)
+    return _finish_step(replace(state, progress=progress), check) if is_final else progress
 
 
 def _finish_step(state: RolloutState, check: GateCheck) -> Progress:

@@ -33,7 +33,7 @@ def simulate(text, verdict=lambda _: "passed", unready=(), timeout=0, idle=(), w
         state = replace(state, request_timeout=timeout)
         decision = decide(state, None, now)
         if decision.needs_check:
-            results = (GateResult("passed"), GateResult(verdict(second)))
+            results = (GateResult("passed"), GateResult(verdict(second), "reason"))
             decision = decide(state, GateCheck(now, results, second in idle), now)
         assert decision.due is None or decision.due > now
         progress = rollouts.read_progress({"status": rollouts.with_progress({}, decision.progress)})

@@ -24,7 +24,7 @@ from e2e.bed.bed import Bed
 from e2e.controllers import Controller
 from e2e.scale import cluster, processes
 from ingressctl.api.knative import keys
-from ingressctl.api.kserve import rollout_holds, rollouts, route_pins
+from ingressctl.api.kserve import rollout_pins, rollouts, route_pins
 from ingressctl.api.refs import Raw, ref_of
 from ingressctl.cluster.client.rest import MERGE_PATCH, RestClient
 
@@ -186,7 +186,7 @@ async def _measure_rollbacks(client: RestClient) -> dict[str, float]:
         progress, began = rollouts.read_progress(service), time.perf_counter()
         assert progress
         if key == "abort_max_ms":
-            aborted = rollout_holds.abort(progress, "aborted")
+            aborted = rollout_pins.abort(progress, "aborted")
             await _set_status(client, service, rollouts.with_progress({}, aborted))
         else:
             failed = {"conditions": [{"type": "Ready", "status": "False"}]}

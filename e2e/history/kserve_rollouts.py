@@ -16,7 +16,7 @@ from e2e.load.loop import BackgroundLoop
 from e2e.load.traffic import ANY_HOST, BODY, PATH, Traffic
 from e2e.mesh import scenarios
 from e2e.terminal import Terminal
-from ingressctl.api.kserve import rollout_holds, rollouts
+from ingressctl.api.kserve import rollout_pins, rollouts
 
 RATE = 15
 SAMPLE = 45
@@ -55,7 +55,7 @@ class Team:
         self._kubectl(f"create configmap requests --from-literal=rows.jsonl={shlex.quote(rows)}")
         self.commit(self.serving)
         self._kubectl("wait isvc/iris --for=condition=Ready --timeout=5m")
-        self._wait("the pin", lambda obj: bool(rollout_holds.get_pinned(obj, "predictor")))
+        self._wait("the pin", lambda obj: bool(rollout_pins.get_pinned(obj, "predictor")))
         # KServe reports Ready before the gateway has loaded its route, with or without a plan.
         host = self.traffic.host
         poll.until("the route", lambda: scenarios.fetch(host, PATH, BODY)[0] == 200, seconds=60)
@@ -123,7 +123,7 @@ class Team:
 
     def _wait_for(self, stage: rollouts.Stage, share: int) -> None:
         def is_reported(obj: dict[str, Any]) -> bool:
-            progress = rollout_holds.read_current_progress(obj, "predictor")
+            progress = rollout_pins.read_current_progress(obj, "predictor")
             return progress is not None and (progress.stage, progress.share) == (stage, share)
 
         self._wait(f"{stage} at {share}%", is_reported)

@@ -18,7 +18,7 @@ from e2e.knative import client
 from e2e.knative.client import NAMESPACE
 from ingressctl.api.formats.mappings import get_mapping, get_text
 from ingressctl.api.knative import keys
-from ingressctl.api.kserve import rollout_holds, rollouts, route_labels
+from ingressctl.api.kserve import rollout_legacy, rollout_pins, rollouts, route_labels
 from ingressctl.sources.kserve.inferenceservice.workloads import knative_traffic
 
 PLAN = "steps: [{weight: 50, pause: 1h}, {weight: 100}]"
@@ -59,8 +59,8 @@ class PlannedService:
     def reconcile(self) -> None:
         """Write the Knative Service as KServe does, and copy its latest revisions to the status."""
         obj = self.read()
-        spec, percent = obj["spec"]["predictor"], rollout_holds.get_percent(obj, "predictor")
-        stable = get_text(obj, "status", "components", "predictor", rollout_holds.STABLE_FIELD)
+        spec, percent = obj["spec"]["predictor"], rollout_legacy.get_percent(obj, "predictor")
+        stable = get_text(obj, "status", "components", "predictor", rollout_pins.STABLE_FIELD)
         labels = {route_labels.SERVICE_LABEL: self.name, "component": "predictor"}
         annotations = {**client.ONE_POD, **get_mapping(spec, "annotations")}
         template = {
@@ -96,7 +96,7 @@ class PlannedService:
         """Wait until the controller reports this of the current spec's revision."""
 
         def is_reported() -> bool:
-            progress = rollout_holds.read_current_progress(self.read(), "predictor")
+            progress = rollout_pins.read_current_progress(self.read(), "predictor")
             if progress is None or not progress.model:
                 return False
             return (progress.stage, progress.share) == (stage, share)

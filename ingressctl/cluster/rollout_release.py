@@ -16,13 +16,14 @@ from ingressctl.api.formats.selectors import Selector
 from ingressctl.api.kserve import (
     inferenceservices,
     pin_handover,
-    rollout_holds,
+    rollout_legacy,
+    rollout_pins,
     rollouts,
     route_labels,
     route_pins,
 )
 from ingressctl.api.kserve.pin_handover import Pinned
-from ingressctl.api.kserve.rollout_holds import PERCENT_FIELD
+from ingressctl.api.kserve.rollout_legacy import PERCENT_FIELD
 from ingressctl.api.records import Record
 from ingressctl.api.refs import Kind, Raw, Ref, is_terminating, labels_of, ref_of
 from ingressctl.api.traffic import FULL_PERCENT
@@ -73,7 +74,7 @@ async def release_all(
     for obj in await _list(client, inferenceservices.KIND, namespaces):
         names = pins.get(ref_of(obj), set())
         owners = [item for item in configurations if item.runs_rollouts and item.covers(obj)]
-        is_stranded = not owners and rollout_holds.find_held_component(obj)
+        is_stranded = not owners and rollout_legacy.find_held_component(obj)
         if selector.selects(labels_of(obj)) and (names or is_stranded):
             releases.append(releaser.release(obj, names, owners))
     return await asyncio.gather(*releases)
@@ -124,14 +125,14 @@ class _Releaser:
 
     async def _end_hold(self, obj: Raw) -> Collection[str]:
         """Remove the field of 0.8.0 or set it to 0, and return the components that stay held."""
-        ref, component = ref_of(obj), rollout_holds.find_held_component(obj)
-        name = rollout_holds.get_stable(obj, component)
+        ref, component = ref_of(obj), rollout_legacy.find_held_component(obj)
+        name = rollout_pins.get_stable(obj, component)
         async with self._slots:
             stable = await self._get(Ref(*KNATIVE_REVISION, ref.namespace, name)) if name else {}
             stored = await self._edit(
-                ref, lambda now: rollout_holds.release(now, component, stable)
+                ref, lambda now: pin_handover.release_hold(now, component, stable)
             )
-        return [component] if rollout_holds.is_held(stored, component) else []
+        return [component] if rollout_legacy.is_held(stored, component) else []
 
     async def _unpin(self, ref: Ref, pins: Collection[str], is_steered: bool) -> Collection[str]:
         """Remove a service's pins, and return the components whose hold the user must remove."""
@@ -143,10 +144,10 @@ class _Releaser:
             await self._hold(ref, used, held)
         await self._wait(ref, [ref_of(item.service).name for item in used], held, is_steered)
         async with self._slots:
-            await self._edit(ref, partial(pin_handover.downgrade_progress, held=held), "/status")
+            await self._edit(ref, partial(rollout_legacy.downgrade_progress, held=held), "/status")
             for item in components:  # Knative would copy the annotation back to the Route
-                await self._merge(item.service, rollout_holds.build_copy(None, None))
-                await self._merge(item.route, rollout_holds.build_copy(None, None))
+                await self._merge(item.service, rollout_pins.build_copy(None, None))
+                await self._merge(item.route, rollout_pins.build_copy(None, None))
         plan = rollouts.read_plan(obj)
         return held - {plan.component} if plan and is_steered else held
 

@@ -6,7 +6,7 @@ import shlex
 
 import pytest
 
-from ingressctl.api.kserve import rollout_holds, rollouts, route_labels, route_pins
+from ingressctl.api.kserve import rollout_legacy, rollout_pins, rollouts, route_labels, route_pins
 from ingressctl.api.kserve.rollouts import Observed, Pin, Progress
 from ingressctl.cluster import rollout_release
 from ingressctl.sources.kserve.inferenceservice.workloads import knative_traffic
@@ -49,7 +49,7 @@ class Cluster:
             self._store_component(name, f"m-{name}-{number}", share)
         observed = Observed(
             revision=f"m-predictor-{latest['predictor']}",
-            edit=rollout_holds.identify_edit(self.service),
+            edit=rollout_pins.identify_edit(self.service),
             pins={name: Pin(f"m-{name}-2") for name in latest},
         )
         self.set_progress(Progress("predictor", phase, 1, 2, WEIGHTS[phase], kserve=observed))
@@ -71,7 +71,7 @@ class Cluster:
             {**header, "kind": "Service", "spec": spec, "status": status},
             {**header, "kind": "Route", "spec": split, "status": split},
         )
-        stale = {"latestCreatedRevision": latest, rollout_holds.STABLE_FIELD: f"{name}-1"}
+        stale = {"latestCreatedRevision": latest, rollout_pins.STABLE_FIELD: f"{name}-1"}
         self.set_status("InferenceService", "m", {"components": {component: stale}})
 
     @property
@@ -86,7 +86,7 @@ class Cluster:
 
     def run_kserve(self):
         for name, percent in self.get_percents().items():
-            stable = self.service["status"]["components"][name][rollout_holds.STABLE_FIELD]
+            stable = self.service["status"]["components"][name][rollout_pins.STABLE_FIELD]
             traffic = knative_traffic.build_targets(percent, stable, {})
             self.server.patch(KSERVICE, f"m-{name}", {"spec": {"traffic": traffic}})
 
@@ -95,7 +95,7 @@ class Cluster:
             self.set_status(ROUTE, f"m-{name}", self.server.get(ROUTE, f"m-{name}")["spec"])
 
     def get_percents(self):
-        return {name: rollout_holds.get_percent(self.service, name) for name in self.components}
+        return {name: rollout_legacy.get_percent(self.service, name) for name in self.components}
 
     def is_pinned(self):
         """Return whether the pins and their webhook exist, of which none may go alone."""
@@ -151,10 +151,10 @@ async def test_a_hold_replaces_the_pin_of_an_unaccepted_model(
         assert list(cluster.get_percents().values()) == percents
         assert ("stay at 0%" in result.err) == (0 in percents)
     for name in cluster.components:
-        assert rollout_holds.get_stable(cluster.service, name) == f"m-{name}-2"
+        assert rollout_pins.get_stable(cluster.service, name) == f"m-{name}-2"
     observed = rollouts.read_progress(cluster.service).kserve
     assert (observed.edit, observed.pins) == ("", {})
-    assert rollout_holds.has_own_percent(cluster.service, "predictor") == (0 in percents)
+    assert rollout_legacy.has_own_percent(cluster.service, "predictor") == (0 in percents)
 
 
 async def test_an_edit_that_no_controller_has_seen_is_held(cluster):
@@ -178,7 +178,7 @@ async def test_the_pin_stays_until_both_controllers_follow(cluster, monkeypatch,
     assert f"{stopped} has not" in " ".join(result.err.split())
     targets = route_pins.list_targets(cluster.server.get(ROUTE, "m-predictor"))
     assert targets == route_pins.build_targets("m-predictor-2", 100)
-    assert rollout_holds.has_own_percent(cluster.service, "predictor")
+    assert rollout_legacy.has_own_percent(cluster.service, "predictor")
 
     start()
     assert ((await cluster.release()).code, cluster.is_pinned()) == (0, False)

@@ -3,7 +3,13 @@
 import pytest
 
 from ingressctl.api.formats import selectors
-from ingressctl.api.kserve import inferenceservices, rollout_holds, rollouts, route_pins
+from ingressctl.api.kserve import (
+    inferenceservices,
+    rollout_legacy,
+    rollout_pins,
+    rollouts,
+    route_pins,
+)
 from ingressctl.api.kserve.rollouts import Observed, Pin
 from ingressctl.api.records import replace
 from ingressctl.core.settings import Settings
@@ -38,9 +44,9 @@ def admit(obj, old, settings=SETTINGS):
 
 def build_pinned(phase):
     """Return the service that `build_stored` has in the form of 0.8.0."""
-    obj = rollout_holds.with_hold(build_stored(phase), "predictor", None, "")
+    obj = rollout_legacy.with_hold(build_stored(phase), "predictor", None, "")
     pins = {"predictor": Pin(SECOND if phase == "Succeeded" else FIRST)}
-    observed = Observed(revision=SECOND, edit=rollout_holds.identify_edit(obj), pins=pins)
+    observed = Observed(revision=SECOND, edit=rollout_pins.identify_edit(obj), pins=pins)
     progress = replace(rollouts.read_progress(obj), kserve=observed)
     return {**obj, "status": rollouts.with_progress(obj["status"], progress)}
 
@@ -89,7 +95,7 @@ def test_the_stamp_goes_with_the_next_model():
 @pytest.mark.parametrize("given", [0, 100])
 def test_a_manual_percentage_draws_a_warning(given):
     old = build_pinned("Progressing")
-    obj = rollout_holds.with_hold(old, "predictor", given, "")
+    obj = rollout_legacy.with_hold(old, "predictor", given, "")
     assert admit(obj, old) == ((given, ""), {"IC7216"})
 
 

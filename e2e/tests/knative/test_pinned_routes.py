@@ -20,7 +20,7 @@ from e2e.knative.client import NAMESPACE
 from e2e.knative.planned_service import PlannedService
 from e2e.pods.images import table
 from e2e.terminal import Terminal
-from ingressctl.api.kserve import rollout_holds, route_pins
+from ingressctl.api.kserve import rollout_legacy, rollout_pins, route_pins
 from tests.apiserver import builders
 
 pytestmark = pytest.mark.full
@@ -62,7 +62,7 @@ def service(bed, shell):
     name = f"iris-{next(NUMBERS)}"
     service = PlannedService(bed, manifests.LOAD_BALANCER, name)
     service.commit("one")
-    client.wait_until("the pin", lambda: rollout_holds.get_pinned(service.read(), "predictor"))
+    client.wait_until("the pin", lambda: rollout_pins.get_pinned(service.read(), "predictor"))
     service.set_status(latestRolledoutRevision=f"{service.predictor}-00001")
     start_canary(service, "two", stable="one")
     yield service
@@ -182,6 +182,6 @@ def test_the_release_without_pins_takes_over_a_rollout(bed, shell, service, rele
     output = run_beside_kserve(shell, service, "ingressctl release-rollouts")
     assert f"released InferenceService {NAMESPACE}/{service.name}" in output
     check_released(bed, service)
-    client.wait_until("the step", lambda: rollout_holds.get_percent(service.read(), "predictor"))
+    client.wait_until("the step", lambda: rollout_legacy.get_percent(service.read(), "predictor"))
     service.reconcile()
     service.wait_for_versions("two", "three", never="one")

@@ -83,6 +83,11 @@ class Observed(msgspec.Struct, frozen=True, omit_defaults=True, rename="camel"):
     keeps_prev: bool = False
     """Whether the tag `prev` had a host before the Route was pinned."""
 
+    @property
+    def is_legacy(self) -> bool:
+        """Whether no pin has been seen yet, as in the state that 0.8.0 stored."""
+        return not self.edit
+
 
 class Progress(msgspec.Struct, frozen=True, omit_defaults=True, rename="camel"):
     """The state of a rollout. `step` starts at 1. In Knative mode, `canary` is a component."""
@@ -177,6 +182,11 @@ class Progress(msgspec.Struct, frozen=True, omit_defaults=True, rename="camel"):
         return "; ".join(filter(None, parts))
 
     @property
+    def is_legacy(self) -> bool:
+        """Whether it belongs to a hold of 0.8.0 (`rollout_legacy`), instead of to a pin."""
+        return self.kserve is not None and self.kserve.is_legacy
+
+    @property
     def is_next_stable(self) -> bool:
         """Whether KServe's latest revision has nothing left to prove, and is to be promoted."""
         return bool(self.kserve and self.next_stable and self.next_stable == self.kserve.revision)
@@ -266,10 +276,17 @@ class RolloutState(msgspec.Struct, frozen=True):
     """Whether the service's own routes have the share, instead of Knative's."""
     spec_hash: str = ""
     """Identifies the canary's whole spec, with its resources and its scheduling."""
+    is_blocked: bool = False
+    """Whether `wait` also keeps a held canary from its first step."""
+
+    @property
+    def may_start(self) -> bool:
+        """Whether a held canary can take its first step."""
+        return self.is_updated and not self.is_blocked
 
     def block(self, wait: Wait) -> RolloutState:
         """Return the state with a wait that also keeps a held canary from its first step."""
-        return replace(self, wait=wait, is_updated=False)
+        return replace(self, wait=wait, is_blocked=True)
 
 
 def split_model(model: str) -> tuple[str, str]:
@@ -311,6 +328,11 @@ def move_to_step(plan: Plan, step: int, progress: Progress) -> Progress:
         crashes=progress.crashes,
         pod_crashes=progress.pod_crashes,
     )
+
+
+def hold(progress: Progress) -> Progress:
+    """Keep a canary at 0%. A rollout in progress returns to its first step afterwards."""
+    return replace(progress, weight=0, held=progress.phase == "Progressing")
 
 
 def reset_clocks(progress: Progress) -> Progress:

@@ -8,7 +8,8 @@ from ingressctl import __version__
 from ingressctl.api.formats import field_paths
 from ingressctl.api.kserve import (
     inferenceservices,
-    rollout_holds,
+    rollout_legacy,
+    rollout_pins,
     rollouts,
     route_labels,
     route_pins,
@@ -104,8 +105,8 @@ class ResourceWebhooks:
     def _warn_of_held_services(self) -> tuple[str, ...]:
         services = self._read_cache().list(inferenceservices.KIND)
         count = sum(
-            any(rollout_holds.get_pinned(obj, name) for name in inferenceservices.COMPONENTS)
-            or bool(rollout_holds.find_held_component(obj))
+            any(rollout_pins.get_pinned(obj, name) for name in inferenceservices.COMPONENTS)
+            or bool(rollout_legacy.find_held_component(obj))
             for obj in services
         )
         warning = (

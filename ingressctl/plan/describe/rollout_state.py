@@ -6,7 +6,7 @@ from collections.abc import Iterator, Sequence
 
 from ingressctl.api.formats.mappings import get_mapping, get_text, list_items
 from ingressctl.api.kinds import KNATIVE_SERVICE
-from ingressctl.api.kserve import rollout_holds, rollouts, route_pins
+from ingressctl.api.kserve import rollout_legacy, rollout_pins, rollouts, route_pins
 from ingressctl.api.kserve.rollouts import Progress
 from ingressctl.api.refs import Raw, annotations_of
 from ingressctl.core import control_annotations
@@ -35,7 +35,7 @@ def get_progress(obj: Raw, result: ReconcileResult | None, reader: Reader) -> Pr
         service = served.read_service(obj, stored.canary, reader)
         latest = get_text(service, "status", "latestCreatedRevisionName")
         has_same_revision = stored.kserve.revision in ("", latest) or not latest
-        if not (has_same_revision and rollout_holds.read_current_progress(obj, stored.canary)):
+        if not (has_same_revision and rollout_pins.read_current_progress(obj, stored.canary)):
             share = 0 if stored.is_accepted else stored.share
             return Progress(
                 stored.canary, "Progressing", 1, stored.steps, share, _UNSEEN, held=not share
@@ -99,7 +99,7 @@ def _list_late_followers(obj: Raw) -> Iterator[str]:
     """One with a `canaryTrafficPercent` of its own is not meant to become the stable one."""
     progress = rollouts.read_progress(obj)
     for name, pin in progress.kserve.pins.items() if progress and progress.kserve else ():
-        if pin.is_waiting and not rollout_holds.is_held(obj, name):
+        if pin.is_waiting and not rollout_legacy.is_held(obj, name):
             yield name
 
 

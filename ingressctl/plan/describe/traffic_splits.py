@@ -13,7 +13,7 @@ from typing import Any
 from ingressctl.api.formats.mappings import get_text
 from ingressctl.api.kinds import KNATIVE_SERVICE
 from ingressctl.api.knative import ingresses
-from ingressctl.api.kserve import rollout_holds, route_pins
+from ingressctl.api.kserve import rollout_pins, route_pins
 from ingressctl.api.kserve.configmaps import LEGACY_MODES
 from ingressctl.api.kserve.inferenceservices import KIND as INFERENCE_SERVICE
 from ingressctl.api.kserve.inferenceservices import PREVIOUS_TAG, FieldTypeError, InferenceService
@@ -293,7 +293,7 @@ def _list_status_shares(service: InferenceService, progress: Progress | None) ->
         canary = progress.weight
     for entry in component.get("traffic") or ():
         is_newest = entry.get("revisionName") == component.get("latestCreatedRevision")
-        is_pinned = bool(rollout_holds.get_pinned(service.raw, "predictor"))
+        is_pinned = bool(rollout_pins.get_pinned(service.raw, "predictor"))
         latest = is_newest if is_pinned else bool(entry.get("latestRevision"))
         desired = None if canary is None else canary if latest else FULL_PERCENT - canary
         yield _build_share(entry, desired, entry.get("percent") or 0, ready_state.UNREPORTED)

@@ -224,8 +224,7 @@ def _evaluate_rollout(description: Description, settings: Settings) -> WaitStatu
 
 def _counts_crashes(progress: rollouts.Progress) -> bool:
     """0.8.0 counted none. Nor does a plan count those of an accepted model or of a follower."""
-    is_legacy = progress.kserve is not None and not progress.kserve.edit
-    return not (is_legacy or progress.is_accepted or progress.wait == Reason.COMPONENT)
+    return not (progress.is_legacy or progress.is_accepted or progress.wait == Reason.COMPONENT)
 
 
 def _evaluate_traffic(

@@ -44,7 +44,7 @@ def decide(state: RolloutState, check: GateCheck | None, now: datetime) -> Decis
         return Decision(progress)
     if progress.needs_comparison:
         return _wait_for_comparison(state, now)
-    if progress.held and state.is_updated:
+    if progress.held and state.may_start:
         return Decision(rollouts.move_to_step(plan, 1, progress))
     if state.wait:
         return _wait(state, state.wait, now)

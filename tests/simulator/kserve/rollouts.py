@@ -4,7 +4,7 @@ from contextlib import contextmanager
 from dataclasses import replace
 from random import Random
 
-from ingressctl.api.kserve import inferenceservices, rollout_holds
+from ingressctl.api.kserve import inferenceservices, rollout_legacy, rollout_pins
 from ingressctl.api.kserve.rollouts import with_progress
 from ingressctl.api.refs import Ref, ref_of
 from ingressctl.cluster.client.api_errors import ApiStatusError
@@ -86,7 +86,7 @@ class KServeTeam(Team):
 
     @property
     def percent_field(self):
-        return rollout_holds.get_percent(self.stored, "predictor")
+        return rollout_legacy.get_percent(self.stored, "predictor")
 
     @property
     def revisions(self):
@@ -99,10 +99,10 @@ class KServeTeam(Team):
         return warnings
 
     def abort(self):
-        self.store_progress(rollout_holds.abort(self.progress, "aborted"))
+        self.store_progress(rollout_pins.abort(self.progress, "aborted"))
 
     def promote(self):
-        self.store_progress(rollout_holds.promote(self.progress))
+        self.store_progress(rollout_pins.promote(self.progress))
 
     def store_progress(self, progress):
         status = with_progress(self.stored["status"], progress)
@@ -177,7 +177,7 @@ class KServeTeam(Team):
         return self._has_caught_up() and self.progress.kserve.revision
 
     def _has_caught_up(self):
-        progress = rollout_holds.read_current_progress(self.stored, "predictor")
+        progress = rollout_pins.read_current_progress(self.stored, "predictor")
         return progress and self.cluster.kserve.is_idle
 
 

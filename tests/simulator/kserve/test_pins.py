@@ -3,7 +3,7 @@
 import pytest
 
 from ingressctl.api.formats.merge_patch import apply_merge_patch
-from ingressctl.api.kserve import rollout_holds, route_pins
+from ingressctl.api.kserve import rollout_legacy, rollout_pins, route_pins
 from ingressctl.api.kserve.rollouts import Observed
 from ingressctl.api.records import replace
 from ingressctl.core.kinds import KNATIVE_REVISION
@@ -87,16 +87,16 @@ def test_an_abort_needs_neither_kserve_nor_room(team):
 def store_as_0_8(team):
     """Stop the controller, and replace its pin with the field and the status that 0.8.0 wrote."""
     cluster, progress = team.cluster, team.progress
-    stable = rollout_holds.get_stable(team.stored, "predictor")
+    stable = rollout_pins.get_stable(team.stored, "predictor")
     cluster.crash()
     observed = Observed(STAMP, progress.kserve.revision, progress.kserve.source)
     team.store_progress(replace(progress, kserve=observed, started="", pod_crashes=None))
     percent = 0 if progress.is_complete else progress.weight
-    held = rollout_holds.with_hold(team.stored, "predictor", percent, STAMP)
-    cluster.api.put(apply_merge_patch(held, rollout_holds.build_stable_patch("predictor", stable)))
+    held = rollout_legacy.with_hold(team.stored, "predictor", percent, STAMP)
+    cluster.api.put(apply_merge_patch(held, rollout_pins.build_stable_patch("predictor", stable)))
     for ref in (PREDICTOR, ROUTE):
         cluster.run(10)
-        unpin = rollout_holds.build_copy(None, None)
+        unpin = rollout_pins.build_copy(None, None)
         cluster.api.put(apply_merge_patch(cluster.api.objects[ref], unpin))
     cluster.run(20)
     assert not route_pins.get_stable(cluster.api.objects[ROUTE])
@@ -110,7 +110,7 @@ def test_an_upgrade_from_0_8_keeps_the_split_the_pods_and_the_rollout(team, prep
         return progress.phase, progress.serving_since, len(revisions), previous
 
     cluster, seen = team.cluster, []
-    team.fields["annotations"] = {rollout_holds.STAMP_ANNOTATION: STAMP}
+    team.fields["annotations"] = {rollout_legacy.STAMP_ANNOTATION: STAMP}
     prepare(team)
     shares, team.fields = team.shares, {}
     store_as_0_8(team)

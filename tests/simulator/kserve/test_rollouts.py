@@ -3,7 +3,7 @@
 import pytest
 
 from ingressctl.api.kserve.inferenceservices import STOP_ANNOTATION
-from ingressctl.api.kserve.rollout_holds import PREVIOUS_FIELD, STABLE_FIELD
+from ingressctl.api.kserve.rollout_pins import PREVIOUS_FIELD, STABLE_FIELD
 from ingressctl.core.kinds import KNATIVE_REVISION
 from tests import tiers
 from tests.simulator.comparisons import WRONG

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Collection, Iterator
 
 from ingressctl.api.formats.mappings import get_mapping
-from ingressctl.api.kserve import rollout_holds, rollouts
+from ingressctl.api.kserve import rollout_pins, rollouts
 from ingressctl.api.kserve.inferenceservices import Canary, InferenceService
 from ingressctl.core import findings
 from ingressctl.core.snapshot import Reader
@@ -36,7 +36,7 @@ def explain_shares(service: InferenceService, backends: Collection[str]) -> Iter
         status = get_mapping(service.status, "components", component)
         created, ready = status.get("latestCreatedRevision"), status.get("latestReadyRevision")
         if created and ready and created not in (ready, *backends):
-            ready = rollout_holds.get_pinned(service.raw, component) or ready
+            ready = rollout_pins.get_pinned(service.raw, component) or ready
             yield Hint(
                 f"the new revision {created} of {service.ref} has no ready pod, so it gets no "
                 f"traffic, and the tag 'latest' still means {ready}",

@@ -7,7 +7,7 @@ webhook. So the edit is to the stored progress, and the controller then moves th
 from __future__ import annotations
 
 from ingressctl.api.formats.mappings import get_text
-from ingressctl.api.kserve import rollout_holds, rollouts
+from ingressctl.api.kserve import rollout_pins, rollouts
 from ingressctl.api.kserve.inferenceservices import InferenceService
 from ingressctl.api.kserve.rollout_waits import STABLE_DOWN, Reason
 from ingressctl.api.kserve.rollouts import Progress
@@ -52,7 +52,7 @@ def apply(
         )
     if request.action == "promote":
         return _promote(obj, progress, progress.kserve.revision, reader)
-    stable = rollout_holds.get_stable(obj, component)
+    stable = rollout_pins.get_stable(obj, component)
     if progress.is_accepted or stable in ("", progress.kserve.revision):
         raise CanaryError(
             f"there is no rollout to abort: the {component}'s model is already accepted",
@@ -60,7 +60,7 @@ def apply(
         )
     aborted = replace(progress, kserve=replace(progress.kserve, is_skipping=False))
     if progress.phase != "RolledBack":
-        aborted = rollout_holds.abort(aborted, "aborted with ingressctl canary abort")
+        aborted = rollout_pins.abort(aborted, "aborted with ingressctl canary abort")
     if aborted != progress:  # an earlier, accepted model keeps its turn
         obj = _with_progress(obj, replace(aborted, next_stable=progress.next_stable))
     return Edit(
@@ -78,7 +78,7 @@ def _read_progress(obj: Raw, component: str, reader: Reader) -> Progress | None:
     source = revisions.identify_source(scope, component) if scope else None
     if stored and stored.kserve and (stored.canary, stored.kserve.source) == (component, source):
         return stored
-    return rollout_holds.read_current_progress(obj, component)
+    return rollout_pins.read_current_progress(obj, component)
 
 
 def _promote(obj: Raw, progress: Progress, latest: str, reader: Reader) -> Edit:
@@ -94,7 +94,7 @@ def _promote(obj: Raw, progress: Progress, latest: str, reader: Reader) -> Edit:
         warnings.append("the model has no revision yet, and gets its traffic once one is ready")
     elif not is_ready or progress.wait in (Reason.CRASHED, Reason.UNAVAILABLE):
         warnings.append(f"the newest revision {latest} is not ready, and has no traffic yet")
-    return Edit(_with_progress(obj, rollout_holds.promote(progress)), summary, tuple(warnings))
+    return Edit(_with_progress(obj, rollout_pins.promote(progress)), summary, tuple(warnings))
 
 
 def _with_progress(obj: Raw, progress: Progress) -> Raw:

@@ -52,7 +52,7 @@ def check(
         effect = f"the plan controls only the {planned}, so the old {name} calls the new model"
     elif is_skipped or _is_accepted(after):
         return  # both switch together
-    elif progress and progress.kserve and not progress.kserve.edit:
+    elif progress and progress.is_legacy:
         effect = f"ingressctl 0.8.0 holds back only the model, so the new {name} calls the old one"
     else:
         effect = (

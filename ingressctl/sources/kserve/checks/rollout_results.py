@@ -7,7 +7,7 @@ from datetime import datetime, timedelta
 
 from ingressctl.api.formats.mappings import get_text
 from ingressctl.api.formats.timestamps import parse_timestamp
-from ingressctl.api.kserve import rollout_holds
+from ingressctl.api.kserve import rollout_pins
 from ingressctl.api.kserve.rollouts import PLAN_PATH, Progress
 from ingressctl.api.refs import Raw
 from ingressctl.core.results.outcome import Finding
@@ -74,9 +74,9 @@ def _list_released_followers(scope: ServiceScope, canary: str) -> Iterator[str]:
     latest = get_text(scope.get_component_status(canary), "latestCreatedRevision")
     rejected_at = _get_creation(revision_state.read(scope, latest).raw)
     for name in target.list_followers(scope.service, canary):
-        stable = revision_state.read(scope, rollout_holds.get_stable(scope.service.raw, name))
+        stable = revision_state.read(scope, rollout_pins.get_stable(scope.service.raw, name))
         status = scope.get_component_status(name)
-        previous = revision_state.read(scope, get_text(status, rollout_holds.PREVIOUS_FIELD))
+        previous = revision_state.read(scope, get_text(status, rollout_pins.PREVIOUS_FIELD))
         is_latest = stable.name == status.get("latestCreatedRevision")
         is_changed = is_latest and previous.model not in ("", stable.model)
         created_at = _get_creation(stable.raw)

@@ -4,7 +4,7 @@ import json
 
 import pytest
 
-from ingressctl.api.kserve import model_records, rollout_holds, rollouts
+from ingressctl.api.kserve import model_records, rollout_pins, rollouts
 from ingressctl.api.kserve.model_records import ModelRecord, Rejection
 from ingressctl.api.kserve.rollouts import Comparison, Observed, Progress
 from ingressctl.api.records import replace
@@ -25,9 +25,9 @@ COMPLETE = replace(HALF, phase="Succeeded", weight=100)
         (replace(HALF, wait="Crashed", served=0), "Held", 0),
         (replace(HELD, next_stable="earlier", wait="Stable"), "Held", 0),
         (replace(HALF, weight=100, next_stable="r"), "Promoting", 100),
-        (rollout_holds.promote(HALF), "Promoting", 50),
-        (rollout_holds.abort(HALF, "aborted"), "RollingBack", 50),
-        (rollout_holds.abort(HELD, "aborted"), "RolledBack", 0),
+        (rollout_pins.promote(HALF), "Promoting", 50),
+        (rollout_pins.abort(HALF, "aborted"), "RollingBack", 50),
+        (rollout_pins.abort(HELD, "aborted"), "RolledBack", 0),
         (COMPLETE, "Succeeded", 100),
         (replace(COMPLETE, shortcut="Unchecked"), "Bypassed", 100),
     ],

@@ -75,10 +75,10 @@ def test_rollout_does_not_start_without_metrics():
     assert warning.startswith("warning: gate error-rate cannot measure the canary: Gateway ")
     cluster.patch({"spec": {"canary": canaries(20)}})
     assert (progress(cluster).weight, progress(cluster).held) == (0, True)
-    assert not reconcile(cluster).outcome.rollout.is_updated
+    assert not reconcile(cluster).outcome.rollout.may_start
     annotate(cluster, PLAN + "gates: [{name: a, query: up, min: 1}]")
     assert list_findings(cluster) == []
-    assert reconcile(cluster).outcome.rollout.is_updated
+    assert reconcile(cluster).outcome.rollout.may_start
 
 
 def test_query_for_the_built_in_gateway_is_reported_elsewhere():

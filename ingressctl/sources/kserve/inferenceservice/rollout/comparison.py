@@ -43,7 +43,7 @@ def hold(plan: Plan, progress: Progress) -> Progress:
     if progress.comparison:
         return progress
     first = rollouts.move_to_step(plan, 1, progress)
-    return replace(first, weight=0, held=True, comparison=Comparison("Pending"))
+    return replace(rollouts.hold(first), comparison=Comparison("Pending"))
 
 
 def add_job(scope: ServiceScope, state: RolloutState) -> RolloutState:

@@ -35,7 +35,13 @@ from ingressctl.api.records import replace
 from ingressctl.api.traffic import FULL_PERCENT
 from ingressctl.core.kinds import KNATIVE_REVISION, KNATIVE_SERVICE
 from ingressctl.core.results.outcome import Child
-from ingressctl.sources.kserve.inferenceservice.rollout import model_identity, observation, target
+from ingressctl.sources.kserve.inferenceservice.rollout import (
+    comparison,
+    gate_metrics,
+    model_identity,
+    observation,
+    target,
+)
 from ingressctl.sources.kserve.inferenceservice.rollout.acceptance import History
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
 from ingressctl.sources.kserve.inferenceservice.status import restored_revisions, saved_revisions
@@ -102,7 +108,7 @@ def decide_observed(
     Until there is one, the model is "". Every rollout begins held, and only a promotion ends one.
     """
     first, stored = _build_first_step(scope, plan, component, model), history.progress
-    held = replace(first, weight=0, held=True)
+    held = rollouts.hold(first)
     if not restored_revisions.get_stable(scope, component):
         return _complete(replace(first, model=""), _NOTHING_NEW)
     if not model:
@@ -124,6 +130,12 @@ def decide_observed(
     )
     continued = _continue(scope, plan, first, stored) if is_running else None
     return continued or _recall_rejection(first, history) or held
+
+
+def apply_checks(scope: ServiceScope, plan: Plan, progress: Progress, obstacle: str) -> Progress:
+    """Hold a canary at 0% until its comparison has passed, and while its gates have an obstacle."""
+    followed = select_plan(scope, plan, progress)
+    return gate_metrics.hold(followed, comparison.hold(followed, progress), obstacle)
 
 
 def select_plan(scope: ServiceScope, plan: Plan, progress: Progress) -> Plan:
@@ -180,7 +192,7 @@ def _serve_alone(first: Progress, stored: Progress | None, *, is_accepted: bool)
 
 def _start(scope: ServiceScope, first: Progress, stored: Progress | None) -> Progress:
     if stored and (stored.phase == "RolledBack" or stored.held) and not scope.assumes_ready:
-        return replace(first, weight=0, held=True)
+        return rollouts.hold(first)
     return first
 
 
@@ -193,7 +205,7 @@ def _skip_steps(
     is_safe = stored is None or stored.is_complete or stored.has_same_model(first)
     if is_safe or not scope.reader.snapshot.is_live:  # a preview shows the end of the wait
         return progress
-    return replace(progress, weight=0, held=True)
+    return rollouts.hold(progress)
 
 
 def _recall_rejection(first: Progress, history: History) -> Progress | None:

@@ -8,6 +8,7 @@ from collections.abc import Iterator
 from ingressctl.api.formats import durations
 from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.formats.request_metrics import Series
+from ingressctl.api.kserve import rollouts
 from ingressctl.api.kserve.rollout_plans import MAX_DURATION, Gate, Plan
 from ingressctl.api.kserve.rollout_waits import Reason, Wait
 from ingressctl.api.kserve.rollouts import PLAN_PATH, Progress, RolloutState
@@ -105,7 +106,7 @@ def check(scope: ServiceScope, plan: Plan, component: str) -> tuple[tuple[Findin
 def hold(plan: Plan, progress: Progress, obstacle: str) -> Progress:
     """Give no share to a model that the gates cannot judge."""
     if obstacle and plan.gates and progress.phase == "Progressing" and not progress.is_accepted:
-        return replace(progress, weight=0, held=True)
+        return rollouts.hold(progress)
     return progress
 
 

@@ -10,6 +10,7 @@ such turn, because it must not serve alone.
 from __future__ import annotations
 
 from ingressctl.api.formats.mappings import get_mapping, list_items
+from ingressctl.api.kserve import rollouts
 from ingressctl.api.kserve.rollout_waits import Reason, Wait
 from ingressctl.api.kserve.rollouts import Progress, RolloutState
 from ingressctl.api.records import replace
@@ -43,7 +44,7 @@ def inherit(scope: ServiceScope, progress: Progress, stored: Progress | None) ->
         return replace(progress, next_stable="")
     if revision.is_routable:
         restored_revisions.set_stable(scope, progress.canary, name)
-    return replace(progress, weight=0, held=progress.phase == "Progressing", next_stable=name)
+    return replace(rollouts.hold(progress), next_stable=name)
 
 
 def find_wait(progress: Progress) -> Wait | None:

@@ -13,7 +13,7 @@ from collections.abc import Sequence
 from ingressctl.api.formats.mappings import get_mapping, get_text
 from ingressctl.api.kserve import route_pins
 from ingressctl.api.kserve.inferenceservices import PREVIOUS_TAG
-from ingressctl.api.kserve.rollout_holds import PREVIOUS_FIELD, STABLE_FIELD
+from ingressctl.api.kserve.rollout_pins import PREVIOUS_FIELD, STABLE_FIELD
 from ingressctl.api.kserve.rollout_plans import Plan
 from ingressctl.api.kserve.rollout_waits import Wait
 from ingressctl.api.kserve.rollouts import Progress

@@ -65,8 +65,8 @@ def reconcile(scope: ServiceScope, build: Build) -> Outcome:
     gate_metrics.requeue_until_routed(scope, plan, canary)
     if canary:
         decided, history, children = _decide(scope, plan, canary, history, build)
+        decided = decision.apply_checks(scope, plan, decided, obstacle)
         followed = decision.select_plan(scope, plan, decided)
-        decided = gate_metrics.hold(followed, comparison.hold(followed, decided), obstacle)
         outcome = _roll_out(scope, followed, decided, history.progress, children, build)
     else:
         outcome = build(scope)
@@ -120,7 +120,7 @@ def _roll_out(
     progress = next_stable.inherit(scope, progress, stored)
     blocked = obstacles.check_transformer(scope)
     if blocked and is_new and progress.phase == "Progressing":
-        progress = replace(progress, weight=0, held=True)
+        progress = rollouts.hold(progress)
 
     weighted = target.with_weight(scope.service, scope.mode, progress.canary, progress.weight)
     steering = own_revisions.steer(replace(scope, service=weighted), plan, progress, children)
@@ -133,7 +133,7 @@ def _roll_out(
         state = next_stable.record(scope, state)
     if steering.is_follower_down:
         state = replace(state, is_stable_down=True)
-    if steering.wait and state.is_updated:
+    if steering.wait and state.may_start:
         state = state.block(steering.wait)
     wait = _TRANSFORMER_SPLIT if blocked else next_stable.find_wait(progress)
     if wait and progress.phase != "RolledBack":  # keep the weight, but claim no success

@@ -6,9 +6,8 @@ The stored progress is only as recent as the controller, and 0.8.0 stored no ser
 from __future__ import annotations
 
 from ingressctl.api.formats.mappings import get_mapping, get_text, list_items
-from ingressctl.api.kserve import rollout_holds, rollouts, route_pins
+from ingressctl.api.kserve import rollout_legacy, rollout_pins, rollouts, route_pins
 from ingressctl.api.kserve.inferenceservices import PREVIOUS_TAG
-from ingressctl.api.kserve.rollout_waits import Reason
 from ingressctl.api.kserve.rollouts import Progress
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, uid_of
@@ -35,14 +34,13 @@ def update(obj: Raw, progress: Progress, reader: Reader) -> Progress:
     if scope is None or scope.mode != "Knative":
         return progress
     service = read_service(obj, progress.canary, reader)
-    stable = revision_state.read(scope, rollout_holds.get_stable(obj, progress.canary))
+    stable = revision_state.read(scope, rollout_pins.get_stable(obj, progress.canary))
     latest = get_text(service, "status", "latestCreatedRevisionName")
     if stable.name in ("", latest):
         return progress
     if stable.raw:  # a command may not have read the Revisions
         progress = replace(progress, is_stable_down=stable.is_down)
-    if progress.kserve and not progress.kserve.edit:
-        progress = replace(progress, wait=_read_legacy_wait(progress.message))
+    progress = rollout_legacy.add_wait(progress)
     targets = route_pins.list_targets(service, "status")
     is_created = progress.kserve is None or progress.kserve.revision == latest
     if not (targets and is_created):
@@ -53,25 +51,18 @@ def update(obj: Raw, progress: Progress, reader: Reader) -> Progress:
     return replace(progress, served=None if share == progress.weight else share)
 
 
-def _read_legacy_wait(message: str) -> str:
-    """0.8.0 stored a wait only as a sentence."""
-    if not message.startswith("waiting for "):
-        return ""
-    named = (item for item in (Reason.KSERVE, Reason.KNATIVE) if f" for {item} " in message)
-    return next(named, Reason.STARTING).value
-
-
 def summarize_traffic(obj: Raw) -> list[Raw]:
     """Return the targets of a predictor that a plan routes by name, as KServe would write them."""
     progress, status = (
         rollouts.read_progress(obj),
         get_mapping(obj, "status", "components", "predictor"),
     )
-    stable, seen = rollout_holds.get_stable(obj, "predictor"), progress.kserve if progress else None
+    stable, seen = rollout_pins.get_stable(obj, "predictor"), progress.kserve if progress else None
     follows_latest = any(item.get("latestRevision") for item in list_items(status, "traffic"))
-    is_current = follows_latest and not (seen and seen.edit and seen.revision)
-    if not (progress and progress.canary == "predictor" and stable) or is_current:
+    if not (progress and progress.canary == "predictor" and stable):
         return []
+    if follows_latest and (progress.is_legacy or not (seen and seen.revision)):
+        return []  # KServe's own targets are current
     name = seen.revision if seen else status.get("latestReadyRevision")
     latest = {"latestRevision": True, "revisionName": name, "percent": progress.share}
     previous = {

@@ -7,7 +7,7 @@ that was rolled back would get traffic again.
 from __future__ import annotations
 
 from ingressctl.api.formats.mappings import get_mapping
-from ingressctl.api.kserve import model_records, rollouts
+from ingressctl.api.kserve import model_records, rollout_legacy, rollouts
 from ingressctl.api.kserve.model_records import ModelRecord
 from ingressctl.api.kserve.rollouts import Comparison, Progress
 from ingressctl.api.records import replace
@@ -16,10 +16,14 @@ from ingressctl.api.switches import Switch
 from ingressctl.core.kinds import KNATIVE_SERVICE, SERVICE
 from ingressctl.core.results.outcome import Outcome
 from ingressctl.core.status import route_status
-from ingressctl.finding_codes import codes
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
 
 _Stored = tuple[Progress | None, ModelRecord | None]
+
+_COPIED = (
+    "canary phase step steps weight held revision model attempt shortcut kserve unstarted_spec"
+).split()
+"""`next_stable` is left out, because after a restore another revision can have that name."""
 
 
 def read(scope: ServiceScope) -> _Stored:
@@ -43,7 +47,7 @@ def write(
     )
     if record is None or first is None or not _is_kept(scope):
         return outcome
-    metadata = _annotate(first.body["metadata"], progress and _omit_counters(progress), record)
+    metadata = _annotate(first.body["metadata"], progress and _build_copy(progress), record)
     annotated = replace(first, body={**first.body, "metadata": metadata})
     children = tuple(annotated if child is first else child for child in outcome.children)
     return replace(outcome, children=children)
@@ -51,14 +55,9 @@ def write(
 
 def _parse(annotations: Raw) -> _Stored:
     progress = rollouts.parse_progress(annotations)
-    if (
-        progress
-        and progress.waiting_since
-        and progress.message.endswith(f"({codes.ROLLOUT_BLOCKED})")
-    ):
-        # 0.7.0 stored the start of the wait for a transformer, which must not time out.
-        progress = replace(progress, waiting_since=None)
-    return progress, model_records.parse(annotations)
+    return progress and rollout_legacy.drop_blocked_clock(progress), model_records.parse(
+        annotations
+    )
 
 
 def _annotate(parent: Raw, progress: Progress | None, record: ModelRecord | None) -> Raw:
@@ -67,24 +66,14 @@ def _annotate(parent: Raw, progress: Progress | None, record: ModelRecord | None
     return route_status.annotate(parent, rollouts.MODELS_ANNOTATION, text)
 
 
-def _omit_counters(progress: Progress) -> Progress:
-    """Leave times and counts out of the copy, as each would cost a write."""
-    is_open = progress.phase == "Progressing" and progress.needs_comparison
-    return replace(
-        rollouts.reset_clocks(progress),
-        message="" if progress.phase == "Progressing" else progress.message,
-        checked_at=None,
-        failures=0,
-        inconclusive=0,
-        tallies={},
-        served=None,
-        wait="",
-        is_stable_down=False,
-        started="",
-        crashes=0,
-        pod_crashes=None,
-        next_stable="",  # after a restore, another revision can have that name
-        comparison=Comparison("Pending") if is_open else progress.comparison,
+def _build_copy(progress: Progress) -> Progress:
+    """Keep the position and the verdict. A time, a count or an observation would cost a write."""
+    is_running = progress.phase == "Progressing"
+    is_comparing = is_running and progress.needs_comparison
+    return Progress(
+        **{name: getattr(progress, name) for name in _COPIED},
+        message="" if is_running else progress.message,
+        comparison=Comparison("Pending") if is_comparing else progress.comparison,
     )
 
 

@@ -6,9 +6,9 @@ from collections.abc import Iterator
 
 from ingressctl.api import backups
 from ingressctl.api.formats.mappings import get_mapping
-from ingressctl.api.kserve import model_records, rollout_holds, rollouts
+from ingressctl.api.kserve import model_records, rollout_legacy, rollout_pins, rollouts
 from ingressctl.api.kserve.inferenceservices import STOP_ANNOTATION
-from ingressctl.api.kserve.rollout_holds import PERCENT_FIELD
+from ingressctl.api.kserve.rollout_legacy import PERCENT_FIELD
 from ingressctl.api.refs import Raw, format_annotation_path, ref_of
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader
@@ -28,8 +28,14 @@ def mutate(obj: Raw, old: Raw | None, reader: Reader) -> tuple[Raw, tuple[Findin
         return obj, ()  # `review` refuses it
     held, component = before and scopes.find_component(before), scopes.find_component(after)
     warnings = tuple(_check_effect(obj, old, after, component)) if component else ()
-    if before and held:
-        obj = _keep_hold(obj, before, after, held, is_kept=held == component)
+    if before and held and rollout_legacy.has_hold(before.service.raw, held):
+        obj = rollout_legacy.keep_hold(
+            obj,
+            before.service.raw,
+            held,
+            is_planned=held == component,
+            is_same_model=_has_same_model(before, after, held),
+        )
     return obj, warnings
 
 
@@ -60,31 +66,6 @@ def _build_scopes(
     return scopes.build(old, reader) if old else None, scopes.build(updated, reader)
 
 
-def _keep_hold(
-    obj: Raw, before: ServiceScope, after: ServiceScope, component: str, *, is_kept: bool
-) -> Raw:
-    """Keep the fields of 0.8.0, which a replacement omits, for as long as they are needed.
-
-    Removing the stamp replaces the pods, so it goes with the next model. The API server may call
-    this again on its own result, so both follow from the stored object.
-    """
-    old, percent = before.service.raw, rollout_holds.get_percent(obj, component)
-    stored, stamp = (
-        rollout_holds.get_percent(old, component),
-        rollout_holds.get_stamp(old, component),
-    )
-    is_own = rollout_holds.has_own_percent(old, component)
-    if not (stamp or is_own):
-        return obj
-    if not is_kept:
-        return rollout_holds.with_hold(
-            obj, component, None if is_own and percent == stored else percent, ""
-        )
-    if _has_same_model(before, after, component):
-        return rollout_holds.with_hold(obj, component, stored if is_own else percent, stamp)
-    return rollout_holds.with_hold(obj, component, 0 if is_own else percent, "")
-
-
 def _get_plan_text(scope: ServiceScope) -> str:
     return scope.service.annotations.get(rollouts.PLAN_ANNOTATION, "")
 
@@ -113,9 +94,9 @@ def _check_effect(
     obj: Raw, old: Raw | None, scope: ServiceScope, component: str
 ) -> Iterator[Finding]:
     """Warn of a field that the pin overrides, and of a service on which the plan has no effect."""
-    ref, given = scope.service.ref, rollout_holds.get_percent(obj, component)
-    is_own = given == 0 and rollout_holds.has_own_percent(old or obj, component)
-    if given not in (None, rollout_holds.get_percent(old or {}, component)) and not is_own:
+    ref, given = scope.service.ref, rollout_legacy.get_percent(obj, component)
+    is_own = given == 0 and rollout_legacy.has_own_percent(old or obj, component)
+    if given not in (None, rollout_legacy.get_percent(old or {}, component)) and not is_own:
         path = f"spec.{component}.{PERCENT_FIELD}"
         yield Finding.of(codes.PERCENT_OVERRIDDEN, ref, path=path, given=given)
     if old is None and (backups.get_restore_name(obj) or rollouts.read_progress(obj)):
@@ -150,8 +131,8 @@ def _check_exit(
         action = "a stop deletes the stable revision, so resuming"
     else:
         return
-    has_stable = bool(rollout_holds.get_stable(old, component))
-    if not rollout_holds.is_releasable(old, component):
+    has_stable = bool(rollout_pins.get_stable(old, component))
+    if not rollout_pins.is_releasable(old, component):
         remedy = "first let the rollout succeed, or revert the model and wait until it serves"
     elif has_stable and not _has_same_model(before, after, component):
         remedy = "change the model in a commit of its own"
@@ -185,7 +166,7 @@ def _check_new_model(
 def _is_unguarded(scope: ServiceScope, component: str) -> bool:
     """Return whether a revision serves, and neither a pin nor a hold keeps the next one back."""
     obj = scope.service.raw
-    is_guarded = rollout_holds.get_pinned(obj, component) or rollout_holds.has_own_percent(
+    is_guarded = rollout_pins.get_pinned(obj, component) or rollout_legacy.has_own_percent(
         obj, component
     )
     return bool(scope.get_component_status(component).get("latestReadyRevision")) and not is_guarded

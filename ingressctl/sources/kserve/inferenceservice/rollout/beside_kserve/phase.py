@@ -79,7 +79,7 @@ def _roll_out(scope: ServiceScope, plan: Plan, outcome: Outcome, now: datetime) 
         found, obstacle = gate_metrics.check(scope, plan, canary.name)
     except ConfigError as error:
         found, obstacle = (), str(error)
-    progress = gate_metrics.hold(plan, _decide(scope, plan, canary, past, observed), obstacle)
+    progress = _decide(scope, plan, canary, past, observed, obstacle)
     record = past.record.add_result(progress)
 
     traffic = _select_traffic(scope, progress, canary, followers)
@@ -124,7 +124,12 @@ def _observe_components(
 
 
 def _decide(
-    scope: ServiceScope, plan: Plan, canary: Component, past: acceptance.History, observed: Observed
+    scope: ServiceScope,
+    plan: Plan,
+    canary: Component,
+    past: acceptance.History,
+    observed: Observed,
+    obstacle: str,
 ) -> Progress:
     """Return the progress. An overtaken revision that is ready becomes the draft's stable one."""
     stored, latest = past.progress, canary.latest
@@ -133,7 +138,7 @@ def _decide(
     progress = decision.decide_observed(
         scope, plan, canary.name, past, latest.model, is_stable=latest.name == canary.stable.name
     )
-    progress = comparison.hold(decision.select_plan(scope, plan, progress), progress)
+    progress = decision.apply_checks(scope, plan, progress, obstacle)
     progress = next_stable.inherit(scope, progress, stored)
     if latest.name and progress.shortcut == "Accepted" and progress.phase == "Progressing":
         progress = replace(progress, next_stable=latest.name)

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable, Iterator
 
 from ingressctl.api.formats.mappings import get_text
-from ingressctl.api.kserve import rollout_holds, rollouts, route_pins
+from ingressctl.api.kserve import rollout_legacy, rollout_pins, rollouts, route_pins
 from ingressctl.api.kserve.inferenceservices import PREVIOUS_TAG
 from ingressctl.api.kserve.rollouts import Progress
 from ingressctl.api.kserve.route_pins import Target
@@ -101,7 +101,7 @@ def pin(component: Component, traffic: Traffic, record: str | None = None) -> It
         mark = route_pins.build_mark(traffic.stable)
         yield Patch(ref_of(route), {**mark, "spec": {"traffic": traffic.targets}})
     else:
-        yield Patch(ref_of(component.service), rollout_holds.build_copy(traffic.stable, record))
+        yield Patch(ref_of(component.service), rollout_pins.build_copy(traffic.stable, record))
 
 
 def unpin(scope: ServiceScope, names: Iterable[str]) -> Iterator[Patch]:
@@ -112,16 +112,16 @@ def unpin(scope: ServiceScope, names: Iterable[str]) -> Iterator[Patch]:
         stable = route_pins.get_stable(route) or route_pins.get_stable(service)
         if not stable:
             continue
-        is_stale = get_text(obj, "status", "components", name, rollout_holds.STABLE_FIELD) != stable
+        is_stale = get_text(obj, "status", "components", name, rollout_pins.STABLE_FIELD) != stable
         named = {target.get("revisionName") for target in route_pins.list_targets(service)}
         is_used = bool(scope.get_component_spec(name)) and route_pins.is_pinned(route)
         if is_used and is_stale:
-            body = rollout_holds.build_stable_patch(name, stable)
+            body = rollout_pins.build_stable_patch(name, stable)
             yield Patch(ref_of(obj), body, "status", version_of(obj))
         elif is_used and not named <= {None, stable}:
             continue  # KServe still asks for a retired revision
         elif route_pins.get_stable(service):
-            yield Patch(ref_of(service), rollout_holds.build_copy(None, None))
+            yield Patch(ref_of(service), rollout_pins.build_copy(None, None))
         else:
             yield Patch(ref_of(route), route_pins.build_mark(None))
 
@@ -136,5 +136,5 @@ def remove_hold(obj: Raw, progress: Progress) -> Iterator[Patch]:
         obj
     )
     if is_over and observed and observed.has_hold and observed.pins[progress.canary].stable:
-        body = {"spec": {progress.canary: {rollout_holds.PERCENT_FIELD: None}}}
+        body = {"spec": {progress.canary: {rollout_legacy.PERCENT_FIELD: None}}}
         yield Patch(ref_of(obj), body, version=version_of(obj))

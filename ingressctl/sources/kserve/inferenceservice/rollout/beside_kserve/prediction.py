@@ -17,7 +17,7 @@ from collections.abc import Iterable
 from datetime import datetime
 
 from ingressctl.api.formats.mappings import get_mapping, omit_keys
-from ingressctl.api.kserve import inferenceservices, rollout_holds, rollouts
+from ingressctl.api.kserve import inferenceservices, rollout_legacy, rollout_pins, rollouts
 from ingressctl.api.kserve.model_records import ModelRecord
 from ingressctl.api.kserve.rollout_plans import Plan
 from ingressctl.api.kserve.rollout_waits import Reason
@@ -68,8 +68,8 @@ def admit(obj: Raw, old: Raw | None, reader: Reader) -> tuple[Raw, tuple[Finding
     before, after = scopes.build(old, reader) if old else None, scopes.build(obj, reader)
     if not (old and before and after and (name := scopes.find_component(after))):
         return held, warnings
-    if stamp := rollout_holds.get_stamp(old, name):  # the webhook of 0.8.0 changes it in a dry run
-        obj = rollout_holds.with_hold(obj, name, rollout_holds.get_percent(old, name), stamp)
+    if stamp := rollout_legacy.get_stamp(old, name):  # the webhook of 0.8.0 changes it in a dry run
+        obj = rollout_legacy.with_hold(obj, name, rollout_legacy.get_percent(old, name), stamp)
     stored = rollouts.read_progress(old)
     if not (stored and stored.kserve and stored.canary == name):
         obj = _store(obj, _observe(before, _adopt(old, name, rollouts.read_plan(obj)), None))
@@ -79,7 +79,7 @@ def admit(obj: Raw, old: Raw | None, reader: Reader) -> tuple[Raw, tuple[Finding
 def _adopt(old: Raw, name: str, plan: Plan | None) -> Progress:
     """A new plan accepts the stable model, and rolls out a canary that was started by hand."""
     latest = get_mapping(old, "status", "components", name).get("latestCreatedRevision")
-    if plan and rollout_holds.is_held(old, name) and latest != rollout_holds.get_stable(old, name):
+    if plan and rollout_legacy.is_held(old, name) and latest != rollout_pins.get_stable(old, name):
         return comparison.hold(plan, rollouts.start_step(plan, 1, name, ""))
     return Progress(name, "Succeeded", 1, 1, FULL_PERCENT)
 
@@ -90,10 +90,10 @@ def _assume_seen(obj: Raw) -> Raw:
     if not (progress and (seen := progress.kserve)):
         return obj
     pins = {
-        name: replace(pin, stable=rollout_holds.get_stable(obj, name))
+        name: replace(pin, stable=rollout_pins.get_stable(obj, name))
         for name, pin in seen.pins.items()
     }
-    edit = seen.edit and rollout_holds.identify_edit(obj)
+    edit = "" if progress.is_legacy else rollout_pins.identify_edit(obj)
     return _store(obj, replace(progress, kserve=replace(seen, edit=edit, revision="", pins=pins)))
 
 
@@ -106,8 +106,8 @@ def apply_progress(obj: Raw) -> Raw:
     progress = rollouts.read_progress(obj)
     if not (progress and (seen := progress.kserve) and rollouts.read_plan(obj)):
         return obj
-    name, seen = progress.canary, replace(seen, keeps_prev=seen.keeps_prev or not seen.edit)
-    stable = LATEST if progress.is_accepted else rollout_holds.get_stable(obj, name) or LATEST
+    name, seen = progress.canary, replace(seen, keeps_prev=seen.keeps_prev or progress.is_legacy)
+    stable = LATEST if progress.is_accepted else rollout_pins.get_stable(obj, name) or LATEST
     served = replace(progress, weight=progress.share, kserve=seen)
     targets = pinning.split(served, stable, LATEST, _list_tags(obj, name))
     traffic = {name: list(map(_follow_latest, targets))}
@@ -147,7 +147,7 @@ def reconcile(
     progress, outcome = stored, build_at(stored)
     if scope.service.stopped:
         return outcome
-    stable = rollout_holds.get_stable(planned, name)
+    stable = rollout_pins.get_stable(planned, name)
     restored_revisions.set_stable(scope, name, stable)
     found, obstacle = gate_metrics.check(scope, plan, name)
     model = identify_desired(scope, name, outcome.children)
@@ -195,20 +195,21 @@ def _decide(
     if progress.held and progress.phase == "Progressing":
         blocked = replace(progress, wait=Reason.CONFIGURATION.value)
         progress = blocked if is_blocked else rollouts.move_to_step(plan, 1, progress)
-    return comparison.hold(decision.select_plan(scope, plan, progress), progress), record
+    return decision.apply_checks(scope, plan, progress, ""), record
 
 
 def _observe(scope: ServiceScope, progress: Progress, seen: Observed | None) -> Progress:
     """Add the models in the spec. A follower waits if its own differs from the one last seen."""
     obj, pins = scope.service.raw, {}
-    seen = seen or Observed(edit=rollout_holds.identify_edit(obj))
-    for name in target.list_followers(scope.service, progress.canary) if seen.edit else ():
+    seen = seen or Observed(edit=rollout_pins.identify_edit(obj))
+    followers = [] if seen.is_legacy else target.list_followers(scope.service, progress.canary)
+    for name in followers:
         pin, source = seen.pins.get(name, Pin()), model_identity.identify_component(scope, name)
         is_waiting = pin.is_waiting or (pin.source not in ("", source) and not progress.is_accepted)
         pins[name] = replace(pin, source=source, is_waiting=is_waiting)
-    stable = "" if progress.is_complete else rollout_holds.get_stable(obj, progress.canary)
+    stable = "" if progress.is_complete else rollout_pins.get_stable(obj, progress.canary)
     pin = seen.pins.get(progress.canary, Pin())
-    if seen.edit or not progress.kserve:  # an unchanged progress of 0.8.0 stays as it is
+    if not (seen.is_legacy and progress.kserve):  # an unchanged progress of 0.8.0 stays as it is
         pins[progress.canary] = replace(pin, stable=pin.stable or stable)
     source = model_identity.identify_component(scope, progress.canary) or seen.source
     revision = seen.revision if source == seen.source else ""

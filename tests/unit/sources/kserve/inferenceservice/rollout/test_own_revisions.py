@@ -3,7 +3,7 @@
 import pytest
 
 from ingressctl.api.kserve import rollout_plans
-from ingressctl.api.kserve.rollout_holds import PREVIOUS_FIELD, STABLE_FIELD
+from ingressctl.api.kserve.rollout_pins import PREVIOUS_FIELD, STABLE_FIELD
 from ingressctl.api.kserve.rollouts import PLAN_ANNOTATION, Progress
 from ingressctl.api.kserve.route_pins import build_targets
 from ingressctl.api.records import replace

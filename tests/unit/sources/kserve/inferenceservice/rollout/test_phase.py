@@ -2,7 +2,7 @@
 
 import pytest
 
-from ingressctl.api.kserve import rollout_holds
+from ingressctl.api.kserve import rollout_pins
 from ingressctl.api.kserve.inferenceservices import STOP_ANNOTATION
 from ingressctl.api.kserve.rollouts import PLAN_ANNOTATION
 from ingressctl.api.records import replace
@@ -251,7 +251,7 @@ def test_a_crash_at_an_unpaused_step_of_100_returns_to_the_previous_revision():
     assert (service.settle(), service.state.names["stable"]) == ({"v2": 100}, "v1")
     service.set_health("v2", "True", CRASHED)
     assert service.settle() == {"v1": 100}
-    assert rollout_holds.get_stable(service.obj, "predictor") == "v1"
+    assert rollout_pins.get_stable(service.obj, "predictor") == "v1"
 
 
 def test_a_resumed_service_starts_with_its_stable_pair():

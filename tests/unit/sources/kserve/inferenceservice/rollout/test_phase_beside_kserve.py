@@ -2,7 +2,7 @@
 
 import pytest
 
-from ingressctl.api.kserve import rollout_holds, rollouts, route_pins
+from ingressctl.api.kserve import rollout_legacy, rollouts, route_pins
 from ingressctl.api.kserve.inferenceservices import STOP_ANNOTATION
 from ingressctl.api.kserve.rollouts import MODELS_ANNOTATION, PLAN_ANNOTATION
 from ingressctl.api.records import replace
@@ -52,7 +52,7 @@ def test_a_service_whose_plan_cannot_run_keeps_its_pins(service, patch, events):
 
 def test_a_ready_canary_may_start_its_steps(service):
     state = service.state
-    assert (state.is_updated, state.has_started, state.wait, service.warnings) == (
+    assert (state.may_start, state.has_started, state.wait, service.warnings) == (
         True,
         True,
         None,
@@ -189,9 +189,9 @@ def test_the_field_of_0_8_0_is_removed_once_no_rollout_runs(service, stored, has
     service.store(**stored, kserve=replace(service.progress.kserve, has_hold=has_hold))
     service.edit()
     service.reconcile()
-    assert rollout_holds.get_percent(service.obj, "predictor") == 0  # the progress is stored first
+    assert rollout_legacy.get_percent(service.obj, "predictor") == 0  # the progress is stored first
     service.reconcile()
-    assert rollout_holds.get_percent(service.obj, "predictor") == percent
+    assert rollout_legacy.get_percent(service.obj, "predictor") == percent
 
 
 @pytest.mark.parametrize(

@@ -5,8 +5,8 @@ from datetime import timedelta
 import pytest
 
 from ingressctl.api.formats.timestamps import format_timestamp
-from ingressctl.api.kserve import rollout_holds, rollouts, route_pins
-from ingressctl.api.kserve.rollout_holds import STABLE_FIELD
+from ingressctl.api.kserve import rollout_pins, rollouts, route_pins
+from ingressctl.api.kserve.rollout_pins import STABLE_FIELD
 from ingressctl.api.kserve.rollouts import Observed, Pin
 from ingressctl.api.records import replace
 from ingressctl.sources.kserve.inferenceservice.rollout.beside_kserve import pinning, revisions
@@ -60,7 +60,7 @@ def test_a_canary_has_its_share_only_while_it_can_serve(
     service.set_health("v2", ready, pod, min_scale)
     assert service.reconcile() == service.reconcile() == (ALONE if reason else HALVES)
     assert (service.reason, service.state.share) == (reason, 50)
-    assert service.state.is_updated == (reason is None)
+    assert service.state.may_start == (reason is None)
     assert service.settle() == (STANDBY if reason else HALVES)
 
 
@@ -181,7 +181,7 @@ def test_gates_without_prometheus_give_no_share(service):
     service.settings = replace(service.settings, lacks_prometheus=True)
     service.edit("gates: [{name: errors, query: up, max: 1}]")
     assert (service.settle(), service.reason) == (STANDBY, "Configuration")
-    assert not service.state.is_updated
+    assert not service.state.may_start
 
 
 def test_another_digest_is_another_model():
@@ -265,11 +265,9 @@ def test_a_removed_plan_keeps_its_pin_until_the_model_is_replaced(service):
     service.edit(predictor="v3")
     assert settle_without_plan() == ["v1", "v1"]
     service.commit(predictor="v3")
-    service.obj["status"]["components"] = {"predictor": {rollout_holds.PREVIOUS_FIELD: "retired"}}
+    service.obj["status"]["components"] = {"predictor": {rollout_pins.PREVIOUS_FIELD: "retired"}}
     assert settle_without_plan() == ["", ""]
-    assert service.obj["status"] == {
-        "components": {"predictor": {rollout_holds.STABLE_FIELD: "v1"}}
-    }
+    assert service.obj["status"] == {"components": {"predictor": {rollout_pins.STABLE_FIELD: "v1"}}}
 
 
 @pytest.mark.parametrize(

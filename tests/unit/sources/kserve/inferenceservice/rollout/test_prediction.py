@@ -6,9 +6,9 @@ import pytest
 
 from ingressctl.api.formats.mappings import omit_keys
 from ingressctl.api.formats.merge_patch import apply_merge_patch
-from ingressctl.api.kserve import rollout_holds, rollouts, route_pins
+from ingressctl.api.kserve import rollout_legacy, rollout_pins, rollouts, route_pins
 from ingressctl.api.kserve.inferenceservices import STOP_ANNOTATION
-from ingressctl.api.kserve.rollout_holds import STABLE_FIELD
+from ingressctl.api.kserve.rollout_pins import STABLE_FIELD
 from ingressctl.api.kserve.rollouts import MODELS_ANNOTATION, PLAN_ANNOTATION, Observed
 from ingressctl.api.records import replace
 from ingressctl.api.refs import annotations_of
@@ -200,7 +200,7 @@ def test_an_edit_gets_the_webhooks_findings(service, patch, codes):
 
 def test_an_admitted_edit_counts_as_seen_but_has_no_revision_yet(service):
     obj, _ = admit(service, metadata={"generation": 9})
-    seen = replace(service.progress.kserve, edit=rollout_holds.identify_edit(obj), revision="")
+    seen = replace(service.progress.kserve, edit=rollout_pins.identify_edit(obj), revision="")
     assert rollouts.read_progress(obj) == replace(service.progress, kserve=seen)
 
 
@@ -225,7 +225,7 @@ def test_a_new_plan_takes_over_a_canary_that_was_started_by_hand(
     obj, _ = admit(service, metadata={"annotations": {PLAN_ANNOTATION: PLAN + plan}})
     progress = rollouts.read_progress(obj)
     assert (progress.stage, progress.weight) == expected
-    assert rollout_holds.get_pinned(obj, "predictor") == "v1"
+    assert rollout_pins.get_pinned(obj, "predictor") == "v1"
 
 
 def test_a_baseline_of_files_has_the_simulated_status(service):
@@ -242,8 +242,8 @@ def test_a_new_service_is_admitted_as_it_is(service):
 
 
 def test_a_dry_run_does_not_change_the_hold_of_0_8_0(service):
-    service.obj = rollout_holds.with_hold(service.obj, "predictor", 50, "stored")
-    obj, _ = admit(service, **rollout_holds.with_hold(service.obj, "predictor", 0, "dry run"))
+    service.obj = rollout_legacy.with_hold(service.obj, "predictor", 50, "stored")
+    obj, _ = admit(service, **rollout_legacy.with_hold(service.obj, "predictor", 0, "dry run"))
     assert obj["spec"] == service.obj["spec"]
 
 

@@ -3,7 +3,7 @@
 import pytest
 
 from ingressctl.api.kserve import route_pins
-from ingressctl.api.kserve.rollout_holds import STABLE_FIELD
+from ingressctl.api.kserve.rollout_pins import STABLE_FIELD
 from ingressctl.api.kserve.rollouts import Pin
 from ingressctl.api.kserve.route_pins import build_targets
 from ingressctl.sources.kserve.inferenceservice.rollout.beside_kserve import revisions

@@ -16,9 +16,9 @@ from ingressctl.api.comparison.responses import Response
 from ingressctl.api.records import Record, replace
 from ingressctl.cluster.comparison.sender import Endpoint, Sender
 from ingressctl.core.table import Request
-from ingressctl.plan.probe import observations
+from ingressctl.plan.probe import observations, samples
 from ingressctl.plan.probe.observations import Observation, Outcome, Signature
-from ingressctl.plan.probe.probes import KNATIVE_HEADERS, MAX_SAMPLES, Probe
+from ingressctl.plan.probe.probes import KNATIVE_HEADERS, Probe
 
 if sys.platform == "win32":
     from asyncio import SelectorEventLoop as Loop
@@ -30,6 +30,8 @@ CONCURRENCY = 16
 MAX_BODY_BYTES = 64 << 10
 MAX_SILENT = 8
 """A port is given up if this many requests fail to connect or time out before any succeeds."""
+MAX_DROPPED = 3
+"""A dropped connection shows that a host is closed only if it is dropped this often in a row."""
 RETRY_SECONDS = 2.0
 """A gateway may need a second to load a route that is already reported as ready."""
 MIN_RETRY_SAMPLES = 10
@@ -39,13 +41,6 @@ _T = TypeVar("_T")
 
 _CONTROL_LABEL = "ingressctl-probe-no-such-host"
 _USER_AGENT = {"User-Agent": f"ingressctl-probe/{__version__}"}
-_TRANSIENT = (
-    Outcome.NO_ROUTE,
-    Outcome.SERVER_ERROR,
-    Outcome.NO_RESPONSE,
-    Outcome.TIMEOUT,
-    Outcome.THROTTLED,
-)
 
 
 class Options(Record):
@@ -128,7 +123,10 @@ class _Port:
         self._origin, self.address = URL(probes[0].origin), str(probes[0].address)
         public = min(probes, key=lambda item: (item.url.is_in_cluster, item.url.is_private))
         self._control = build_control(public.request)
+        self._slots = asyncio.Semaphore(CONCURRENCY)
         self._next_turn = 0.0
+        self._dropped: list[tuple[Probe, Observation]] = []
+        """The requests that `_insist` repeated, each with the probe whose row reports it."""
         self._silences: list[Response] = []
         self._has_responded = False
         self.observed: dict[Probe, Observation] = {}
@@ -142,14 +140,12 @@ class _Port:
 
         async def retry(probe: Probe) -> None:
             first = self.observed[probe]
-            is_throttled = first.outcome is Outcome.THROTTLED
-            size = 1 if is_throttled else max(2 * probe.sample_size, MIN_RETRY_SAMPLES)
-            second = await self._sample(probe, controls, size)
-            self.observed[probe] = replace(
-                second,
-                requests=first.requests + second.requests,
-                failures=first.failures + second.failures,
-            )
+            if first.outcome is Outcome.THROTTLED:
+                second = samples.summarize(probe, [await self._observe(probe, controls)])
+            else:
+                size = max(2 * probe.sample_size, MIN_RETRY_SAMPLES)
+                second = await self._sample(probe, controls, size)
+            self.observed[probe] = samples.combine(first, second)
 
         await _run_each(send, self._probes)
         required = (probe for probe in self._probes if probe.is_required and not probe.is_witness)
@@ -157,41 +153,43 @@ class _Port:
         if failed and self._has_responded:
             await asyncio.sleep(RETRY_SECONDS)
             await _run_each(retry, failed)
+        for probe, dropped in self._dropped:
+            self.observed[probe] = samples.combine(dropped, self.observed[probe])
 
     async def sign_unknown_host(self) -> Signature | None:
         """Return how the port treats a host without a route, in the domain of the public ones."""
-        return await self._sign(self._control)
+        return await self._sign(self._probes[0], self._control)
 
-    async def _sign(self, request: Request) -> Signature | None:
-        response = await self._send(request, KNATIVE_HEADERS, tls=False)
-        return observations.sign(request, response) if response.status else None
+    async def _sign(self, probe: Probe, request: Request) -> Signature | None:
+        response, dropped = await self._insist(request, KNATIVE_HEADERS, tls=False)
+        if not response.status:  # the gateway drops the connections for unknown hosts
+            return None
+        self._dropped += ((probe, item) for item in dropped)
+        return observations.sign(request, response)
 
     async def _sample(
         self, probe: Probe, controls: Collection[Signature], size: int
     ) -> Observation:
-        """Repeat a probe while it is answered, and return the last observation."""
-        for count in range(1, min(size, MAX_SAMPLES) + 1):
-            observed = replace(await self._observe(probe, controls), requests=count)
-            if observed.outcome in _TRANSIENT or observed.mismatch:
-                return replace(observed, failures=1)
-            if observed.outcome is not Outcome.ANSWERED or probe.expected.guard:
-                break
-        return observed
+        """Send one request, and then batches of them while all are answered."""
+        seen = [await self._observe(probe, controls)]
+        while missing := samples.count_missing(probe, seen, size):
+            batch = (self._observe(probe, controls) for _ in range(min(missing, CONCURRENCY)))
+            seen += await asyncio.gather(*batch)
+        return samples.summarize(probe, seen)
 
     async def _observe(self, probe: Probe, controls: Collection[Signature]) -> Observation:
         """Send a probe. A bad certificate must not hide an open host, so it is sent regardless."""
         request, is_public = probe.request, not probe.url.is_private
-        headers = {} if self._options.wakes or probe.url.is_standard else KNATIVE_HEADERS
-        response = await self._send(request, headers, tls=is_public and self._options.tls)
+        response = await self._fetch(probe, tls=is_public and self._options.tls)
         certificate_error = response.failure if response.is_untrusted else ""
         if certificate_error:
-            response = await self._send(request, headers, tls=False)
+            response = await self._fetch(probe, tls=False)
         if response.is_timeout and not self._has_responded:  # a firewall drops the port's packets
             response = replace(response, is_timeout=False)
         observed = observations.observe(request, response, controls)
         observed = observations.identify(probe, response, observed)
         if _may_be_catch_all(probe, observed):
-            similar = filter(None, [await self._sign(self._build_similar(probe))])
+            similar = filter(None, [await self._sign(probe, self._build_similar(probe))])
             observed = observations.observe(request, response, [*controls, *similar])
             observed = observations.identify(probe, response, observed)
         return replace(observed, certificate_error=certificate_error)
@@ -205,7 +203,32 @@ class _Port:
         path = f"{start}{_CONTROL_LABEL}{end}{url.path.removeprefix(url.prefix)}"
         return replace(probe.request, path=path)
 
+    async def _fetch(self, probe: Probe, *, tls: ssl.SSLContext | bool) -> Response:
+        headers = {} if self._options.wakes or probe.url.is_standard else KNATIVE_HEADERS
+        if probe.is_required and not probe.is_witness:  # `run` repeats its failures
+            return await self._send(probe.request, headers, tls=tls)
+        response, dropped = await self._insist(probe.request, headers, tls=tls)
+        self._dropped += ((probe, item) for item in dropped)
+        return response
+
+    async def _insist(
+        self, request: Request, headers: Mapping[str, str], *, tls: ssl.SSLContext | bool
+    ) -> tuple[Response, list[Observation]]:
+        """Repeat a request while its connection is dropped. Also return the earlier attempts."""
+        dropped: list[Observation] = []
+        response = await self._send(request, headers, tls=tls)
+        while len(dropped) + 1 < MAX_DROPPED and observations.is_dropped(response):
+            dropped.append(replace(observations.observe(request, response, ()), failures=1))
+            response = await self._send(request, headers, tls=tls)
+        return response, dropped
+
     async def _send(
+        self, request: Request, headers: Mapping[str, str], *, tls: ssl.SSLContext | bool
+    ) -> Response:
+        async with self._slots:
+            return await self._send_in_turn(request, headers, tls=tls)
+
+    async def _send_in_turn(
         self, request: Request, headers: Mapping[str, str], *, tls: ssl.SSLContext | bool
     ) -> Response:
         if not self._has_responded and len(self._silences) >= MAX_SILENT:
@@ -214,7 +237,8 @@ class _Port:
         turn = max(now, self._next_turn)
         self._next_turn = turn + 1 / self._options.rate
         await asyncio.sleep(turn - now)
-        endpoint = Endpoint(self._origin, request.host, {}, {**_USER_AGENT, **headers}, tls)
+        headers = {**_USER_AGENT, **request.headers, **headers}
+        endpoint = Endpoint(self._origin, request.host, {}, headers, tls)
         response = await self._sender.fetch(endpoint, request.method, request.path)
         if response.is_unreachable or response.is_timeout:
             self._silences.append(response)

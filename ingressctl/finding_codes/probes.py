@@ -184,7 +184,7 @@ MODEL_NOT_CONFIRMED = define(
     "{cause}",
 )
 """Cause: The service has one of KServe's own runtimes, but the response does not confirm that its
-model is ready. Or the response for a tag's host names another variant.
+model is ready. Or a tag's host or header does not select the tag's variant.
 
 Example: Two routes have each other's backend, so both servers reply that the model does not exist.
 
@@ -205,4 +205,36 @@ no response in time.
 Example: KServe's model server responds with 500 to instances of the wrong shape.
 
 Fix: Read the error text below the trace. A 502, 503 or 504 usually means that no pod answered.
+"""
+
+REQUESTS_FAIL_INTERMITTENTLY = define(
+    "IC9014",
+    "warning",
+    "some requests fail",
+    "{url} is unreliable at {address}: one attempt got {failure}, and the next {observed}",
+    "probe again; if it recurs, check the pods and logs of the gateway and of the model",
+)
+"""Cause: A request failed, but the failure did not recur when `probe` repeated it. A 404 or 503 for
+a URL's first request is not reported, because a gateway gives those while it loads a new route.
+
+Example: One of the gateway's four pods resets every connection.
+
+Fix: Look for a single broken pod of the load balancer, the gateway or the model. Suppress the
+finding only if your clients retry.
+"""
+
+TRAFFIC_SPLIT_DIFFERS = define(
+    "IC9015",
+    "warning",
+    "traffic is not split as the routes say",
+    "{url} should be split into {expected}, but {total} requests to {address} got {observed}",
+    "check that the gateway has loaded the weights, or probe again if they have just changed",
+)
+"""Cause: The responses name their variants, and the counts are too far from the routes' weights for
+chance. A right split gives such counts in about one run of 10,000.
+
+Example: The gateway has rejected the latest route, and still sends 90% to a canary that is at 10%.
+
+Fix: Read the route's status and the gateway's logs. If you passed files, check that they have been
+applied.
 """

@@ -126,7 +126,7 @@ async def test_the_smallest_share_sizes_the_sample(probe, percent, size):
 
 @pytest.mark.parametrize(
     ("obj", "statuses", "counts"),
-    [(build_split(20), [200] * 4 + [502], "2 of 10"), (build_service(), [502, 200], "2 of 3")],
+    [(build_split(20), [200] * 4 + [502], "6 of 34"), (build_service(), [502, 200], "6 of 11")],
 )
 async def test_a_failure_that_recurs_is_kept(probe, obj, statuses, counts):
     statuses = cycle(statuses)
@@ -141,8 +141,10 @@ async def test_a_failure_that_recurs_is_kept(probe, obj, statuses, counts):
 
 
 async def test_a_tag_must_reach_its_variant(probe):
-    hosts = (*HOSTS, f"stable-{PREDICTOR}", f"blue-{PREDICTOR}")
-    gateway = route((), dict.fromkeys(hosts, respond_as("stable")))
+    def select(request):
+        return respond_as(request.headers.get("Knative-Serving-Tag", "stable"))(request)
+
+    gateway = route((), dict.fromkeys((*HOSTS, f"stable-{PREDICTOR}", f"blue-{PREDICTOR}"), select))
     codes, report = await probe(gateway, WEIGHTS, objects=[build_split(0, annotations=TAGS)])
     assert (codes, list_flagged(report)) == (["IC9012"], {f"http://blue-{PREDICTOR}"})
 
@@ -164,10 +166,24 @@ async def test_the_summary_counts_the_urls_for_which_knative_answered(command):
     async with serve(route((), dict.fromkeys(hosts, knative))) as address:
         done = await command("probe", "--gateway", address, objects=[build_service(mode="Knative")])
     assert done.out.splitlines()[-3:] == [
-        "2 of 2 public URLs reached no model.",
-        "Knative answered for 2 of them; add --wake to ask the models.",
+        "",
+        "Knative confirmed the route of 2 public URLs. Add --wake to ask the models too.",
         "4 probes: 4 ok",
     ]
+
+
+@pytest.mark.parametrize(
+    ("status", "line"),
+    [
+        (401, "2 protected URLs refused the anonymous request as expected, so no model was asked."),
+        (502, "2 of 2 public URLs reached no model."),
+    ],
+)
+async def test_the_summary_tells_a_refusal_from_an_outage(command, status, line):
+    objects = [build_service(annotations=PASSWORD)]
+    async with serve(route((), dict.fromkeys(HOSTS, respond(status)))) as address:
+        done = await command("probe", *NGINX, "--gateway", address, objects=objects)
+    assert [text for text in done.out.splitlines() if " URLs " in text] == [line]
 
 
 @pytest.mark.parametrize(

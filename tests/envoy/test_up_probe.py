@@ -6,6 +6,7 @@ import json
 import yaml
 
 from ingressctl.cluster import probing
+from ingressctl.core.settings import Settings
 from ingressctl.dataplane.activator.server import ActivatorServer
 from ingressctl.proxy.local import graph_routers
 from ingressctl.proxy.local.command_backends import Command, CommandBackends
@@ -13,6 +14,7 @@ from ingressctl.proxy.local.replica_set import Reporter
 from tests.cli.cli_runner import run
 from tests.cli.compare_servers import serve
 from tests.cli.probe_gateways import respond, route
+from tests.cli.test_probe_models import TAGS, build_split
 from tests.envoy.local_proxy import manifest, running
 
 
@@ -62,3 +64,20 @@ async def test_up_checks_its_router_without_the_proxy_of_the_environment(monkeyp
             monkeypatch.delenv(name, raising=False)
         assert await asyncio.to_thread(graph_routers._is_ready, int(address.partition(":")[2]))
     assert (len(router.requests), proxy.requests) == (1, [])
+
+
+async def test_the_split_and_the_tag_header_of_a_canary(tmp_path):
+    def write(name, percent):
+        service = build_split(percent, annotations=TAGS)
+        (tmp_path / name).write_text(yaml.safe_dump(service))
+        return tmp_path / name
+
+    settings = Settings(provider="envoy", write=frozenset({"routes", "workloads"}), assume="ready")
+    async with running(write("served.yaml", 50), settings=settings) as up:
+        right = await probe(up.path, up.port)
+        wrong = await probe(write("other.yaml", 5), up.port)
+    by_header = {tuple(item["variants"]) for item in right["probes"] if item["headers"]}
+    assert by_header == {("blue",), ("stable",)}
+    # The true split is reported in one run of 10,000.
+    assert {item["code"] for item in right["findings"]} <= {"IC9015"}
+    assert [item["code"] for item in wrong["findings"]] == ["IC9015"]

@@ -11,6 +11,7 @@ from typing import Annotated, Literal
 
 import typer
 
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Ref, ref_of
 from ingressctl.cli import (
     command_state,
@@ -102,9 +103,13 @@ def command(
             selected = _select(target, input_flags.namespace, context, reader)
             if_public = unpublished.find_urls(selected, reader, context.now)
             tables, routing, discovery = gateway_state.load(state, context, given)
-            plan = probes.Planner(routing, discovery, if_public, wakes=wake).build(selected, given)
+            planner = probes.Planner(routing, discovery, if_public, wakes=wake)
+            plan = planner.build(selected, given)
             gateway_state.check_names(given, plan.discovered)
-            observed = _send(plan, sending)
+            observed = _send(plan.probes, sending)
+            tagged = planner.list_tag_headers(plan.probes, [item.variant for item in observed])
+            observed += _send(tagged, sending)
+            plan = replace(plan, probes=(*plan.probes, *tagged))
             display.step = "Looking for causes"
             causes = Causes(tables, context.now, partial(check.list_findings, context))
             results = verdicts.judge(plan, observed, causes, tables.reader)
@@ -137,11 +142,11 @@ def _select(target: str, namespace: str, context: CommandContext, reader: Reader
     return in_files or {ref for ref in services if namespace in ("", ref.namespace)}
 
 
-def _send(plan: probes.Plan, sending: probing.Options) -> Sequence[Observation]:
-    total = sum(bool(probe.origin) for probe in plan.probes)
+def _send(planned: Sequence[probes.Probe], sending: probing.Options) -> list[Observation]:
+    total = sum(bool(probe.origin) for probe in planned)
     bar = progress.track("Probing", range(total), total)
     gc.enable()  # each connection leaves reference cycles
-    return probing.run(probing.send_all(plan.probes, sending, partial(next, bar)))
+    return probing.run(probing.send_all(planned, sending, partial(next, bar)))
 
 
 def _check_dns(plan: probes.Plan, seconds: float) -> list[Finding]:

@@ -24,7 +24,7 @@ def format_lines(
     for address in dict.fromkeys(result.probe.address for result in shown):
         rows = tuple(
             (
-                result.probe.full_text,
+                result.probe.full_text + result.probe.header_text,
                 _describe_expected(result).replace("anything", "not required"),
                 str(result.observed),
                 paint(_COLORS[result.verdict], result.verdict),
@@ -54,22 +54,36 @@ def to_json(results: Sequence[Result], found: Sequence[Finding]) -> dict[str, An
 def _summarize_gaps(results: Sequence[Result]) -> Iterator[str]:
     """Yield what the run has not shown about the models, even where its rows are ok."""
     published = [
-        (probe, observed)
-        for probe, observed, _ in results
-        if probe.is_required and not (probe.is_inference_path or probe.expected.redirects)
+        item for item in results if item.probe.is_sampled and not item.probe.expected.redirects
     ]
-    urls = {probe.url for probe, _ in published}
-    if unreached := urls - {probe.url for probe, item in published if item.may_have_reached_model}:
-        yield f"{len(unreached)} of {console.pluralize(len(urls), 'public URL')} reached no model."
-    if by_knative := unreached & {probe.url for probe, item in published if item.is_from_knative}:
-        yield f"Knative answered for {len(by_knative)} of them; add --wake to ask the models."
-    if capped := {probe.url for probe, _ in published if probe.sample_size > MAX_SAMPLES}:
+    urls = {item.probe.url for item in published}
+    unreached = urls - {
+        item.probe.url for item in published if item.observed.may_have_reached_model
+    }
+    by_knative = unreached & {item.probe.url for item in published if item.observed.is_from_knative}
+    refused = (item for item in published if item.observed.outcome is Outcome.REFUSED)
+    protected = (unreached - by_knative) & {item.probe.url for item in refused if not item.findings}
+    if failing := unreached - by_knative - protected:
+        yield f"{len(failing)} of {console.pluralize(len(urls), 'public URL')} reached no model."
+    if by_knative:
+        count = console.pluralize(len(by_knative), "public URL")
+        yield f"Knative confirmed the route of {count}. Add --wake to ask the models too."
+    if protected:
+        count = console.pluralize(len(protected), "protected URL")
+        yield f"{count} refused the anonymous request as expected, so no model was asked."
+    if recovered := sum(map(_has_recovered, results)):
+        yield f"{console.pluralize(recovered, 'probe')} passed only when repeated."
+    if capped := {item.probe.url for item in published if item.probe.sample_size > MAX_SAMPLES}:
         count = console.pluralize(len(capped), "URL")
         yield f"At {count}, a backend's share is so small that {MAX_SAMPLES} requests may miss it."
 
 
+def _has_recovered(result: Result) -> bool:
+    return 0 < result.observed.failures < result.observed.requests and not result.findings
+
+
 def _iter_shown(results: Sequence[Result]) -> Iterator[Result]:
-    """Show an inference path only if it adds a finding to the row of its URL, which precedes it."""
+    """Show an inference path only if it adds to the row of its URL, which precedes it."""
     known: set[str] = set()
     for result in results:
         found = {finding.code for finding in result.findings}
@@ -77,7 +91,7 @@ def _iter_shown(results: Sequence[Result]) -> Iterator[Result]:
             known = found
             if _is_worth_a_row(result):
                 yield result
-        elif found - known:
+        elif found - known or _has_recovered(result):
             yield result
 
 
@@ -106,6 +120,7 @@ def _result_to_json(result: Result) -> dict[str, Any]:
         "object": probe.url.service._asdict(),
         "url": probe.text,
         "path": probe.url.path,
+        "headers": probe.url.headers,
         "address": probe.origin,
         "gateways": [gateway.name for gateway in probe.address.gateways if gateway.name],
         "expected": _describe_expected(result),
@@ -113,6 +128,8 @@ def _result_to_json(result: Result) -> dict[str, Any]:
         "status": observed.status or None,
         "observed": str(observed),
         "requests": observed.requests if probe.origin else 0,
+        "failures": observed.failures,
+        "variants": dict(observed.variant_counts),
         "confirmed": observed.is_from_model,
         "result": result.verdict,
         "codes": [finding.code for finding in result.findings],

@@ -69,6 +69,9 @@ class Sender:
             cookie_jar=aiohttp.DummyCookieJar(),
             timeout=aiohttp.ClientTimeout(total=response_seconds, sock_connect=connect_seconds),
         )
+        # aiohttp silently repeats a GET whose connection is dropped, and has no public option for
+        # that. Only a reused connection needs it, because the server may have closed it as idle.
+        self._session._retry_connection = reuses_connections
 
     async def __aenter__(self) -> Self:
         return self

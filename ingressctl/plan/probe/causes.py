@@ -69,6 +69,10 @@ class Causes:
         for cause in self._iter_quotes(probe, self._trace(probe), symptoms.WRONG_BACKEND):
             return cause
         url = probe.url
+        if url.tag_header and observed.variant != url.tag:
+            return (
+                f"check that no proxy in front of the gateway removes the header {url.tag_header}"
+            )
         if url.tag and observed.variant not in ("", url.tag):
             return f"make the gateway route this host only to the variant {url.tag}"
         if observed.is_page:

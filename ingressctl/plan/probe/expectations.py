@@ -5,15 +5,18 @@ from __future__ import annotations
 import re
 from collections.abc import Collection, Iterator
 
-from ingressctl.api.formats.mappings import get_mapping
+from ingressctl.api.formats.mappings import get_mapping, list_items
+from ingressctl.api.kserve import inferenceservices, rollouts
 from ingressctl.api.kserve.inferenceservices import OPTIONAL_COMPONENTS
 from ingressctl.api.records import Record, replace
 from ingressctl.api.refs import Raw, Ref, annotations_of, ref_of
 from ingressctl.core.access import policy
 from ingressctl.core.kinds import AUTHORIZATION_POLICY
 from ingressctl.core.model import Service, Target
+from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.interface import StockServer
 from ingressctl.core.table import Hop
+from ingressctl.plan.explain.hints import tags
 from ingressctl.plan.explain.walker import Step
 from ingressctl.plan.probe.addresses import Address, Gateway
 from ingressctl.plan.probe.urls import Url
@@ -46,6 +49,8 @@ class Expectation(Record):
     """The server that gets the request, if it is known."""
     smallest_share: float = 1
     """The fraction of the requests that the least used backend gets."""
+    variants: tuple[tuple[str, float], ...] = ()
+    """The fraction that each variant gets, if the URL leads to a predictor with canaries."""
 
     def __str__(self) -> str:
         if not self.is_served:
@@ -54,9 +59,13 @@ class Expectation(Record):
 
 
 class Predictor:
-    """Evaluates the routes of a cluster whose public gateways are `gateways`."""
+    """Evaluates the routes of a cluster whose public gateways are `gateways`.
 
-    def __init__(self, state: RoutingState, gateways: Collection[Gateway]) -> None:
+    `stored` has only the cluster's objects, without the changes that files would make.
+    """
+
+    def __init__(self, state: RoutingState, gateways: Collection[Gateway], stored: Reader) -> None:
+        self._stored = stored
         self._reader, self._state, self._gateways = state.reader, state, gateways
         self._arrivals = Arrivals(state)
 
@@ -93,6 +102,16 @@ class Predictor:
             needs_credentials=needs_credentials,
             server=server,
             smallest_share=_find_smallest_share(url, service, shares),
+            variants=_share_by_variant(service, shares) if self._knows_weights(service) else (),
+        )
+
+    def _knows_weights(self, service: Raw) -> bool:
+        """Files do not show the step that a rollout plan has reached."""
+        if not rollouts.has_plan_or_state(service):
+            return True
+        stored = self._stored.get(ref_of(service))
+        return stored is not None and rollouts.read_progress(stored) == rollouts.read_progress(
+            service
         )
 
     def _walk(self, url: Url, scheme: Scheme, gateway: Gateway) -> Step:
@@ -149,6 +168,22 @@ def _find_smallest_share(url: Url, service: Raw, shares: list[tuple[Target, floa
     if len(shares) <= 1 and percent in range(1, 100) and not (url.tag or url.is_standard):
         return float(min(percent, 100 - percent)) / 100
     return min((share for _, share in shares), default=1)
+
+
+def _share_by_variant(
+    obj: Raw, shares: list[tuple[Target, float]]
+) -> tuple[tuple[str, float], ...]:
+    has_canaries = bool(list_items(get_mapping(obj, "spec"), "canary"))
+    service = inferenceservices.parse_lenient(obj) if has_canaries and shares else None
+    if service is None:
+        return ()
+    names = tags.name_variants(service)
+    found = dict.fromkeys(filter(None, names.values()), 0.0)
+    for target, share in shares:
+        if not (isinstance(target, Service) and names.get(target.name)):
+            return ()
+        found[names[target.name]] += share
+    return tuple(found.items())
 
 
 def _reaches_predictor(service: Raw, shares: list[tuple[Target, float]]) -> bool:

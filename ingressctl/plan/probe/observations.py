@@ -91,7 +91,11 @@ class Observation(Record):
     variant: str = ""
     requests: int = 1
     failures: int = 0
-    """The number of failed requests. If there are several, the other fields describe the last."""
+    """The number of failed requests. The other fields describe the worst of the last sample."""
+    intermittent_failure: str = ""
+    """What an earlier request got, if it did not recur and a new route cannot cause it."""
+    variant_counts: tuple[tuple[str, int], ...] = ()
+    """How often each variant answered in the last sample, if every response named one."""
 
     @property
     def may_have_reached_model(self) -> bool:
@@ -100,23 +104,26 @@ class Observation(Record):
         is_intermittent = 1 < self.failures < self.requests
         return (is_answered or is_intermittent) and not self.is_from_knative
 
-    def __str__(self) -> str:
+    def describe_response(self) -> str:
+        """Return the response in a few words, without the counts."""
         if self.needs_certificate:
-            text = "client certificate required"
-        elif self.mismatch:
-            text = f"{self.status} {self.mismatch}"
-        elif self.is_from_model:
-            text = f"{self.status} from the model"
-        elif self.outcome is Outcome.ANSWERED:
-            text = f"{self.status} from {'Knative' if self.is_from_knative else 'the backend'}"
-        elif self.outcome is Outcome.NO_ROUTE:
-            text = f"{self.status} from the gateway"
-        elif self.status and self.detail:
-            text = f"{self.status} to {self.detail}"
-        elif self.status:
-            text = f"{self.status} {self.outcome.value}"
-        else:
-            text = self.detail or self.outcome.value
+            return "client certificate required"
+        if self.mismatch:
+            return f"{self.status} {self.mismatch}"
+        if self.is_from_model:
+            return f"{self.status} from the model"
+        if self.outcome is Outcome.ANSWERED:
+            return f"{self.status} from {'Knative' if self.is_from_knative else 'the backend'}"
+        if self.outcome is Outcome.NO_ROUTE:
+            return f"{self.status} from the gateway"
+        if self.status and self.detail:
+            return f"{self.status} to {self.detail}"
+        if self.status:
+            return f"{self.status} {self.outcome.value}"
+        return self.detail or self.outcome.value
+
+    def __str__(self) -> str:
+        text = self.describe_response()
         if 0 < self.failures < self.requests:
             text += f" ({self.failures} of {self.requests} failed)"
         elif self.requests > 1 and not self.failures:
@@ -137,6 +144,12 @@ def sign(request: Request, response: Response) -> Signature:
         body = _PAGE_TOKEN.sub(b"", body)
     server = response.headers.get("server", "")
     return Signature(response.status, server, body or response.failure.encode(), location)
+
+
+def is_dropped(response: Response) -> bool:
+    """Return whether the server accepted the connection, and ended it without giving a reason."""
+    has_reason = response.is_untrusted or _CERTIFICATE_ALERT in response.failure
+    return not (response.status or response.is_timeout or response.is_unreachable or has_reason)
 
 
 def observe(request: Request, response: Response, controls: Collection[Signature]) -> Observation:
@@ -174,6 +187,8 @@ def identify(probe: Probe, response: Response, observed: Observation) -> Observa
         return observed
     if url.tag and observed.variant not in ("", url.tag):
         return replace(observed, mismatch=f"from the variant {observed.variant}")
+    if url.tag_header and not observed.variant:  # the rule for a tag always names its variant
+        return replace(observed, mismatch="that names no variant")
     if server is None or observed.is_from_knative:
         return observed
     if observed.is_page:

@@ -4,13 +4,15 @@ from __future__ import annotations
 
 import math
 from collections.abc import Collection, Iterator, Mapping, Sequence
+from itertools import compress
 
+from ingressctl.api.annotations import keys
 from ingressctl.api.formats.mappings import get_text
 from ingressctl.api.knative.ingresses import HASH_HEADER
 from ingressctl.api.kserve.configmaps import LEGACY_MODES, IngressConfig
-from ingressctl.api.kserve.inferenceservices import format_inference_paths
+from ingressctl.api.kserve.inferenceservices import DEFAULT_TAG_HEADER, format_inference_paths
 from ingressctl.api.records import Record, replace
-from ingressctl.api.refs import Raw, Ref, ref_of
+from ingressctl.api.refs import Raw, Ref, annotations_of, ref_of
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.table import Request
 from ingressctl.finding_codes import codes
@@ -50,10 +52,15 @@ class Probe(Record):
     """Whether it only tests a path's route and protection, since the server rejects the GET."""
 
     @property
+    def is_sampled(self) -> bool:
+        """Whether it may need several requests. Of the other probes, one response says enough."""
+        return self.is_required and not (self.is_witness or self.is_inference_path)
+
+    @property
     def sample_size(self) -> int:
         """The number of requests that it takes to meet each backend, without `MAX_SAMPLES`."""
         share = self.expected.smallest_share
-        if share >= 1 or not self.is_required or self.is_witness or self.is_inference_path:
+        if share >= 1 or not self.is_sampled:
             return 1
         return math.ceil(math.log(MISS_PROBABILITY, 1 - share))
 
@@ -76,6 +83,11 @@ class Probe(Record):
     def full_text(self) -> str:
         """The URL with the path that is requested."""
         return f"{self.scheme}://{self.url.get_authority(self.scheme)}{self.url.path}"
+
+    @property
+    def header_text(self) -> str:
+        """What follows the URL in a message if the request has a tag header, and otherwise ""."""
+        return f" ({self.url.tag_header}: {self.url.tag})" if self.url.tag_header else ""
 
 
 class Plan(Record):
@@ -107,7 +119,7 @@ class Planner:
         self._gateways = {item for obj in self._services for item in self._get_gateways(obj)}
         self._ingress = configuration.load_ingress_or_default(state.reader)
         self._gateways.update(_list_empty_gateways(self._ingress, self._gateways))
-        self._predictor = Predictor(state, self._gateways)
+        self._predictor = Predictor(state, self._gateways, discovery.stored)
 
     def build(self, selected: Collection[Ref], given: Sequence[GivenOrigin]) -> Plan:
         """Return the probes for the selected services."""
@@ -134,6 +146,30 @@ class Planner:
             probes += self._list_witnesses(address, others)
         moving = frozenset(map(ref_of, filter(self._is_moving, self._services)))
         return Plan(tuple(probes), tuple(discovered), tuple(skipped), moving)
+
+    def list_tag_headers(self, probes: Sequence[Probe], variants: Sequence[str]) -> list[Probe]:
+        """Return a probe for each tag that a header selects, at each URL that reads the header.
+
+        `variants` has the variant that answered each probe. Where a service names none, no
+        response could show what the header selected.
+        """
+        named = {(probe.url.service, probe.address) for probe in compress(probes, variants)}
+        return [
+            tagged
+            for probe in probes
+            if probe.is_sampled and not (probe.url.tag or probe.expected.guard)
+            if (probe.url.service, probe.address) in named
+            for tagged in self._iter_tag_headers(probe)
+        ]
+
+    def _iter_tag_headers(self, probe: Probe) -> Iterator[Probe]:
+        annotations = annotations_of(self._reader.get(probe.url.service) or {})
+        header = annotations.get(keys.TAG_HEADER) or DEFAULT_TAG_HEADER
+        for tag, share in probe.expected.variants:
+            url = replace(probe.url, tag=tag, tag_header=header)
+            expected = self._predictor.expect(url, probe.scheme, probe.address)
+            if share < 1 and (tag, 1) in expected.variants:
+                yield replace(probe, url=url, expected=expected)
 
     def _list_urls(self, selected: Collection[Ref]) -> tuple[list[Url], list[Finding]]:
         """Return the URLs to probe, and a finding for each service that has none."""

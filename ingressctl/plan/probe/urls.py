@@ -62,6 +62,13 @@ class Url(Record):
     server: StockServer | None = None
     """The server of the service's predictor, if it is known."""
     tag: str = ""
+    tag_header: str = ""
+    """The header that selects `tag`, or "" if the host does."""
+
+    @property
+    def headers(self) -> dict[str, str]:
+        """The headers that belong to the URL's request."""
+        return {self.tag_header.lower(): self.tag} if self.tag_header else {}
 
     def format(self, scheme: Scheme) -> str:
         """Return the URL under a scheme, as the service publishes it."""
@@ -74,7 +81,8 @@ class Url(Record):
     def to_request(self, scheme: Scheme, gateway: str) -> Request:
         """Return the probe as it arrives at a gateway."""
         port = self.port if self.port and scheme == self.scheme else DEFAULT_PORTS[scheme]
-        return Request("GET", self.get_authority(scheme), self.path, {}, gateway, scheme, port)
+        host = self.get_authority(scheme)
+        return Request("GET", host, self.path, self.headers, gateway, scheme, port)
 
 
 def list_services(reader: Reader) -> list[Raw]:

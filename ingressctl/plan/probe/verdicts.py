@@ -11,7 +11,7 @@ from ingressctl.core import findings
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader
 from ingressctl.finding_codes import codes
-from ingressctl.plan.probe import addresses
+from ingressctl.plan.probe import addresses, samples
 from ingressctl.plan.probe.addresses import Address
 from ingressctl.plan.probe.causes import Causes
 from ingressctl.plan.probe.observations import Observation, Outcome
@@ -148,6 +148,8 @@ class _AddressJudge:
             yield from self._check_served(probe, observed)
         else:
             yield from self._check_closed(probe, observed)
+        if failure := observed.intermittent_failure:
+            yield _report(codes.REQUESTS_FAIL_INTERMITTENTLY, probe, observed, failure=failure)
 
     def _check_served(self, probe: Probe, observed: Observation) -> Iterator[Finding]:
         expected, outcome = probe.expected, observed.outcome
@@ -183,6 +185,8 @@ class _AddressJudge:
         elif observed.mismatch and probe.is_required:
             cause = self._causes.explain_mismatch(probe, observed)
             yield _report(codes.MODEL_NOT_CONFIRMED, probe, observed, cause=cause)
+        elif samples.has_wrong_split(probe, observed):
+            yield _report_split(probe, observed)
 
     def _check_closed(self, probe: Probe, observed: Observation) -> Iterator[Finding]:
         url = probe.url
@@ -241,9 +245,17 @@ def _is_expected_redirect(probe: Probe, observed: Observation) -> bool:
 
 def _report(code: str, probe: Probe, observed: Observation, **args: object) -> Finding:
     texts = {name: str(value) for name, value in args.items()}
-    url = probe.full_text if probe.is_inference_path else probe.text
+    url = probe.full_text if probe.is_inference_path else probe.text + probe.header_text
     finding = Finding.of(code, probe.url.service, url=url, address=str(probe.address))
     return finding.with_args(observed=str(observed), **texts)
+
+
+def _report_split(probe: Probe, observed: Observation) -> Finding:
+    shares = ", ".join(f"{100 * share:.3g}% {name}" for name, share in probe.expected.variants)
+    counts = [f"{count} from {name}" for name, count in observed.variant_counts[:_MAX_LISTED]]
+    total = sum(count for _, count in observed.variant_counts)
+    finding = _report(codes.TRAFFIC_SPLIT_DIFFERS, probe, observed, expected=shares, total=total)
+    return finding.with_args(observed=", ".join(counts))
 
 
 def _find_differences(

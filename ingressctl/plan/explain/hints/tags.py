@@ -189,11 +189,16 @@ def find_variant(request: Request, leaf: Leaf, snapshot: Snapshot) -> str:
     selector = tag_selectors.read_header(service.raw, request)
     if selector and tag_selectors.is_matched(selector, leaf):
         return selector.tag
+    return name_variants(service).get(leaf.service.name, "")
+
+
+def name_variants(service: InferenceService) -> dict[str, str]:
+    """Return the variant behind each predictor's Service in Standard mode, or "" if unknown."""
     names = {service.canary_name(item): str(item.predictor.name) for item in service.canaries}
     stable = service.object_name("predictor")
     # During a promotion, one backend is both the stable variant and a canary.
     names[stable] = "" if stable in names else variant_options.STABLE
-    return names.get(leaf.service.name, "")
+    return names
 
 
 def _list_tags(service: InferenceService) -> tuple[str, ...]:

@@ -1,0 +1,103 @@
+"""Decide how many requests a URL gets, and sum up their observations."""
+
+from __future__ import annotations
+
+import math
+from collections import Counter
+from collections.abc import Mapping, Sequence
+from http import HTTPStatus
+
+from ingressctl.api.records import replace
+from ingressctl.plan.probe.observations import Observation, Outcome
+from ingressctl.plan.probe.probes import MAX_SAMPLES, Probe
+
+TAG_SAMPLES = 7
+"""If a gateway ignores the tags of an even split, fewer than 1% of such samples look right."""
+SPLIT_SAMPLES = 33
+DOUBTFUL_CHANCE = 0.05
+"""A sample of a split grows to `MAX_SAMPLES` while its counts are less likely than this."""
+WRONG_CHANCE = 5e-5
+"""A split is wrong if a variant's count is less likely than this, in either direction."""
+
+_FAILURES = (Outcome.NO_ROUTE, Outcome.SERVER_ERROR, Outcome.TIMEOUT, Outcome.THROTTLED)
+
+
+def count_missing(probe: Probe, seen: Sequence[Observation], size: int) -> int:
+    """Return how many more requests a sample needs. Named variants may need more than `size`."""
+    if probe.expected.guard or not all(map(_is_answer, seen)):
+        return 0
+    counts = _count_variants(seen)
+    if counts and probe.is_sampled and probe.url.tag:
+        size = max(size, TAG_SAMPLES)
+    elif counts and probe.is_sampled and probe.expected.variants:
+        size = max(size, SPLIT_SAMPLES)
+        if len(seen) >= size and _compute_chance(probe, counts) < DOUBTFUL_CHANCE:
+            size = MAX_SAMPLES
+    return max(0, min(size, MAX_SAMPLES) - len(seen))
+
+
+def summarize(probe: Probe, seen: Sequence[Observation]) -> Observation:
+    """Return the worst observation of a sample, with the counts of the whole sample."""
+    failed = [item for item in seen if _is_failure(probe, item)]
+    worst = min(
+        failed or seen, key=lambda item: (_is_answer(item), item.outcome is Outcome.THROTTLED)
+    )
+    counts = tuple(sorted(_count_variants(seen).items()))
+    return replace(worst, requests=len(seen), failures=len(failed), variant_counts=counts)
+
+
+def combine(failed: Observation, repeated: Observation) -> Observation:
+    """Return the repetition of a failed sample, with the counts of both."""
+    total = replace(
+        repeated,
+        requests=failed.requests + repeated.requests,
+        failures=failed.failures + repeated.failures,
+    )
+    if repeated.failures or failed.outcome is Outcome.THROTTLED or _may_be_loading(failed):
+        return total
+    return replace(total, intermittent_failure=failed.describe_response())
+
+
+def has_wrong_split(probe: Probe, observed: Observation) -> bool:
+    """Return whether chance cannot explain how often each variant answered."""
+    if observed.outcome is not Outcome.ANSWERED or not (
+        probe.is_sampled and probe.expected.variants
+    ):
+        return False
+    return _compute_chance(probe, dict(observed.variant_counts)) < WRONG_CHANCE
+
+
+def _is_answer(observed: Observation) -> bool:
+    return observed.outcome is Outcome.ANSWERED and not observed.mismatch
+
+
+def _is_failure(probe: Probe, observed: Observation) -> bool:
+    if observed.outcome is Outcome.NO_RESPONSE:
+        return True
+    return probe.is_required and (observed.outcome in _FAILURES or bool(observed.mismatch))
+
+
+def _may_be_loading(failed: Observation) -> bool:
+    """A gateway responds with 404 and then with 503 until it has loaded a new route."""
+    is_unavailable = failed.status == HTTPStatus.SERVICE_UNAVAILABLE
+    return failed.requests == 1 and (failed.outcome is Outcome.NO_ROUTE or is_unavailable)
+
+
+def _count_variants(seen: Sequence[Observation]) -> Counter[str]:
+    """Return no counts unless every response names its variant, since the rest could be any."""
+    counts = Counter(item.variant for item in seen)
+    return Counter() if "" in counts else counts
+
+
+def _compute_chance(probe: Probe, counts: Mapping[str, int]) -> float:
+    """Return the probability of the most extreme count, if the gateway follows the routes."""
+    shares, total = dict(probe.expected.variants), sum(counts.values())
+    chances = []
+    for name in {*shares, *counts}:
+        share, count = shares.get(name, 0), counts.get(name, 0)
+        binomial = [
+            math.comb(total, hits) * share**hits * (1 - share) ** (total - hits)
+            for hits in range(total + 1)
+        ]
+        chances += [sum(binomial[: count + 1]), sum(binomial[count:])]
+    return min(chances)

@@ -45,6 +45,36 @@ class Benchmark:
     """The keys of the figures whose limits are goals, as `limits` defines them."""
 
 
+def define_gate_benchmark() -> Benchmark:
+    """Return the odds of a rollback at 0.5, 2 and 10 requests a second."""
+    rare, likely = ("<= 2",) * 3, (">= 90", ">= 99", ">= 99")
+    scenarios = (
+        ("errors_0.1", "0.1% errors", ("<= 1",) * 3),
+        ("errors_0.3", "0.3% errors", rare),
+        ("burst", "the canary fails for 10 s", rare),
+        ("outage", "both versions fail for 60 s", rare),
+        ("outage_at_100", "the same at 100%", rare),
+        ("errors_5", "5% errors", likely),
+        ("errors_30", "30% errors", ("100",) * 3),
+        ("slow_0.3", "0.3% slow", rare),
+        ("slow_outage", "both versions are slow for 60 s", rare),
+        ("slow_5", "5% slow", likely),
+        ("slow_30", "30% slow", ("100",) * 3),
+    )
+    rates = (0.5, 2, 10)
+    odds = (
+        (f"{key}_at_{rate}_rolled_back", f"{label}, {rate}/s: rolled back", "%", limit)
+        for key, label, targets in scenarios
+        for rate, limit in zip(rates, targets, strict=True)
+    )
+    # Twice as many as if every check over the limit failed.
+    lost = (
+        (f"errors_30_at_{rate}_lost", f"30% errors, {rate}/s: failed requests", "", limit)
+        for rate, limit in zip(rates, ("<= 4.6", "<= 11.6", "<= 53"), strict=True)
+    )
+    return Benchmark("gate-odds", ("-m", "benchmarks.gate_odds"), (*odds, *lost), runs=1)
+
+
 def define_render_benchmark(mode: str, provider: str) -> Benchmark:
     label = f"10,000 InferenceServices, bytes to {provider}"
     return Benchmark(
@@ -548,6 +578,7 @@ BENCHMARKS = (
         ),
         runs=1,
     ),
+    define_gate_benchmark(),
     Benchmark(
         "oversized",
         ("-m", "benchmarks.oversized"),

@@ -127,6 +127,7 @@ def test_canary_that_responds_with_500_is_rolled_back(under_load):
         scenario.roll_out(500)
         assert scenario.progress.phase == "RolledBack"
         assert "gate error-rate: 1 is above 0.01" in scenario.progress.message
+        assert "requests failed; the stable version had 0 of" in scenario.progress.message
         scenario.wait("recovery", lambda: scenario.serves_only("v1"))
         selector = "--field-selector=reason=RolloutRolledBack"
         scenario.wait("the Event", lambda: scenario.get("events", selector)["items"])

@@ -8,13 +8,14 @@ from __future__ import annotations
 import json
 import math
 import re
-from collections.abc import Sequence
+from collections import defaultdict
+from collections.abc import Mapping, Sequence
 from typing import Literal, NamedTuple
 
 import msgspec
 
 _REGEX_SYNTAX = re.compile(r"[\\.+*?()|\[\]{}^$]")
-_Part = Literal["requests", "errors", "client_errors", "durations"]
+Part = Literal["requests", "errors", "client_errors", "durations"]
 
 BASELINE_SECONDS = 3600
 """The window for the stable version's metrics if it currently gets no requests."""
@@ -165,7 +166,43 @@ def build_latency(series: Sequence[Series], seconds: float, percentile: float) -
     return f"histogram_quantile({percentile / 100:g}, sum by (le) ({buckets})) / {units}"
 
 
-def _build_terms(series: Sequence[Series], part: _Part, seconds: float) -> str:
+def build_counters(series: Sequence[Series], part: Part, spans: Mapping[str, float]) -> str:
+    """Return a query for counters, and for their exact rise in some named numbers of seconds.
+
+    The label `span` is such a name, or "ever". The label `count` is "answered", "bad" or
+    "abandoned". For `durations`, "answered" has the buckets, and "bad" the timeouts.
+    """
+    windows = {span: max(1, math.floor(seconds)) for span, seconds in spans.items()}
+    terms: dict[tuple[str, str], list[str]] = defaultdict(list)
+    for selector in series:
+        for name, counter in _list_counters(selector, part):
+            terms["ever", name].append(_build_latest(counter))
+            for span, window in windows.items():
+                terms[span, name].append(_build_increase(counter, selector, window, is_exact=True))
+        if (attempts := selector.attempts) and part != "client_errors":
+            others = (selector.requests, attempts.retried, attempts.active)
+            rest = "".join(f" - (sum({_build_latest(item)}) or vector(0))" for item in others)
+            terms["ever", "abandoned"].append(f"sum({_build_latest(attempts.sent)}){rest}")
+            for span, window in windows.items():
+                abandoned = _build_abandoned(attempts, selector.requests, window)
+                terms[span, "abandoned"].append(abandoned)
+    return " or ".join(
+        _add_label(_add_label(f"sum by (le) ({_join(group)})", "span", span), "count", name)
+        for (span, name), group in terms.items()
+    )
+
+
+def _list_counters(series: Series, part: Part) -> list[tuple[str, str]]:
+    if part == "durations":
+        return [("answered", series.durations), *(("bad", item) for item in series.timeouts)]
+    return [("answered", series.requests), ("bad", getattr(series, part))]
+
+
+def _build_latest(counter: str) -> str:
+    return f"last_over_time({counter}[{_ABSENCE_SECONDS}s])"
+
+
+def _build_terms(series: Sequence[Series], part: Part, seconds: float) -> str:
     """Return the increase of each series, and the unanswered requests that they leave out."""
     window = max(1, math.floor(seconds))
     terms = []
@@ -178,10 +215,11 @@ def _build_terms(series: Sequence[Series], part: _Part, seconds: float) -> str:
     return _join(terms)
 
 
-def _build_increase(counter: str, series: Series, window: int) -> str:
+def _build_increase(counter: str, series: Series, window: int, *, is_exact: bool = False) -> str:
     """Return a counter's increase, including the events with which it first appeared.
 
-    `increase` starts at the first sample, so it would miss a first burst of errors.
+    `increase` starts at the first sample, so it would miss a first burst of errors. It also
+    extrapolates, and can turn one error into two. The exact form leaves out what precedes a reset.
     """
     new = (
         f"max_over_time({counter}[{window}s])"
@@ -191,7 +229,10 @@ def _build_increase(counter: str, series: Series, window: int) -> str:
         # Until the second scrape the old series have no increase, so one error would be 100%.
         f" and on () increase({series.requests}[{window}s])"
     )
-    return f"(({new}) or increase({counter}[{window}s]))"
+    samples = f"{counter}[{window}s]"
+    if is_exact:
+        return f"(({new}) or last_over_time({samples}) - min_over_time({samples}))"
+    return f"(({new}) or increase({samples}))"
 
 
 def _list_unmeasured_buckets(series: Series, window: int) -> list[str]:
@@ -199,18 +240,20 @@ def _list_unmeasured_buckets(series: Series, window: int) -> list[str]:
     counts = [_build_increase(counter, series, window) for counter in series.timeouts]
     if series.attempts:
         counts.append(_build_abandoned(series.attempts, series.requests, window))
-    buckets = [f'label_replace({count}, "le", "+Inf", "", "")' for count in counts]
+    buckets = [_add_label(count, "le", "+Inf") for count in counts]
     # If no request was answered there is no histogram, but a quantile needs a finite bucket.
     sent = series.attempts.sent if series.attempts else series.requests
     empty = f"0 * sum({sent}) unless on () {series.durations}"
-    return [*buckets, f'label_replace({empty}, "le", "{_LAST_BOUND_MS}", "", "")']
+    return [*buckets, _add_label(empty, "le", _LAST_BOUND_MS)]
 
 
 def _join(terms: Sequence[str]) -> str:
     # Number the terms, because `or` drops series that differ only in the metric's name.
-    return " or ".join(
-        f'label_replace({term}, "term", "{index}", "", "")' for index, term in enumerate(terms)
-    )
+    return " or ".join(_add_label(term, "term", index) for index, term in enumerate(terms))
+
+
+def _add_label(query: str, name: str, value: object) -> str:
+    return f'label_replace({query}, "{name}", "{value}", "", "")'
 
 
 def _build_abandoned(attempts: Attempts, responses: str, window: int) -> str:

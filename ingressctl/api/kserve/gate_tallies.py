@@ -23,7 +23,7 @@ class Counts(msgspec.Struct, frozen=True, array_like=True):
 
 
 class Counters(msgspec.Struct, frozen=True, array_like=True):
-    """A gateway's counters for one version. `abandoned` requests are in neither of the others."""
+    """A gateway's counters for one version. `abandoned` requests are in neither other one."""
 
     answered: int = 0
     bad: int = 0

@@ -10,7 +10,6 @@ from typing import NamedTuple, TypeVar
 
 from ingressctl.api.formats import request_metrics
 from ingressctl.api.kserve import rollouts
-from ingressctl.api.kserve.rollout_plans import Gate
 from ingressctl.api.kserve.rollouts import ComparedBackend, Comparison, ComparisonJob, RolloutState
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref
@@ -184,10 +183,8 @@ class RolloutDriver(PerOwnerTask[_PendingCheck | _PendingComparison | _PendingWa
     async def _check_gates(self, namespace: str, state: RolloutState, now: datetime) -> GateCheck:
         # This comes first, so that the gates count every request that had ended by then.
         is_idle = await self._is_idle(namespace, state)
-        queries = (
-            self._check_gate(namespace, gate, rollout_gates.build_query(gate, state, now))
-            for gate in state.plan.gates
-        )
+        indexes = range(len(state.plan.gates))
+        queries = (self._check_gate(namespace, index, state, now) for index in indexes)
         return GateCheck(now, tuple(await asyncio.gather(*queries)), is_idle)
 
     async def _is_idle(self, namespace: str, state: RolloutState) -> bool:
@@ -201,12 +198,18 @@ class RolloutDriver(PerOwnerTask[_PendingCheck | _PendingComparison | _PendingWa
             return False
         return [sample.value for sample in samples] == [0]
 
-    async def _check_gate(self, namespace: str, gate: Gate, expression: str) -> GateResult:
+    async def _check_gate(
+        self, namespace: str, index: int, state: RolloutState, now: datetime
+    ) -> GateResult:
+        gate = state.plan.gates[index]
         try:
-            samples = await self._query(namespace, expression)
+            samples = await self._query(namespace, rollout_gates.build_query(gate, state, now))
+            result = rollout_gates.evaluate_gate(gate, [sample.value for sample in samples])
+            queries = rollout_gates.build_evidence_queries(index, result, state, now)
+            counters = [await self._query(namespace, expression) for expression in queries]
         except prometheus.PrometheusError as error:
             return GateResult("inconclusive", f"gate {gate.title}: {error}"[:MAX_ERROR_LENGTH])
-        return rollout_gates.evaluate_gate(gate, [sample.value for sample in samples])
+        return rollout_gates.add_evidence(gate, result, state, *counters)
 
     async def _query(self, namespace: str, expression: str) -> list[prometheus.Sample]:
         if not self._url:

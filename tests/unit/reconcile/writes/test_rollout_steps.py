@@ -33,7 +33,7 @@ def simulate(text, verdict=lambda _: "passed", unready=(), timeout=0, idle=(), w
         state = replace(state, request_timeout=timeout)
         decision = decide(state, None, now)
         if decision.needs_check:
-            results = (GateResult("passed"), GateResult(verdict(second), "reason"))
+            results = (GateResult(verdict(second), "reason"),)
             decision = decide(state, GateCheck(now, results, second in idle), now)
         assert decision.due is None or decision.due > now
         progress = rollouts.read_progress({"status": rollouts.with_progress({}, decision.progress)})
@@ -396,7 +396,8 @@ def test_the_message_has_the_summary_of_a_comparison(result):
     [(("passed", "passed"), (2, 0, 0)), (("inconclusive", "failed"), (1, 1, 0))],
 )
 def test_the_worst_gate_decides_a_check(verdicts, expected):
-    state = build_state(GATED.replace("100s", "30s"), SERVING)
+    gates = "gates: [{name: a, query: up, max: 1}, {name: b, query: up, max: 1}]"
+    state = build_state(STEPS.replace("100s", "30s") + gates, SERVING)
     progress = decide(state, GateCheck(at(30), tuple(map(GateResult, verdicts))), at(30)).progress
     assert (progress.step, progress.failures, progress.inconclusive) == expected
 

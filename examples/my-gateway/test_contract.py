@@ -7,5 +7,5 @@ from ingressctl.providers import contract
 
 
 @pytest.mark.parametrize("case", contract.CASES, ids=str)
-def test_contract(case):
+def test_contract(case: contract.Case) -> None:
     contract.verify(provider, case)

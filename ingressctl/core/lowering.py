@@ -214,12 +214,10 @@ def _find_blocking_feature(rule: Rule, limits: Limits) -> str:
 
 def _lower_filters(rule: Rule, limits: Limits, lost: _Losses) -> Rule:
     kept: tuple[Filter, ...] = rule.filters
-    if not limits.can("set-headers") and (headers := rule.filter(SetHeaders)) is not None:
-        kept = tuple(item for item in kept if not isinstance(item, SetHeaders))
-        is_default = _DEFAULT_HEADERS.issuperset(dict(headers.headers))
-        names = ", ".join((*dict(headers.headers), *headers.remove))
-        what = f"setting the request headers {names} for the model server"
-        lost[what] = "minor" if is_default else "feature"
+    changes = rule.filter(SetHeaders)
+    if changes and (supported := _lower_headers(changes, limits, lost)) is not changes:
+        replaced = (supported if item is changes else item for item in kept)
+        kept = tuple(item for item in replaced if item != SetHeaders(()))
     timeout = rule.timeout
     if timeout and not limits.can("timeout"):
         lost[f"the timeout {timeout}"] = "feature"
@@ -227,6 +225,21 @@ def _lower_filters(rule: Rule, limits: Limits, lost: _Losses) -> Rule:
     if (kept, timeout) == (rule.filters, rule.timeout):
         return rule
     return replace(rule, filters=kept, timeout=timeout)
+
+
+def _lower_headers(changes: SetHeaders, limits: Limits, lost: _Losses) -> SetHeaders:
+    if changes.headers and not limits.can("set-headers"):
+        names = dict(changes.headers)
+        what = f"setting the request headers {', '.join(names)} for the model server"
+        lost[what] = "minor" if _DEFAULT_HEADERS.issuperset(names) else "feature"
+        changes = replace(changes, headers=())
+    if changes.remove and not limits.can("remove-headers"):
+        lost[f"removing the request headers {', '.join(changes.remove)}"] = "feature"
+        changes = replace(changes, remove=())
+    if changes.add and not limits.can("append-headers"):
+        lost[f"appending to the request headers {', '.join(dict(changes.add))}"] = "feature"
+        changes = replace(changes, add=())
+    return changes
 
 
 def _lower_weights(rule: Rule, limits: Limits, lost: _Losses) -> Rule:

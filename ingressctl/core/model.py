@@ -13,6 +13,8 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator
 from typing import Literal, TypeVar
 
+from msgspec.structs import force_setattr
+
 from ingressctl.api.kinds import SERVICE
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Owner, Ref
@@ -103,7 +105,10 @@ ANY = (Match(),)
 
 
 class SetHeaders(Value, frozen=True, tag=True):
-    """Request header changes: `headers` overwrites, `add` appends, `remove` deletes."""
+    """Request header changes: `headers` overwrites, `add` appends, `remove` deletes.
+
+    They apply in that order. To change the Host header, use `RewriteHost`.
+    """
 
     headers: Pairs
     remove: tuple[str, ...] = ()
@@ -171,6 +176,50 @@ class ServeModels(Value, frozen=True, tag=True):
 Filter = SetHeaders | RewriteHost | RewritePath | Redirect | DispatchModels | ServeModels
 
 
+def _needs_merging(filters: tuple[Filter, ...]) -> bool:
+    for item in filters:
+        if isinstance(item, SetHeaders) and (item.remove or item.add):
+            return True
+    return len(filters) > 1 and len(set(map(type, filters))) < len(filters)
+
+
+def _merge_header_filters(filters: tuple[Filter, ...]) -> tuple[Filter, ...]:
+    """Return filters with the same effect, of which one sets headers and one rewrites the Host."""
+    changes = [item for item in filters if isinstance(item, SetHeaders)]
+    pending: dict[type, Filter] = {type(item): item for item in filters}  # the last of each type
+    pending[SetHeaders] = _merge_changes(changes)
+    merged = (
+        pending.pop(type(item), None) if isinstance(item, SetHeaders | RewriteHost) else item
+        for item in filters
+    )
+    return tuple(item for item in merged if item is not None)
+
+
+def _merge_changes(changes: list[SetHeaders]) -> SetHeaders:
+    """Leave one action for each header, because gateways apply the actions in different orders."""
+    overwritten: dict[str, tuple[str, str]] = {}
+    appended: dict[str, tuple[str, str]] = {}
+    removed: dict[str, str] = {}
+    for change in changes:
+        for name, value in change.headers:
+            overwritten[name.lower()] = name, value
+            appended.pop(name.lower(), None)
+            removed.pop(name.lower(), None)
+        for name, value in change.add:
+            key = name.lower()
+            is_reset = key in overwritten or key in removed
+            target = overwritten if is_reset else appended
+            target[key] = name, f"{target[key][1]},{value}" if key in target else value
+            removed.pop(key, None)
+        for name in change.remove:
+            removed[name.lower()] = name
+            overwritten.pop(name.lower(), None)
+            appended.pop(name.lower(), None)
+    return SetHeaders(
+        tuple(overwritten.values()), tuple(removed.values()), tuple(appended.values())
+    )
+
+
 class Service(Value, frozen=True, tag=True):
     """A backend that is a Kubernetes Service."""
 
@@ -230,6 +279,9 @@ class Rule(Value, frozen=True):
     `name` is stable and unique within a group. `timeout` is a Go duration for the whole request: ""
     uses the provider's default and "0s" disables it. `reason` describes the rule in `explain` and
     annotations.
+
+    A rule has at most one filter of each type. It merges several `SetHeaders` or `RewriteHost` into
+    one that has the effect of applying them in order, so a provider reads them with `filter`.
     """
 
     name: str
@@ -248,6 +300,10 @@ class Rule(Value, frozen=True):
     start_timeout: str = ""
     """The time from the end of the request to the start of the response, as a Go duration. Only
     providers with the trait `has_start_timeout` get one."""
+
+    def __post_init__(self) -> None:
+        if self.filters and _needs_merging(self.filters):
+            force_setattr(self, "filters", _merge_header_filters(self.filters))
 
     def filter(self, kind: type[F]) -> F | None:
         """Return the filter of the given type, or None."""

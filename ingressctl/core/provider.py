@@ -8,7 +8,7 @@ objects.
 from __future__ import annotations
 
 from collections.abc import Iterable
-from typing import Any, Literal, Protocol, get_args, runtime_checkable
+from typing import TYPE_CHECKING, Any, Literal, Protocol, get_args, runtime_checkable
 
 from typing_extensions import TypeVar
 
@@ -43,15 +43,26 @@ Capability = Literal[
     "mirror",
     "cors",
     "https-redirect",
+    "remove-headers",
+    "append-headers",
 ]
 
 EXTENDED: frozenset[Capability] = frozenset(
     {"response-headers", "mirror", "cors", "https-redirect"}
 )
-"""Capabilities that a provider must declare explicitly. Sources use them only if it does."""
+"""Capabilities that `BASIC` lacks. Sources use them only if a provider declares them."""
 
-EVERYTHING: frozenset[Capability] = frozenset(get_args(Capability)) - EXTENDED
-"""All basic capabilities. A provider subtracts those it lacks."""
+HEADER_EDITS: frozenset[Capability] = frozenset({"remove-headers", "append-headers"})
+"""The capabilities for `SetHeaders.remove` and `SetHeaders.add`."""
+
+BASIC: frozenset[Capability] = frozenset(get_args(Capability)) - EXTENDED - HEADER_EDITS
+"""The capabilities of most gateways. A provider subtracts those it lacks.
+
+No released set ever grows, because a plugin would then claim a feature that it cannot know.
+"""
+
+EVERYTHING = BASIC
+"""The earlier name of `BASIC`, which plugins may still use."""
 
 
 class ProviderOutput(Value, frozen=True):
@@ -187,9 +198,24 @@ class Provider(Protocol[_Reader_contra]):
     providers. `extensions.Extensions` declares the optional members.
     """
 
-    name: str
-    kinds: tuple[Kind, ...]
-    capabilities: frozenset[Capability]
+    if TYPE_CHECKING:  # as read-only members, they accept class attributes without annotations
+
+        @property
+        def name(self) -> str:
+            """The value for --provider."""
+
+        @property
+        def kinds(self) -> tuple[Kind, ...]:
+            """The kinds that the provider writes."""
+
+        @property
+        def capabilities(self) -> frozenset[Capability]:
+            """The features of the route model that it translates."""
+
+    else:
+        name: str
+        kinds: tuple[Kind, ...]
+        capabilities: frozenset[Capability]
 
     def emit(self, routes: tuple[Route, ...], *, reads: _Reader_contra) -> ProviderOutput:
         """Translate one owner's routes and report unsupported features."""

@@ -3,11 +3,12 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
+from typing import get_args
 
 from ingressctl.api.annotations import registry
 from ingressctl.core.compat import differences
 from ingressctl.core.compat.difference_tables.difference import Difference
-from ingressctl.core.provider import EVERYTHING, EXTENDED, Provider, get_traits
+from ingressctl.core.provider import HEADER_EDITS, Capability, Provider, get_traits
 from ingressctl.core.source.permissions import READ, ROUTES, WRITES, PolicyRule
 from ingressctl.extensions.kingress.adapter_registry import get_adapter
 from ingressctl.reconcile.resources import rbac
@@ -36,8 +37,8 @@ CAPABILITIES: Mapping[str, str] = {
 }
 """A description of each provider capability, most commonly needed first."""
 
-_UNUSED_CAPABILITIES = frozenset({"split-headers"})
-"""Providers may declare these, but no route depends on them."""
+_UNUSED_CAPABILITIES = HEADER_EDITS | {"split-headers"}
+"""Providers may declare these, but no manifest can ask for them."""
 
 
 def format_annotations() -> str:
@@ -169,4 +170,4 @@ def _format_row(cells: Iterable[str]) -> str:
 
 def find_undescribed() -> frozenset[str]:
     """Return the capabilities that are missing from `CAPABILITIES`."""
-    return (EVERYTHING | EXTENDED) - _UNUSED_CAPABILITIES - set(CAPABILITIES)
+    return frozenset(get_args(Capability)) - _UNUSED_CAPABILITIES - set(CAPABILITIES)

@@ -1,13 +1,17 @@
 """The author of a provider finds every value in the reference, and needs only public modules."""
 
 import ast
+import inspect
 import re
+from typing import get_args
 
 import pytest
 
 from ingressctl import __version__
 from ingressctl.api.records import replace
 from ingressctl.core import model
+from ingressctl.core.provider import Capability, Readiness
+from ingressctl.core.snapshot import Reader
 from ingressctl.providers import contract
 from ingressctl.providers.template import context, definition, provider, table_reader
 from tools.docs.generator import ROOT
@@ -69,9 +73,19 @@ def test_the_pages_name_only_public_modules():
                 named |= {f"{node.module}.{alias.name}" for alias in node.names}
     assert len(named) > 10
     # The record has only classes and functions, so a constant or alias is public with its module.
-    assert named - public == {"ingressctl.api.refs.Raw", "ingressctl.core.provider.EVERYTHING"}
+    assert named - public == {"ingressctl.api.refs.Raw", "ingressctl.core.provider.BASIC"}
     assert re.findall(r"\w+/\w+\.py", re.sub("<!--.*-->", "", text)) == []
 
 
 def test_the_guide_builds_on_the_image_of_this_version():
     assert f"BASE=registry.example.com/ingressctl:{__version__} " in GUIDE
+
+
+def test_each_method_of_the_reader_and_field_of_readiness_is_named():
+    methods = (name for name, value in vars(Reader).items() if inspect.isfunction(value))
+    names = (*(name for name in methods if not name.startswith("_")), *Readiness.__struct_fields__)
+    assert [name for name in names if not re.search(f"`{name}[`(]", REFERENCE)] == []
+
+
+def test_each_capability_is_named():
+    assert [name for name in get_args(Capability) if f"`{name}`" not in REFERENCE] == []

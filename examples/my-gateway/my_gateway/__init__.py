@@ -7,7 +7,7 @@ from ingressctl.core.kinds import Resource
 from ingressctl.core.lowering import Limits, lower
 from ingressctl.core.model import Route
 from ingressctl.core.provider import (
-    EVERYTHING,
+    BASIC,
     ProviderOutput,
     Readiness,
     Traits,
@@ -26,7 +26,7 @@ class MyGateway:
     name = "my_gateway"
     kinds = (MAPPING.identity, ("", "Service"))
     resources = (MAPPING,)
-    capabilities = EVERYTHING - {"mesh", "retries-off", "split-headers"}
+    capabilities = BASIC - {"mesh", "retries-off", "split-headers"}
     traits = Traits(forwards_to_hop=True, route_certificates=True)
 
     def emit(self, routes: tuple[Route, ...], *, reads: Reader) -> ProviderOutput:

@@ -25,7 +25,7 @@ def _build_mapping(route: model.Route, group: model.HostGroup) -> Raw:
     reach = "public" if group.has_public_entry else "local"
     name = ".".join(filter(None, (route.ref.name, reach, group.suffix)))
     hosts = [host.name for host in group.hosts]
-    spec = {
+    spec: dict[str, object] = {
         "hosts": hosts,
         "gateways": [entry.name for entry in group.entries],
         "rules": [_build_rule(rule) for rule in group.rules],
@@ -42,7 +42,7 @@ def _build_mapping(route: model.Route, group: model.HostGroup) -> Raw:
 
 
 def _build_rule(rule: model.Rule) -> Raw:
-    built = {
+    built: dict[str, object] = {
         "name": rule.name,
         "matches": [_build_match(match) for match in rule.matches],
         "backends": [_build_backend(split) for split in rule.splits],
@@ -60,7 +60,7 @@ def _build_rule(rule: model.Rule) -> Raw:
 
 def _build_match(match: model.Match) -> Raw:
     path = match.path or model.PathMatch("prefix", "/")
-    built = {"path": {"kind": path.kind, "value": path.value}}
+    built: dict[str, object] = {"path": {"kind": path.kind, "value": path.value}}
     if match.headers:
         built["headers"] = [
             {"name": header.name, "kind": header.kind, "value": header.value}

@@ -11,7 +11,7 @@ from ingressctl.core.table import TableMatch, TableRule, VirtualHost
 
 def read_hosts(mappings: Iterable[Raw]) -> tuple[VirtualHost, ...]:
     """Return each host at each gateway. Mappings that share one apply in the order of names."""
-    served = defaultdict(list)
+    served: dict[tuple[str, str], list[TableRule]] = defaultdict(list)
     for mapping in sorted(mappings, key=ref_of):
         spec = mapping.get("spec", {})
         rules = [_read_rule(ref_of(mapping), rule) for rule in spec.get("rules", ())]
@@ -49,6 +49,7 @@ def _read_filters(rule: Raw) -> Iterator[model.Filter]:
 
 
 def _read_backend(backend: Raw) -> model.WeightedBackend:
+    target: model.Target
     if "host" in backend:
         target = model.External(backend["host"])
     else:

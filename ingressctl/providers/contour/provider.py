@@ -16,8 +16,9 @@ from ingressctl.core.kinds import HTTP_PROXY, KNATIVE_INGRESS, SERVICE
 from ingressctl.core.lowering import Limits, lower
 from ingressctl.core.model import Route
 from ingressctl.core.provider import (
-    EVERYTHING,
+    BASIC,
     EXTENDED,
+    HEADER_EDITS,
     Capability,
     ProviderOutput,
     Readiness,
@@ -64,11 +65,12 @@ class Contour(Extensions):
         check_requires=HTTP_PROXY,
         route_certificates=True,
     )
-    capabilities: frozenset[Capability] = (EVERYTHING | EXTENDED) - {
+    capabilities: frozenset[Capability] = (BASIC | EXTENDED | HEADER_EDITS) - {
         "path-rewrite",
         "regex-rewrite",
         "external-target",
         "mesh",
+        "append-headers",
     }
 
     meter = NamedMeter(request_metrics.select_contour_service)

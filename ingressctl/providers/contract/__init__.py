@@ -3,7 +3,7 @@
 Call `verify(provider, case)` for each of `CASES`. No command imports this package.
 """
 
-from ingressctl.providers.contract.cases import CASES
+from ingressctl.providers.contract.cases import CASES, Case
 from ingressctl.providers.contract.verification import ContractError, verify
 
-__all__ = ["CASES", "ContractError", "verify"]
+__all__ = ["CASES", "Case", "ContractError", "verify"]

@@ -122,6 +122,16 @@ def _expect(
     return Probe(at, request, expected)
 
 
+def _change_headers(
+    name: str, needs: tuple[Capability, ...], *filters: model.Filter, **expected: str | None
+) -> Case:
+    """Expect the headers that result if the client sends each of them with the value "sent"."""
+    probe = _expect("/", STABLE, headers=dict.fromkeys(expected, "sent"))
+    headers = {f"header {key}": value for key, value in expected.items()}
+    probe = replace(probe, expected={**probe.expected, **headers})
+    return Case(name, ("set-headers", *needs), _route(replace(_DEFAULT, filters=filters)), (probe,))
+
+
 def _match_header(header: HeaderMatch, accepted: str, *refused: str) -> Case:
     misses = (_expect("/", STABLE, headers={"x-tag": value}) for value in refused)
     probes = (_expect("/", CANARY, headers={"x-tag": accepted}), _expect("/", STABLE), *misses)
@@ -218,6 +228,15 @@ _FILTERS = (
         _route(replace(_DEFAULT, filters=(model.SetHeaders((("X-Model", "iris"),)),))),
         (replace(_expect("/", headers={"x-model": "forged"}), expected=_MODEL_HEADER),),
     ),
+    _change_headers(
+        "several header filters",
+        (),
+        model.SetHeaders((("Model", "old"), ("Team", "ml")), remove=("Stage",)),
+        model.SetHeaders((("model", "iris"),), add=(("Team", "web"), ("Stage", "test"))),
+        model="iris",
+        team="ml,web",
+        stage="test",
+    ),
     Case(
         "host rewrite",
         ("host-rewrite",),
@@ -310,6 +329,21 @@ _UNREPORTED = (
         _split(20, replace(_CANARY, headers=(("X-Revision", "blue"),))),
         (_expect("/", backends={STABLE: 80, CANARY: 20}),),
         written=("x-revision", "blue"),
+    ),
+    _change_headers(
+        "removed request header",
+        ("remove-headers",),
+        model.SetHeaders((("Model", "iris"), ("Team", "ml"))),
+        model.SetHeaders((), remove=("team",)),
+        model="iris",
+        team=None,
+    ),
+    _change_headers(
+        "appended request header",
+        ("append-headers",),
+        model.SetHeaders((), add=(("Via", "a"),)),
+        model.SetHeaders((), add=(("via", "b"),)),
+        via="sent,a,b",
     ),
     Case(
         "no retries",

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from functools import cache
-from itertools import chain, groupby, product
+from itertools import accumulate, chain, groupby, product
 
 import msgspec
 
@@ -28,6 +28,7 @@ from ingressctl.providers.contract.fields import (
 from ingressctl.providers.contract.fields.specimens import Routes
 
 _LIMITS = (codes.UNSUPPORTED_FEATURE, codes.ROUTE_EXCEEDS_LIMIT)
+_MAX_VALUE_LENGTH = 200
 _DEFAULTED = ("timeout", "start timeout", "retries")
 _ANY, _ANY_PATH = (TableMatch(Match()),), (TableMatch(Match(PathMatch("prefix", "/"))),)
 
@@ -185,11 +186,20 @@ def _iter_variants(provider: Provider, routes: Routes, name: str) -> Iterator[tu
     for index, position in enumerate(variants.find_positions(routes, name)):
         further = field.strict_values(position.value) if catalog.is_strict(provider) else ()
         for value in (*field.values(position.value), *further):
-            change = f"routes{variants.format_path(position.path)} = {value!r:.200}"
+            change = f"routes{variants.format_path(position.path)} = {_abbreviate(value)}"
             yield change, variants.substitute(routes, position, value)
             if field.has_twins and index == 0:
                 for twins in variants.add_twin(routes, position, value):
                     yield f"{change}, beside an item that differs only in this", twins
+
+
+def _abbreviate(value: object) -> str:
+    """Shorten a long list by leaving out whole items, so that each value shown is complete."""
+    if not isinstance(value, tuple) or len(repr(value)) <= _MAX_VALUE_LENGTH or len(value) == 1:
+        return repr(value)
+    lengths = accumulate(len(repr(item)) for item in value[:-1])
+    shown = value[: max(1, sum(length <= _MAX_VALUE_LENGTH for length in lengths))]
+    return f"({', '.join(map(repr, shown))}, and {len(value) - len(shown)} more)"
 
 
 def _check_change(name: str, base: _Result, result: _Result) -> Iterator[str]:

@@ -17,8 +17,9 @@ from ingressctl.core.extensions import Extensions
 from ingressctl.core.kinds import ENDPOINT_SLICE
 from ingressctl.core.model import Route
 from ingressctl.core.provider import (
-    EVERYTHING,
+    BASIC,
     EXTENDED,
+    HEADER_EDITS,
     Capability,
     ProviderOutput,
     Readiness,
@@ -58,7 +59,7 @@ class Envoy(Extensions):
         has_model_host=True,
         enforces_access=True,
     )
-    capabilities: frozenset[Capability] = (EVERYTHING | EXTENDED) - {"mesh"}
+    capabilities: frozenset[Capability] = (BASIC | EXTENDED | HEADER_EDITS) - {"mesh"}
 
     def emit(self, routes: tuple[Route, ...], *, reads: Reader) -> ProviderOutput:
         """Pass the routes through. xDS resources are built in `merge`."""

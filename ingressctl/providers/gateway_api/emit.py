@@ -127,11 +127,9 @@ def _build_filters(rule: Rule) -> list[dict[str, Any]]:
     rewrite: dict[str, Any] = {}
     for item in rule.filters:
         if isinstance(item, SetHeaders):
-            modifier: dict[str, Any] = {
-                "set": [{"name": name, "value": value} for name, value in item.headers]
-            }
-            if item.remove:
-                modifier["remove"] = list(item.remove)
+            modifier = {"set": [{"name": name, "value": value} for name, value in item.headers]}
+            added = [{"name": name, "value": value} for name, value in item.add]
+            modifier |= omit_empty(add=added, remove=list(item.remove))
             filters.append({"type": "RequestHeaderModifier", "requestHeaderModifier": modifier})
         elif isinstance(item, RewriteHost):
             rewrite["hostname"] = item.host

@@ -16,8 +16,9 @@ from ingressctl.core.extensions import Extensions
 from ingressctl.core.kinds import GATEWAY, GRPC_ROUTE, HTTP_ROUTE, REFERENCE_GRANT, SERVICE
 from ingressctl.core.model import NO_TIMEOUT, HostGroup, Route
 from ingressctl.core.provider import (
-    EVERYTHING,
+    BASIC,
     EXTENDED,
+    HEADER_EDITS,
     Capability,
     ProviderOutput,
     Readiness,
@@ -72,7 +73,7 @@ class GatewayAPI(Extensions):
         in_cluster_split="mesh",
         extra_route_kinds=(GRPC_ROUTE,),
     )
-    capabilities: frozenset[Capability] = (EVERYTHING | EXTENDED) - {
+    capabilities: frozenset[Capability] = (BASIC | EXTENDED | HEADER_EDITS) - {
         "regex-rewrite",
         "retries-off",
         "mesh",

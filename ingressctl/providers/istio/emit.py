@@ -167,9 +167,8 @@ def _build_http_route(rule: Rule, groups: list[HostGroup], reader: Reader) -> di
         ],
         "route": [_build_destination(split, reader, pinned=rule.pinned) for split in rule.splits],
     }
-    headers = _build_headers(rule)
-    if headers:
-        http["headers"] = {"request": {"set": headers}}
+    if request := _build_request_headers(rule):
+        http["headers"] = {"request": request}
     if rule.pinned:
         http["name"] = rule.name
         if response := _build_response_headers(rule.splits[0]):
@@ -234,15 +233,12 @@ def _build_rewrite(rewrite: RewritePath, matches: tuple[Match, ...]) -> dict[str
     return {"uri": rewrite.value}
 
 
-def _build_headers(rule: Rule) -> dict[str, str]:
-    values: dict[str, str] = {}
-    host = rule.filter(RewriteHost)
-    if host is not None:
-        values["Host"] = host.host
-    for item in rule.filters:
-        if isinstance(item, SetHeaders):
-            values.update(item.headers)
-    return values
+def _build_request_headers(rule: Rule) -> dict[str, Any]:
+    changes, rewrite = rule.filter(SetHeaders) or SetHeaders(()), rule.filter(RewriteHost)
+    host = {"Host": rewrite.host} if rewrite else {}
+    return omit_empty(
+        set=host | dict(changes.headers), add=dict(changes.add), remove=list(changes.remove)
+    )
 
 
 def _build_destination(

@@ -12,8 +12,9 @@ from ingressctl.core.extensions import Extensions
 from ingressctl.core.kinds import ISTIO_GATEWAY, SERVICE, VIRTUAL_SERVICE
 from ingressctl.core.model import Route
 from ingressctl.core.provider import (
-    EVERYTHING,
+    BASIC,
     EXTENDED,
+    HEADER_EDITS,
     Capability,
     ProviderOutput,
     Readiness,
@@ -44,7 +45,7 @@ class Istio(Extensions):
         gateway_kinds=(ISTIO_GATEWAY,),
         in_cluster_split="mesh",
     )
-    capabilities: frozenset[Capability] = EVERYTHING | EXTENDED
+    capabilities: frozenset[Capability] = BASIC | EXTENDED | HEADER_EDITS
     meter = NamedMeter(request_metrics.select_istio_service)
 
     def emit(self, routes: tuple[Route, ...], *, reads: Reader) -> ProviderOutput:

@@ -128,7 +128,7 @@ def _convert_rule(rule: Rule, index: int) -> dict[str, Any]:
 
 def _add_filter(filters: dict[str, Any], item: Filter) -> None:
     if isinstance(item, SetHeaders):
-        filters["headers"] += [{"name": name, "value": value} for name, value in item.headers]
+        filters["headers"] = [{"name": name, "value": value} for name, value in item.headers]
     elif isinstance(item, RewriteHost):
         filters["host"] = item.host
     elif isinstance(item, RewritePath):

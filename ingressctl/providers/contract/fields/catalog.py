@@ -14,7 +14,7 @@ from ingressctl.api.records import Record, replace
 from ingressctl.api.refs import Owner
 from ingressctl.core import model
 from ingressctl.core.extensions import list_resources
-from ingressctl.core.provider import Provider, get_traits
+from ingressctl.core.provider import Capability, Provider, get_traits
 from ingressctl.providers.contract.fields import specimens
 from ingressctl.providers.contract.fields.specimens import (
     ACCESS,
@@ -185,6 +185,10 @@ def _has_trait(*names: str) -> Callable[[Provider], bool]:
     return lambda provider: any(getattr(get_traits(provider), name) for name in names)
 
 
+def _has_capability(name: Capability) -> Callable[[Provider], bool]:
+    return lambda provider: name in provider.capabilities
+
+
 def _copies_metadata(provider: Provider) -> bool:
     return bool(get_traits(provider).route_api) or is_strict(provider)
 
@@ -274,10 +278,12 @@ FIELDS: Mapping[str, Field] = {
         (SPLITS,), _vary_pairs("", "010", '5% of "$a"', "Text: a=b, C" * 25)
     ),
     "SetHeaders.add": Field(
-        (SPLITS,), _try(specimens.build_pairs("new")), is_claimed=_is_never_claimed
+        (SPLITS,), _try(specimens.build_pairs("new")), is_claimed=_has_capability("append-headers")
     ),
     "SetHeaders.remove": Field(
-        (SPLITS,), _try(("x-oldb", "x-oldc", "x-olda")), is_claimed=_has_trait("has_model_host")
+        (SPLITS,),
+        _try(("x-oldb", "x-oldc", "x-olda")),
+        is_claimed=_has_capability("remove-headers"),
     ),
     "RewriteHost.host": Field((REWRITES,), _try("iris.example.com", "new.internal:8080")),
     "RewritePath.value": Field((REWRITES,), _try("/", "/New/v2", "/New/")),

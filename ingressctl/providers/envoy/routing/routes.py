@@ -244,7 +244,7 @@ def _build_route(
         match=matcher,
         route=_build_action(rule, match, resolver),
         request_headers_to_add=_build_header_options(rule),
-        request_headers_to_remove=_list_removed_headers(rule),
+        request_headers_to_remove=_get_header_changes(rule).remove,
     )
     if any(split.response_headers or split.cookie for split in splits):
         _add_response_headers(route, splits)
@@ -378,25 +378,16 @@ def _build_header_option(name: str, value: str, *, add: bool = False) -> base_pb
 
 
 def _build_header_options(rule: Rule) -> list[base_pb2.HeaderValueOption]:
-    added = (item.add for item in rule.filters if isinstance(item, SetHeaders))
+    changes = _get_header_changes(rule)
+    overwritten = ((name, value) for name, value in changes.headers if not _is_host(name))
     return [
-        *(
-            _build_header_option(name, value)
-            for name, value in _iter_set_headers(rule)
-            if not _is_host(name)
-        ),
-        *(_build_header_option(name, value, add=True) for pairs in added for name, value in pairs),
+        *(_build_header_option(name, value) for name, value in overwritten),
+        *(_build_header_option(name, value, add=True) for name, value in changes.add),
     ]
 
 
-def _iter_set_headers(rule: Rule) -> Iterator[tuple[str, str]]:
-    for item in rule.filters:
-        if isinstance(item, SetHeaders):
-            yield from item.headers
-
-
-def _list_removed_headers(rule: Rule) -> list[str]:
-    return [name for item in rule.filters if isinstance(item, SetHeaders) for name in item.remove]
+def _get_header_changes(rule: Rule) -> SetHeaders:
+    return rule.filter(SetHeaders) or SetHeaders(())
 
 
 def _is_host(name: str) -> bool:
@@ -406,5 +397,5 @@ def _is_host(name: str) -> bool:
 def _get_host_rewrite(rule: Rule) -> str:
     """Return the rewritten Host, or "" to keep the client's."""
     rewrite = rule.filter(RewriteHost)
-    host_headers = [value for name, value in _iter_set_headers(rule) if _is_host(name)]
+    host_headers = [value for name, value in _get_header_changes(rule).headers if _is_host(name)]
     return host_headers[-1] if host_headers else rewrite.host if rewrite else ""

@@ -8,6 +8,7 @@ from ingressctl.api.records import replace
 from ingressctl.core import emitting
 from ingressctl.core.model import ANY
 from ingressctl.providers import contract, ingress
+from ingressctl.providers.contract import field_check
 
 CASES = {case.name: case for case in contract.CASES}
 COUNTER = itertools.count()
@@ -101,3 +102,9 @@ def test_a_capability_that_is_only_declared_fails(case):
     provider.capabilities = frozenset(CASES[case].needs)
     with pytest.raises(contract.ContractError, match="expected"):
         contract.verify(provider, CASES[case])
+
+
+def test_a_long_value_in_a_message_is_shortened_only_between_its_items():
+    items = tuple(f"{index}".ljust(90, "x") for index in range(5))
+    assert field_check._abbreviate(items) == f"({items[0]!r}, {items[1]!r}, and 3 more)"
+    assert field_check._abbreviate("x" * 300) == repr("x" * 300)

@@ -76,10 +76,8 @@ def build_service_headers(name: str, namespace: str) -> SetHeaders:
 
 
 def add_forwarded_host(rule: Rule, host: str) -> Rule:
-    """Return a copy of the rule that also sets X-Forwarded-Host."""
-    header = ("X-Forwarded-Host", host)
-    filters = tuple(
-        SetHeaders((*item.headers, header), item.remove) if isinstance(item, SetHeaders) else item
-        for item in rule.filters
-    )
+    """Return a copy of the rule that also sets X-Forwarded-Host, if it sets any header."""
+    if rule.filter(SetHeaders) is None:
+        return rule
+    filters = (*rule.filters, SetHeaders((("X-Forwarded-Host", host),)))
     return replace(rule, filters=filters)

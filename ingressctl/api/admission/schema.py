@@ -13,7 +13,7 @@ from pydantic import BaseModel, ValidationError
 from pydantic_core import ErrorDetails
 
 from ingressctl.api.admission.graphs import hints
-from ingressctl.api.formats import pydantic_errors
+from ingressctl.api.formats import pydantic_errors, type_advice
 from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.kserve.inferenceservices import FRAMEWORKS
 from ingressctl.api.refs import Raw
@@ -30,11 +30,10 @@ _EXPECTED_TYPES = {
     "dict_type": "object",
     "model_type": "object",
 }
-_REMEDIES = {
-    "string": "use a string; quote it if it looks like a number or a boolean",
-    "integer": "use an integer without quotes",
-    "boolean": "use true or false without quotes",
-    "array": "use a list",
+_SCALAR_ADVICE = {
+    "string": type_advice.suggest_string,
+    "integer": type_advice.suggest_integer,
+    "boolean": type_advice.suggest_boolean,
 }
 
 
@@ -76,8 +75,7 @@ def _describe_error(detail: ErrorDetails, path: str) -> tuple[str, str]:
     if kind in _EXPECTED_TYPES:
         expected, found = _EXPECTED_TYPES[kind], _get_json_type(value)
         text = f'Invalid value: "{found}": {path} in body must be of type {expected}: "{found}"'
-        remedy = _suggest_mapping(path, value) if expected == "object" else _REMEDIES[expected]
-        return text, hints.suggest_fix(path, value) or remedy
+        return text, hints.suggest_fix(path, value) or _suggest_type(expected, path, value)
     if kind == "greater_than_equal":
         minimum = detail["ctx"]["ge"]
         text = (
@@ -93,6 +91,12 @@ def _describe_error(detail: ErrorDetails, path: str) -> tuple[str, str]:
         f"Invalid value: {_format_value(value)}: {pydantic_errors.get_message(detail)}",
         "correct the field",
     )
+
+
+def _suggest_type(expected: str, path: str, value: Any) -> str:
+    if expected in _SCALAR_ADVICE:
+        return _SCALAR_ADVICE[expected](value)
+    return _suggest_mapping(path, value) if expected == "object" else "use a list"
 
 
 def _suggest_mapping(path: str, value: Any) -> str:

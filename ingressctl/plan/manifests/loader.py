@@ -16,7 +16,7 @@ from typing import Any, NamedTuple
 import orjson
 
 from ingressctl.api import dns, limits
-from ingressctl.api.formats import integers, spelling
+from ingressctl.api.formats import integers, spelling, type_advice
 from ingressctl.api.formats.mappings import format_scalar, omit_keys
 from ingressctl.api.records import Record, replace
 from ingressctl.api.refs import Raw, ref_of
@@ -466,20 +466,24 @@ def _validate_kind_fields(value: Raw) -> Iterator[_Violation]:
         return
     path = parse_path(error.path.removesuffix(_ANY_KEY))
     unquoted = list(_find_unquoted(value, error.path)) if _EXPECTED_TEXT.match(error.text) else []
-    yield from unquoted or (
-        _Violation(path, _reword_type_error(error.text), _suggest_type_fix(error.text)),
-    )
+    remedy = _suggest_type_fix(error.text, _find_value(value, path))
+    yield from unquoted or (_Violation(path, _reword_type_error(error.text), remedy),)
+
+
+def _find_value(obj: Any, path: FieldPath) -> Any:
+    """Return the value at a path, or None if the path leads through a map with unknown keys."""
+    try:
+        for step in path:
+            obj = obj[step]
+    except (LookupError, TypeError):
+        return None
+    return obj
 
 
 def _find_unquoted(obj: Raw, error_path: str) -> Iterator[_Violation]:
     """Yield the numbers and Booleans at the path of a string, or of a map of strings."""
     path = parse_path(error_path.removesuffix(_ANY_KEY))
-    found: Any = obj
-    try:
-        for step in path:
-            found = found[step]
-    except (LookupError, TypeError):  # the path leads through another map
-        return
+    found = _find_value(obj, path)
     is_map = error_path.endswith(_ANY_KEY) and isinstance(found, dict)
     values = {(*path, key): item for key, item in found.items()} if is_map else {path: found}
     for field_path, item in values.items():
@@ -491,10 +495,7 @@ _ANY_KEY = "[...]"
 """The placeholder for a map key in msgspec's error paths."""
 _EXPECTED_TEXT = re.compile(r"Expected `str( \| null)?`")
 _EXPECTED = re.compile(r"Expected `([^`]+)`, got `([^`]+)`")
-_TYPE_REMEDIES: Mapping[str, str] = {
-    "bool": "write true or false without quotes",
-    "int": "write a whole number without quotes or a unit",
-}
+_TYPE_ADVICE = {"bool": type_advice.suggest_boolean, "int": type_advice.suggest_integer}
 _TYPES: Mapping[str, str] = {
     "array": "a list",
     "bool": "a boolean",
@@ -515,10 +516,11 @@ def _reword_type_error(text: str) -> str:
     return f"must be {' or '.join(expected)}, not {_TYPES.get(match[2], match[2])}"
 
 
-def _suggest_type_fix(text: str) -> str:
+def _suggest_type_fix(text: str, value: object) -> str:
     match = _EXPECTED.fullmatch(text)
     expected = match[1].removesuffix(" | null") if match else ""
-    return _TYPE_REMEDIES.get(expected, "correct the field's type")
+    advise = _TYPE_ADVICE.get(expected)
+    return advise(value) if advise else "correct the field's type"
 
 
 def _build_type_violation(path: FieldPath, value: Any, expected: str) -> _Violation:

@@ -5,10 +5,10 @@ Messages use the text of Knative's webhook, so that they match what kubectl woul
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterator, Mapping
+from collections.abc import Callable, Collection, Iterator, Mapping
 from typing import Any, TypeVar
 
-from ingressctl.api.formats import integers, spelling
+from ingressctl.api.formats import integers, spelling, type_advice
 from ingressctl.api.knative.serving_config import FEATURES, Features
 from ingressctl.api.records import Record
 from ingressctl.api.refusals import FieldError
@@ -23,21 +23,21 @@ _TYPE_NAMES = {
     int: "an integer",
     bool: "true or false",
 }
-_TYPE_REMEDIES = {
-    dict: "write key: value pairs below the field",
-    list: 'start each item with "- "',
-    str: "write a single value in quotes",
-    int: "write a whole number without quotes or a unit",
-    bool: "write true or false without quotes",
+_TYPE_ADVICE: dict[type, Callable[[object], str]] = {
+    dict: lambda _: "write key: value pairs below the field",
+    list: lambda _: 'start each item with "- "',
+    str: type_advice.suggest_string,
+    int: type_advice.suggest_integer,
+    bool: type_advice.suggest_boolean,
 }
 
 
 class WrongTypeError(ValueError):
     """A field has the wrong type, so the object cannot be processed further."""
 
-    def __init__(self, path: str, expected: type) -> None:
+    def __init__(self, path: str, expected: type, value: object = None) -> None:
         super().__init__(f"{path} must be {_TYPE_NAMES[expected]}")
-        self.refusal = FieldError(str(self), path, _TYPE_REMEDIES[expected])
+        self.refusal = FieldError(str(self), path, _TYPE_ADVICE[expected](value))
 
 
 def format_absence(field: str) -> str:
@@ -125,7 +125,7 @@ class Node(Record):
             return value
         value = integers.normalize(value)
         if not isinstance(value, expected) or (isinstance(value, bool) and expected is int):
-            raise WrongTypeError(self.locate(str(key)), expected)
+            raise WrongTypeError(self.locate(str(key)), expected, value)
         return value
 
 

@@ -10,7 +10,7 @@ import re
 from collections.abc import Callable, Hashable, Iterable, Iterator, Mapping
 from typing import Any, NamedTuple
 
-from ingressctl.api.formats import spelling
+from ingressctl.api.formats import spelling, type_advice
 from ingressctl.api.refs import Raw
 from ingressctl.api.refusals import FieldError
 from ingressctl.api.schemas.unknown_fields import UNCHECKED, FieldTree
@@ -200,7 +200,8 @@ def _visit(value: Any, schema: Schema, path: str, errors: list[FieldError]) -> A
     if schema.type_name == "an integer" and isinstance(value, float) and value.is_integer():
         value = int(value)
     if schema.type_name and type(value) not in _TYPES[schema.type_name]:
-        remedy = "put it in quotes" if schema.type_name == "a string" else "correct its type"
+        is_string = schema.type_name == "a string"
+        remedy = type_advice.suggest_string(value) if is_string else "correct its type"
         problem = Problem(f"is not {schema.type_name}", "fill it in" if value is None else remedy)
         errors.append(_to_error(path, problem))
         return _MALFORMED

@@ -166,7 +166,7 @@ def _default_model(predictor: Dict, differs: Differs) -> None:
     model = _as_dict(predictor.get("model"))
     if model is None or model.get("protocolVersion") is not None:
         return
-    formats = _V2_FORMATS | _V2_KEYS if differs(Switch.DEFAULT_ONNX_PROTOCOL) else _V2_FORMATS
+    formats = _V2_FORMATS | {"onnx"} if differs(Switch.DEFAULT_ONNX_PROTOCOL) else _V2_FORMATS
     if _get_model_format(predictor) in formats:
         model["protocolVersion"] = "v2"
 

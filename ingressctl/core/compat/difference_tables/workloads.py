@@ -27,7 +27,8 @@ DIFFERENCES = (
     Difference(
         (Switch.DEFAULT_ONNX_PROTOCOL,),
         "Model format onnx without a protocol matches no default runtime.",
-        "The onnx field and model format onnx get the same default protocol.",
+        "The onnx field and model format onnx get the same default protocol. Format huggingface "
+        "gets none, but may select a v2 runtime if no v1 runtime supports it.",
         "The two forms are equivalent.",
     ),
     Difference(

@@ -178,7 +178,11 @@ def list_candidates(
             for runtime in _rank_candidates(scope, requirements, exact=exact)
         )
 
-    return reader.derived(("candidates", namespace, requirements, exact, assumed), in_order)
+    found = reader.derived(("candidates", namespace, requirements, exact, assumed), in_order)
+    may_use_v2 = requirements.format == "huggingface" and requirements.protocol is None
+    if not found and may_use_v2 and reader.is_enabled(Switch.DEFAULT_ONNX_PROTOCOL):
+        return list_candidates(requirements._replace(protocol="v2"), service, reader)
+    return found
 
 
 def rank_protocol(protocol: str) -> int:

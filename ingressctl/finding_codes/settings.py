@@ -420,7 +420,8 @@ ANNOTATION_WITHOUT_EFFECT = define(
     "{remedy}",
 )
 """Cause: A known annotation has no effect here. Its value is invalid, it is on the wrong kind of
-object, or it depends on another setting that is missing.
+object, or it depends on another setting that is missing. A label in place of an annotation, or the
+reverse, gets this finding too.
 
 Example: Cache affinity applies only to published models, and this service publishes none.
 

@@ -42,7 +42,10 @@ def find(obj: Raw) -> Iterator[Mistake]:
             mistake = _check_entry(obj, field, key, value)
         elif (meant := upstream_keys.find_meant(key)) and meant not in entries:
             problem = "there is no such label" if field.endswith("labels") else ""
-            mistake = Mistake(key, f'{field}["{key}"]', problem, f"did you mean {meant}?")
+            where = f", in {right}" if (right := _find_right_field(field, meant)) else ""
+            mistake = Mistake(key, f'{field}["{key}"]', problem, f"did you mean {meant}{where}?")
+        elif _find_right_field(field, key):
+            mistake = _check_misplaced(obj, field, key)
         elif field.endswith("annotations") and upstream_keys.is_invalid_flag(key, value):
             problem, remedy = "its value is not a Boolean", 'write "true" or "false"'
             mistake = Mistake(key, f'{field}["{key}"]', problem, remedy)
@@ -138,6 +141,24 @@ def _check_value(obj: Raw, annotation: Annotation, path: str, value: object) -> 
         return Mistake(annotation.key, path, problem, "add that annotation, or remove this one")
     error = validation.check(annotation, value) if annotation.is_lenient else None
     return Mistake(annotation.key, path, error.message, error.remedy) if error else None
+
+
+def _find_right_field(field: str, key: str) -> str:
+    """Return the field beside this one in which another project reads a key, or ""."""
+    parent, _, name = field.rpartition(".")
+    right = upstream_keys.find_field(key)
+    return f"{parent}.{right}" if right not in ("", name) else ""
+
+
+def _check_misplaced(obj: Raw, field: str, key: str) -> Mistake | None:
+    """A key that is in both fields has its effect, and the copy may serve another purpose."""
+    right = _find_right_field(field, key)
+    if any((other, name) == (right, key) for other, _, name in _iter_keys(obj)):
+        return None
+    problem = "it is an annotation, but must be a label"
+    if field.endswith("labels"):
+        problem = "it is a label, but must be an annotation"
+    return Mistake(key, f'{field}["{key}"]', problem, f"move it to {right}")
 
 
 def _check_foreign_key(obj: Raw, key: str) -> Mistake | None:

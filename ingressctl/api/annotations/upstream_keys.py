@@ -1,4 +1,4 @@
-"""Find the KServe or Knative label or annotation that a key misspells.
+"""Find the KServe or Knative label or annotation that a key misspells or misplaces.
 
 Both projects ignore a key that they do not know. They also have keys that ingressctl does not read,
 and add more with each release, so a key counts as misspelled only if it is very close to one here.
@@ -44,6 +44,24 @@ KEYS = tuple(
 )
 """The keys that users set, preferred spelling first. `visibility_mistakes` covers visibility."""
 
+_LABELS = frozenset(
+    {
+        "istio.io/dataplane-mode",
+        "istio.io/use-waypoint",
+        "istio-injection",
+        "networking.knative.dev/trust-bundle",
+    }
+)
+_ANNOTATIONS = frozenset(
+    {
+        *(key for key in KEYS if key != "serving.kserve.io/inferenceservice"),
+        "kubernetes.io/ingress.class",
+        "security.opendatahub.io/enable-auth",
+        "serving.knative.openshift.io/enablePassthrough",
+        "serving.kserve.io/lora-model-routing-strategy",
+        "serving.kserve.io/model-based-routing-enabled",
+    }
+)
 _FLAGS_IN_ANY_CASE = frozenset(
     {"serving.kserve.io/enable-tag-routing", "serving.kserve.io/stop", "serving.knative.dev/no-gc"}
 )
@@ -59,6 +77,13 @@ _TRAFFIC_TOPIC = re.compile(
 )
 _MAX_LENGTH = 100
 _SHORT_NAME, _DISTINCT_NAME = 12, 8
+
+
+def find_field(key: str) -> str:
+    """Return "labels" or "annotations" if only that field is read for a key, or else ""."""
+    if key in _LABELS:
+        return "labels"
+    return "annotations" if key in _ANNOTATIONS else ""
 
 
 def is_invented(key: str) -> bool:

@@ -433,13 +433,14 @@ Fix: Give the new service the argument `--model_name=fraud`, or make it a canary
 POLICY_SELECTS_REPLACED_LABEL = define(
     "IC3618",
     "warning",
-    "policy selects a replaced label",
-    "the policy does not apply to {model}: on its pods, the label {key} is replaced with {value}",
+    "selector uses a replaced label",
+    "the {selecting} does not select {model}: on its pods, the label {key} is replaced with "
+    "{value}",
     "select serving.kserve.io/inferenceservice: {name} in place of {key}",
 )
-"""Cause: A policy selects a label of an InferenceService. KServe copies labels to the pods, but
-overwrites its own, such as `component` and, in Standard mode, `app`. The level is `info` if the
-policy selects other pods.
+"""Cause: A policy, Service or InferencePool selects a label of an InferenceService. KServe copies
+labels to the pods, but overwrites its own, such as `component` and, in Standard mode, `app`. The
+level is `info` if the selector matches other pods.
 
 Example: The pods get `app: isvc.iris-predictor`, so the policy denies nothing.
 

@@ -1,13 +1,14 @@
-"""Report the policies that select a model by a label whose value KServe replaces on its pods."""
+"""Report the objects that select a model by a label whose value KServe replaces on its pods."""
 
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 
-from ingressctl.api.formats.mappings import get_mapping
+from ingressctl.api.formats.mappings import get_list, get_mapping, get_text, list_items
+from ingressctl.api.kinds import INFERENCE_POOL, LEGACY_INFERENCE_POOL
 from ingressctl.api.kserve.inferenceservices import COMPONENTS
-from ingressctl.api.refs import Ref, labels_of, ref_of
-from ingressctl.core.kinds import INFERENCE_SERVICE
+from ingressctl.api.refs import Raw, Ref, controller_of, labels_of, ref_of
+from ingressctl.core.kinds import INFERENCE_SERVICE, SERVICE
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.source.checks import CheckContext
 from ingressctl.finding_codes import codes
@@ -18,27 +19,51 @@ _SELECTORS = {
     ("security.istio.io", "AuthorizationPolicy"): "selector",
     ("security.istio.io", "PeerAuthentication"): "selector",
     ("security.istio.io", "RequestAuthentication"): "selector",
+    ("networking.istio.io", "EnvoyFilter"): "workloadSelector",
+    ("networking.istio.io", "Sidecar"): "workloadSelector",
     ("networking.k8s.io", "NetworkPolicy"): "podSelector",
+    INFERENCE_POOL: "selector",
+    LEGACY_INFERENCE_POOL: "selector",
+    SERVICE: "selector",
 }
 _OWN_LABELS = ("app", "component")
 
 
 def check(context: CheckContext) -> Iterator[Finding]:
-    """Report each missed model. A policy that selects other pods may be meant only for those."""
+    """Report each missed model. An object that selects other pods may be meant only for those."""
     for kind, field in _SELECTORS.items():
-        for ref, policy in context.list_objects(kind):
-            selector = get_mapping(policy, "spec", field, "matchLabels")
+        for ref, obj in context.list_objects(kind):
+            if controller_of(obj):
+                continue
+            selector = _read_selector(get_mapping(obj, "spec", field))
             for model, key, value in _iter_missed(selector, ref.namespace, context):
                 yield Finding.of(
                     codes.POLICY_SELECTS_REPLACED_LABEL,
                     ref,
                     model,
                     path=f"spec.{field}",
+                    selecting=ref.kind,
                     model=str(model),
                     key=key,
                     value=value,
                     name=model.name,
                 ).lower_if(bool(pod_templates.find(selector, context.reader, ref.namespace)))
+
+
+def _read_selector(field: Raw) -> Mapping[str, str]:
+    """Return the labels that a selector requires, in whichever form its kind has them."""
+    required = {
+        get_text(item, "key"): item["values"][0]
+        for item in list_items(field, "matchExpressions")
+        if item.get("operator") == "In" and len(get_list(item, "values")) == 1
+    }
+    plain = {key: value for key, value in field.items() if isinstance(value, str)}
+    return {
+        **required,
+        **plain,
+        **get_mapping(field, "labels"),
+        **get_mapping(field, "matchLabels"),
+    }
 
 
 def _iter_missed(

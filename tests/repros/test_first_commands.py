@@ -20,6 +20,10 @@ POST = "explain http://iris.ml.example.com/ -X POST --setup kserve"
 SET = "render --set inferenceservice-config.ingress"
 CANARY = {"    model:": "    canaryTrafficPercent: 10\n    model:"}
 PRIVATE = {"spec:": "  labels: {networking.kserve.io/visibility: cluster-local}\nspec:"}
+SELECTOR, HEADLESS = "app-label-overwritten-b", "headless-wrong-port-answers"
+FRACTION, FORMAT = "fraction-blamed-on-quotes", "huggingface-format-forced-to-v2"
+TAGGER = "explain --setup kserve http://tagger-predictor.nlp.svc.cluster.local"
+ONLY_V2 = {"[v1]": "[v2]", "autoSelect: false": "autoSelect: true", "      runtime: own-llm\n": ""}
 STOPPED = {"spec:": "  annotations: {serving.kserve.io/stop: 'true'}\nspec:"}
 CASES = [
     (PORTS, {}, f"explain 10.0.0.1:31380 {HOST}", "iris-predictor-00001", "refused"),
@@ -55,6 +59,16 @@ CASES = [
     (LABEL, {"Standard": "Knative"}, "check", "IC3302", "IC3618"),
     (LABEL, {"app:": "team:"}, "check", "0 errors", "IC3618"),
     (LABEL, {"app:": "component:", "Standard": "Knative"}, "check", "IC3618", "0 warnings"),
+    (SELECTOR, {"app: search": "component: search"}, "check", "the label component", "0 warnings"),
+    (SELECTOR, {"app: search": "team: search"}, "check", "0 errors", "IC3618"),
+    (HEADLESS, {}, f"{TAGGER}:8000/", "100 %", "IC3606"),
+    (HEADLESS, {}, f"{TAGGER}:9000/", "info [IC3606]", "warning [IC3606]"),
+    (HEADLESS, {"8000}]": "8000}, {containerPort: 8080}]"}, f"{TAGGER}:8080/", "100 %", "IC3606"),
+    (FRACTION, {"0.1": "'10'"}, "render", "whole number without quotes", "unit"),
+    (FRACTION, {"0.1": "10%"}, "render", "whole number without a unit", "quote"),
+    (FRACTION, {"0.1": "[10]"}, "render", "whole number", "quote"),
+    (FRACTION, {"canaryTrafficPercent: 0.1": "hostIPC: 1"}, "render", "true or false", "quote"),
+    (FORMAT, ONLY_V2, "get isvc -o yaml", "RuntimeName: ", "IC3001"),
     (RUNTIME, {"mlflow": "unheard"}, "check", "install a runtime", "--assume"),
     (RUNTIME, {"mlflow": "sklearn\n        version: '9'"}, "check", "Format.version", "--assume"),
 ]

@@ -15,12 +15,14 @@ from ingressctl.core.snapshot import Reader
 from ingressctl.finding_codes import codes
 from ingressctl.plan.checks import knative_services
 from ingressctl.plan.explain.walker import Edge, Step
-from ingressctl.plan.routing import activator_path, connection_ends, network_policies
+from ingressctl.plan.routing import activator_path, connection_ends, network_policies, pod_templates
 from ingressctl.plan.routing.gateway_topology import GatewayTopology
 from ingressctl.providers.gateway_api import implementations
 from ingressctl.providers.istio import mesh
 
 _TUNNEL_PORT = network_policies.Port(15008, "")
+_HTTP_PORTS = (80, 8080)
+"""The ports in the addresses that KServe publishes for a headless Service."""
 
 
 class Outage(Record):
@@ -101,13 +103,20 @@ def _check_headless(service: Ref, port: int, reader: Reader) -> Outage | None:
         for item in get_list(stored.get("spec"), "ports")
         for _, pod_port in connection_ends.list_servers(service, item.get("port"), reader)
     }
-    if not mapped.get(port) or port in mapped.values():
+    selector = pod_templates.get_selector(stored)
+    templates = connection_ends.find_templates(selector, service.namespace, reader)
+    declared = {item.get("containerPort") for template in templates for item in template.ports}
+    target = mapped.get(port) if port in mapped else next(filter(None, mapped.values()), 0)
+    if not target or port in {*mapped.values(), *declared}:
         return None
-    reason = f"{service} is headless, so port {port} is not mapped to the pods' {mapped[port]}"
-    remedy = f"use port {mapped[port]} in the URL, or give the Service a cluster IP"
-    return Outage(
-        service, reason, Finding.of(codes.PORT_NOT_SERVED, service, problem=reason, remedy=remedy)
-    )
+    reason = f"{service} is headless, so port {port} is not mapped to the pods' {target}"
+    remedy = f"use port {target} in the URL"
+    if port in mapped:
+        remedy += ", or give the Service a cluster IP"
+    finding = Finding.of(codes.PORT_NOT_SERVED, service, problem=reason, remedy=remedy)
+    # A server may have a second, undeclared port, such as one for gRPC.
+    is_certain = port in mapped or port in _HTTP_PORTS
+    return Outage(service, reason, finding.lower_if(not is_certain), is_certain)
 
 
 def _check_path(

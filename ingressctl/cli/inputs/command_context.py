@@ -63,6 +63,8 @@ from ingressctl.plan.routing import knative_ingresses
 from ingressctl.plan.simulate import config_overrides, directory_base
 from ingressctl.reconcile.resources import kinds
 
+_NO_BASELINE = "an empty cluster (there is no kubeconfig; name a baseline with --against)"
+
 
 class CommandContext(Record):
     """The inputs of a command. `texts` holds file contents for finding line numbers."""
@@ -219,6 +221,8 @@ def build_each(
                 is_one_of_several = len(names) * len(parts) > 1
                 context = part.build_context(whole=whole, compares=compares)
                 context = replace(context, environment=label if is_one_of_several else "")
+                if compares and is_offline and not base.against:
+                    printer.setup_line.assume(_NO_BASELINE)
                 _report_context(context, part.setup, printer)
                 reader, overlaid = context.read(context.overlay.snapshot), context.overlay
                 if command:

@@ -367,12 +367,12 @@ NO_CONTROLLER_INSTALLED = define(
     "install one as docs/install/helm.md describes, unless another controller does the work",
 )
 """Cause: The cluster has no Deployment of ingressctl's controller. This is a warning if there are
-services and none has a status, so that nothing reconciles them. Otherwise it is an `info`.
+services and none has a status, so that nothing reconciles them. Otherwise it is an `info`. A
+cluster that KServe runs alone needs no such controller, and does not get this finding.
 
 Example: The CRDs and a service were applied, but the chart was never installed.
 
-Fix: Install the controller; see docs/install/helm.md. No change is needed if you use only the CLI
-with KServe.
+Fix: Install the controller; see docs/install/helm.md.
 """
 
 SERVICE_NOT_READY = define(

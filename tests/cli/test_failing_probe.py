@@ -2,6 +2,9 @@
 
 import asyncio
 
+import pytest
+
+from ingressctl.api.kserve import kserve_controller
 from tests.apiserver import builders
 from tests.apiserver.server import ApiServer
 from tests.cli.cli_runner import run
@@ -30,3 +33,18 @@ async def test_the_port_and_the_kubelets_message_are_named(tmp_path):
     assert f"readiness probe (tcpSocket on port 8080): {REFUSED}" in described.out
     assert "[IC5740]" in checked.out.splitlines()[0]
     assert "InferenceService team-a/m is not ready" in checked.out
+
+
+@pytest.mark.parametrize("status", [{}, {"conditions": [{"type": "Ready", "status": "True"}]}])
+async def test_kserve_alone_needs_no_controller(tmp_path, status):
+    manager = build("apps/v1", "Deployment", "kserve-controller-manager", "kserve")
+    manager["metadata"]["labels"] = dict(kserve_controller.LABELS)
+    async with ApiServer() as server:
+        builders.seed_cluster(server)
+        server.put(manager, {**builders.service("m"), "status": status})
+        flags = ("--kubeconfig", server.kubeconfig(tmp_path / "kubeconfig"), "--show-all")
+        checked = await asyncio.to_thread(run, "check", *flags)
+        planned = await asyncio.to_thread(run, "check", *flags, "--setup", "rollouts")
+    assert "set-up: KServe" in checked.err
+    assert "IC5740" not in checked.out
+    assert "IC5740" in planned.out

@@ -16,6 +16,7 @@ from ingressctl.api.refs import (
 from ingressctl.core import findings
 from ingressctl.core.kinds import DEPLOYMENT
 from ingressctl.core.results.outcome import Finding
+from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Snapshot
 from ingressctl.core.source.checks import CheckContext
 from ingressctl.core.source.installation import Installation
@@ -29,12 +30,18 @@ def check(context: CheckContext, installation: Installation) -> Iterator[Finding
     """Report a missing controller and the unready objects."""
     stored = _list_stored(context)
     is_abandoned = False
-    if not installation.controllers and DEPLOYMENT in context.settings.listed:
-        # KServe, or a controller outside the cluster, may be doing the work.
+    is_missing = not installation.controllers and DEPLOYMENT in context.settings.listed
+    if is_missing and not _is_left_to_kserve(context.settings):
+        # Knative, or a controller outside the cluster, may be doing the work.
         is_abandoned = bool(stored) and not any(obj.get("status") for obj in stored)
         yield Finding.of(codes.NO_CONTROLLER_INSTALLED).lower_if(not is_abandoned)
     if not is_abandoned:
         yield from _check_stored(stored, context)
+
+
+def _is_left_to_kserve(settings: Settings) -> bool:
+    """Return whether the set-up needs no controller of ingressctl."""
+    return settings.kserve_alone and "rollouts" not in settings.write
 
 
 def check_dump(context: CheckContext) -> Iterator[Finding]:

@@ -9,6 +9,7 @@ from typing import Any
 
 import pytest
 
+from ingressctl.cli.commands.wait import ReasonLog
 from tests import tiers
 from tests.apiserver import builders
 from tests.apiserver.threaded import CUT, HOLD, ThreadedApiServer
@@ -96,10 +97,19 @@ def test_repeated_reasons_are_collapsed(api: ThreadedApiServer, tmp_path: Path) 
     ]
     done = wait(api, tmp_path, "isvc/m", timeout="3s")
     assert done.err.count("Deployment a/m-predictor: Slow\n") == 2  # once waiting, once at the end
-    assert done.err.count(" ...\n") == 1
+    assert " ...\n" not in done.err
     api.watch_scripts["deployments"] = [[event(other), HOLD]]
     done = wait(api, tmp_path, "isvc/m", timeout="3s")
     assert "s Deployment a/m-predictor: Slower\n" in done.err
+
+
+def test_a_reason_is_printed_once_it_has_lasted() -> None:
+    lines: list[str] = []
+    log = ReasonLog(lines.append)
+    states = [(0, "a"), (0.1, "a"), (2, "b"), (2.2, "a"), (3.3, "a"), (4, "c"), (4.2, "d")]
+    for elapsed, reason in (*states, (4.9, "d"), (5.3, "d"), (9, "d")):
+        log.add(reason, elapsed)
+    assert [line.split() for line in lines] == [["0.0s", "a"], ["4.2s", "d"]]
 
 
 @pytest.mark.parametrize(

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import time
+from collections.abc import Callable
 from typing import Annotated
 
 import typer
@@ -28,6 +29,8 @@ from ingressctl.plan.describe.wait_conditions import WaitCondition, WaitStatus
 from ingressctl.plan.routing.effective_state import EffectiveState
 from ingressctl.reconcile.resources import kind_names
 from ingressctl.sources import registry
+
+LASTING_SECONDS = 1.0
 
 _ROLLOUT_KINDS = tuple(
     kind for kind, source in registry.BY_KIND.items() if source.commands.edit_canaries
@@ -61,10 +64,10 @@ def command(
 ) -> None:
     """Wait until an object is ready, showing what it is waiting for.
 
-    Each new reason is printed with the elapsed time. The wait ends early on a failure that needs
-    your action: an admission rejection, a missing CRD, an invalid ConfigMap, a name or host
-    conflict, a model or revision that fails at startup, or an exceeded progress deadline. Files
-    are checked only once.
+    Each new reason that lasts for a second is printed with the elapsed time. The wait ends early
+    on a failure that needs your action: an admission rejection, a missing CRD, an invalid
+    ConfigMap, a name or host conflict, a model or revision that fails at startup, or an exceeded
+    progress deadline. Files are checked only once.
 
     --for rollout waits until the routes of an InferenceService or a Knative Service have the
     desired weights and its rollout plan, if any, has succeeded. A rollback is a terminal failure.
@@ -102,6 +105,29 @@ def _parse_condition(text: str) -> WaitCondition:
         ) from None
 
 
+class ReasonLog:
+    """Prints the first reason at once, and each later one when it has lasted.
+
+    Several controllers take part in each step, so a status passes through states that mean nothing
+    by themselves.
+    """
+
+    def __init__(self, report: Callable[[str], None]) -> None:
+        self._report = report
+        self._printed = ""
+        self._current = ""
+        self._since = 0.0
+
+    def add(self, reason: str, elapsed: float) -> None:
+        """Record the reason that applies after `elapsed` seconds."""
+        if reason != self._current:
+            self._current, self._since = reason, elapsed
+        is_due = not self._printed or elapsed - self._since >= LASTING_SECONDS
+        if is_due and reason != self._printed:
+            self._report(f"{self._since:7.1f}s {reason}")
+            self._printed = reason
+
+
 class _Waiter:
     """Evaluates the condition on every change and prints progress."""
 
@@ -119,8 +145,7 @@ class _Waiter:
         self._printer = printer
         self._namespace = namespace
         self._started_at = time.monotonic()
-        self._last = ""
-        self._repeated = False
+        self._reasons = ReasonLog(printer.info)
         self._status = WaitStatus(False)
         self._ref = Ref("", "", "", "")
         self._rollout: Progress | None = None
@@ -149,7 +174,13 @@ class _Waiter:
         """Watch the cluster until the wait is done or times out."""
         remaining = max(seconds - (time.monotonic() - self._started_at), 0.1)
         cluster_watch.watch(
-            self._ref, self._context, base, self._printer, self._handle_update, seconds=remaining
+            self._ref,
+            self._context,
+            base,
+            self._printer,
+            self._handle_update,
+            seconds=remaining,
+            recheck_seconds=LASTING_SECONDS,
         )
 
     def _handle_update(self, snapshot: Snapshot) -> bool:
@@ -173,7 +204,7 @@ class _Waiter:
         if self._condition.is_rollout and description.rollout and description.rollout.model:
             self._follow(description.rollout)
         if self._status.cause is not None:
-            self._print_progress(self._status.cause.text)
+            self._reasons.add(self._status.cause.text, time.monotonic() - self._started_at)
 
     def _follow(self, rollout: Progress) -> None:
         """Warn if the result will not be about the model that the caller has deployed."""
@@ -183,15 +214,6 @@ class _Waiter:
                 f"warning: a later edit replaced the model at step {earlier.step} of "
                 f"{earlier.steps}; the result is that of the new edit"
             )
-
-    def _print_progress(self, text: str) -> None:
-        """Print a new reason with the elapsed time, or "..." on its first repeat."""
-        if text != self._last:
-            self._printer.info(f"{time.monotonic() - self._started_at:7.1f}s {text}")
-            self._last, self._repeated = text, False
-        elif not self._repeated:
-            self._printer.info(f"{'':8} ...")
-            self._repeated = True
 
     def report_result(self) -> int:
         """Print the result and return the exit code."""

@@ -47,8 +47,12 @@ def watch(
     handle: Callable[[Snapshot], bool],
     *,
     seconds: float,
+    recheck_seconds: float | None = None,
 ) -> None:
-    """Pass each new snapshot to `handle` until it returns True. Raises CommandError."""
+    """Pass each new snapshot to `handle` until it returns True. Raises CommandError.
+
+    A snapshot that lasts for `recheck_seconds` is passed a second time.
+    """
     from ingressctl.cluster.client import connection, watcher
     from ingressctl.cluster.client.lister import CURRENT_NAMESPACE, ListRequest
 
@@ -76,7 +80,12 @@ def watch(
     selection = cluster_reader.to_kubeconfig_selection(base)
     try:
         watcher.watch_until(
-            queries, selection, handle_update, seconds=seconds, default_namespace=ref.namespace
+            queries,
+            selection,
+            handle_update,
+            seconds=seconds,
+            default_namespace=ref.namespace,
+            recheck_seconds=recheck_seconds,
         )
     except connection.ClusterAccessError as error:
         raise CommandError.of(str(error), error.remedy or "check kubeconfig and network") from None

@@ -8,6 +8,7 @@ instead. Nothing is written.
 from __future__ import annotations
 
 import asyncio
+import contextlib
 from collections.abc import Callable, Iterable
 from dataclasses import dataclass, field
 
@@ -57,11 +58,13 @@ def watch_until(
     *,
     seconds: float,
     default_namespace: str,
+    recheck_seconds: float | None = None,
 ) -> bool:
     """Call `condition` initially and after each change, until it returns True.
 
-    Return False if `seconds` elapse first. Raises ClusterAccessError if the initial list fails;
-    later errors are retried until the timeout.
+    It is called once more if nothing changes for `recheck_seconds`. Return False if `seconds`
+    elapse first. Raises ClusterAccessError if the initial list fails; later errors are retried
+    until the timeout.
     """
 
     async def watch() -> bool:
@@ -71,7 +74,7 @@ def watch_until(
                 watches = await _list_initial(requests, reader, default_namespace)
             try:
                 async with asyncio.timeout_at(timeout.when()):
-                    return await _run_watches(watches, condition)
+                    return await _run_watches(watches, condition, recheck_seconds)
             except TimeoutError:
                 return False
 
@@ -100,14 +103,19 @@ async def _list_initial(
     return watches
 
 
-async def _run_watches(watches: list[_KindWatch], condition: WatchCondition) -> bool:
+async def _run_watches(
+    watches: list[_KindWatch], condition: WatchCondition, recheck_seconds: float | None
+) -> bool:
     """Run all watches until `condition` returns True."""
     changed = watches[0].changed if watches else asyncio.Event()
     tasks = [asyncio.create_task(watch.run()) for watch in watches if watch.is_readable]
     try:
+        is_changed = True
         while not condition(_take_snapshot(watches)):
-            await changed.wait()
+            with contextlib.suppress(TimeoutError):
+                await asyncio.wait_for(changed.wait(), recheck_seconds if is_changed else None)
             await asyncio.sleep(DEBOUNCE_SECONDS)
+            is_changed = changed.is_set()
             changed.clear()
             _raise_task_error(tasks)
         return True

@@ -208,7 +208,10 @@ def test_a_new_plan_with_a_new_model_is_refused(tmp_path):
 
 def test_a_new_plan_takes_over_a_manual_canary(tmp_path):
     old = build_service(1, None, canaryTrafficPercent=20)
-    assert "00002 20% -> 10%" in preview(tmp_path, [old], build_service(1), *SETUPS[0])
+    text = preview(tmp_path, [old], build_service(1), *SETUPS[0])
+    assert "00002 20% -> 10%" in text
+    assert "IC3501" not in text, "the controller keeps the host prev"
+    assert "- prev-" not in text
 
 
 def test_a_new_domain_keeps_the_pinned_split(tmp_path):
@@ -409,7 +412,7 @@ def test_serving_does_not_need_the_controller_for_rollouts(tmp_path):
 
 @pytest.mark.parametrize(("later", "code", "warns"), [("rest", 0, True), ("step", 3, False)])
 def test_wait_warns_that_its_model_was_replaced(api, tmp_path, monkeypatch, later, code, warns):
-    def watch(_ref, _context, _base, _printer, handle, seconds):
+    def watch(_ref, _context, _base, _printer, handle, **_timing):
         handle(Snapshot.of(load(later, *ROLLOUTS)[0]))
 
     monkeypatch.setattr(cluster_watch, "watch", watch)

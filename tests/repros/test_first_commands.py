@@ -23,6 +23,7 @@ PRIVATE = {"spec:": "  labels: {networking.kserve.io/visibility: cluster-local}\
 SELECTOR, HEADLESS = "app-label-overwritten-b", "headless-wrong-port-answers"
 FRACTION, FORMAT = "fraction-blamed-on-quotes", "huggingface-format-forced-to-v2"
 TAGGER = "explain --setup kserve http://tagger-predictor.nlp.svc.cluster.local"
+TWO_PORTS = {"8000}]": "8000, name: http}, {containerPort: 8080, name: admin}]"}
 ONLY_V2 = {"[v1]": "[v2]", "autoSelect: false": "autoSelect: true", "      runtime: own-llm\n": ""}
 STOPPED = {"spec:": "  annotations: {serving.kserve.io/stop: 'true'}\nspec:"}
 CASES = [
@@ -63,11 +64,11 @@ CASES = [
     (SELECTOR, {"app: search": "team: search"}, "check", "0 errors", "IC3618"),
     (HEADLESS, {}, f"{TAGGER}:8000/", "100 %", "IC3606"),
     (HEADLESS, {}, f"{TAGGER}:9000/", "info [IC3606]", "warning [IC3606]"),
-    (HEADLESS, {"8000}]": "8000}, {containerPort: 8080}]"}, f"{TAGGER}:8080/", "100 %", "IC3606"),
+    (HEADLESS, TWO_PORTS, f"{TAGGER}:8080/", "100 %", "IC3606"),
     (FRACTION, {"0.1": "'10'"}, "render", "whole number without quotes", "unit"),
     (FRACTION, {"0.1": "10%"}, "render", "whole number without a unit", "quote"),
     (FRACTION, {"0.1": "[10]"}, "render", "whole number", "quote"),
-    (FRACTION, {"canaryTrafficPercent: 0.1": "hostIPC: 1"}, "render", "true or false", "quote"),
+    (FRACTION, {"0.1": "true"}, "render", "whole number", "quote"),
     (FORMAT, ONLY_V2, "get isvc -o yaml", "RuntimeName: ", "IC3001"),
     (RUNTIME, {"mlflow": "unheard"}, "check", "install a runtime", "--assume"),
     (RUNTIME, {"mlflow": "sklearn\n        version: '9'"}, "check", "Format.version", "--assume"),

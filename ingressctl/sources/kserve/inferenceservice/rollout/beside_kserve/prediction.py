@@ -72,8 +72,15 @@ def admit(obj: Raw, old: Raw | None, reader: Reader) -> tuple[Raw, tuple[Finding
         obj = rollout_legacy.with_hold(obj, name, rollout_legacy.get_percent(old, name), stamp)
     stored = rollouts.read_progress(old)
     if not (stored and stored.kserve and stored.canary == name):
-        obj = _store(obj, _observe(before, _adopt(old, name, rollouts.read_plan(obj)), None))
+        seen = Observed(edit=rollout_pins.identify_edit(old), keeps_prev=_has_prev(old, name))
+        obj = _store(obj, _observe(before, _adopt(old, name, rollouts.read_plan(obj)), seen))
     return _assume_seen(obj), warnings
+
+
+def _has_prev(old: Raw, name: str) -> bool:
+    """Return whether a canary that was started by hand has the host `prev` without tag routing."""
+    is_split = rollout_legacy.is_held(old, name) and bool(rollout_pins.get_stable(old, name))
+    return is_split and not _list_tags(old, name)
 
 
 def _adopt(old: Raw, name: str, plan: Plan | None) -> Progress:

@@ -226,6 +226,9 @@ def _edit(
         staged.run(edit.staged_canary, seconds or promotion.DEFAULT_TIMEOUT_SECONDS)
     elif edit.obj != service.obj:
         changes.save(service, request, cluster)
+        if cluster is None:
+            file = service.context.overlay.origins[service.ref].file
+            printer.info(f"notice: edited {file}; traffic changes once you apply it")
     if request.action == "abort" and cluster is not None and rollouts.read_progress(service.obj):
         changes.check_effective(service, edit)
         rollback.wait(service, edit, cluster, printer, seconds or rollback.DEFAULT_TIMEOUT_SECONDS)

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Collection, Iterable, Iterator
 from contextlib import contextmanager
 
 import typer
@@ -13,6 +13,7 @@ from ingressctl.cli import exit_status, options
 from ingressctl.cli.exit_status import CommandError, Problem
 from ingressctl.cli.inputs.command_context import CommandContext
 from ingressctl.cli.output.console import Printer
+from ingressctl.core.kinds import CONFIG_MAP
 from ingressctl.core.results.outcome import Finding, Origin, ReconcileFailure
 from ingressctl.plan.checks import finding_report, ignored_settings, inputs
 from ingressctl.plan.manifests import loader
@@ -123,26 +124,29 @@ def report_failures(
     printer: Printer,
     exit_flags: options.ExitFlags | None = None,
     *,
-    with_ignored: bool = True,
+    listed: Collection[Finding] | None = None,
 ) -> bool:
     """Print the findings and errors for the inputs. Return whether any input failed.
 
-    Without `with_ignored`, the caller reports the ineffective settings of the admitted objects.
+    A command about one object passes the findings that it has `listed` itself. The settings of
+    other services are then left out.
     """
     exit_flags = exit_flags or options.ExitFlags()
-    rejected = {ref for finding in state.rejections for ref in finding.refs}
-    mistakes = (
-        finding
-        for finding in check_inputs(context)
-        if with_ignored or finding.code not in ignored_settings.CODES or rejected & {*finding.refs}
-    )
+    mistakes = (item for item in check_inputs(context) if item not in (listed or ()))
     reported = prepare_findings(
         (*mistakes, *state.rejections, *state.failures), context, exit_flags
     )
     printer.print_findings(reported, threshold=exit_flags.fail_on)
-    if with_ignored:
-        report_ignored_settings(state.simulation, reported, context, printer, exit_flags)
-    return report_errors(state.errors, reported, context, printer) or state.is_incomplete
+    settings = report_ignored_settings(
+        state.simulation,
+        (*reported, *(listed or ())),
+        context,
+        printer,
+        exit_flags,
+        only_config=listed is not None,
+    )
+    has_errors = report_errors(state.errors, reported, context, printer)
+    return has_errors or state.is_incomplete or ignored_settings.has_failure(settings)
 
 
 def report_ignored_settings(
@@ -151,16 +155,21 @@ def report_ignored_settings(
     context: CommandContext,
     printer: Printer,
     exit_flags: options.ExitFlags,
+    *,
+    only_config: bool = False,
 ) -> tuple[Finding, ...]:
-    """Print and return the input's ineffective settings that are not already `reported`."""
-    if simulation is None:
-        return ()
+    """Print the broken and ignored settings that are not already `reported`.
+
+    Return all those of the inputs. As in `check`, what the baseline already had fails no command.
+    """
     seen = {(item.code, item.refs) for item in reported}
     found = ignored_settings.find(simulation, context.overlay, context.settings)
-    new = (item for item in found if (item.code, item.refs) not in seen)
-    printed = prepare_findings(new, context, exit_flags)
-    printer.print_findings(printed, threshold=exit_flags.fail_on)
-    return printed
+    kept = prepare_findings(found, context, exit_flags)
+    new = (item for item in kept if (item.code, item.refs) not in seen)
+    shown = (item for item in new if not only_config or item.refs[0].group_kind == CONFIG_MAP)
+    printer.print_findings(shown, threshold=exit_flags.fail_on)
+    inputs = {item.ref for item in context.overlay.inputs}
+    return tuple(item for item in kept if not inputs.isdisjoint(item.refs))
 
 
 _REMEDIES = {

@@ -64,18 +64,17 @@ def reconcile_and_find(
     namespace: str,
     printer: Printer,
     exit_flags: options.ExitFlags,
-    *,
-    with_ignored: bool = True,
-) -> tuple[Raw, EffectiveState, bool]:
-    """Reconcile the inputs, print any failures, and find the target object.
+) -> tuple[Raw, EffectiveState]:
+    """Reconcile the inputs, and return the target object and the resulting state.
 
-    Return the object, the resulting state, and whether any input failed. Raises CommandError.
+    Raises CommandError, after printing the failures that may explain why the object is missing.
     """
     state = command_state.predict(context)
-    failed = diagnostics.report_failures(
-        state, context, printer, exit_flags, with_ignored=with_ignored
-    )
-    return find_object(target, context, state.snapshot, namespace=namespace), state, failed
+    try:
+        return find_object(target, context, state.snapshot, namespace=namespace), state
+    except CommandError:
+        diagnostics.report_failures(state, context, printer, exit_flags)
+        raise
 
 
 def find_object(text: str, context: CommandContext, snapshot: Snapshot, *, namespace: str) -> Raw:

@@ -12,7 +12,6 @@ from ingressctl.cli.exit_status import CommandError
 from ingressctl.cli.inputs import command_context
 from ingressctl.cli.inputs.command_context import CommandContext
 from ingressctl.cli.output.console import Printer
-from ingressctl.core import findings
 from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.extensions.serving.resources import REVISION
 from ingressctl.plan.checks import ignored_settings
@@ -51,22 +50,13 @@ class Target(Record):
         """Reconcile the inputs, print warnings and describe the service. Raises CommandError."""
         context = self.context
         state = command_state.predict(context)
-        diagnostics.report_failures(state, context, printer, with_ignored=False)
         if any(self.ref in item.refs for item in (*state.rejections, *state.failures)):
+            diagnostics.report_failures(state, context, printer, listed=())
             raise CommandError.of(f"{self.ref} is invalid", "fix the errors reported above")
         description = self._describe(state)
-        printed = {
-            item
-            for item in diagnostics.check_inputs(context)
-            if item.code not in ignored_settings.CODES
-        }
-        severe = (
-            item
-            for item in description.findings
-            if findings.is_warning_or_error(item) or item.code in ignored_settings.CODES
-            if item not in printed
-        )
-        reported = diagnostics.prepare_findings(severe, context, options.ExitFlags())
+        notable = tuple(filter(ignored_settings.is_notable, description.findings))
+        diagnostics.report_failures(state, context, printer, listed=notable)
+        reported = diagnostics.prepare_findings(notable, context, options.ExitFlags())
         printer.print_findings(reported, threshold="error")
         return description
 

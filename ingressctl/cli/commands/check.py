@@ -21,7 +21,7 @@ from ingressctl.core.results.outcome import Finding
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Snapshot
 from ingressctl.core.source.installation import Installation
-from ingressctl.plan.checks import finding_report, runner, unreadable
+from ingressctl.plan.checks import finding_report, mode_settings, runner, unreadable
 from ingressctl.plan.checks.finding_report import Comparison
 from ingressctl.plan.describe import cluster_state
 from ingressctl.plan.manifests import overlay
@@ -248,6 +248,7 @@ def _check_overlay(
         *context.findings,
         *context.overlay.duplicates,
         *dry_run.review_updates(context.overlay, context.settings),
+        *mode_settings.find(context.overlay, simulation, settings),
         *_run_checks(simulation, raw, settings, installed),
     )
 

@@ -55,13 +55,14 @@ def command(
         context = command_context.build_whole(
             input_flags, reconcile_flags, provider_flags, base, printer, with_descendants=True
         )
-        obj, state, failed = targets.reconcile_and_find(
-            target, context, input_flags.namespace, printer, exit_flags, with_ignored=False
+        obj, state = targets.reconcile_and_find(
+            target, context, input_flags.namespace, printer, exit_flags
         )
         description = _add_probe_failure(command_state.describe(obj, state, context), context, base)
         survey = _find_entry_points(description, context, state)
         exposed = _check_exposure(description, context, state) if survey and survey.points else ()
         found = (*exposed, *description.findings)
+        failed = diagnostics.report_failures(state, context, printer, exit_flags, listed=found)
         findings = diagnostics.prepare_findings(found, context, exit_flags)
         findings = printer.fold_assumptions(findings)
         _print(description, findings, output_format, context, printer, survey=survey)

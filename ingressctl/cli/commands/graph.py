@@ -59,9 +59,10 @@ def command(
         context = command_context.build_whole(
             input_flags, reconcile_flags, provider_flags, base, printer, with_descendants=True
         )
-        obj, state, failed = targets.reconcile_and_find(
+        obj, state = targets.reconcile_and_find(
             target, context, input_flags.namespace, printer, exit_flags
         )
+        failed = diagnostics.report_failures(state, context, printer, exit_flags)
         if kind_of(obj) == inferencegraphs.KIND and not whole:
             diagram = _draw_steps(obj, state.snapshot)
         else:

@@ -17,7 +17,7 @@ from ingressctl.cli.inputs.command_context import CommandContext
 from ingressctl.cli.output import console
 from ingressctl.core.kinds import LLM_INFERENCE_SERVICE, SECRET
 from ingressctl.core.results.outcome import Finding
-from ingressctl.plan.checks import mode_settings
+from ingressctl.plan.checks import ignored_settings
 from ingressctl.plan.preview import provider_output, render_notes
 from ingressctl.plan.preview.provider_output import HostDifference, RenderResult
 from ingressctl.plan.simulate import config_overrides
@@ -82,15 +82,14 @@ def _render(
 ) -> None:
     result = _render_with(context.settings.provider, context)
     collected = (*diagnostics.check_inputs(context), *result.rejections, *result.findings)
-    if result.simulation:
-        collected += tuple(mode_settings.find(context.overlay, result.simulation, context.settings))
     findings = diagnostics.prepare_findings(collected, context, exit_flags)
     printer.print_findings(printer.fold_assumptions(findings), threshold=exit_flags.fail_on)
     findings += diagnostics.report_ignored_settings(
         result.simulation, findings, context, printer, exit_flags
     )
     diagnostics.report_errors(result.errors, findings, context, printer)
-    if result.has_failed:
+    failed = result.has_failed or ignored_settings.has_failure(findings)
+    if failed:
         printer.warn("warning: no objects are printed because some could not be generated")
     elif not result.objects:
         reasons = list(render_notes.explain_missing_routes(result, context.read(result.snapshot)))
@@ -103,7 +102,7 @@ def _render(
             printer.warn("warning: do not apply the objects that KServe itself creates")
         printable = _drop_secrets(result.objects, printer)
         printer.print_objects([_drop_unresolved_owners(obj) for obj in printable], output_format)
-    diagnostics.exit_command(failed=result.has_failed, findings=findings, exit_flags=exit_flags)
+    diagnostics.exit_command(failed=failed, findings=findings, exit_flags=exit_flags)
 
 
 def _list_notes(result: RenderResult, context: CommandContext) -> Iterator[str]:
@@ -167,6 +166,9 @@ def _compare(
         for result in (first, second)
     }
     findings = tuple(dict.fromkeys(chain.from_iterable(unsupported.values())))
+    input_findings += diagnostics.report_ignored_settings(
+        first.simulation, (*input_findings, *findings), context, printer, exit_flags
+    )
     if output_format == "json":
         printer.print_json(_comparison_to_json(differing, unsupported))
     else:
@@ -175,7 +177,9 @@ def _compare(
         )
     diagnostics.report_errors((*first.errors, *second.errors), findings, context, printer)
     diagnostics.exit_command(
-        failed=first.has_failed or second.has_failed,
+        failed=first.has_failed
+        or second.has_failed
+        or ignored_settings.has_failure(input_findings),
         has_changes=bool(differing),
         findings=(*input_findings, *findings),
         exit_flags=exit_flags,

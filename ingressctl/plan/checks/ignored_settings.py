@@ -1,55 +1,59 @@
-"""Find the annotations, labels and settings in the input that have no effect on its routes."""
+"""Select the findings of `check` that every other command prints too: those about settings.
+
+A setting is anything that a user wrote in an input object or in a ConfigMap. No list of codes
+decides what is selected, so a new check reaches all commands.
+"""
 
 from __future__ import annotations
 
-from ingressctl.core import losses
+from collections.abc import Container, Iterable
+
+from ingressctl.api.refs import Ref
+from ingressctl.core import findings
+from ingressctl.core.kinds import CONFIG_MAP
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.settings import Settings
+from ingressctl.core.snapshot import Snapshot
 from ingressctl.finding_codes import codes
-from ingressctl.plan.checks import runner
+from ingressctl.plan.checks import mode_settings, runner
 from ingressctl.plan.manifests.overlay import Overlay
+from ingressctl.plan.routing import predicted_routes
 from ingressctl.plan.simulate.engine import Simulation
-from ingressctl.sources import registry
-
-CODES = frozenset(
-    (
-        # configuration
-        codes.UNKNOWN_CONFIG_KEY,
-        codes.SETTING_IN_EXAMPLE,
-        codes.CONFIG_KEY_WRONG_CASE,
-        codes.SETTING_PARTLY_IGNORED,
-        codes.CONFIG_KEY_IGNORED,
-        codes.PATH_TEMPLATE_IGNORED,
-        # visibility
-        codes.UNRECOGNIZED_VISIBILITY_LABEL,
-        codes.VISIBILITY_LABEL_FOR_OTHER_MODE,
-        # deployment mode
-        codes.UNKNOWN_DEPLOYMENT_MODE,
-        codes.DEPLOYMENT_MODE_CANNOT_CHANGE,
-        # canaries and tags
-        codes.TAG_HOST_TOO_LONG,
-        codes.CANARY_PERCENT_IGNORED,
-        codes.CANARY_BEFORE_FIRST_ROLLOUT,
-        codes.SPEC_CANARY_IGNORED,
-        codes.TAG_ROUTING_IGNORED,
-        codes.IN_CLUSTER_SPLIT_UNAVAILABLE,
-        codes.ROLLOUT_PLAN_IGNORED,
-        # gateway selection
-        codes.GATEWAY_NOT_CONFIGURED,
-        codes.LOCAL_GATEWAY_NOT_CONFIGURED,
-        codes.ROUTE_WITHOUT_GATEWAY,
-        codes.INGRESS_CLASS_ANNOTATION_IGNORED,
-    )
-)
 
 
-def find(simulation: Simulation, overlaid: Overlay, settings: Settings) -> tuple[Finding, ...]:
-    """Return the findings that explain why the routes differ from what the input asks for."""
+def find(
+    simulation: Simulation | None, overlaid: Overlay, settings: Settings
+) -> tuple[Finding, ...]:
+    """Return the broken and ignored settings. Without a simulation, only those of ConfigMaps."""
+    written = overlaid.snapshot
+    if simulation is None:
+        written = Snapshot.of(written.list(CONFIG_MAP))
+        simulation = Simulation(written, (), 0, written)
     inputs = {item.ref for item in overlaid.inputs}
-    context = runner.build_context(simulation, base=overlaid.snapshot, settings=settings)
+    context = runner.build_context(simulation, base=written, settings=settings)
     found = (
         *(item for step in simulation.steps for item in step.findings),
-        *(item for check in registry.CHECKS for item in check(context)),
+        *runner.check_settings(context),
+        *mode_settings.find(overlaid, simulation, settings),
+        *predicted_routes.find_failures(inputs, context.reader),
     )
-    ignored = (item for item in found if item.code in CODES or losses.has_lost_split(item))
-    return tuple(item for item in ignored if not inputs.isdisjoint(item.refs))
+    selected = (item for item in found if is_notable(item) and _has_subject(item, inputs))
+    return tuple(dict.fromkeys(selected))
+
+
+def is_notable(finding: Finding) -> bool:
+    """Return whether a finding is a problem, or a note on a field that the user can edit."""
+    return findings.is_warning_or_error(finding) or bool(finding.path)
+
+
+def has_failure(found: Iterable[Finding]) -> bool:
+    """Return whether an input gets no route, although ingressctl's own reconcile succeeded."""
+    return any(item.code == codes.KNATIVE_CANNOT_ROUTE for item in found)
+
+
+def _has_subject(finding: Finding, inputs: Container[Ref]) -> bool:
+    """A stored ConfigMap counts too, because it applies to every input."""
+    if any(ref in inputs for ref in finding.refs):
+        return True
+    is_about_config = any(ref.group_kind == CONFIG_MAP for ref in finding.refs[:1])
+    return is_about_config and findings.is_warning_or_error(finding)

@@ -42,29 +42,34 @@ from ingressctl.reconcile.admission import admission_review
 from ingressctl.reconcile.guard import approval
 from ingressctl.sources import registry as source_registry
 
-CHECKS: tuple[Check, ...] = (
-    inputs.check,
+_TOPOLOGY_CHECKS: tuple[Check, ...] = (
     installation.check,
     activator.check,
-    knative_rejections.check,
     gateways.check,
     gateway_features.check,
-    listeners.check,
-    certificates.check,
     shadowing.check,
-    literal_paths.check,
     backends.check,
     backend_refs.check,
+    unknown_routes.check,
+)
+"""The checks of how objects fit together. Commands that only query routes leave them out."""
+
+CHECKS: tuple[Check, ...] = (
+    inputs.check,
+    knative_rejections.check,
+    listeners.check,
+    certificates.check,
+    literal_paths.check,
     weights.check,
     ingress_protocols.check,
     ignored_annotations.check,
     cross_namespace.check,
     external_names.check,
-    unknown_routes.check,
     pauses.check,
     unread_config.check,
     *source_registry.CHECKS,
     approval.check,
+    *_TOPOLOGY_CHECKS,
 )
 
 
@@ -109,6 +114,12 @@ def check_deletions(
     if deleted:
         context = build_context(simulation, base=simulation.snapshot, settings=settings)
         yield from gateways.check_deleted(deleted, context)
+
+
+def check_settings(context: CheckContext) -> Iterator[Finding]:
+    """Run the checks of what users write. The caller runs `inputs` on the inputs alone."""
+    checks = (check for check in CHECKS if check not in (inputs.check, *_TOPOLOGY_CHECKS))
+    return (finding for check in checks for finding in check(context))
 
 
 def _run_checks(context: CheckContext) -> Iterator[Finding]:

@@ -402,6 +402,7 @@ def _collect_findings(
     else:
         reported = tuple(item for item in reported if any(ref in concerned for ref in item.refs))
     checked = runner.check_objects(concerned, simulation, base=snapshot, settings=settings)
+    checked += tuple(predicted_routes.find_failures(concerned, state.reader))
     holds = approval.report_holds(snapshot, settings)
     return tuple(sorted(dict.fromkeys((*reported, *checked, *holds)), key=runner.get_sort_key))
 

@@ -61,6 +61,15 @@ def list_sources(reader: Reader) -> list[Raw]:
     return network_objects.list_sources(reader)
 
 
+def find_failures(owners: Container[Ref], reader: Reader) -> Iterator[Finding]:
+    """Report the owners, or their components, for which Knative cannot create a route."""
+    sources = (
+        obj for obj in list_sources(reader) if (controller_ref(obj) or ref_of(obj)) in owners
+    )
+    found = complete(reader, sources).iter_findings()
+    return (finding for finding in found if finding.code == codes.KNATIVE_CANNOT_ROUTE)
+
+
 def list_proxied_sources(reader: Reader) -> list[Raw]:
     """Return the sources whose ingress class belongs to a provider without route objects."""
     names = ((obj, network_objects.find_provider(obj, reader)) for obj in list_sources(reader))

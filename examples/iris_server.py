@@ -15,17 +15,22 @@ class Handler(BaseHTTPRequestHandler):
 
     def do_GET(self) -> None:
         """Report that the model is ready."""
-        self._respond({"ready": True})
+        self._respond({"name": self.path.rpartition("/")[2], "ready": True})
 
     def do_POST(self) -> None:
         """Classify each flower by the length of its petals."""
-        rows = json.loads(self.rfile.read(int(self.headers["Content-Length"])))["instances"]
-        species = [sum(row[2] > length for length in PETAL_LENGTHS) for row in rows]
-        self._respond({"predictions": species})
+        body = self.rfile.read(int(self.headers["Content-Length"] or 0))
+        try:
+            rows = json.loads(body)["instances"]
+            species = [sum(row[2] > length for length in PETAL_LENGTHS) for row in rows]
+        except (ValueError, LookupError, TypeError):
+            self._respond({"error": "instances must be a list of rows with four numbers"}, 400)
+        else:
+            self._respond({"predictions": species})
 
-    def _respond(self, body: object) -> None:
+    def _respond(self, body: object, status: int = 200) -> None:
         data = json.dumps(body).encode()
-        self.send_response_only(200)
+        self.send_response_only(status)
         self.send_header("Content-Length", str(len(data)))
         self.end_headers()
         self.wfile.write(data)

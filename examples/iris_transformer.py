@@ -20,7 +20,7 @@ class Handler(BaseHTTPRequestHandler):
 
     def do_GET(self) -> None:
         """Report that the transformer is ready."""
-        self._respond({"ready": True})
+        self._respond({"name": self.path.rpartition("/")[2], "ready": True})
 
     def do_POST(self) -> None:
         """Call the predictor, and replace each class with its name."""

@@ -35,7 +35,7 @@ _DEFAULT_HEADERS = frozenset({"KServe-Isvc-Name", "KServe-Isvc-Namespace"})
 _NO_TRAFFIC = "no traffic"
 _NOT_ROUTED = "so the requests that need it are not routed to"
 
-_SEE_CAPABILITIES = "if you need this, choose a --provider that has it from docs/gateways/index.md"
+_SEE_CAPABILITIES = "if you need this, choose another --provider; see docs/gateways/index.md"
 """For minor losses. Most services have one, and naming providers would load all of them."""
 
 _Losses = dict[str, Literal["minor", "feature"] | LossEffect]

@@ -27,7 +27,8 @@ OLD_MODEL_GAINS_TRAFFIC = define(
     "replaced model gains traffic",
     "{backend} still serves {model} until its new pods are ready, but its share rises from "
     "{old}% to {new}% at once",
-    "change only the model first, run ingressctl wait --for rollout, and then move the traffic",
+    "change only the model first, run ingressctl wait isvc/{name} -n {namespace} --for rollout, "
+    "and then move the traffic",
 )
 """Cause: One edit gives a predictor both another model and more traffic. KServe does not wait for
 the new pods, so the old model answers the additional requests.

@@ -115,5 +115,7 @@ def save_to_cluster(
                 remedy += "; or revert the model, or accept it with skip: REASON in the plan"
         raise CommandError.of(f"cannot update {ref}: {error.message}", remedy) from None
     except (rest.TransportError, connection.ClusterAccessError) as error:
-        remedy = f"check the network, then see ingressctl canary {ref.name} status"
+        remedy = (
+            f"check the network, then see ingressctl canary {ref.name} status -n {ref.namespace}"
+        )
         raise CommandError.of(f"cannot update {ref}: {error}", remedy) from None

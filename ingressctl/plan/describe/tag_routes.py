@@ -255,11 +255,16 @@ def format_lines(tags: Iterable[TagRoute]) -> Iterator[str]:
         yield f"  {item.format_command()}"
 
 
+def format_list_command(service: Ref) -> str:
+    """Return the command that lists the tags of a service."""
+    return f"ingressctl canary {service.name} tags -n {service.namespace}"
+
+
 def format_sections(tags: Iterable[TagRoute]) -> Iterator[str]:
     """Yield the tags of several services under one heading each."""
     for index, (service, items) in enumerate(groupby(tags, key=lambda item: item.service)):
         if index == MAX_SERVICES:
-            yield "more services have tags; see ingressctl canary NAME tags"
+            yield f"more services have tags; for example, see {format_list_command(service)}"
             return
         yield f"tags of {service}:"
         yield from (f"  {line}" for line in format_lines(items))

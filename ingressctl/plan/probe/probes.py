@@ -23,6 +23,7 @@ from ingressctl.plan.probe.expectations import Expectation, Predictor
 from ingressctl.plan.probe.urls import Url
 from ingressctl.plan.routing.gateway_topology import Scheme
 from ingressctl.plan.traffic.routing_state import RoutingState
+from ingressctl.reconcile.resources import kind_names
 from ingressctl.sources.kserve.common import configuration
 
 KNATIVE_HEADERS = {"K-Network-Probe": "probe", HASH_HEADER: "ingressctl"}
@@ -183,7 +184,8 @@ class Planner:
             elif found := self._finder.find(obj, self._unpublished.get(ref_of(obj), ())):
                 chosen += found
             else:
-                skipped.append(_skip(obj, "the service has no URL yet", "see ingressctl describe"))
+                remedy = f"see ingressctl describe {kind_names.format_arguments(ref_of(obj))}"
+                skipped.append(_skip(obj, "the service has no URL yet", remedy))
         return chosen, skipped
 
     def _pair(self, url: Url, address: Address) -> Iterator[Probe]:

@@ -101,6 +101,12 @@ class CommandBackends:
         name = target.partition(".")[0]
         return "" if name in known else "".join(difflib.get_close_matches(name, known, n=1))
 
+    def report_output(self, failed: Service | None) -> None:
+        """Print the recent output of a Service whose request failed, or with None that of all."""
+        for service, backend in self._backends.items():
+            if failed in (service, None):
+                backend.replicas.report_output()
+
     async def serve(self, services: Iterable[Service], snapshot: Snapshot, namespace: str) -> None:
         """Serve those of the Services that have a command. Any others scale to zero once idle.
 

@@ -60,10 +60,14 @@ class CommandProcess(Record):
         code = await self._process.wait()
         return f"exited with code {code}" if code >= 0 else f"was killed by signal {-code}"
 
-    def tail_log(self) -> list[str]:
-        """Return the last lines of the command's output."""
-        descriptor = self._log.fileno()
-        data = os.pread(descriptor, _TAIL_BYTES, max(0, os.fstat(descriptor).st_size - _TAIL_BYTES))
+    @property
+    def log_size(self) -> int:
+        """The number of bytes that the command has printed."""
+        return os.fstat(self._log.fileno()).st_size
+
+    def tail_log(self, start: int = 0) -> list[str]:
+        """Return the last lines of the command's output, from the byte `start` at the earliest."""
+        data = os.pread(self._log.fileno(), _TAIL_BYTES, max(start, self.log_size - _TAIL_BYTES))
         return data.decode(errors="replace").strip().splitlines()[-_TAIL_LINES:]
 
 

@@ -19,6 +19,9 @@ NEGATIVE_CONDITIONS = frozenset({"Stopped"})
 MAX_LISTED = 5
 """The number of hosts or services listed by name; the rest are counted."""
 
+SAMPLE_BODY = '{"instances": [[6.8, 2.8, 4.8, 1.4]]}'
+"""A flower, which the iris models of the examples and of KServe's own guide accept."""
+
 _MAX_MODELS = 5
 
 
@@ -39,7 +42,7 @@ def format_host_count(hosts: Sequence[str]) -> str:
 
 def format_tag(tag: TagRoute, proxy: str) -> str:
     """Return a tag's name and a command that calls it through the proxy at HOST:PORT."""
-    command = tag.format_command(proxy, body='{"instances": [[1]]}')
+    command = tag.format_command(proxy, body=SAMPLE_BODY)
     return f"tag {tag.tag} of {tag.service.name}: {command}"
 
 

@@ -44,6 +44,8 @@ class ReplicaSet:
         self._replicas: list[asyncio.Task[None]] = []
         self._stopping: set[asyncio.Task[None]] = set()
         self._endpoints: dict[asyncio.Task[Any] | None, str] = {}
+        self._reported_output: dict[CommandProcess, int] = {}
+        """The serving processes, each with the length of its output that needs no report."""
         self._last_warning = ""
         self._is_stopped = False
         self.probes: tuple[Probe, ...] = ()
@@ -54,6 +56,13 @@ class ReplicaSet:
         self._is_stopped = True
         self._resize(0)
         await asyncio.gather(*self._stopping, return_exceptions=True)
+
+    def report_output(self) -> None:
+        """Print what the replicas have written since the last report. A request has failed."""
+        for process, start in self._reported_output.items():
+            self._reported_output[process] = process.log_size
+            if lines := process.tail_log(start):
+                self._print("printed this before a request failed:", lines)
 
     def _scale(self, decision: Decision) -> None:
         if not self._is_stopped:
@@ -91,14 +100,15 @@ class ReplicaSet:
         """Serve requests with the process until it fails, and return what went wrong."""
         loop, problem = asyncio.get_running_loop(), ""
         slow_at = loop.time() + SLOW_START_SECONDS
-        warning = loop.call_at(slow_at, self._report_slow_listen)
+        warning = loop.call_at(slow_at, self._report_slow_listen, process)
         try:
             async with asyncio.timeout(START_TIMEOUT_SECONDS):
                 await process.wait_until_listening()
                 warning.cancel()
                 while not process.has_exited and (problem := await self._probe(process)):
                     if loop.time() > slow_at:
-                        self._warn(f"is not ready after {SLOW_START_SECONDS:g}s: {problem}")
+                        text = f"is not ready after {SLOW_START_SECONDS:g}s: {problem}"
+                        self._warn(text, process.tail_log())
                     await asyncio.sleep(PROBE_SECONDS)
         except TimeoutError:
             limit = f"within {START_TIMEOUT_SECONDS:g}s"
@@ -121,17 +131,19 @@ class ReplicaSet:
         task, endpoint = asyncio.current_task(), f"{HOST}:{process.port}"
         self._last_warning = ""
         self._endpoints[task] = endpoint
+        self._reported_output[process] = process.log_size
         self.revision.set_endpoints(list(self._endpoints.values()))
         try:
             return await process.wait()
         finally:
-            del self._endpoints[task]
+            del self._endpoints[task], self._reported_output[process]
             self.revision.set_endpoints(list(self._endpoints.values()))
             if not (process.has_exited or self._is_stopped):
                 await self.revision.wait_until_drained(endpoint)
 
-    def _report_slow_listen(self) -> None:
-        self._warn(f"is not listening after {SLOW_START_SECONDS:g}s; {_LISTEN_HINT}")
+    def _report_slow_listen(self, process: CommandProcess) -> None:
+        text = f"is not listening after {SLOW_START_SECONDS:g}s; {_LISTEN_HINT}"
+        self._warn(text, process.tail_log())
 
     def _report_failure(self, problem: str, output: Iterable[str] = ()) -> None:
         """Print the failure. Clients get the cause, but never the command's output."""
@@ -143,6 +155,9 @@ class ReplicaSet:
         """Print a problem, unless it only repeats the previous one."""
         if problem != self._last_warning:
             self._last_warning = problem
-            self._reporter.warn(f"warning: the command of {self._name} {problem}")
-            for line in output:
-                self._reporter.warn(f"  {line}")
+            self._print(problem, output)
+
+    def _print(self, problem: str, output: Iterable[str]) -> None:
+        self._reporter.warn(f"warning: the command of {self._name} {problem}")
+        for line in output:
+            self._reporter.warn(f"  {line}")

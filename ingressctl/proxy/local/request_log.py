@@ -29,8 +29,13 @@ class RequestLog:
     revision is chosen on the local one, so the two entries are joined by a unique header.
     """
 
-    def __init__(self, report: Callable[[str], None]) -> None:
-        self._report = report
+    def __init__(
+        self,
+        report: Callable[[str], None],
+        on_failure: Callable[[Service | None], None] | None = None,
+    ) -> None:
+        """`on_failure` gets the Service of each server error, or None if a graph hides it."""
+        self._report, self._on_failure = report, on_failure
         self.tags: Sequence[TagRoute] = ()
         """The tags that are being served."""
         self._outer: dict[str, Entry] = {}
@@ -45,15 +50,26 @@ class RequestLog:
         request = _get_header(entry, names.LOG_ID_HEADER)
         is_public, is_forwarded = entry.get("listener") == names.PUBLIC, _is_forwarded(entry)
         if is_public and not is_forwarded:
-            self._report(format_request(entry, entry, self.tags))
+            self._finish(entry, entry)
         elif is_public or not is_forwarded:
             pending = self._outer if is_public else self._inner
             pending[request] = entry
             if request in self._outer and request in self._inner:
                 outer, inner = self._outer.pop(request), self._inner.pop(request)
-                self._report(format_request(outer, inner, self.tags))
+                self._finish(outer, inner)
             elif len(pending) > MAX_PENDING:
                 del pending[next(iter(pending))]
+
+    def _finish(self, outer: Entry, inner: Entry) -> None:
+        self._report(format_request(outer, inner, self.tags))
+        if self._on_failure is None or not str(outer.get("status")).startswith("5"):
+            return
+        owner, _ = names.parse_route(outer.get("route") or "")
+        if owner.group_kind == inferencegraphs.KIND:
+            self._on_failure(None)
+        for upstream in names.parse_upstreams([inner.get("cluster") or ""]):
+            if isinstance(upstream.target, Service):
+                self._on_failure(upstream.target)
 
 
 def _get_header(entry: Entry, name: str) -> str:

@@ -120,12 +120,13 @@ class UpRunner:
     _weights: WeightLog = field(default_factory=WeightLog)
 
     def __post_init__(self) -> None:
-        self._request_log = RequestLog(self.info)
+        commands = self.options.commands
+        self._request_log = RequestLog(self.info, commands.report_output if commands else None)
         self.backend_manager = BackendManager(
             self.options.backends,
             stub=self.options.stub,
             warn=self.warn,
-            commands=self.options.commands,
+            commands=commands,
         )
 
     def load_routes(self) -> ServedRoutes:
@@ -376,17 +377,18 @@ class UpRunner:
         """Print a request for each public tag that is new since the previous reload."""
         hosts = set(self._list_public_hosts())
         unsplit = dict(served_revisions.list_canaries_without_stable(served.snapshot))
-        lines = [
-            messages.format_tag(tag, self._netloc)
+        lines = {
+            messages.format_tag(tag, self._netloc): tag.service
             for tag in self._request_log.tags
             if tag.host in hosts and not (tag.tag == PREVIOUS_TAG and tag.service in unsplit)
-        ]
+        }
         added = [line for line in lines if line not in self._tag_lines]
         self._tag_lines = frozenset(lines)
         for line in added[:MAX_LISTED]:
             self.info(line)
         if len(added) > MAX_LISTED:
-            self.info("more tags exist; see ingressctl canary NAME tags")
+            command = tag_routes.format_list_command(lines[added[MAX_LISTED]])
+            self.info(f"more tags exist; for example, run {command} with the same input")
 
     def _announce(self, served: ServedRoutes) -> None:
         self._report_findings(served)
@@ -403,7 +405,7 @@ class UpRunner:
         if models := model_host.find_models(self.resource_cache):
             self.info(messages.format_model_host(*models, self._port, netloc))
         elif hosts:
-            body = """ -d '{"instances": [[1]]}'""" if self.backend_manager.has_graphs else ""
+            body = f" -d '{messages.SAMPLE_BODY}'" if self.backend_manager.has_graphs else ""
             self.info(f"try: curl -H 'Host: {min(hosts, key=len)}'{body} http://{netloc}/")
         self._announce_https()
         self.info(f"metrics: http://{metrics.ADDRESS}:{self._metrics_port}{metrics.PATH}")

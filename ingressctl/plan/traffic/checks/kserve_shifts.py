@@ -119,6 +119,8 @@ def _check_shift(
             yield Finding.of(
                 codes.OLD_MODEL_GAINS_TRAFFIC,
                 service.ref,
+                name=service.name,
+                namespace=service.namespace,
                 backend=target.name,
                 model=model.old,
                 old=f"{old:g}",

@@ -19,7 +19,7 @@ _FIX_TARGET = "point the target at a ready Revision, or give its share to the ot
 _FIX_MODEL = "put the model that should serve in the spec, and remove canaryTrafficPercent"
 _FIX_PLANNED = (
     "put the model that should serve in the spec; if the stable one is down, also add "
-    "skip: REASON to the rollout plan, or run ingressctl canary NAME promote"
+    "skip: REASON to the rollout plan, or run ingressctl canary {name} promote -n {namespace}"
 )
 _FIX_TEMPLATE = "fix the cause and apply the corrected template, which creates a new Revision"
 
@@ -65,7 +65,9 @@ def _check_route(route: Raw, subject: Ref, snapshot: Snapshot) -> Iterator[Findi
     service = labels_of(route).get(resolution.SERVICE_LABEL)
     fix_target = _FIX_TARGET
     if owner := controller_ref(snapshot.get(subject) or {}):
-        fix_target = _FIX_PLANNED if rollouts.read_plan(snapshot.get(owner) or {}) else _FIX_MODEL
+        fix_target = _FIX_MODEL
+        if rollouts.read_plan(snapshot.get(owner) or {}):
+            fix_target = _FIX_PLANNED.format(name=owner.name, namespace=owner.namespace)
     for target in get_spec(route).get("traffic") or ():
         error = resolution.resolve((target,), find, service=service).error
         if error is None or not error.is_failure:

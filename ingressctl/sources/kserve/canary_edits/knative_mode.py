@@ -204,7 +204,8 @@ def _check_lag(edit: Edit, service: InferenceService, names: Sequence[str], read
         if is_old_canary and is_raised and not holds_traffic(reader):
             raise CanaryError(
                 f"{newest} is not ready, so the abandoned revision {ready} would get its traffic",
-                f"run ingressctl wait isvc/{service.name} --for rollout first",
+                f"first run ingressctl wait isvc/{service.name} -n {service.namespace} "
+                "--for rollout",
             )
         warnings.append(f"the newest revision {newest} is not ready, and has no traffic yet")
     return replace(edit, warnings=tuple(warnings))

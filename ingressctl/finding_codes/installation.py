@@ -368,7 +368,7 @@ NO_CONTROLLER_INSTALLED = define(
 )
 """Cause: The cluster has no Deployment of ingressctl's controller. This is a warning if there are
 services and none has a status, so that nothing reconciles them. Otherwise it is an `info`. A
-cluster that KServe runs alone needs no such controller, and does not get this finding.
+cluster that KServe or Knative runs alone needs no such controller, and does not get this finding.
 
 Example: The CRDs and a service were applied, but the chart was never installed.
 

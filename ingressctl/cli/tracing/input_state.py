@@ -17,8 +17,8 @@ from ingressctl.plan.routing import effective_state, knative_ingresses
 from ingressctl.plan.simulate import dry_run
 
 
-def reconcile_relevant(context: CommandContext, request: Request) -> effective_state.EffectiveState:
-    """Validate all input objects, but reconcile only those that can affect the request."""
+def select_relevant(context: CommandContext, request: Request) -> CommandContext:
+    """Return the context with only the inputs that can affect the request."""
     kept = tracer.relevant(
         (item.ref for item in context.overlay.inputs),
         request,
@@ -26,9 +26,15 @@ def reconcile_relevant(context: CommandContext, request: Request) -> effective_s
         context.settings,
     )
     narrowed = tuple(item for item in context.overlay.inputs if item.ref in kept)
-    state = command_state.predict(
-        replace(context, overlay=replace(context.overlay, inputs=narrowed))
-    )
+    return replace(context, overlay=replace(context.overlay, inputs=narrowed))
+
+
+def reconcile_relevant(
+    context: CommandContext, relevant: CommandContext
+) -> effective_state.EffectiveState:
+    """Validate all input objects, but reconcile only the relevant ones."""
+    state = command_state.predict(relevant)
+    kept = {item.ref for item in relevant.overlay.inputs}
     others = tuple(item for item in context.overlay.inputs if item.ref not in kept)
     _, rejections = dry_run.apply(replace(context.overlay, inputs=others), context.settings)
     return replace(state, rejections=(*state.rejections, *rejections))

@@ -42,7 +42,8 @@ def answer(
     """Print where the request goes, and exit."""
     # Trace the request to its backends.
     graph_input = question.graph_input
-    state = input_state.reconcile_relevant(context, question.request)
+    relevant = input_state.select_relevant(context, question.request)
+    state = input_state.reconcile_relevant(context, relevant)
     body = graph_input.body if graph_input else b""
     trace = request_trace.trace_forwarded if question.has_forwarded_port else request_trace.trace
     traced = trace(question.request, body, question.via, state, context)
@@ -65,7 +66,7 @@ def answer(
     reported = diagnostics.prepare_findings(input_findings, context, exit_flags)
     printer.print_findings(reported, threshold=exit_flags.fail_on)
     diagnostics.report_ignored_settings(
-        state.simulation, (*reported, *explanation.findings), context, printer, exit_flags
+        state.simulation, (*reported, *explanation.findings), relevant, printer, exit_flags
     )
     failed = diagnostics.report_errors(state.errors, reported, context, printer)
 

@@ -14,7 +14,7 @@ from ingressctl.api.refs import (
     uid_of,
 )
 from ingressctl.core import findings
-from ingressctl.core.kinds import DEPLOYMENT
+from ingressctl.core.kinds import DEPLOYMENT, KNATIVE_SERVICE
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Snapshot
@@ -31,17 +31,21 @@ def check(context: CheckContext, installation: Installation) -> Iterator[Finding
     stored = _list_stored(context)
     is_abandoned = False
     is_missing = not installation.controllers and DEPLOYMENT in context.settings.listed
-    if is_missing and not _is_left_to_kserve(context.settings):
-        # Knative, or a controller outside the cluster, may be doing the work.
+    if is_missing and not _needs_no_controller(stored, context.settings):
+        # A controller outside the cluster may be doing the work.
         is_abandoned = bool(stored) and not any(obj.get("status") for obj in stored)
         yield Finding.of(codes.NO_CONTROLLER_INSTALLED).lower_if(not is_abandoned)
     if not is_abandoned:
         yield from _check_stored(stored, context)
 
 
-def _is_left_to_kserve(settings: Settings) -> bool:
-    """Return whether the set-up needs no controller of ingressctl."""
-    return settings.kserve_alone and "rollouts" not in settings.write
+def _needs_no_controller(stored: list[Raw], settings: Settings) -> bool:
+    """Return whether KServe or Knative Serving runs the cluster alone."""
+    if settings.kserve_alone:
+        return "rollouts" not in settings.write
+    has_only_knative = all(ref_of(obj).group == KNATIVE_SERVICE[0] for obj in stored)
+    is_reconciled = any(obj.get("status") for obj in stored)
+    return has_only_knative and is_reconciled and not settings.replaces_serving
 
 
 def check_dump(context: CheckContext) -> Iterator[Finding]:

@@ -16,7 +16,7 @@ ONLY_CHECK = {
     # They compare two states.
     *("IC3501", "IC3502", "IC3510", "IC7290", "IC7291", "IC7292", "IC7402", "IC7403", "IC8010"),
     # They need the routes or the trace of every URL. `explain` reports them on a request's path.
-    *("IC3601", "IC5008", "IC7170"),
+    *("IC3601", "IC7170"),
     # It is the effect of another finding, or of a status.
     codes.SERVICE_NOT_READY,
 }

@@ -87,13 +87,21 @@ def test_the_format_annotation_of_a_user_stays() -> None:
     assert annotations(default(stale))["modelFormat"] == "sklearn"
 
 
-@pytest.mark.parametrize("key", ["triton", "onnx", "huggingface"])
+@pytest.mark.parametrize("key", ["triton", "onnx"])
 def test_legacy_key_and_model_format_default_to_the_same_protocol(key: str) -> None:
-    """Under `--compat kserve`, the onnx and huggingface formats get no protocol."""
+    """Under `--compat kserve`, the onnx format gets no protocol."""
     by_key = default(service({"predictor": {key: {}}}))
     by_format = default(service({"predictor": {"model": {"modelFormat": {"name": key}}}}))
     assert by_key["spec"] == by_format["spec"]
     assert by_key["spec"]["predictor"]["model"]["protocolVersion"] == "v2"
+
+
+def test_only_the_key_huggingface_gets_a_protocol() -> None:
+    """As in KServe, so that a runtime which lists only v1 can serve the format."""
+    by_key = default(service({"predictor": {"huggingface": {}}}))
+    by_format = default(service({"predictor": {"model": {"modelFormat": {"name": "huggingface"}}}}))
+    assert by_key["spec"]["predictor"]["model"]["protocolVersion"] == "v2"
+    assert "protocolVersion" not in by_format["spec"]["predictor"]["model"]
 
 
 def test_a_mesh_predictor_is_left_alone() -> None:

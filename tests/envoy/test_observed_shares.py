@@ -9,12 +9,14 @@ import shlex
 
 import aiohttp
 import pytest
+import yaml
 from aiohttp import test_utils, web
 
 from ingressctl.proxy.local import backends, bootstrap
-from tests.cli.canary_manifests import STANDARD, annotate
+from tests.cli.canary_manifests import STANDARD
 from tests.cli.cli_runner import run
 from tests.cli.compare_servers import serve
+from tests.cli.probe_gateways import route
 from tests.envoy.local_proxy import TIMEOUT_SECONDS, running
 from tests.prometheus import running_prometheus
 
@@ -46,36 +48,77 @@ def serve_metrics(up, commands):
     return test_utils.TestServer(app)
 
 
-async def test_shares_are_observed_in_envoy_and_in_prometheus(tmp_path):
-    path = tmp_path / "model.yaml"
-    path.write_text(STANDARD)
+def read_tag_commands(session):
+    """Return the curl command that `up` has printed for each tag."""
+    lines = (line.removeprefix("tag ") for line in session.lines if line.startswith("tag "))
+    return dict(line.split(" of iris: ", 1) for line in lines)
 
-    async def observe(*flags, code=0):
-        done = await asyncio.to_thread(run, "canary", "iris", "-f", path, "-o", "json", *flags)
-        assert done.code == code, done.err
-        return [item["observed"] for item in json.loads(done.out)["variants"]]
 
-    async with contextlib.AsyncExitStack() as stack:
-        session = await stack.enter_async_context(running(path))
+@contextlib.asynccontextmanager
+async def serve_traffic(path):
+    """Yield the address of the metrics of an `up` whose requests go 3:1 to stable and blue."""
+    async with running(path) as session:
         await session.wait_for_log("tag stable")
-        commands = {}
-        for line in (line for line in session.lines if line.startswith("tag ")):
-            tag, _, command = line.removeprefix("tag ").partition(" of iris: ")
-            assert await send(command) == tag
-            commands[tag] = command
+        commands = read_tag_commands(session)
+        for command in commands.values():  # a backend's counters appear with its first request
+            await send(command)
         traffic = [commands["blue"], *[commands["stable"]] * 3]
-        metrics = await stack.enter_async_context(serve_metrics(session.up, traffic))
-        address = f"127.0.0.1:{metrics.port}"
-        assert await observe("--envoy-url", f"http://{address}", "--window", "1ms") == [75, 25, 0]
-        assert await observe("--envoy-url", f"http://{address}/other", code=2) == [None] * 3
-        url = stack.enter_context(running_prometheus(tmp_path, address))
-        async with asyncio.timeout(TIMEOUT_SECONDS):
-            while None in (shares := await observe("--prometheus-url", url)):
-                await asyncio.sleep(0.5)
-        assert shares[0] > shares[1] > shares[2] == 0
-        done = await asyncio.to_thread(run, "canary", "iris", "-f", path, "--prometheus-url", url)
-        titles, stable, _, idle = (line.split() for line in done.out.splitlines()[2:6])
-        assert (stable[titles.index("ERRORS")], idle[titles.index("ERRORS")]) == ("0%", "-")
+        async with serve_metrics(session.up, traffic) as metrics:
+            yield f"127.0.0.1:{metrics.port}"
+
+
+async def observe(path, *flags, code=0):
+    """Return the observed percentages of stable, blue and green."""
+    done = await asyncio.to_thread(run, "canary", "iris", "-f", path, "-o", "json", *flags)
+    assert done.code == code, done.err
+    return [item["observed"] for item in json.loads(done.out)["variants"]]
+
+
+@pytest.fixture
+def path(tmp_path):
+    (tmp_path / "model.yaml").write_text(STANDARD)
+    return tmp_path / "model.yaml"
+
+
+async def test_the_printed_request_of_each_tag_reaches_its_variant(path):
+    async with running(path) as session:
+        await session.wait_for_log("tag stable")
+        reached = {tag: await send(command) for tag, command in read_tag_commands(session).items()}
+    assert reached == {"stable": "stable", "blue": "blue", "green": "green"}
+
+
+async def test_shares_are_observed_in_envoy(path):
+    async with serve_traffic(path) as address:
+        shares = await observe(path, "--envoy-url", f"http://{address}", "--window", "1ms")
+    assert shares == [75, 25, 0]
+
+
+async def test_a_url_without_envoys_statistics_is_an_error(path):
+    async with serve(route(())) as address:
+        assert await observe(path, "--envoy-url", f"http://{address}", code=2) == [None] * 3
+
+
+async def test_prometheus_shows_shares_and_no_error_rate_for_an_idle_variant(path):
+    async with serve_traffic(path) as address:
+        with running_prometheus(path.parent, address) as url:
+            flags = ("--prometheus-url", url)
+            async with asyncio.timeout(TIMEOUT_SECONDS):
+                while None in (shares := await observe(path, *flags)):
+                    await asyncio.sleep(0.5)
+            done = await asyncio.to_thread(run, "canary", "iris", "-f", path, *flags)
+    assert shares[0] > shares[1] > shares[2] == 0
+    titles, stable, _, idle = (line.split() for line in done.out.splitlines()[2:6])
+    assert (stable[titles.index("ERRORS")], idle[titles.index("ERRORS")]) == ("0%", "-")
+
+
+def build_mirrored_service():
+    """Return the service with a timeout of one second, and both canaries only as mirrors."""
+    service = yaml.safe_load(STANDARD)
+    service["metadata"]["annotations"]["ingressctl.dev/mirror"] = "blue,green"
+    service["spec"]["predictor"]["timeout"] = 1
+    for canary in service["spec"]["canary"]:
+        canary["trafficPercent"] = 0
+    return service
 
 
 @pytest.mark.slow
@@ -86,11 +129,7 @@ async def test_rejected_and_hanging_shadow_requests_are_measured(tmp_path):
     async def hang(_):
         await asyncio.Event().wait()
 
-    text = STANDARD.replace(": 20 ", ": 0 ").replace(": 10\n", ": 0\n")
-    text = text.replace("minReplicas: 3", "timeout: 1")
-    (path := tmp_path / "model.yaml").write_text(
-        annotate(text, "ingressctl.dev/mirror: blue,green")
-    )
+    (path := tmp_path / "model.yaml").write_text(yaml.safe_dump(build_mirrored_service()))
     async with contextlib.AsyncExitStack() as stack:
         assigned = [
             backends.parse(f"iris-{name}-predictor={await stack.enter_async_context(serve(model))}")

@@ -497,7 +497,7 @@ class Controller:
             settle=self._options.settle,
             incomplete=self.cache.list_gaps(result.ref.namespace),
             unacknowledged=self._publisher.find_unacknowledged(result),
-            held=self._publisher.find_draining(result),
+            draining=self._publisher.find_draining(result),
             probed=self._prober.get_result(result.ref),
             started=self._started,
             removed=frozenset(

@@ -1,7 +1,11 @@
 """Serve a KIngress through the second hop.
 
-Its own adapter gets a copy whose paths lead to Envoy, and Envoy gets the real rules. Both report a
-version that no direct route has, so a probe passes only once both gateways have changed.
+The KIngress is split in two. The adapter of the user's gateway gets a copy whose paths all lead to
+Envoy, and Envoy gets the real rules.
+
+Knative probes a gateway for a *version*, which is normally the hash of the KIngress's spec. Adding
+the hop does not change the spec, so a route that still bypasses Envoy would pass that probe. Both
+halves therefore get another version, and a probe passes only once both gateways have changed.
 """
 
 from __future__ import annotations
@@ -26,11 +30,14 @@ from ingressctl.extensions.second_hop.envoy_hop import EnvoyHop
 
 
 class Forwarding(Value, frozen=True):
-    """A KIngress as its adapter gets it and as it is probed, and its routes at the hop."""
+    """The two halves of a KIngress. Without the hop, both KIngresses here are the original."""
 
-    outer: KIngress
-    probed: KIngress
+    for_adapter: KIngress
+    """The KIngress that the adapter of the user's gateway translates. Its paths lead to Envoy."""
+    for_status: KIngress
+    """The KIngress with its real paths, and with the version that the probes must see."""
     routes: tuple[model.Route, ...] = ()
+    """The real rules, as routes for Envoy."""
     pending: adapters.Pending | None = None
     """Set while the hop cannot answer. A KIngress that was Ready is not probed again."""
     is_open: bool = False
@@ -51,50 +58,50 @@ def split(
     if hop is None:
         return Forwarding(ingress, ingress)
     if hop_usage.select(obj, access, provider, reader) is None:
-        # The KIngress is not forwarded, but Envoy may still receive requests for it.
+        # The KIngress is not forwarded, but Envoy may still receive requests for its hosts.
         is_served = hop_usage.is_lingering(obj, hop, reader, now) or any(
             hop_usage.is_served(caller, hop) for caller in _iter_callers(obj, ingress, hop, reader)
         )
-        routes = (_build_inner(ingress, hop, reader),) if is_served else ()
+        routes = (_build_hop_route(ingress, hop, reader),) if is_served else ()
         return Forwarding(ingress, ingress, routes)
-    services = {ingresses.EXTERNAL: hop.public}
+    hop_services = {ingresses.EXTERNAL: hop.public}
     if access and access.in_cluster:
-        services[ingresses.CLUSTER_LOCAL] = hop.local
-    version = hashlib.sha256(" ".join((ingress.hash, *services)).encode()).hexdigest()
-    probed = replace(ingress, hash=version)
-    rules = tuple(_forward_rule(rule, services.get(rule.visibility)) for rule in ingress.rules)
-    needed = {services[rule.visibility] for rule in rules if rule.visibility in services}
+        hop_services[ingresses.CLUSTER_LOCAL] = hop.local
+    version = hashlib.sha256(" ".join((ingress.hash, *hop_services)).encode()).hexdigest()
+    versioned = replace(ingress, hash=version)
+    rules = tuple(_forward_rule(rule, hop_services.get(rule.visibility)) for rule in ingress.rules)
+    used = {hop_services[rule.visibility] for rule in rules if rule.visibility in hop_services}
     is_open = False
-    if needed and access and access.requires_credentials and _predates_policy(obj, needed, reader):
-        # The spec is unchanged, but it must be probed again.
-        probed = replace(probed, is_ready=False)
+    if used and access and access.requires_credentials and _predates_policy(obj, used, reader):
+        # The spec is unchanged, but the KIngress must be probed again.
+        versioned = replace(versioned, is_ready=False)
         is_open = reader.snapshot.is_live and hop_usage.is_bypassed(ingress.owner, hop, reader)
-    outage = hop_usage.describe_outage(hop, reader) if needed else ""
+    outage = hop_usage.describe_outage(hop, reader) if used else ""
     return Forwarding(
-        replace(probed, rules=rules),
-        probed,
-        (_build_inner(probed, hop, reader),),
+        replace(versioned, rules=rules),
+        versioned,
+        (_build_hop_route(versioned, hop, reader),),
         pending=adapters.Pending(hop_usage.UNAVAILABLE, outage, is_failed=True) if outage else None,
         is_open=is_open,
     )
 
 
-def _predates_policy(obj: Raw, needed: set[Ref], reader: Reader) -> bool:
+def _predates_policy(obj: Raw, hop_services: set[Ref], reader: Reader) -> bool:
     """Return whether a KIngress's routes, or its status after a restart, predate its policy."""
-    if not needed.issubset(hop_usage.list_forwarded(obj, reader)):
+    if not hop_services.issubset(hop_usage.list_forwarded(obj, reader)):
         return True
     return reader.snapshot.is_live and not route_record.is_protected(obj)
 
 
 def _iter_callers(obj: Raw, ingress: KIngress, hop: EnvoyHop, reader: Reader) -> Iterator[Raw]:
-    """Yield the objects whose routes reach this KIngress inside Envoy if they take the hop."""
+    """Yield the objects that call this KIngress's hosts. At the hop, such a call stays in Envoy."""
     # An InferenceService or InferenceGraph routes to its components.
     for kind, label in route_labels.BY_KIND.items():
         if label not in ingress.labels:
             continue
         if parent := reader.get(Ref(*kind, ingress.namespace, ingress.labels[label])):
             yield parent
-    # A DomainMapping can keep a KIngress at the hop, but does not bring it there.
+    # A DomainMapping can keep a KIngress at the hop, but cannot move one to the hop.
     if not hop_usage.is_served(obj, hop):
         return
     hosts = {host for rule in ingress.rules for host in rule.hosts}
@@ -125,7 +132,7 @@ def _iter_forwarding_paths(rule: ingresses.Rule, service: Ref) -> Iterator[Path]
     yield Path(splits=http)
 
 
-def _build_inner(ingress: KIngress, hop: EnvoyHop, reader: Reader) -> model.Route:
+def _build_hop_route(ingress: KIngress, hop: EnvoyHop, reader: Reader) -> model.Route:
     adapter = adapter_registry.get_adapter(reader.providers[envoy_hop.ENVOY])
     assert isinstance(adapter, adapters.RouteBuilder)
     route = adapter.build_route(replace(ingress, http_option="", tls=()), reader=reader)
@@ -137,7 +144,7 @@ def _build_inner(ingress: KIngress, hop: EnvoyHop, reader: Reader) -> model.Rout
 
 
 def _accept_version(rule: model.Rule, version: str) -> model.Rule:
-    """Make a probe rule also match the version that the outer gateway has put in the header."""
+    """Make a probe rule also match the version that the user's gateway has put in the header."""
     (match,) = rule.matches
     headers = tuple(
         replace(header, value=version) if header.name == HASH_HEADER else header

@@ -64,7 +64,7 @@ class ApplyContext(Value, frozen=True):
     """The lists that are forbidden, still syncing, or whose CRD was removed."""
     unacknowledged: frozenset[Ref] = frozenset()
     """The owners whose routes a proxy has not acknowledged."""
-    held: frozenset[tuple[str, str]] = frozenset()
+    draining: frozenset[tuple[str, str]] = frozenset()
     """The namespace and name of each backend that a proxy still uses."""
     probed: ProbeResult | None = None
     """The latest result of probing the gateway for the owner's host."""

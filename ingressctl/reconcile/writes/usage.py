@@ -1,11 +1,11 @@
 """Decide whether one of an owner's Services, or the workload or host of that name, is still in use.
 
-It is while anything that serves refers to it:
+A Service is in use, and must not be deleted, while any of these refers to the Service:
 
 - a version of the owner's routes that a gateway may still have loaded,
-- a route that stays, as its backend or in a host rewrite,
+- a route that this reconcile keeps, as a backend or in a host rewrite,
 - a proxy that has requests in flight, or
-- a caller, such as a graph's router. The source finds those, and names them in `Outcome.serving`.
+- a caller, such as a graph's router. The source lists the called Services in `Outcome.serving`.
 """
 
 from __future__ import annotations
@@ -27,7 +27,10 @@ from ingressctl.reconcile.writes.propagation import ApplyContext
 
 
 class Usage:
-    """The references to an owner's backends. `is_propagating` means that its routes change."""
+    """The references to an owner's backends.
+
+    `is_propagating` means that a gateway may not have loaded the owner's latest routes yet.
+    """
 
     def __init__(
         self,
@@ -47,7 +50,7 @@ class Usage:
         """Return whether a request may still be sent to the Service of this name."""
         if self._is_propagating or name in self._result.outcome.serving:
             return True
-        if (self._result.ref.namespace, name) in self._context.held:
+        if (self._result.ref.namespace, name) in self._context.draining:
             return True
         return any(backend.leads_to(name) for backend in self._backends)
 
@@ -62,8 +65,9 @@ class Usage:
     def _is_recorded(self, name: str) -> bool:
         """Return whether the xDS routes in the stored status refer to the name.
 
-        The proxies return to those routes while the owner is unready. Deletions need no such
-        check, because they follow the status write. Updates precede it, and it may fail.
+        The proxies return to those routes while the owner is unready. An update is written before
+        the status, and the status write may fail, so an update needs this check. A deletion is
+        written after the status, and does not.
         """
         if not self._result.records_routes:
             return False
@@ -72,7 +76,7 @@ class Usage:
 
     @property
     def _protects_backends(self) -> bool:
-        """Whether backends wait for their routes. KServe deletes one even if a route needs it."""
+        """Whether a backend is kept while a route leads to it. KServe does not keep it."""
         return self._reader.is_enabled(Switch.WAIT_FOR_GATEWAY)
 
     @cached_property
@@ -87,8 +91,8 @@ class Usage:
     def _iter_retained(self) -> Iterator[Raw]:
         """Yield the owner's route objects that this reconcile does not change.
 
-        A route is retained while its new backend is not ready, while it is paused, or while a
-        finalizer blocks its deletion.
+        A route is retained while its new backend is not ready, while the route is paused, or while
+        a finalizer blocks the route's deletion.
         """
         changing = {*map(ref_of, self._result.output.objects), *self._result.changes.deleted}
         for item in self._reader.owned(owner_of(self._obj)):

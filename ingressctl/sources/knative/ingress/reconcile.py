@@ -126,7 +126,7 @@ class _Reconciler:
             now=self._now,
         )
         translation = self._adapter.translate(
-            parts.outer, reader=self._reads, has_passed=self._gateways.has_passed
+            parts.for_adapter, reader=self._reads, has_passed=self._gateways.has_passed
         )
         pending = parts.pending or translation.pending
         if parts.is_open and pending is None:
@@ -145,7 +145,7 @@ class _Reconciler:
         if (error := translation.error) is not None:
             failure = problems.report_failure(self._ref, error.reason, str(error))
             return self._reject([failure], outcome)
-        outcome = self._add_status(outcome, parts.probed, translation, denied)
+        outcome = self._add_status(outcome, parts.for_status, translation, denied)
         return class_change.retire_previous_routes(self._obj, outcome, self._reads, self._now)
 
     def _find_obstacle(self, ingress: KIngress, protection: Protection) -> Problem | None:

@@ -1,4 +1,8 @@
-"""State which hosts of an InferenceService or graph are private. The object may be malformed."""
+"""Find the private hosts of an InferenceService or graph, even if its spec is invalid.
+
+A label can make the whole object, one component or one tag private. Knative creates a Kubernetes
+Service named ``TAG-NAME`` for each tag, the tag's *placeholder*, and users put a tag's label there.
+"""
 
 from __future__ import annotations
 
@@ -57,12 +61,15 @@ def list_private_targets(obj: Raw, reader: Reader) -> set[Target]:
 
 
 def is_covered(target: Target, private: Container[Target]) -> bool:
-    """Return whether a component or tag is private. A tag is if its component is."""
+    """Return whether a component or tag is private. A private component has only private tags."""
     return target in private or Target(target.component) in private
 
 
 def can_restore_tags(reader: Reader) -> bool:
-    """Return whether ingressctl writes both the service's status and its placeholder Services."""
+    """Return whether a deleted placeholder's label can be recorded in the status, and restored.
+
+    That needs ingressctl to write both the status and the placeholders.
+    """
     settings = reader.settings
     writes_both = settings.replaces_serving and settings.controller.workloads.restores_private_tags
     return writes_both and reader.is_enabled(Switch.HIDE_PRIVATE_TAGS)
@@ -77,7 +84,7 @@ def list_private_placeholders(obj: Raw, reader: Reader) -> set[str]:
 
 
 def record_tags(obj: Raw, outcome: Outcome, reader: Reader) -> Outcome:
-    """Record the private tags in the status, which is written before any deletion."""
+    """Record the private tags in the status, which is written before a placeholder is deleted."""
     if outcome.status is None or not can_restore_tags(reader):
         return outcome
     names = list_private_placeholders(obj, reader)
@@ -88,7 +95,8 @@ def record_tags(obj: Raw, outcome: Outcome, reader: Reader) -> Outcome:
 
 
 def _list_knative_services(obj: Raw, reader: Reader) -> tuple[Raw, ...]:
-    return reader.owned(owner_of(obj), but=OtherKinds({KNATIVE_SERVICE}))
+    all_other_kinds = OtherKinds({KNATIVE_SERVICE})
+    return reader.owned(owner_of(obj), but=all_other_kinds)
 
 
 def _get_component(service: Raw) -> str:
@@ -96,6 +104,7 @@ def _get_component(service: Raw) -> str:
 
 
 def _iter_public_tag_targets(obj: Raw, reader: Reader) -> Iterator[str]:
+    """Yield NAME.NAMESPACE of each Knative Service, and of each placeholder that is not private."""
     for service in _list_knative_services(obj, reader):
         ref = ref_of(service)
         yield f"{ref.name}.{ref.namespace}"

@@ -99,7 +99,7 @@ def test_a_failed_pass_does_not_forget_a_leaving_canary() -> None:
 def test_draining_predictor_never_regains_traffic(name: str | None, new: str, old: str) -> None:
     cluster = Cluster("envoy")
     cluster.apply(v2=50)
-    cluster.bearings = ApplyContext(held=frozenset({("team-a", old)}))
+    cluster.bearings = ApplyContext(draining=frozenset({("team-a", old)}))
     assert cluster.apply(predictor("v2", name=name)) == {new: 100}
     cluster.held[new] = ROLLING
     assert cluster.apply(predictor("v3", name=name)) == {new: 100}
@@ -273,7 +273,7 @@ def test_a_transformer_always_calls_a_predictor_that_can_take_it(canaries: Raw, 
 def test_a_former_predictor_gets_nothing_back_when_the_new_one_fails() -> None:
     cluster = Cluster("envoy")
     cluster.apply(v2=50, v3=10)
-    cluster.bearings = ApplyContext(held=frozenset({("team-a", STABLE)}))
+    cluster.bearings = ApplyContext(draining=frozenset({("team-a", STABLE)}))
     cluster.apply(predictor("v2", name="v2"), v3=10)
     assert cluster.hold(V2, unavailable_status(5)) == {V2: 90, V3: 10}
 

@@ -170,7 +170,7 @@ def test_a_target_waits_for_the_route_that_is_written_now() -> None:
 def test_backend_in_use_by_envoy_is_not_deleted() -> None:
     target = obj("Deployment", "target")
     given = step(deleted=[target])
-    held = ApplyContext(held=frozenset({("team-a", "target")}))
+    held = ApplyContext(draining=frozenset({("team-a", "target")}))
     assert deleted(planned(given, target, context=held)) == []
     assert deleted(planned(given, target, context=ApplyContext())) == ["target"]
     waiting = ApplyContext(unacknowledged=frozenset({ref_of(OWNER)}))

@@ -110,6 +110,8 @@ SCOPES: Mapping[rbac.RoleScope, str] = {
     "gateway": "namespace of the built-in gateway",
 }
 
+_AMBIGUOUS_PLURALS = ("gateways", "inferencepools", "ingresses", "routes", "services")
+
 
 def format_roles(providers: Mapping[str, Provider]) -> str:
     """Return the table of the chart's roles and their permissions."""
@@ -118,8 +120,7 @@ def format_roles(providers: Mapping[str, Provider]) -> str:
             f"`{role.name}`",
             SCOPES[role.scope],
             ", ".join(features),
-            _format_reads(rules),
-            _format_writes(rules),
+            *format_permissions(rules),
         )
         for role in rbac.list_roles(providers.values())
         for features, rules in _group_by_features(role).items()
@@ -136,25 +137,26 @@ def _group_by_features(role: rbac.Role) -> dict[tuple[str, ...], list[PolicyRule
     return groups
 
 
-def _format_reads(rules: Iterable[PolicyRule]) -> str:
-    resources = (_format_resource(rule) for rule in rules if READ[0] in rule.verbs)
-    return "; ".join(dict.fromkeys(resources))
-
-
-def _format_writes(rules: Iterable[PolicyRule]) -> str:
-    """List each resource once, with the verbs of all its rules."""
-    writes: dict[str, list[str]] = {}
+def format_permissions(rules: Iterable[PolicyRule]) -> tuple[str, str]:
+    """Return the reads and the writes. A resource without verbs has get, list and watch."""
+    verbs: dict[str, dict[str, None]] = {}
     for rule in rules:
-        verbs = writes.setdefault(_format_resource(rule), [])
-        verbs += [verb for verb in rule.verbs if verb not in READ and verb not in verbs]
-    return "; ".join(f"{name}: {', '.join(verbs)}" for name, verbs in writes.items() if verbs)
+        verbs.setdefault(_format_resource(rule), {}).update(dict.fromkeys(rule.verbs))
+    reads, writes = [], []
+    for name, granted in verbs.items():
+        if reading := tuple(verb for verb in READ if verb in granted):
+            reads.append(name if reading == READ else f"{name}: {', '.join(reading)}")
+        if writing := [verb for verb in granted if verb not in READ]:
+            writes.append(f"{name}: {', '.join(writing)}")
+    return "; ".join(reads), "; ".join(writes)
 
 
 def _format_resource(rule: PolicyRule) -> str:
-    """Format a resource, adding its group if a core resource has the same name."""
-    group = f".{rule.group}" if rule.group and rule.resource == "services" else ""
+    """Format a resource, adding its group if another group has one of the same name."""
+    plural, slash, subresource = rule.resource.partition("/")
+    group = f".{rule.group}" if rule.group and plural in _AMBIGUOUS_PLURALS else ""
     names_suffix = f" `{'`, `'.join(rule.names)}`" if rule.names else ""
-    return f"{rule.resource}{group}{names_suffix}"
+    return f"{plural}{group}{slash}{subresource}{names_suffix}"
 
 
 def format_table(headers: tuple[str, ...], rows: Iterable[Iterable[str]]) -> str:

@@ -6,6 +6,7 @@ NAME is a key of TABLES, ``file PATH`` for an example, ``object KIND/NAME ARGS``
 ``ingressctl render ARGS``, or ``run ARGS`` for the output of ``ingressctl ARGS`` on a terminal and
 its exit code. The Mode column of the configuration reference is generated too, and so are the links
 from finding codes to their reference. With arguments, only those pages are regenerated.
+The table of the chart's own roles is regenerated only if Helm is installed.
 """
 
 from __future__ import annotations
@@ -24,7 +25,7 @@ from pathlib import Path
 from ingressctl.cli import plugins, reference
 from ingressctl.plan import doc_tables
 from ingressctl.plan.manifests import yaml_writer
-from tools.docs import code_links, finding_reference, mode_column, release_table
+from tools.docs import chart_roles, code_links, finding_reference, mode_column, release_table
 
 ROOT = Path(__file__).resolve().parents[2]
 PAGES = sorted([*ROOT.glob("*.md"), *ROOT.glob("docs/**/*.md"), *ROOT.glob("examples/*.md")])
@@ -127,4 +128,6 @@ def _regenerate_block(block: re.Match[str]) -> str:
 if __name__ == "__main__":
     for page in [Path(name).resolve() for name in sys.argv[1:]] or PAGES:
         regenerate(page)
+    if not sys.argv[1:] and chart_roles.find_helm():
+        chart_roles.update_page()
     CONFIGURATION.write_text(mode_column.fill(CONFIGURATION.read_text("utf-8")), "utf-8")

@@ -2,10 +2,11 @@ r"""Evaluate RE2 regular expressions, as used by Envoy.
 
 Syntax that differs (``\z``, ``\Q``, POSIX classes, inline flags) is translated, and syntax that RE2
 lacks (lookaround, backreferences) is rejected. google-re2 is not used because it has no wheel for
-musl.
+musl, and would need a compiler on Alpine.
 
 Most patterns run on Python's `re`. Those with Unicode classes (``\pL``) or a risk of heavy
-backtracking (``(a+)+``) run on the `regex` package, which supports a timeout.
+backtracking (``(a+)+``) run on the `regex` package, which supports a timeout: a match that takes
+more than 0.25 s is reported as an error. The router's header patterns allow neither kind.
 """
 
 from __future__ import annotations

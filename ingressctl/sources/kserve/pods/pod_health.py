@@ -5,14 +5,16 @@ A Deployment's or Revision's conditions lag behind its pods, and do not show an 
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Mapping, Sequence
 from datetime import datetime
 
 from ingressctl.api.formats.mappings import get_mapping, get_text, list_items, select_keys
 from ingressctl.api.formats.merge_patch import apply_merge_patch
 from ingressctl.api.formats.timestamps import parse_timestamp
 from ingressctl.api.knative import keys
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, is_terminating, labels_of, ref_of
+from ingressctl.core.snapshot import Reader
 from ingressctl.core.status import conditions
 from ingressctl.core.values import Value
 from ingressctl.sources.kserve.pods import download_failures, names
@@ -20,6 +22,8 @@ from ingressctl.sources.kserve.pods import download_failures, names
 TEMPLATE_LABEL = "pod-template-hash"
 REPORT_SECONDS = 5
 """The time that the kubelet gets to report a change of a container."""
+HANG_SECONDS = 20
+"""Before Kubernetes 1.35, a kubelet that restarts marks its pods unready until their next probe."""
 
 _METADATA = "name namespace uid resourceVersion creationTimestamp deletionTimestamp".split()
 _LABELS = (names.SERVICE_LABEL, keys.SERVICE, keys.REVISION, "app", TEMPLATE_LABEL)
@@ -39,6 +43,8 @@ class Health(Value, frozen=True):
     """The pods whose count last rose because their node restarted, which is no fault of theirs."""
     unschedulable: str
     """The scheduler's message for a pod that fits no node, or ""."""
+    hanging: Mapping[str, datetime] = {}
+    """Since when each pod has been unready without an exit. `crashes` includes that."""
 
     @property
     def is_crashed(self) -> bool:
@@ -53,23 +59,39 @@ class Health(Value, frozen=True):
         }
 
 
-def observe(pods: Iterable[Raw]) -> Health:
-    """Summarize some pods."""
-    ready, crashes, interrupted, unschedulable = set(), {}, set(), ""
+def count_crashes(
+    health: Health, stored: Mapping[str, int] | None, reader: Reader, now: datetime | None
+) -> dict[str, int]:
+    """Return the counts to store. A hang counts only once it has lasted `HANG_SECONDS`."""
+    crashes = dict(health.crashes)
+    for name, since in health.hanging.items():
+        if now and (remaining := HANG_SECONDS - (now - since).total_seconds()) > 0:
+            reader.requeue_after(remaining)
+            crashes[name] -= 1
+    counts = replace(health, crashes=crashes).merge_crashes(stored or {})
+    return {name: count for name, count in counts.items() if count}
+
+
+def observe(pods: Iterable[Raw], probe_seconds: float = 0) -> Health:
+    """Summarize some pods. A sidecar's probe takes `probe_seconds` to notice a model's restart."""
+    ready, crashes, interrupted, unschedulable, hanging = set(), {}, set(), "", {}
     for pod in filter(is_active, pods):
         name, status = ref_of(pod).name, get_mapping(pod, "status")
         if conditions.get_status(status, "Ready") == "True":
             ready.add(name)
         containers = list(list_items(status, "containerStatuses"))
-        if count := max((_count_crashes(item, status) for item in containers), default=0):
+        if since := _find_hang(containers, status, probe_seconds):
+            hanging[name] = since
+        # One fault can end several containers, so their exits do not add up.
+        if count := max(map(_count_exits, containers), default=0) + (name in hanging):
             crashes[name] = count
         reasons = {end.get("reason") for end in map(_get_last_exit, containers) if end}
-        if reasons and reasons <= _NODE_FAILURES:
+        if reasons and reasons <= _NODE_FAILURES and name not in hanging:
             interrupted.add(name)
         scheduled = conditions.get_condition(status, "PodScheduled")
         if scheduled.get("status") == "False":
             unschedulable = scheduled.get("message") or "Unschedulable"
-    return Health(frozenset(ready), crashes, frozenset(interrupted), unschedulable)
+    return Health(frozenset(ready), crashes, frozenset(interrupted), unschedulable, hanging)
 
 
 def is_active(pod: Raw) -> bool:
@@ -87,14 +109,12 @@ def find_last_restart(pod: Raw) -> datetime | None:
     return parse_timestamp(max(starts, default=""))
 
 
-def _count_crashes(container: Raw, pod_status: Raw) -> int:
+def _count_exits(container: Raw) -> int:
     """Count the restarts, and the failure that the kubelet has yet to count as one."""
     state = get_mapping(container, "state")
     # A container that waits for any other reason is being restarted, and may be counted already.
     is_down = "terminated" in state or get_text(state, "waiting", "reason") == "CrashLoopBackOff"
-    count = int(container.get("restartCount") or 0) + (
-        is_down or _has_lost_readiness(container, pod_status)
-    )
+    count = int(container.get("restartCount") or 0) + is_down
     return max(count, int(bool(_get_last_exit(container))))
 
 
@@ -104,15 +124,22 @@ def _get_last_exit(container: Raw) -> Raw:
     )
 
 
-def _has_lost_readiness(container: Raw, pod_status: Raw) -> bool:
-    """A server that hangs fails its probes without exiting."""
+def _find_hang(containers: Sequence[Raw], pod_status: Raw, probe_seconds: float) -> datetime | None:
+    """Return when the pod became unready, unless the start or exit of a container explains that.
+
+    A server that hangs fails its probes without exiting. In Knative, they are the queue-proxy's.
+    """
     ready = conditions.get_condition(pod_status, "Ready")
-    if container.get("ready") or ready.get("status") != "False":
-        return False
-    started = parse_timestamp(get_text(container, "state", "running", "startedAt"))
     lost = parse_timestamp(ready.get("lastTransitionTime"))
-    # The kubelet can restart a container before it reports the crash.
-    return bool(started and lost and (lost - started).total_seconds() > REPORT_SECONDS)
+    if not lost or ready.get("status") != "False" or all(item.get("ready") for item in containers):
+        return None
+    for container in containers:
+        started = parse_timestamp(get_text(container, "state", "running", "startedAt"))
+        # The kubelet can restart a container before it reports the crash.
+        delay = REPORT_SECONDS + (probe_seconds if container.get("restartCount") else 0)
+        if not started or (lost - started).total_seconds() <= delay:
+            return None
+    return lost
 
 
 def trim_pod(pod: Raw) -> Raw | None:

@@ -73,6 +73,7 @@ def _observe_deployment(
     has_started = (is_ready and is_updated) or progress.has_started(name)
     pods = _select_newest(_list_pods(scope, name), has_old_pods) if is_written and status else None
     health, weights = pod_health.observe(pods or ()), _list_weights(scope, outcome, name)
+    crashes = pod_health.count_crashes(health, progress.pod_crashes, scope.reader, scope.now)
 
     wait: Wait | None
     if not is_written:
@@ -91,7 +92,7 @@ def _observe_deployment(
         is_updated,
         wait,
         has_started=has_started,
-        pod_crashes=None if pods is None else health.merge_crashes(progress.pod_crashes or {}),
+        pod_crashes=None if pods is None else crashes,
         interrupted_pods=health.interrupted,
         is_stable_down=not progress.is_accepted and _is_down(scope, stable),
         share=max(weights, default=0),

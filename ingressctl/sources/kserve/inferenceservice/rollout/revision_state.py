@@ -89,7 +89,7 @@ def read(scope: ServiceScope, name: str) -> Revision:
     if raw is None or is_terminating(raw):
         return Revision(name, {}, pod_health.observe(()), has_ready_pod=False)
     pods = scope.reader.list(POD, scope.service.namespace, {keys.REVISION: name})
-    health = pod_health.observe(pods)
+    health = pod_health.observe(pods, _get_probe_delay(raw))
     # A command may not have read the pods.
     ready = health.ready if pods else get_mapping(raw, "status").get("actualReplicas")
     ready_pods = (pod for pod in pods if ref_of(pod).name in health.ready)
@@ -104,12 +104,15 @@ def _may_be_loading(scope: ServiceScope, revision: Raw, pods: Iterable[Raw]) -> 
     restarts = list(map(pod_health.find_last_restart, pods))
     if not (scope.now and restarts and all(restarts)):
         return False
-    containers = list_items(revision.get("spec"), "containers")
-    seconds = max(map(_get_probe_seconds, containers), default=0) + pod_health.REPORT_SECONDS
+    seconds = _get_probe_delay(revision) + pod_health.REPORT_SECONDS
     remaining = seconds - (scope.now - min(filter(None, restarts))).total_seconds()
     if remaining > 0:
         scope.reader.requeue_after(remaining)
     return remaining > 0
+
+
+def _get_probe_delay(revision: Raw) -> int:
+    return max(map(_get_probe_seconds, list_items(revision.get("spec"), "containers")), default=0)
 
 
 def _get_probe_seconds(container: Raw) -> int:
@@ -126,7 +129,9 @@ def add_health(
     state = replace(
         state,
         has_started=canary.has_started(progress),
-        pod_crashes=canary.pods.merge_crashes(progress.pod_crashes or {}),
+        pod_crashes=pod_health.count_crashes(
+            canary.pods, progress.pod_crashes, scope.reader, scope.now
+        ),
         interrupted_pods=canary.pods.interrupted,
         is_stable_down=bool(stable.name) and stable.is_down and not progress.is_accepted,
     )

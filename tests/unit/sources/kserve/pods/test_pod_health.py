@@ -1,8 +1,11 @@
 """What the kubelet's reports mean for a rollout, before and after the cache trims them."""
 
+from datetime import timedelta
+from types import SimpleNamespace
+
 import pytest
 
-from ingressctl.api.formats.timestamps import format_timestamp
+from ingressctl.api.formats.timestamps import format_timestamp, parse_timestamp
 from ingressctl.sources.kserve.pods import names, pod_health
 
 EARLY, LATE = "2030-01-01T00:00:00Z", "2030-01-01T00:01:00Z"
@@ -105,6 +108,36 @@ def test_a_container_hangs_if_it_has_made_a_ready_pod_unready(
     pod = build_pod(RUNNING, ready=is_container_ready, since=f"2030-01-01T00:00:0{second}Z")
     pod["status"]["conditions"][0]["status"] = status
     assert observe(pod).is_crashed == is_crashed
+
+
+@pytest.mark.parametrize(
+    ("model", "last", "since", "crashes"),
+    [
+        pytest.param(RESTARTED, KILLED, "00:09:00", 2, id="a later hang"),
+        pytest.param(RESTARTED, REBOOTED, "00:09:00", 2, id="a hang after the node's restart"),
+        pytest.param(RESTARTED, KILLED, "00:01:30", 1, id="the probe notices the restart"),
+        pytest.param(RESTARTED, KILLED, "00:00:30", 1, id="the hang led to the restart"),
+        pytest.param(KILLED, KILLED, "00:09:00", 2, id="the probe notices an exit"),
+    ],
+)
+def test_a_hang_that_a_sidecar_reports_adds_to_the_models_restarts(model, last, since, crashes):
+    pod = build_pod(RUNNING, since=f"2030-01-01T{since}Z")
+    restarted = build_pod(model, 1, last, ready=model is RESTARTED)
+    pod["status"]["containerStatuses"] += restarted["status"]["containerStatuses"]
+    health = pod_health.observe([pod_health.trim_pod(pod)], probe_seconds=30)
+    assert (health.crashes, health.interrupted) == ({"a": crashes}, frozenset())
+
+
+@pytest.mark.parametrize(
+    ("seconds", "stored", "counts", "delays"),
+    [(12, None, {}, [8]), (12, {"a": 1}, {"a": 1}, [8]), (20, {}, {"a": 1}, [])],
+)
+def test_a_pod_that_is_briefly_unready_has_not_crashed(seconds, stored, counts, delays):
+    """A kubelet's restart causes that."""
+    requeued, health = [], observe(build_pod(RUNNING, since=LATE))
+    now = parse_timestamp(LATE) + timedelta(seconds=seconds)
+    reader = SimpleNamespace(requeue_after=requeued.append)
+    assert (pod_health.count_crashes(health, stored, reader, now), requeued) == (counts, delays)
 
 
 @pytest.mark.parametrize(

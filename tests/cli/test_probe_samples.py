@@ -180,6 +180,14 @@ async def test_a_proxy_that_removes_the_tag_header(probe, percent, names_split):
     assert finding["help"].endswith("removes the header Knative-Serving-Tag")
 
 
+async def test_a_tag_header_has_a_row_but_is_no_further_url(command):
+    objects = [build_split(0, annotations=TAGS)]
+    async with serve(route_variants(0, "Other")) as address:
+        done = await command("probe", *FAST, "--gateway", address, objects=objects)
+    assert f"http://{HOST}/v1/models/iris (Knative-Serving-Tag: blue)" in done.out
+    assert "reached no model" not in done.out
+
+
 async def test_the_services_own_tag_header_is_sent(probe):
     objects = [build_split(10, annotations=TAGS | {"ingressctl.dev/tag-header": "X-Version"})]
     codes, report = await probe(route_variants(10, "X-Version"), *FAST, objects=objects)

@@ -53,9 +53,8 @@ def to_json(results: Sequence[Result], found: Sequence[Finding]) -> dict[str, An
 
 def _summarize_gaps(results: Sequence[Result]) -> Iterator[str]:
     """Yield what the run has not shown about the models, even where its rows are ok."""
-    published = [
-        item for item in results if item.probe.is_sampled and not item.probe.expected.redirects
-    ]
+    sampled = (item for item in results if item.probe.is_sampled and not item.probe.url.tag_header)
+    published = [item for item in sampled if not item.probe.expected.redirects]
     urls = {item.probe.url for item in published}
     unreached = urls - {
         item.probe.url for item in published if item.observed.may_have_reached_model

@@ -29,11 +29,18 @@ STABLE_WINDOW_SECONDS = 60
 
 
 class IdleAutoscaler:
-    """Keeps each revision at its minimum size, behind the activator, unless it is woken."""
+    """Keeps each revision at its minimum size, behind the activator, unless it has load."""
 
     def __init__(self, cluster, *_, requeue, **__):
         self._loop, self._requeue, self._busy_until = cluster.loop, requeue, {}
+        self._demand = cluster.pods.demand
         cluster.autoscaler = self
+
+    def set_demand(self, ref, count):
+        """Set how many pods a PodAutoscaler's load takes."""
+        if self._demand.get(ref, 0) != count:
+            self._demand[ref] = count
+            self._requeue(ref)
 
     def wake(self, namespace, revision):
         """Count one request."""
@@ -48,6 +55,8 @@ class IdleAutoscaler:
     def get_state(self, autoscaler):
         is_busy = self._loop.time() < self._busy_until.get(ref_of(autoscaler), 0)
         decision = Decision(1, "a request") if is_busy else Decision(0, "no load")
+        if count := self._demand.get(ref_of(autoscaler)):
+            decision = Decision(count, "load")
         return ScalingState(decision, needs_activator=True)
 
     def get_scrape_failure(self, metric):

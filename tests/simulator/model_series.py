@@ -75,8 +75,8 @@ class Team:
         """The percentage that the gateway sends to each version, whether or not that answers."""
         shares = Counter()
         for answer in self.cluster.network.send(self.host):
-            shares[answer.missed or answer.text] += round(100 * answer.share)
-        return shares
+            shares[answer.missed or answer.text] += 100 * answer.share
+        return Counter({version: round(share) for version, share in shares.items()})
 
     @property
     def is_answering(self):

@@ -1,4 +1,4 @@
-"""The Pod that stands for a `ReplicaSet`, with the status that Kubernetes would give it."""
+"""The object of a simulated pod, with the status that Kubernetes would give it."""
 
 import json
 import zlib

@@ -1,6 +1,6 @@
 """A model of the scheduler, the kubelet, and the Deployment, quota and endpoints controllers.
 
-One `ReplicaSet` stands for all pods of a template. Old pods stay until the new ones are ready.
+Old pods stay until the new ones that have room are ready.
 """
 
 import json
@@ -35,7 +35,7 @@ class Program:
 
 
 @dataclass(eq=False)
-class ReplicaSet:
+class Pod:
     deployment: Ref
     template: dict
     program: Program
@@ -78,6 +78,8 @@ class Pods:
         """The pods that will become ready without further changes."""
         self.image_suffixes = {}
         """What an image adds to the version of the pods that run it."""
+        self.demand = {}
+        """The pods that each Deployment's load takes, as its HPA sees it."""
         self._quota = self._nodes = math.inf
         self._cluster, self._api, self._loop = cluster, cluster.api, cluster.loop
         self._sets, self._numbers = {}, count(1)
@@ -117,9 +119,9 @@ class Pods:
         self.start_seconds[version] = NEVER
         self.crash(version)
 
-    def evict(self, version):
+    def evict(self, version, limit=None):
         """Kill a version's pods as a drain does. Others replace them."""
-        for pods in self.list_all(version):
+        for pods in self.list_all(version)[:limit]:
             if not pods.lacks:
                 pods.is_evicted = True
                 self._kill(pods, 2, self._replace)
@@ -128,19 +130,29 @@ class Pods:
         """Return whether a request that waits for a Deployment's pod would get one in time."""
         if ref not in self._sets:
             return not self.is_quota_full and self._has_free_node()
-        pods = self._sets[ref][-1]
-        return pods.is_ready or (pods.is_loading and not pods.restarts)
+        template = self._sets[ref][-1].template
+        current = (pods for pods in self._sets[ref] if pods.template == template)
+        return any(pods.is_ready or (pods.is_loading and not pods.restarts) for pods in current)
 
     def list_serving(self, service):
-        """Return the pods that get a Service's requests."""
-        ready = (pods for pods in self.list_all() if pods.is_ready)
-        return [pods for pods in (*ready, *self.draining) if pods.is_selected(service)]
+        """Return one pod for each program that gets a Service's requests."""
+        ready = {(pods.deployment, pods.program): pods for pods in self._list_ready(service)}
+        return [*ready.values(), *(pods for pods in self.draining if pods.is_selected(service))]
+
+    def _list_ready(self, service):
+        return [pods for pods in self.list_all() if pods.is_ready and pods.is_selected(service)]
 
     def count_replicas(self, ref):
-        """Return a Deployment's size. An HPA sees no load."""
+        """Return a Deployment's size."""
         scaler = self._api.objects.get(Ref(*HPA, ref.namespace, ref.name)) or {"spec": {}}
-        minimum = scaler["spec"].get("minReplicas", 1)
-        return self._api.objects[ref]["spec"].get("replicas", minimum)
+        size = max(scaler["spec"].get("minReplicas", 1), self.demand.get(ref, 0))
+        size = min(size, scaler["spec"].get("maxReplicas", size))
+        return self._api.objects[ref]["spec"].get("replicas", size)
+
+    def set_demand(self, ref, count):
+        if self.demand.get(ref, 0) != count:
+            self.demand[ref] = count
+            self._sync_deployment(ref)
 
     def get_revision_program(self, deployment):
         """Return what a revision's pod runs, or would run if the activator started one."""
@@ -179,7 +191,7 @@ class Pods:
             if is_deleted or is_observed != obj["metadata"]["generation"]:
                 self._loop.call_later(delay(), self._sync_deployment, ref)
         elif ref.group_kind == HPA:
-            deployment = Ref(*DEPLOYMENT, ref.namespace, ref.name)
+            deployment = Ref(*DEPLOYMENT, ref.namespace, obj["spec"]["scaleTargetRef"]["name"])
             self._loop.call_later(delay(), self._sync_deployment, deployment)
         elif ref.group_kind == SERVICE and controller_ref(obj) and not is_deleted:
             self._loop.call_later(delay(), self._sync_endpoints, ref)
@@ -195,13 +207,17 @@ class Pods:
         if deployment is None or not self.count_replicas(ref):
             kept = []
         else:
-            template = deployment["spec"]["template"]
-            current = next((pods for pods in before if pods.template == template), None)
-            current = current or self._create(deployment)
-            old = [pods for pods in before if pods is not current and pods in self._completed]
-            kept = [current] if current.is_ready else [*old, current]
-            self._sets[ref] = kept
-            self._place(current)
+            template, size = deployment["spec"]["template"], self.count_replicas(ref)
+            current = [pods for pods in before if pods.template == template]
+            current = sorted(current, key=lambda pods: (not pods.is_ready, bool(pods.lacks)))[:size]
+            current += (self._create(deployment) for _ in range(size - len(current)))
+            old = [pods for pods in before if pods.template != template and pods in self._completed]
+            is_updated = current[0].is_ready and all(
+                pods.is_ready or pods.lacks for pods in current
+            )
+            self._sets[ref] = kept = current if is_updated else [*old, *current]
+            for pods in current:
+                self._place(pods)
         for pods in before:
             if pods not in kept:
                 self._stop(pods)
@@ -216,7 +232,7 @@ class Pods:
         address = f"10.1.{number // 250}.{number % 250 + 1}"
         program = self._read_program(deployment)
         template = deployment["spec"]["template"]
-        pods = ReplicaSet(ref, template, program, f"{ref.name}-{number}", address)
+        pods = Pod(ref, template, program, f"{ref.name}-{number}", address)
         self._loop.call_later(PROGRESS_DEADLINE_SECONDS, self._stall, pods)
         return pods
 
@@ -325,18 +341,20 @@ class Pods:
 
     def _report(self, deployment, sets):
         size = self.count_replicas(ref_of(deployment))
-        ready = size * sum(pods.is_ready for pods in sets)
-        if not sets or sets[-1] in self._completed:
+        ready = sum(pods.is_ready for pods in sets)
+        created = [pods for pods in sets if pods.lacks != "quota"]
+        current = [pods for pods in sets if pods.template == deployment["spec"]["template"]]
+        if not sets or (current == sets and not self._completed.isdisjoint(current)):
             progress = {"status": "True", "reason": "NewReplicaSetAvailable"}
-        elif sets[-1] in self._stalled:
+        elif self._stalled.issuperset(current):
             progress = {"status": "False", "reason": "ProgressDeadlineExceeded", "message": "late"}
         else:
             progress = {"status": "True", "reason": "ReplicaSetUpdated"}
-        is_refused = bool(sets) and sets[-1].lacks == "quota"
+        is_refused = len(created) < len(sets)
         status = {
             "observedGeneration": deployment["metadata"]["generation"],
-            "replicas": size * (len(sets) - is_refused),
-            "updatedReplicas": 0 if is_refused else size,
+            "replicas": len(created),
+            "updatedReplicas": sum(pods in current for pods in created),
             "readyReplicas": ready,
             "availableReplicas": ready,
             "conditions": [
@@ -352,6 +370,11 @@ class Pods:
             }
             status["conditions"].append({"type": "ReplicaFailure", **failure})
         self._api.set_status(deployment, status, MANAGER)
+        revision = labels_of(deployment).get(keys.REVISION, "")
+        if scaler := self._api.objects.get(Ref(*HPA, ref_of(deployment).namespace, revision)):
+            counts = {"currentReplicas": len(created), "desiredReplicas": size}
+            if scaler.get("status") != counts:
+                self._api.set_status(scaler, counts, MANAGER)
 
     def _stamp(self, deployment, condition):
         stored = deployment.get("status", {}).get("conditions") or ()
@@ -372,7 +395,7 @@ class Pods:
         service = self._api.objects.get(ref)
         if service is None or is_alias(service):
             return
-        ready = [pods.address for pods in self.list_serving(service) if pods not in self.draining]
+        ready = [pods.address for pods in self._list_ready(service)]
         meta = {"ownerReferences": [owner_of(service).reference()]}
         ports = [{"name": "http", "port": 8012, "protocol": "TCP"}]
         if keys.REVISION in labels_of(service) and service["spec"].get("selector"):

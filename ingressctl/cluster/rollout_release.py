@@ -16,6 +16,7 @@ from ingressctl.api.formats.selectors import Selector
 from ingressctl.api.kserve import (
     inferenceservices,
     pin_handover,
+    revision_overrides,
     rollout_legacy,
     rollout_pins,
     rollouts,
@@ -35,6 +36,7 @@ from ingressctl.cluster.webhook import pin_configurations
 from ingressctl.cluster.webhook.pin_configurations import PinConfiguration
 from ingressctl.core.kinds import KNATIVE_REVISION, KNATIVE_ROUTE, KNATIVE_SERVICE
 from ingressctl.core.results.outcome import Event
+from ingressctl.extensions.serving.resources import POD_AUTOSCALER
 from ingressctl.reconcile.resources import kinds
 
 MANAGER = "ingressctl-release"
@@ -75,9 +77,37 @@ async def release_all(
         names = pins.get(ref_of(obj), set())
         owners = [item for item in configurations if item.runs_rollouts and item.covers(obj)]
         is_stranded = not owners and rollout_legacy.find_held_component(obj)
-        if selector.selects(labels_of(obj)) and (names or is_stranded):
+        # 0.9.0 continues a rollout with its pin, and only needs `restore_revisions`.
+        is_continued = any(item.pins_routes and not item.sizes_revisions for item in owners)
+        if selector.selects(labels_of(obj)) and (names or is_stranded) and not is_continued:
             releases.append(releaser.release(obj, names, owners))
     return await asyncio.gather(*releases)
+
+
+async def restore_revisions(
+    client: RestClient,
+    namespaces: Collection[str],
+    selector: Selector,
+    configurations: Sequence[PinConfiguration] = (),
+) -> list[Ref]:
+    """Remove what rollouts have set on Revisions and PodAutoscalers, and return those objects.
+
+    Raises ApiStatusError or TransportError.
+    """
+    running = [item for item in configurations if item.runs_rollouts and item.sizes_revisions]
+    owners = {
+        ref_of(obj)
+        for obj in await _list(client, inferenceservices.KIND, namespaces)
+        if selector.selects(labels_of(obj)) and not any(item.covers(obj) for item in running)
+    }
+    restored = []
+    for kind in (KNATIVE_REVISION, POD_AUTOSCALER.identity):
+        for obj in await _list(client, kind, namespaces):
+            patch = revision_overrides.build_restore_patch(obj)
+            if patch and route_labels.find_owner(obj) in owners:
+                await _merge(client, obj, patch)
+                restored.append(ref_of(obj))
+    return restored
 
 
 async def delete_if_unused(client: RestClient, configuration: PinConfiguration) -> bool:
@@ -146,8 +176,8 @@ class _Releaser:
         async with self._slots:
             await self._edit(ref, partial(rollout_legacy.downgrade_progress, held=held), "/status")
             for item in components:  # Knative would copy the annotation back to the Route
-                await self._merge(item.service, rollout_pins.build_copy(None, None))
-                await self._merge(item.route, rollout_pins.build_copy(None, None))
+                await _merge(self._client, item.service, rollout_pins.build_copy(None, None))
+                await _merge(self._client, item.route, rollout_pins.build_copy(None, None))
         plan = rollouts.read_plan(obj)
         return held - {plan.component} if plan and is_steered else held
 
@@ -157,7 +187,7 @@ class _Releaser:
         for item in unaccepted:
             tags = route_pins.list_tags(item.route)
             traffic = route_pins.build_targets(item.stable, FULL_PERCENT, tags)
-            await self._merge(item.route, {"spec": {"traffic": traffic}})
+            await _merge(self._client, item.route, {"spec": {"traffic": traffic}})
         if not all(item.can_be_held for item in unaccepted):
             raise _BlockedError(
                 f"its name is too long for the host that {PERCENT_FIELD} adds; install ingressctl "
@@ -202,10 +232,11 @@ class _Releaser:
         self._advanced_at = time.monotonic()
         return stored
 
-    async def _merge(self, obj: Raw, body: Raw) -> None:
-        if obj:
-            path, query = _get_path(ref_of(obj)), {"fieldManager": MANAGER}
-            await retries.send(partial(self._client.send, "PATCH", path, query, body, MERGE_PATCH))
+
+async def _merge(client: RestClient, obj: Raw, body: Raw) -> None:
+    if obj:
+        path, query = _get_path(ref_of(obj)), {"fieldManager": MANAGER}
+        await retries.send(partial(client.send, "PATCH", path, query, body, MERGE_PATCH))
 
 
 def _describe_holds(components: Collection[str]) -> str:

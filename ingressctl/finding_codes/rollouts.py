@@ -256,8 +256,8 @@ ROLLOUT_STARTS = define(
     "info",
     "rollout starts",
     "this starts the rollout plan: {condition}the canary gets {steps} of the traffic without "
-    "another change",
-    "follow it with ingressctl canary NAME status --watch",
+    "another change{unchecked}",
+    "follow it with ingressctl canary {name} status -n {namespace} --watch",
 )
 """Cause: A service with a rollout plan gets a new canary or another model. A preview shows only the
 first step, and the controller takes the others by itself.
@@ -303,7 +303,7 @@ MODEL_ROLLED_BACK = define(
     "warning",
     "model was rolled back",
     "the model of {canary} was rolled back {effect}: {reason}{risk}",
-    "revert or replace the model, or raise attempt in the plan to try it again",
+    "{remedy}, or raise attempt in the plan to try it again",
 )
 """Cause: The manifest asks for a model that its rollout plan has rejected. An earlier one
 serves once the routes have followed, and until then the message gives the rejected model's share.
@@ -313,6 +313,7 @@ Example: A model fails its comparison, and stays in the manifest.
 
 Fix: Revert the model, which needs no rollout, or replace it. To retry it, raise `attempt` in the
 plan. A model that never started is also retried after an edit of its spec, such as its resources.
+If an edit of the runtime was rolled back, revert or correct that runtime instead.
 """
 
 TRAFFIC_RETURNS_TO_PREDICTOR = define(
@@ -387,14 +388,16 @@ PERCENT_OVERRIDDEN = define(
     "warning",
     "canaryTrafficPercent is overridden",
     "the value {given} has no effect, because the rollout plan sets the traffic",
-    "remove the field from the manifest; to end a rollout, use ingressctl canary abort or promote",
+    "remove the field from the manifest; to end a rollout, "
+    "run ingressctl canary {name} abort -n {namespace}",
 )
 """Cause: Beside KServe in Knative mode, the controller writes the plan's weights to Knative's
 Route. That overrides the split which KServe derives from `canaryTrafficPercent`.
 
 Example: During a rollout, `kubectl patch` sets the field to 0, and the canary keeps its 50%.
 
-Fix: Leave the field out of the manifest. `ingressctl canary abort` and `promote` end a rollout.
+Fix: Leave the field out of the manifest. `ingressctl canary NAME abort` and `promote` end a
+rollout.
 """
 
 RUNTIME_EDIT_REACHES_CANARY = define(
@@ -405,7 +408,7 @@ RUNTIME_EDIT_REACHES_CANARY = define(
     "unchecked until the controller has reset the rollout",
     "edit the runtime after that rollout has ended, or abort it first",
 )
-"""Cause: Only the webhook of 0.8.0 reports this. That release gives a step's share to whichever
+"""Cause: Only an older webhook reports this. Its controller gives a step's share to whichever
 revision is the latest, including one that an edit of the runtime creates.
 
 Example: A ServingRuntime gets a new image while one of its services is at a step of 50%.
@@ -440,9 +443,9 @@ SERVICE_STRANDED = define(
 )
 """Cause: Beside KServe in Knative mode, a plan pins Knative's Route, and the controller promotes
 each accepted model. Without the controller or the plan, the pin stays, and an old model keeps
-serving. So does a `canaryTrafficPercent` of 0 that `release-rollouts` or 0.8.0 has set.
+serving. So does a `canaryTrafficPercent` of 0 that `release-rollouts` has set.
 
-Example: ingressctl was rolled back to 0.8.0, or its objects were deleted without Helm's hooks.
+Example: The objects of ingressctl were deleted without Helm's hooks.
 
 Fix: Install ingressctl with rollouts again, or follow the `help` line. Removing the field gives
 all traffic to the latest revision, so first replace a model that was rolled back.
@@ -452,16 +455,18 @@ STABLE_MODEL_DOWN = define(
     "IC7220",
     "warning",
     "stable model is down",
-    "the stable model is down, and the rollout plan gives the new model of {canary} only {share}%",
-    "to serve the new model unchecked, run ingressctl canary {name} promote -n {namespace}{skip}",
+    "{problem}, and the rollout plan gives the new model of {canary} only {share}%",
+    "{remedy}",
 )
 """Cause: The stable model cannot answer, so its share of the requests fails. The plan still holds
-the new model back, and has nothing to compare it with.
+the new model back, and has nothing to compare it with. In Knative mode, the stable Revision may
+also have been deleted, or be missing from a restore.
 
 Example: The stable model's files were deleted, and its pod restarts. A corrected model waits at 0%.
 
-Fix: Run `ingressctl canary NAME promote`. In Knative mode, you can add `skip: REASON` to the plan
-instead. Both accept the new model without the plan's checks.
+Fix: If the new model was rolled back, revert it, which starts the accepted one again. Otherwise
+run `ingressctl canary NAME promote`, or in Knative mode add `skip: REASON` to the plan. Both accept
+the new model without the plan's checks.
 """
 
 COMPONENTS_MISMATCHED = define(
@@ -479,6 +484,25 @@ old transformer sends four features to the new model.
 
 Fix: Make the two changes compatible with both versions, and apply them one after the other. In
 Knative mode, `skip: REASON` in a predictor's plan switches both components once both are ready.
+"""
+
+CANARY_NOT_SIZED = define(
+    "IC7222",
+    "warning",
+    "KServe sizes a plan's canary",
+    "KServe sizes canary {canary} from the spec, so {problem}",
+    "until the promotion, set the canary's minReplicas to {pods}, and the predictor's {fields} to "
+    "{total}, from which KServe subtracts the canary's",
+)
+"""Cause: In Standard mode beside KServe, ingressctl cannot scale a canary, and gives it only the
+share that its pods can carry. KServe takes the canary's size from its `minReplicas` or its
+`trafficPercent`, and subtracts that size from the predictor's `minReplicas`.
+
+Example: A predictor has `minReplicas: 10`, and its canary has `trafficPercent: 0`. The canary gets
+one pod, so the plan waits at 10%. With `minReplicas: 10` on the canary, the predictor gets one pod.
+
+Fix: Set the canary's `minReplicas` to 10 and the predictor's to 20, so that each has 10 pods. Lower
+the predictor's again in the commit that promotes or removes the canary.
 """
 
 ABANDONED_REVISION_GAINS_TRAFFIC = define(

@@ -139,14 +139,12 @@ def test_a_step_is_shown_and_aborted(weight):
         assert team.reached == {"v1"}
 
 
-def test_promote_replaces_a_stable_revision_that_is_gone():
+def test_the_canary_replaces_a_stable_revision_that_is_gone():
     with start("Knative") as team:
         team.start_good()
         team.cluster.api.remove(Ref(*KNATIVE_REVISION, NAMESPACE, "m-predictor-00001"))
         team.cluster.run(60)
-        assert "IC7220" in run_on(team, "check")
-        act(team, "promote")
-        team.cluster.run(120)
+        assert "IC7210" in run_on(team, "check")
         assert {
             (item.status, item.text) for item in team.cluster.network.send(team.host) if item.share
         } == {(200, "v2")}

@@ -514,6 +514,7 @@ def test_an_action_needs_no_revision(action, stage, model):
 def test_promote_replaces_a_stable_revision_that_is_gone():
     with start() as team:
         team.start_good()
+        team.abort()
         objects = team.cluster.api.objects.values()
         team.cluster.api.remove(ref_of(find_knative(objects, "Revision", "m-predictor-00001")))
         team.run_until(lambda: team.progress.is_stable_down, "the loss is not reported")

@@ -6,7 +6,14 @@ import shlex
 
 import pytest
 
-from ingressctl.api.kserve import rollout_legacy, rollout_pins, rollouts, route_labels, route_pins
+from ingressctl.api.kserve import (
+    revision_overrides,
+    rollout_legacy,
+    rollout_pins,
+    rollouts,
+    route_labels,
+    route_pins,
+)
 from ingressctl.api.kserve.rollouts import Observed, Pin, Progress
 from ingressctl.cluster import rollout_release
 from ingressctl.sources.kserve.inferenceservice.workloads import knative_traffic
@@ -218,7 +225,7 @@ async def test_after_a_rollback_the_earlier_controller_gets_the_true_stable_revi
 
 async def test_a_running_release_keeps_its_pins(cluster):
     cluster.store("Succeeded", predictor=2)
-    cluster.add_configuration("release", "rollouts", {"ingressctl.dev/pins-routes": "true"})
+    cluster.add_configuration("release", "rollouts", {"ingressctl.dev/pins-routes": "sized"})
     assert ((await cluster.release()).code, cluster.is_pinned()) == (2, True)
 
 
@@ -234,3 +241,29 @@ async def test_the_remedy_of_check_removes_a_stranded_pin(cluster):
     (remedy,) = await cluster.check()
     await cluster.run(*shlex.split(remedy.partition("run: ingressctl ")[2]))
     assert (cluster.is_pinned(), await cluster.check()) == (False, [])
+
+
+@pytest.mark.parametrize(("controller", "minimum"), [("", "1"), ("true", "1"), ("sized", "6")])
+async def test_a_raised_minimum_is_restored_unless_its_controller_runs(
+    cluster, controller, minimum
+):
+    cluster.store("Succeeded", predictor=2)
+    own = {"metadata": {"annotations": {revision_overrides.MIN_SCALE: "1"}}}
+    metadata = {
+        "name": "m-predictor-2",
+        "namespace": "team-a",
+        "labels": {route_labels.SERVICE_LABEL: "m"},
+        "annotations": revision_overrides.diff_overrides(own, {revision_overrides.MIN_SCALE: "6"}),
+    }
+    cluster.server.put(
+        {"apiVersion": "serving.knative.dev/v1", "kind": "Revision", "metadata": metadata}
+    )
+    if controller:
+        cluster.add_configuration("release", "rollouts", {"ingressctl.dev/pins-routes": controller})
+    result = await cluster.release()
+    stored = cluster.server.get("Revision", "m-predictor-2")["metadata"]["annotations"]
+    assert stored[revision_overrides.MIN_SCALE] == minimum
+    assert (result.code, cluster.is_pinned()) == (
+        2 if controller == "sized" else 0,
+        bool(controller),
+    )

@@ -163,3 +163,7 @@ async def test_the_server_answers_at_the_paths_of_the_chart(server, kubeconfig):
         response = await webhooks.review("/validate-rollouts", controller, controller)
         assert response["allowed"]
         assert "1 InferenceService(s) keep every new model at 0%" in response["warnings"][0]
+
+        metadata["annotations"] = {"ingressctl.dev/pins-routes": "true"}  # as in 0.9.0
+        response = await webhooks.review("/validate-rollouts", controller, controller)
+        assert not any("at 0%" in warning for warning in response.get("warnings", ()))

@@ -13,18 +13,41 @@ from ingressctl.api.kserve.rollouts import MODELS_ANNOTATION, Progress, split_di
 from ingressctl.api.records import replace
 
 MAX_ENTRIES = 10
+RECALLED = "this model was rolled back before: "
 _MAX_REASON_LENGTH = 200
 
 
-class Rejection(msgspec.Struct, frozen=True):
+class Rejection(msgspec.Struct, frozen=True, omit_defaults=True, rename="camel"):
     """A model that was rolled back in one of the plan's attempts."""
 
     model: str
     attempt: int
     reason: str
+    own_spec: str = ""
+    """The service's own part of the model, unless the rollout was about its runtime."""
+
+    def covers(self, progress: Progress) -> bool:
+        """Return whether it applies to a model, even one that another runtime has made of it.
+
+        A tag that was moved under an unchanged runtime makes a new model.
+        """
+        if self.attempt != progress.attempt:
+            return False
+        if progress.model and split_digest(self.model)[0] == split_digest(progress.model)[0]:
+            return self.model == progress.model
+        return bool(self.own_spec) and self.own_spec == progress.own_spec
 
 
-class ModelRecord(msgspec.Struct, frozen=True, omit_defaults=True):
+def build_rejection(progress: Progress) -> Rejection | None:
+    """Return the verdict of a rollout. A model that never started was not judged."""
+    if progress.phase != "RolledBack" or progress.unstarted_spec:
+        return None
+    own_spec = "" if progress.changed_runtime else progress.own_spec
+    reason = progress.message.removeprefix(RECALLED)[:_MAX_REASON_LENGTH]
+    return Rejection(progress.model, progress.attempt, reason, own_spec)
+
+
+class ModelRecord(msgspec.Struct, frozen=True, omit_defaults=True, rename="camel"):
     """The models that a service's rollouts have accepted and rejected."""
 
     accepted: tuple[str, ...] = ()
@@ -35,6 +58,8 @@ class ModelRecord(msgspec.Struct, frozen=True, omit_defaults=True):
     """Only the annotation has these. They are split off the models, so that 0.7.0 can read it."""
     digests: tuple[str, ...] = ()
     """The same for the parts that 0.8.0 does not know."""
+    accepted_spec: str = ""
+    """The `Progress.own_spec` of the last rollout that was accepted."""
 
     @property
     def models(self) -> tuple[str, ...]:
@@ -98,18 +123,28 @@ class ModelRecord(msgspec.Struct, frozen=True, omit_defaults=True):
         if progress is None or not progress.model or progress.shortcut == "Unchecked":
             return self
         if progress.is_complete:
-            return self.accept(progress.model)
-        if progress.phase != "RolledBack" or self.find_rejection(progress):
+            rejected = tuple(
+                entry
+                for entry in self.rejected
+                if not progress.own_spec or entry.own_spec != progress.own_spec
+            )
+            accepted_spec = progress.own_spec or self.accepted_spec
+            return replace(self, rejected=rejected, accepted_spec=accepted_spec).accept(
+                progress.model
+            )
+        entry, known = build_rejection(progress), self.find_rejection(progress)
+        if entry and known and not known.own_spec:  # 0.9.0 stored none
+            completed = replace(known, own_spec=entry.own_spec)
+            return replace(
+                self, rejected=tuple(completed if item is known else item for item in self.rejected)
+            )
+        if entry is None or known:
             return self
-        if progress.unstarted_spec:
-            return self  # the model itself was never judged
-        entry = Rejection(progress.model, progress.attempt, progress.message[:_MAX_REASON_LENGTH])
         return replace(self, rejected=(*self.rejected, entry)[-MAX_ENTRIES:])
 
     def find_rejection(self, progress: Progress) -> Rejection | None:
         """Return the rejection of a rollout's model in the same attempt, or None."""
-        key = progress.model, progress.attempt
-        return next((entry for entry in self.rejected if (entry.model, entry.attempt) == key), None)
+        return next((entry for entry in self.rejected if entry.covers(progress)), None)
 
     def encode(self) -> str:
         """Return the value of the annotation."""

@@ -5,10 +5,8 @@ from __future__ import annotations
 from enum import StrEnum
 from typing import NamedTuple
 
-STABLE_DOWN = (
-    "the stable model is down; to serve the new one unchecked, run ingressctl canary promote, or "
-    "have it in spec.predictor and add skip: REASON to the plan"
-)
+STABLE_DOWN = "the stable model is down"
+STABLE_LOST = "the stable revision was lost, so no model serves"
 
 
 class Reason(StrEnum):
@@ -20,6 +18,8 @@ class Reason(StrEnum):
     """The canary is scaled to zero, and has never had a pod."""
     CAPACITY = "Capacity"
     """No node or quota has room for the canary's first pod."""
+    PODS = "Pods"
+    """The canary has too few ready pods for its weight, and gets the share that they can carry."""
     DRAINING = "Draining"
     """Pods of an earlier model have yet to terminate."""
     CRASHED = "Crashed"

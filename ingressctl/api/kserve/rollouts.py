@@ -13,9 +13,9 @@ from ingressctl.api.formats.request_metrics import Series
 from ingressctl.api.kserve import rollout_plans
 from ingressctl.api.kserve.gate_tallies import Tally
 from ingressctl.api.kserve.rollout_plans import Compare, Plan, PlanError
-from ingressctl.api.kserve.rollout_waits import STABLE_DOWN, Wait
+from ingressctl.api.kserve.rollout_waits import STABLE_DOWN, STABLE_LOST, Reason, Wait
 from ingressctl.api.records import replace
-from ingressctl.api.refs import Raw, annotations_of
+from ingressctl.api.refs import Raw, Ref, annotations_of
 from ingressctl.api.traffic import FULL_PERCENT
 
 PLAN_ANNOTATION = "ingressctl.dev/rollout"
@@ -23,18 +23,25 @@ PLAN_PATH = f'metadata.annotations["{PLAN_ANNOTATION}"]'
 PROGRESS_ANNOTATION = "ingressctl.dev/rollout-progress"
 MODELS_ANNOTATION = "ingressctl.dev/rollout-models"
 STATE_ANNOTATIONS = (PROGRESS_ANNOTATION, MODELS_ANNOTATION)
+NO_ROLLOUT = "there is no new revision to roll out"
+"""The message of a progress that only records which model serves."""
 
 Phase = Literal["Progressing", "Succeeded", "RolledBack"]
 Stage = Literal[
     "Held",
     "Comparing",
     "Serving",
+    "AwaitingApproval",
     "Promoting",
     "Succeeded",
     "Bypassed",
     "RollingBack",
     "RolledBack",
 ]
+_AWAITING_APPROVAL = (
+    "the canary awaits approval, and crashes or failed gates still roll it back; to approve it, "
+    "add a step to the plan"
+)
 _Time = Annotated[datetime, msgspec.Meta(tz=True)]
 
 
@@ -89,6 +96,23 @@ class Observed(msgspec.Struct, frozen=True, omit_defaults=True, rename="camel"):
         return not self.edit
 
 
+class Size(msgspec.Struct, frozen=True, omit_defaults=True, rename="camel"):
+    """The pods of a service that needs several, during a rollout and briefly afterwards."""
+
+    needed: int
+    """The pods that all traffic takes."""
+    measured: int = 0
+    """The same as far as an autoscaler has shown it, or 0 if the user's minimum covers the load."""
+    ready: int = 0
+    wanted: int = 0
+    """The canary's ready pods, and those that its weight takes."""
+    room: int = 0
+    full_at: _Time | None = None
+    """How many pods are known to fit, and when a further one did not."""
+    release_at: _Time | None = None
+    """When the serving version returns to its own minimum."""
+
+
 class Progress(msgspec.Struct, frozen=True, omit_defaults=True, rename="camel"):
     """The state of a rollout. `step` starts at 1. In Knative mode, `canary` is a component."""
 
@@ -107,6 +131,8 @@ class Progress(msgspec.Struct, frozen=True, omit_defaults=True, rename="camel"):
     """The start of `readyTimeout`. A wait that has no timeout does not count toward a later one."""
     serving_since: _Time | None = None
     """The start of the pause; None until the canary is ready and its weight is routed."""
+    watched_since: _Time | None = None
+    """Since when the canary has had a share before its pause, which the gates may read back to."""
     checked_at: _Time | None = None
     """The time of this step's latest gate check."""
     failures: int = 0
@@ -149,6 +175,15 @@ class Progress(msgspec.Struct, frozen=True, omit_defaults=True, rename="camel"):
     """The part of `readyTimeout` that this step's earlier crashes have used up."""
     unstarted_spec: str = ""
     """After the rollback of a model that never started, a hash of the spec that it had."""
+    size: Size | None = None
+    is_stable_lost: bool = False
+    """Whether the stable model is down because its Revision no longer exists."""
+    promote_command: str = ""
+    """While the stable model is down, the command that serves the new one."""
+    own_spec: str = ""
+    """A hash of the part of `model` that the service's own spec has, without its runtime."""
+    changed_runtime: str = ""
+    """The runtime, if it is the source of the new model because that spec is the accepted one."""
 
     @property
     def share(self) -> int:
@@ -163,7 +198,7 @@ class Progress(msgspec.Struct, frozen=True, omit_defaults=True, rename="camel"):
         if self.phase == "RolledBack":
             return "RollingBack" if self.share else "RolledBack"
         if self.phase == "Succeeded":
-            return "Succeeded"
+            return "Succeeded" if self.is_accepted else "AwaitingApproval"
         if self.is_accepted:
             return "Promoting"
         if self.needs_comparison and not self.wait:
@@ -176,10 +211,53 @@ class Progress(msgspec.Struct, frozen=True, omit_defaults=True, rename="camel"):
         parts = [self.message]
         if self.stage == "RollingBack":
             parts.append(f"it still gets {self.share}% of the traffic")
-        is_waiting = self.phase == "Progressing" and self.wait  # its message has the way out
-        if self.is_stable_down and self.share < FULL_PERCENT and not is_waiting:
-            parts.append(STABLE_DOWN)
+        if self.stage == "AwaitingApproval":
+            parts.append(_AWAITING_APPROVAL)
+        if self.size and self.size.needed > 1 and self.is_open and self.wait != Reason.PODS:
+            parts.append(_describe_pods(self.size))
+        # Earlier releases stored the outage as part of the message.
+        if self.is_stable_down and self.share < FULL_PERCENT and STABLE_DOWN not in self.message:
+            parts.append(self.outage)
         return "; ".join(filter(None, parts))
+
+    @property
+    def outage(self) -> str:
+        """What has become of a stable model that is down, and the way out."""
+        return f"{STABLE_LOST if self.is_stable_lost else STABLE_DOWN}; {self.remedy}"
+
+    @property
+    def remedy(self) -> str:
+        """How to end that outage. A rejected model is never the way out."""
+        if self.phase == "RolledBack":
+            return f"{self.revert_advice}, which starts the accepted model again"
+        if self.is_stable_lost:
+            return (
+                "revert the model, or wait until the new one is ready, which then serves unchecked"
+            )
+        command = f"run {self.promote_command}, or " if self.promote_command else ""
+        return (
+            f"to serve the new one unchecked, {command}have it in spec.predictor and add "
+            "skip: REASON to the plan"
+        )
+
+    @property
+    def revert_advice(self) -> str:
+        """The edit that undoes the change under test."""
+        return (
+            f"revert the change of {self.changed_runtime}"
+            if self.changed_runtime
+            else "revert the model"
+        )
+
+    @property
+    def is_open(self) -> bool:
+        """Whether the rollout runs, or has ended below 100 and can still be rolled back."""
+        return self.phase == "Progressing" or self.stage == "AwaitingApproval"
+
+    @property
+    def is_idle(self) -> bool:
+        """Whether the model that serves has had no rollout."""
+        return self.is_complete and self.message == NO_ROLLOUT
 
     @property
     def is_legacy(self) -> bool:
@@ -268,6 +346,7 @@ class RolloutState(msgspec.Struct, frozen=True):
     interrupted_pods: frozenset[str] = frozenset()
     """The pods whose new restarts are their node's, and so no failed checks."""
     is_stable_down: bool = False
+    is_stable_lost: bool = False
     share: int | None = None
     """The canary's percentage in the routes, or None to take the weight for it."""
     is_share_final: bool = True
@@ -287,6 +366,10 @@ class RolloutState(msgspec.Struct, frozen=True):
     def block(self, wait: Wait) -> RolloutState:
         """Return the state with a wait that also keeps a held canary from its first step."""
         return replace(self, wait=wait, is_blocked=True)
+
+
+def _describe_pods(size: Size) -> str:
+    return f"{size.ready} of {size.wanted} needed pods are ready" if size.wanted else ""
 
 
 def split_model(model: str) -> tuple[str, str]:
@@ -327,6 +410,9 @@ def move_to_step(plan: Plan, step: int, progress: Progress) -> Progress:
         started=progress.started,
         crashes=progress.crashes,
         pod_crashes=progress.pod_crashes,
+        size=progress.size,
+        own_spec=progress.own_spec,
+        changed_runtime=progress.changed_runtime,
     )
 
 
@@ -341,10 +427,24 @@ def reset_clocks(progress: Progress) -> Progress:
         progress,
         serving_since=None,
         waiting_since=None,
+        watched_since=None,
         recovered_at=None,
         suspended_since=None,
         suspended_seconds=0,
         waited_seconds=0,
+    )
+
+
+def add_outage(
+    progress: Progress, service: Ref, *, is_down: bool, is_lost: bool = False
+) -> Progress:
+    """Return the progress with the state of the stable model."""
+    command = f"ingressctl canary {service.name} promote -n {service.namespace}"
+    return replace(
+        progress,
+        is_stable_down=is_down,
+        is_stable_lost=is_down and is_lost,
+        promote_command=command if is_down else "",
     )
 
 

@@ -8,6 +8,7 @@ from typing import Annotated
 
 import typer
 
+from ingressctl.api.formats.selectors import Selector
 from ingressctl.cli import diagnostics, label_selector, options
 from ingressctl.cli.exit_status import CommandError
 from ingressctl.cli.inputs import cluster_reader
@@ -45,9 +46,10 @@ def command(
 ) -> None:
     """Hand the traffic of services with a rollout plan back to KServe.
 
-    The Helm chart runs it when it is uninstalled. Run it yourself after a helm rollback to 0.8.0
-    or earlier. It unpins each Knative Route, which restarts no pod. Where the latest revision is
-    not accepted, it first sets canaryTrafficPercent to 0, and prints a warning.
+    The Helm chart runs it when it is uninstalled. Run it yourself after a helm rollback to an
+    earlier version. It unpins each Knative Route and restores the minimum size of each revision,
+    which restarts no pod. Where the latest revision is not accepted, it first sets
+    canaryTrafficPercent to 0, and prints a warning.
 
     Examples:
       ingressctl release-rollouts
@@ -79,6 +81,7 @@ def _release(
             for item in releases:
                 if item.problem:
                     printer.warn(f"{item.ref}: {item.problem}")
+            await _restore_revisions(client, flags, selector, kept, printer)
             for configuration in kept:
                 if not configuration.pins_routes:
                     await _delete_configuration(client, configuration, printer)
@@ -105,6 +108,25 @@ async def _list_configurations(
         printer.warn(f"the webhook for Routes is not deleted: {error.message}")
         return []
     return [item for item in found if not name or item.name == name + rbac.ROUTE_PINS_SUFFIX]
+
+
+async def _restore_revisions(
+    client: rest.RestClient,
+    flags: ReleaseFlags,
+    selector: Selector,
+    kept: list[PinConfiguration],
+    printer: console.Printer,
+) -> None:
+    try:
+        restored = await rollout_release.restore_revisions(client, flags.namespace, selector, kept)
+    except api_errors.ApiStatusError as error:
+        if error.status != api_errors.FORBIDDEN:
+            raise
+        printer.warn(
+            f"a revision may keep the minimum size that a rollout has set: {error.message}"
+        )
+    else:
+        printer.print_lines(f"restored {ref}" for ref in restored)
 
 
 async def _delete_configuration(

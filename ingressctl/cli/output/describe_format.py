@@ -65,7 +65,8 @@ def format_headline(description: Description) -> str:
         headline = f"{description.ref} is not ready: {detail or 'no reason reported'}"
         rollout = description.rollout
         if rollout and rollout.kserve and rollout.stage == "RolledBack":
-            headline += "; the latest model was rolled back, and the stable one has all traffic"
+            stable = rollout.outage if rollout.is_stable_down else "the stable one has all traffic"
+            headline += f"; the latest model was rolled back, and {stable}"
         return headline
     if description.outage and not description.is_serving_in_doubt:
         return f"{description.ref} keeps its traffic split: {description.outage}"
@@ -281,6 +282,8 @@ def rollout_to_json(progress: Progress | None) -> dict[str, Any] | None:
         return None
     keys = ("canary", "phase", "step", "steps", "weight", "message", "share", "stage", "wait")
     values = {key: getattr(progress, key) for key in keys}
+    if progress.size and progress.size.wanted and progress.is_open:
+        values["pods"] = {"ready": progress.size.ready, "needed": progress.size.wanted}
     if comparison := progress.comparison:
         values["comparison"] = {"result": comparison.result, "summary": comparison.summary}
     return values

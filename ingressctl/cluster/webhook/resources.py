@@ -8,6 +8,7 @@ from ingressctl import __version__
 from ingressctl.api.formats import field_paths
 from ingressctl.api.kserve import (
     inferenceservices,
+    revision_overrides,
     rollout_legacy,
     rollout_pins,
     rollouts,
@@ -17,7 +18,7 @@ from ingressctl.api.kserve import (
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, is_terminating, kind_of, labels_of, ref_of
 from ingressctl.cluster.cache.cluster_cache import ClusterCache
-from ingressctl.cluster.webhook import json_patch
+from ingressctl.cluster.webhook import json_patch, pin_configurations
 from ingressctl.cluster.webhook.messages import AdmissionRequest, AdmissionResponse
 from ingressctl.cluster.webhook.references import ReferenceFetcher
 from ingressctl.core import findings
@@ -26,6 +27,7 @@ from ingressctl.core.provider import Provider
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.interface import Source
+from ingressctl.extensions.serving.resources import POD_AUTOSCALER, REVISION
 from ingressctl.reconcile.admission import decisions, registration
 from ingressctl.reconcile.resources import cache_filter
 
@@ -97,10 +99,24 @@ class ResourceWebhooks:
         """Deny an edit that escapes a rollout plan, and warn of those that it cannot hold back."""
         obj, old = request.obj, request.old
         if kind_of(obj) == DEPLOYMENT:  # the chart sends only the update that ends rollouts
-            return AdmissionResponse(warnings=self._warn_of_held_services())
+            is_downgraded = pin_configurations.pins_routes(
+                obj
+            ) and not pin_configurations.sizes_revisions(obj)
+            warn = self._warn_of_scaled_revisions if is_downgraded else self._warn_of_held_services
+            return AdmissionResponse(warnings=warn())
         if not self._was_or_is_managed(obj, old):
             return AdmissionResponse()
         return _to_response(decisions.review_rollout(obj, old, self._read_cache()))
+
+    def _warn_of_scaled_revisions(self) -> tuple[str, ...]:
+        kinds = (REVISION.identity, POD_AUTOSCALER.identity)
+        objects = (obj for kind in kinds for obj in self._read_cache().list(kind))
+        scaled = {ref_of(obj)[2:] for obj in objects if revision_overrides.build_restore_patch(obj)}
+        warning = (
+            f"after this change, {len(scaled)} Revision(s) keep the minimum size or the protection "
+            f"that a rollout has set; run release-rollouts of ingressctl {__version__} afterwards"
+        )
+        return (warning,) if scaled else ()
 
     def _warn_of_held_services(self) -> tuple[str, ...]:
         services = self._read_cache().list(inferenceservices.KIND)

@@ -47,12 +47,15 @@ def get_progress(obj: Raw, result: ReconcileResult | None, reader: Reader) -> Pr
 def format_progress(progress: Progress) -> str:
     """Format ``Progressing, step 2 of 3, blue at 50% (Serving): message``."""
     share = f"{progress.canary} at {progress.share}%"
+    if progress.is_idle:
+        return "none; the plan applies to the next model"
     if progress.stage == "Bypassed":
         return f"Bypassed, {share}: {progress.message}"
-    step = f"step {progress.step} of {progress.steps}"
-    text = f"{progress.stage}, {step}, {share}"
-    if progress.phase == "Progressing":
-        text = f"Progressing, {step}, {share} ({progress.stage})"
+    if not progress.shortcut:  # an accepted model takes none of the plan's steps
+        share = f"step {progress.step} of {progress.steps}, {share}"
+    text = f"{progress.stage}, {share}"
+    if progress.is_open:
+        text = f"{progress.phase}, {share} ({progress.stage})"
     if progress.summary:
         text += f": {progress.summary}"
     earlier = progress.comparison

@@ -44,6 +44,8 @@ def select_effective(
     """Yield the patches that change an existing object. Only withdrawals change a paused one."""
     for patch in patches:
         stored = reader.get(patch.ref)
+        if stored is None and patch.subresource == "scale":
+            yield patch  # a controller that only runs rollouts watches no Deployments
         if stored is None or (is_paused(stored) and patch not in withdrawals):
             continue
         if _drop_empty(apply_merge_patch(stored, patch.body)) != _drop_empty(stored):

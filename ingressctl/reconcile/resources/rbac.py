@@ -47,7 +47,13 @@ from ingressctl.core.source.permissions import (
 from ingressctl.core.source.pod_mutation import PODS
 from ingressctl.extensions.kingress import adapter as adapters
 from ingressctl.extensions.kingress import adapter_registry
-from ingressctl.extensions.serving.resources import ENDPOINT_SLICE, ENDPOINTS, REVISION
+from ingressctl.extensions.serving.resources import (
+    ENDPOINT_SLICE,
+    ENDPOINTS,
+    POD_AUTOSCALER,
+    REVISION,
+)
+from ingressctl.extensions.serving.resources import KINGRESS as KINGRESS_RESOURCE
 from ingressctl.reconcile.resources import kind_names, kinds
 from ingressctl.sources import registry
 
@@ -145,6 +151,18 @@ BASE = Role(
 )
 """The role that every installation needs."""
 
+
+def _allow_revision_upkeep(*when: Feature) -> tuple[PolicyRule, ...]:
+    """A rollout scales revisions, parks retired ones, and edits the KIngress of a frozen Route."""
+    resources = (REVISION, POD_AUTOSCALER, KINGRESS_RESOURCE)
+    scale = replace(_allow_write(DEPLOYMENT, *when), resource="deployments/scale", verbs=("patch",))
+    return (
+        *(permissions.allow_read(resource, *when) for resource in resources),
+        *(permissions.allow_write(resource, *when, verbs=("patch",)) for resource in resources),
+        scale,
+    )
+
+
 COMPONENTS = Role(
     "workloads",
     "everywhere",
@@ -152,7 +170,7 @@ COMPONENTS = Role(
         _allow_write(SERVICE),
         _allow_write(DEPLOYMENT),
         _allow_write(KNATIVE_SERVICE, KNATIVE),
-        permissions.allow_read(REVISION, KNATIVE),  # a stop saves the stable one
+        *_allow_revision_upkeep(KNATIVE),
         _allow_read(HPA),
         _allow_write(HPA),
         _allow_read(SCALED_OBJECT),
@@ -173,7 +191,7 @@ KSERVE_ROLLOUTS = Role(
             for kind in (inferenceservices.KIND, KNATIVE_SERVICE, KNATIVE_ROUTE)
         ),
         _allow_read(KNATIVE_ROUTE),
-        permissions.allow_read(REVISION),
+        *_allow_revision_upkeep(),
         permissions.allow_read(kinds.QUOTAS),
     ),
     (ROLLOUTS,),

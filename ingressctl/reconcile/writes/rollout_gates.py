@@ -82,7 +82,7 @@ def _get_window(gate: Gate, state: RolloutState, now: datetime) -> float:
     Before that, the same series may have counted an earlier model, or on Envoy Gateway another
     backend.
     """
-    served = now - (state.progress.serving_since or now)
+    served = now - (state.progress.serving_since or state.progress.watched_since or now)
     return min(gate.window or DEFAULT_WINDOW, served).total_seconds()
 
 

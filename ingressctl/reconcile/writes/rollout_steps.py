@@ -10,6 +10,9 @@ While a rollout is Progressing, `decide` takes the first of these that applies:
 
 A passed check at the end of the pause leads to the next step, and from the last one to Succeeded.
 Too many failed or inconclusive checks lead to RolledBack. The caller sends the queries.
+
+A canary is *watched* whenever it has traffic outside of a pause and is not accepted: during a wait,
+and after a last step below 100. Crashes and failed checks still count then.
 """
 
 from __future__ import annotations
@@ -20,7 +23,7 @@ from typing import NamedTuple
 from ingressctl.api.formats.timestamps import format_timestamp
 from ingressctl.api.kserve import rollouts
 from ingressctl.api.kserve.rollout_plans import Plan
-from ingressctl.api.kserve.rollout_waits import STABLE_DOWN, Wait
+from ingressctl.api.kserve.rollout_waits import Wait
 from ingressctl.api.kserve.rollouts import Comparison, Progress, RolloutState
 from ingressctl.api.records import replace
 from ingressctl.api.traffic import FULL_PERCENT
@@ -40,6 +43,8 @@ def decide(state: RolloutState, check: GateCheck | None, now: datetime) -> Decis
     """Return the next progress. `check` is the response to an earlier `needs_check`."""
     state = replace(state, progress=_record_pods(state, now))
     plan, progress = state.plan, state.progress
+    if progress.stage == "AwaitingApproval":
+        return _watch(state, Decision(_succeed(plan, progress) if check else progress), check, now)
     if progress.phase != "Progressing":
         return Decision(progress)
     if progress.needs_comparison:
@@ -47,16 +52,16 @@ def decide(state: RolloutState, check: GateCheck | None, now: datetime) -> Decis
     if progress.held and state.may_start:
         return Decision(rollouts.move_to_step(plan, 1, progress))
     if state.wait:
-        return _wait(state, state.wait, now)
+        return _watch(state, _wait(state, state.wait, now), check, now)
     if progress.is_next_stable:  # it is routed as the stable revision
-        return Decision(replace(_succeed(progress), next_stable=""))
+        return Decision(replace(_succeed(plan, progress), next_stable=""))
     return _pause(state, check, now)
 
 
 def _record_pods(state: RolloutState, now: datetime) -> Progress:
     """Count each new crash as a failed check. Those before the rollout began do not count."""
     progress, limit = state.progress, state.plan.failure_limit
-    if progress.phase != "Progressing" or progress.is_accepted:
+    if not progress.is_open or progress.is_accepted:
         return progress
     if state.has_started:
         progress = replace(progress, started=state.names["canary"])
@@ -76,6 +81,38 @@ def _record_pods(state: RolloutState, now: datetime) -> Progress:
     return _roll_back(progress, message, "" if state.has_started else state.spec_hash)
 
 
+def _watch(
+    state: RolloutState, waiting: Decision, check: GateCheck | None, now: datetime
+) -> Decision:
+    """Keep checking the gates of a canary that has traffic outside of a pause.
+
+    Only failures count, since nothing depends on a pass, and a quiet night must reject no model.
+    """
+    plan, progress, wait = state.plan, waiting.progress, state.wait
+    is_serving = bool(progress.weight if state.share is None else state.share) and state.is_updated
+    has_series = bool(state.series) or not plan.has_built_in_gates
+    is_measurable = has_series and not (state.is_stable_down or (wait and wait.restarts_pause))
+    if progress.is_accepted or not (
+        progress.is_open and plan.gates and is_serving and is_measurable
+    ):
+        return waiting._replace(progress=replace(progress, watched_since=None))
+    since = progress.serving_since or progress.watched_since or now
+    progress = replace(progress, watched_since=None if progress.serving_since else since)
+    if check is not None:
+        counted = rollout_gates.count_check(
+            replace(state, progress=progress), check, is_final=False
+        )
+        is_failed = counted.progress.failures > progress.failures
+        progress = replace(counted.progress, checked_at=check.time)
+        if counted.is_rejected:
+            return Decision(_roll_back(progress, counted.problem))
+        return Decision(replace(progress, message=counted.problem) if is_failed else progress)
+    due = max(since, progress.checked_at or since) + plan.interval
+    if now >= due:
+        return Decision(progress, waiting.due, needs_check=True)
+    return Decision(progress, min(due, waiting.due or due))
+
+
 def _pause(state: RolloutState, check: GateCheck | None, now: datetime) -> Decision:
     """Serve the step's weight for its pause, and for one interval after a crash."""
     plan, progress = state.plan, _resume(state.progress, now)
@@ -87,7 +124,9 @@ def _pause(state: RolloutState, check: GateCheck | None, now: datetime) -> Decis
         end = max(end, progress.recovered_at + plan.interval)
     pausing = f"pausing until {format_timestamp(end)}"
     if progress.serving_since is None or state.progress.suspended_since or not plan.gates:
-        progress = replace(progress, serving_since=since, waiting_since=None, message=pausing)
+        progress = replace(
+            progress, serving_since=since, waiting_since=None, watched_since=None, message=pausing
+        )
     if not plan.gates:
         return Decision(_advance(plan, progress)) if now >= end else Decision(progress, end)
     if check is not None:
@@ -137,7 +176,7 @@ def _wait(state: RolloutState, wait: Wait, now: datetime) -> Decision:
     elif progress.serving_since:
         progress = replace(progress, suspended_since=progress.suspended_since or now)
     if state.is_stable_down:  # a rollback would help no client
-        return Decision(replace(_stop_timeout(progress, now), message=f"{message}; {STABLE_DOWN}"))
+        return Decision(replace(_stop_timeout(progress, now), message=message))
     progress = replace(progress, message=message)
     if progress.is_accepted or not (timeout and wait.times_out):
         return Decision(_stop_timeout(progress, now))
@@ -208,13 +247,15 @@ def _advance(plan: Plan, progress: Progress) -> Progress:
     if progress.kserve and progress.weight == FULL_PERCENT:
         revision = progress.kserve.revision
         return replace(progress, next_stable=revision, message=f"promoting {revision}")
-    return _succeed(progress)
+    return _succeed(plan, progress)
 
 
-def _succeed(progress: Progress) -> Progress:
+def _succeed(plan: Plan, progress: Progress) -> Progress:
     message = "the plan's steps were skipped" if progress.shortcut else "all steps completed"
     if progress.shortcut == "Accepted":
         message += ", because the model is already accepted"
+    elif not (progress.shortcut or plan.gates):
+        message += "; no gate checked live requests"
     return replace(progress, phase="Succeeded", message=message)
 
 

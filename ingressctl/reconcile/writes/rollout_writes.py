@@ -5,11 +5,12 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import Literal
 
+from ingressctl.api.kinds import INFERENCE_SERVICE
 from ingressctl.api.kserve import rollouts
-from ingressctl.api.kserve.rollout_waits import STABLE_DOWN, Reason, Wait
+from ingressctl.api.kserve.rollout_waits import Reason, Wait
 from ingressctl.api.kserve.rollouts import Progress, RolloutState
 from ingressctl.api.records import replace
-from ingressctl.api.refs import Raw, ref_of
+from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.core.results.outcome import Event
 from ingressctl.core.status import conditions, route_status
 from ingressctl.reconcile.pipeline import ReconcileResult
@@ -44,12 +45,11 @@ def add_observations(state: RolloutState, progress: Progress, stored: Progress |
     if not state.is_share_final and stored and stored.has_same_model(progress):
         share = max(share, stored.share)
     progress = replace(progress, served=None if share == progress.weight else share)
-    is_open = progress.phase == "Progressing" or progress.stage == "RollingBack"
-    return replace(
-        progress,
-        wait=state.wait.reason.value if state.wait and is_open else "",
-        is_stable_down=state.is_stable_down and not progress.is_accepted,
-    )
+    is_open = progress.is_open or progress.stage == "RollingBack"
+    progress = replace(progress, wait=state.wait.reason.value if state.wait and is_open else "")
+    service = Ref(*INFERENCE_SERVICE, state.names["namespace"], state.names["name"])
+    is_down = state.is_stable_down and not progress.is_accepted
+    return rollouts.add_outage(progress, service, is_down=is_down, is_lost=state.is_stable_lost)
 
 
 def add_progress(plan: WritePlan, obj: Raw, progress: Progress) -> WritePlan:
@@ -69,14 +69,14 @@ def add_progress(plan: WritePlan, obj: Raw, progress: Progress) -> WritePlan:
 def _build_events(old: Progress | None, new: Progress) -> Iterator[Event]:
     """The reconciler reports a bypass, which in Standard mode need not have a progress."""
     if new.is_stable_down and not (old and old.is_stable_down):
-        yield _build_event("Warning", "RolloutStableDown", new, STABLE_DOWN)
+        yield _build_event("Warning", "RolloutStableDown", new, new.outage)
     if old is not None and old.has_same_model(new) and _get_position(old) == _get_position(new):
         yield from _report_check(old, new)
     elif new.stage == "RollingBack":
         yield _build_event("Warning", "RolloutRollingBack", new)
     elif new.stage == "RolledBack":
         yield _build_event("Warning", "RolloutRolledBack", new)
-    elif new.stage == "Succeeded":
+    elif new.stage in ("Succeeded", "AwaitingApproval") and not new.is_idle:
         yield _build_event("Normal", "RolloutSucceeded", new)
     elif new.phase == "Progressing" and not new.held:
         yield _build_event("Normal", "RolloutStepStarted", new, f"weight {new.weight}%")
@@ -97,7 +97,9 @@ def _report_check(old: Progress, new: Progress) -> Iterator[Event]:
 def _build_event(
     kind: Literal["Normal", "Warning"], reason: str, progress: Progress, text: str = ""
 ) -> Event:
-    subject = f"Canary {progress.canary}, step {progress.step} of {progress.steps}"
+    subject = f"Canary {progress.canary}"
+    if not progress.shortcut:
+        subject += f", step {progress.step} of {progress.steps}"
     return Event(kind, reason, f"{subject}: {text or progress.summary}", _TOPIC)
 
 

@@ -2,6 +2,7 @@
 
 import json
 
+from ingressctl.core.compat.differences import Compat
 from tests.simulator import installations
 from tests.simulator.cluster import Cluster
 from tests.simulator.kserve.controller import KServe
@@ -21,6 +22,7 @@ class KServeInstallation(installations.Installation):
 class KServeCluster(Cluster):
     def __init__(self, gateway, seed=0):
         changes = {"write": frozenset({"routes", "serving"}), "beside_kserve": True}
+        changes["compat"] = Compat.parse("better,-keep-latest-revision")  # collect as Knative does
         provider = installations.BY_NAME[gateway].provider
         super().__init__(KServeInstallation(gateway, provider, changes=changes), seed)
         self.kserve = KServe(self)

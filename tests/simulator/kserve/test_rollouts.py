@@ -99,7 +99,7 @@ def test_edits_that_leave_the_pods_alone_create_no_revision_and_no_rollout(team)
     team.commit()
     team.cluster.run(600)
     assert count_revisions(team) == before
-    assert team.progress.message == "all steps completed"
+    assert team.progress.message == "all steps completed; no gate checked live requests"
     own = [write.subresource for write in team.cluster.api.writes[writes:] if write.ref == SERVICE]
     assert own in (["status"], ["status"] * 2)  # for the new generations of both Services
 

@@ -15,6 +15,12 @@ DIFFERENCES = (
         "Otherwise a revision scales to zero with nothing to receive its requests.",
     ),
     Difference(
+        (Switch.KEEP_LATEST_REVISION,),
+        "The garbage collector may delete the latest revision if it is not ready and not routed.",
+        "The latest revision is never collected.",
+        "Its Configuration creates it again, with new pods, without end.",
+    ),
+    Difference(
         (Switch.HPA_FRACTIONAL_TARGET,),
         "With the HPA class, a target for memory or a custom metric loses its fraction.",
         "The fraction is kept.",

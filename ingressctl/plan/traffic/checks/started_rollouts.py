@@ -29,7 +29,15 @@ def check(before: Snapshot, after: Simulation) -> Iterator[Finding]:
             continue
         steps = ", ".join(f"{item.weight}%" for item in plan.steps)
         condition = "if its answers agree, " if plan.compare else ""
-        yield Finding.of(codes.ROLLOUT_STARTS, step.ref, condition=condition, steps=steps)
+        yield Finding.of(
+            codes.ROLLOUT_STARTS,
+            step.ref,
+            condition=condition,
+            steps=steps,
+            unchecked="" if plan.gates else "; no gate checks live requests",
+            name=step.ref.name,
+            namespace=step.ref.namespace,
+        )
 
 
 def _is_retried(previous: Progress, progress: Progress) -> bool:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from functools import partial
 
-from ingressctl.api.kserve import rollouts
+from ingressctl.api.kserve import rollouts, route_labels
 from ingressctl.api.refs import Kind, Raw, Ref, controller_ref, labels_of, ref_of, uid_of
 from ingressctl.core.kinds import KNATIVE_CONFIGURATION, KNATIVE_ROUTE, KNATIVE_SERVICE
 from ingressctl.core.results.outcome import Finding
@@ -18,8 +18,7 @@ from ingressctl.sources.knative.common import resolution
 _FIX_TARGET = "point the target at a ready Revision, or give its share to the other targets"
 _FIX_MODEL = "put the model that should serve in the spec, and remove canaryTrafficPercent"
 _FIX_PLANNED = (
-    "put the model that should serve in the spec; if the stable one is down, also add "
-    "skip: REASON to the rollout plan, or run ingressctl canary {name} promote -n {namespace}"
+    "revert the model; for other ways out, run ingressctl canary {name} status -n {namespace}"
 )
 _FIX_TEMPLATE = "fix the cause and apply the corrected template, which creates a new Revision"
 
@@ -64,7 +63,8 @@ def _check_route(route: Raw, subject: Ref, snapshot: Snapshot) -> Iterator[Findi
     is_served = bool((route.get("status") or {}).get("traffic"))
     service = labels_of(route).get(resolution.SERVICE_LABEL)
     fix_target = _FIX_TARGET
-    if owner := controller_ref(snapshot.get(subject) or {}):
+    parent = snapshot.get(subject) or {}
+    if owner := controller_ref(parent) or (parent and route_labels.find_owner(parent)):  # restored
         fix_target = _FIX_MODEL
         if rollouts.read_plan(snapshot.get(owner) or {}):
             fix_target = _FIX_PLANNED.format(name=owner.name, namespace=owner.namespace)

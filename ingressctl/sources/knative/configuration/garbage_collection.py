@@ -10,6 +10,7 @@ from ingressctl.api.knative import gc_config, keys
 from ingressctl.api.knative.gc_config import GcConfig
 from ingressctl.api.knative.serving_config import ConfigKeyError
 from ingressctl.api.refs import Raw, annotations_of, is_terminating, ref_of
+from ingressctl.api.switches import Switch
 from ingressctl.core.results.outcome import Event
 from ingressctl.extensions.serving import generations
 from ingressctl.extensions.serving.resources import KSERVICE, ROUTE
@@ -50,7 +51,9 @@ def _load_config(state: Reconciliation) -> GcConfig | None:
 
 
 def _is_collectable(state: Reconciliation, revision: Raw) -> bool:
-    latest = map(state.status.get, ("latestCreatedRevisionName", "latestReadyRevisionName"))
+    latest = [state.status.get("latestReadyRevisionName")]
+    if state.reader.is_enabled(Switch.KEEP_LATEST_REVISION):
+        latest.append(state.status.get("latestCreatedRevisionName"))
     return (
         labeler.get_routing_state(revision) == labeler.RESERVE
         and ref_of(revision).name not in latest

@@ -9,7 +9,7 @@ from __future__ import annotations
 from ingressctl.api.formats.mappings import get_text
 from ingressctl.api.kserve import rollout_pins, rollouts
 from ingressctl.api.kserve.inferenceservices import InferenceService
-from ingressctl.api.kserve.rollout_waits import STABLE_DOWN, Reason
+from ingressctl.api.kserve.rollout_waits import Reason
 from ingressctl.api.kserve.rollouts import Progress
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, uid_of
@@ -66,7 +66,7 @@ def apply(
     return Edit(
         obj,
         f"prev 100%, latest 0% ({component})",
-        warnings=(STABLE_DOWN,) if progress.is_stable_down else (),
+        warnings=(aborted.outage,) if progress.is_stable_down else (),
         returns_to=(str(RollbackTarget(stable, request.find_model(stable))),),
         stable_revisions={component: stable},
     )

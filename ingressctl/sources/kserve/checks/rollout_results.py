@@ -7,7 +7,8 @@ from datetime import datetime, timedelta
 
 from ingressctl.api.formats.mappings import get_text
 from ingressctl.api.formats.timestamps import parse_timestamp
-from ingressctl.api.kserve import rollout_pins
+from ingressctl.api.kserve import rollout_pins, rollouts
+from ingressctl.api.kserve.rollout_waits import STABLE_DOWN, STABLE_LOST
 from ingressctl.api.kserve.rollouts import PLAN_PATH, Progress
 from ingressctl.api.refs import Raw
 from ingressctl.core.results.outcome import Finding
@@ -36,15 +37,15 @@ def check(obj: Raw, progress: Progress, reader: Reader) -> Iterator[Finding]:
         return
     ref, progress = scope.service.ref, served_state.update(obj, progress, reader)
     if progress.is_stable_down:
+        progress = rollouts.add_outage(progress, ref, is_down=True, is_lost=progress.is_stable_lost)
         yield Finding.of(
             codes.STABLE_MODEL_DOWN,
             ref,
             path=PLAN_PATH,
+            problem=STABLE_LOST if progress.is_stable_lost else STABLE_DOWN,
             canary=progress.canary,
             share=progress.share,
-            name=ref.name,
-            namespace=ref.namespace,
-            skip="" if scope.is_standard else ", or add skip: REASON to the plan",
+            remedy=progress.remedy,
         )
     if progress.phase != "RolledBack":
         return
@@ -56,6 +57,9 @@ def check(obj: Raw, progress: Progress, reader: Reader) -> Iterator[Finding]:
         canary=progress.canary,
         effect=remaining if progress.share else "and gets no traffic",
         reason=progress.message,
+        remedy=f"{progress.revert_advice}, or correct it"
+        if progress.changed_runtime
+        else "revert or replace the model",
         risk=_LOST_PIN if progress.kserve else "",
     )
     for name in _list_released_followers(scope, progress.canary):

@@ -15,8 +15,9 @@ from ingressctl.sources.kserve.checks.context import KServeContext
 from ingressctl.sources.kserve.inferenceservice.rollout import target
 
 if TYPE_CHECKING:
-    from ingressctl.sources.kserve.checks import rollout_edits, rollout_results
+    from ingressctl.sources.kserve.checks import canary_sizes, rollout_edits, rollout_results
 else:
+    canary_sizes = DeferredModule("ingressctl.sources.kserve.checks.canary_sizes")
     rollout_edits = DeferredModule("ingressctl.sources.kserve.checks.rollout_edits")
     rollout_results = DeferredModule("ingressctl.sources.kserve.checks.rollout_results")
 
@@ -40,6 +41,7 @@ def check(context: KServeContext) -> Iterator[Finding]:
         if state:
             current = context.snapshot.get(service.ref) or obj
             yield from rollout_results.check(current, state.progress, context.reader)
+            yield from canary_sizes.check(current, state.progress, context.reader)
 
 
 def check_write(obj: Raw, old: Raw | None, reader: Reader) -> Iterable[Finding]:

@@ -41,6 +41,9 @@ class StatusDraft:
     former: str = ""
     weight_limits: Mapping[str, int] = field(default_factory=dict)
     """The weights that replace canaries' percentages until an update or a promotion has ended."""
+    stable_replicas: int | None = None
+    canary_replicas: Mapping[str, int] = field(default_factory=dict)
+    """The minimum sizes that a rollout gives to the predictor, and to its canary by name."""
     is_alias_used: bool = False
     """Whether a caller still needs the alias of an in-cluster split that was removed."""
     gateway_wait: GatewayWait | None = None

@@ -12,8 +12,9 @@ from ingressctl.api.formats.mappings import get_mapping, get_text, list_items, s
 from ingressctl.api.formats.merge_patch import apply_merge_patch
 from ingressctl.api.formats.timestamps import parse_timestamp
 from ingressctl.api.knative import keys
+from ingressctl.api.kserve.revision_overrides import MIN_SCALE
 from ingressctl.api.records import replace
-from ingressctl.api.refs import Raw, is_terminating, labels_of, ref_of
+from ingressctl.api.refs import Raw, annotations_of, is_terminating, labels_of, ref_of
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.status import conditions
 from ingressctl.core.values import Value
@@ -151,6 +152,8 @@ def trim_pod(pod: Raw) -> Raw | None:
         **select_keys(pod["metadata"], *_METADATA),
         "labels": select_keys(labels_of(pod), *_LABELS),
     }
+    if MIN_SCALE in annotations_of(pod):  # only Knative before 1.21 copies it to pods
+        metadata["annotations"] = select_keys(annotations_of(pod), MIN_SCALE)
     containers = list_items(status, "containerStatuses")
     kept = {
         **select_keys(status, "phase"),

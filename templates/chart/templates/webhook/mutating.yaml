@@ -5,7 +5,7 @@ metadata:
   {{- $metadata := include "ingressctl.webhook.metadata" . | fromYaml }}
   {{- if has "rollouts" .Values.write }}
   {{- /* While this is set, release-rollouts leaves the pins alone. */}}
-  {{- $metadata = merge $metadata (dict "annotations" (dict "ingressctl.dev/pins-routes" "true")) }}
+  {{- $metadata = merge $metadata (dict "annotations" (dict "ingressctl.dev/pins-routes" "sized")) }}
   {{- end }}
   {{- toYaml $metadata | nindent 2 }}
 webhooks:

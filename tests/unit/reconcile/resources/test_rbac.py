@@ -77,6 +77,12 @@ WATCHED_BY_OTHER_FEATURES = {
 }
 """Without Serving or an ingress class, the lookups of these find nothing."""
 
+READ_BY_LIVE_ROLLOUTS = {
+    ("autoscaling.internal.knative.dev", "PodAutoscaler"),
+    ("networking.internal.knative.dev", "Ingress"),
+}
+"""A simulation scales no revision, and edits no KIngress."""
+
 STORAGE_CONTAINER = {
     "apiVersion": "serving.kserve.io/v1alpha1",
     "kind": "ClusterStorageContainer",
@@ -141,6 +147,8 @@ def test_the_chart_has_the_table() -> None:
 @each_part
 def test_read_permissions_match_the_kinds_read(provider: str, write: frozenset[Part]) -> None:
     expected = set(looked_at(provider, write)) - WATCHED_BY_OTHER_FEATURES
+    if "workloads" in write:
+        expected |= READ_BY_LIVE_ROLLOUTS
     for verb in READ:
         assert with_verb(verb, granted(provider, write)) == expected
 

@@ -171,7 +171,7 @@ def test_a_fix_does_not_time_out_while_the_stable_model_is_down():
     progress, _ = run_outages(
         STEPS + "readyTimeout: 1m", (0,), 600, Reason.GATEWAY, is_stable_down=True
     )
-    assert (progress.phase, "skip: REASON" in progress.message) == ("Progressing", True)
+    assert (progress.phase, progress.waiting_since) == ("Progressing", None)
 
 
 def test_nothing_rolls_an_accepted_model_back():
@@ -253,7 +253,16 @@ GATEWAY = Wait(Reason.GATEWAY, "routes")
             {"failures": 1, "crashes": 1},
         ),
         ({"pod_crashes": {}, "failures": 2}, {"pod_crashes": {"a": 1}}, {"phase": "RolledBack"}),
-        ({"pod_crashes": {}, "phase": "Succeeded"}, {"pod_crashes": {"a": 9}}, {"crashes": 0}),
+        (
+            {"pod_crashes": {}, "phase": "Succeeded", "weight": 100},
+            {"pod_crashes": {"a": 9}},
+            {"crashes": 0},
+        ),
+        (
+            {"pod_crashes": {}, "phase": "Succeeded"},
+            {"pod_crashes": {"a": 9}},
+            {"phase": "RolledBack"},
+        ),
         (SERVING, {"wait": GATEWAY}, {"serving_since": None}),
         (
             {**SERVING, "recovered_at": START},
@@ -278,10 +287,14 @@ GATEWAY = Wait(Reason.GATEWAY, "routes")
             {},
             {"waited_seconds": 10, "recovered_at": at(10)},
         ),
-        (LAST, {}, {"phase": "Succeeded", "message": "all steps completed"}),
+        (
+            LAST,
+            {},
+            {"phase": "Succeeded", "message": "all steps completed; no gate checked live requests"},
+        ),
         ({**LAST, **BESIDE}, {}, {"stage": "Promoting", "next_stable": "v2"}),
-        ({**LAST, **BESIDE, "weight": 80}, {}, {"stage": "Succeeded", "next_stable": ""}),
-        ({**BESIDE, "next_stable": "v2"}, {}, {"stage": "Succeeded", "next_stable": ""}),
+        ({**LAST, **BESIDE, "weight": 80}, {}, {"stage": "AwaitingApproval", "next_stable": ""}),
+        ({**BESIDE, **LAST, "next_stable": "v2"}, {}, {"stage": "Succeeded", "next_stable": ""}),
         ({**BESIDE, "next_stable": "v2"}, {"wait": GATEWAY}, {"stage": "Promoting"}),
     ],
 )
@@ -405,3 +418,26 @@ def test_the_worst_gate_decides_a_check(verdicts, expected):
 def test_a_timeout_after_a_crash_does_not_judge_a_model_that_never_started():
     progress, _ = run_outages(STEPS + "readyTimeout: 1m", (1,), 600, has_started=False)
     assert (progress.phase, progress.unstarted_spec) == ("RolledBack", "spec")
+
+
+@pytest.mark.parametrize(
+    ("verdict", "seconds", "phase"),
+    [
+        ("failed", range(200, 600), "RolledBack"),
+        ("inconclusive", range(200, 600), "Succeeded"),
+        ("failed", (*range(200, 230), *range(300, 330), *range(400, 430)), "Succeeded"),
+    ],
+)
+def test_a_canary_that_awaits_approval_is_rejected_only_by_lasting_failures(
+    verdict, seconds, phase
+):
+    plan = GATED.replace(", {weight: 100}", "")
+    assert simulate(plan, lambda second: verdict if second in seconds else "passed")[0] == phase
+
+
+@pytest.mark.parametrize(
+    ("verdict", "phase"), [("failed", "RolledBack"), ("inconclusive", "Progressing")]
+)
+def test_the_gates_watch_a_canary_that_waits_for_more_pods(verdict, phase):
+    wait = Wait(Reason.PODS, "pods")
+    assert simulate(GATED, lambda _: verdict, range(600), wait=wait)[0] == phase

@@ -10,6 +10,7 @@ from ingressctl.reconcile.writes import rollout_writes
 from ingressctl.reconcile.writes.planner import WritePlan
 from tests.unit.reconcile.writes.plans import NOW, OWNER, READY, obj, step
 
+NAMES = {"namespace": "team-a", "name": "iris"}
 STORED = rollouts.Progress("blue", "Progressing", step=1, steps=2, weight=10)
 
 
@@ -48,7 +49,7 @@ def test_each_change_of_progress_has_its_event(changes, reasons):
 def test_a_share_falls_only_once_the_gateways_have_the_route(routed, is_final, revision, share):
     rejected = replace(STORED, phase="RolledBack", weight=0, revision=revision)
     state = rollouts.RolloutState(
-        None, rejected, {}, True, None, share=routed, is_share_final=is_final
+        None, rejected, NAMES, True, None, share=routed, is_share_final=is_final
     )
     assert rollout_writes.add_observations(state, rejected, STORED).share == share
 
@@ -66,7 +67,7 @@ def test_the_end_of_a_rollback_has_its_own_event():
 def test_a_share_is_final_once_its_route_is_written_and_propagated(is_written, delay, is_final):
     routes = [obj("HTTPRoute", "iris")]
     result = step(routes=routes, changed=() if is_written else routes, status=READY)
-    state = rollouts.RolloutState(None, STORED, {}, True, None, is_split_by_routes=True)
+    state = rollouts.RolloutState(None, STORED, NAMES, True, None, is_split_by_routes=True)
     assert rollout_writes.wait_for_routes(state, result, delay).is_share_final == is_final
 
 
@@ -106,7 +107,7 @@ def test_a_pause_starts_once_the_weight_has_reached_the_gateway(
 def test_retained_routes_cause_a_wait_unless_there_is_one(fields, wait, reason):
     result = step(status=READY)
     result = replace(result, outcome=replace(result.outcome, **fields))
-    state = rollouts.RolloutState(None, STORED, {}, True, wait)
+    state = rollouts.RolloutState(None, STORED, NAMES, True, wait)
     assert rollout_writes.wait_for_routes(state, result, 0).wait.reason == reason
 
 
@@ -124,7 +125,7 @@ def test_observations_are_stored_while_they_matter(changes, share, expected):
     state = rollouts.RolloutState(
         None,
         STORED,
-        {},
+        NAMES,
         True,
         Wait(Reason.KNATIVE, "it"),
         share=share,
@@ -178,15 +179,17 @@ def test_a_changed_progress_is_written_at_once(status, weight, written, is_trans
     assert plan.is_transient == (is_transient and progress == STORED)
 
 
-@pytest.mark.parametrize(("phase", "text"), [("Progressing", "weight 10%"), ("Succeeded", "done")])
-def test_an_event_names_the_canary_and_its_step(phase, text):
+@pytest.mark.parametrize(
+    ("phase", "weight", "text"), [("Progressing", 10, "weight 10%"), ("Succeeded", 100, "done")]
+)
+def test_an_event_names_the_canary_and_its_step(phase, weight, text):
     (event,) = rollout_writes.add_progress(
-        WritePlan(), OWNER, replace(STORED, phase=phase, message="done")
+        WritePlan(), OWNER, replace(STORED, phase=phase, weight=weight, message="done")
     ).events
     assert event.message == f"Canary blue, step 1 of 2: {text}"
 
 
 def test_a_recovery_clears_the_stored_observations():
     stored = replace(STORED, is_stable_down=True, wait="Stable", served=0)
-    state = rollouts.RolloutState(None, stored, {}, True, None)
+    state = rollouts.RolloutState(None, stored, NAMES, True, None)
     assert rollout_writes.add_observations(state, stored, stored) == STORED

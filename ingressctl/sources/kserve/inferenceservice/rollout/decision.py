@@ -20,7 +20,8 @@ This module never advances a rollout. `reconcile.writes.rollout_steps` does, by 
 and gates: from held to the first step, from step to step, and from there to Succeeded or
 RolledBack. `acceptance` then records the model as accepted or rejected. Only an edit leaves those
 two states: another model, another `attempt`, a `skip`, or a further step in the plan. For a
-model that never started, any edit of its spec does.
+model that never started, any edit of its spec does. A runtime's edit makes another model, but
+ends a rejection only if the runtime was what had changed.
 """
 
 from __future__ import annotations
@@ -28,9 +29,9 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from ingressctl.api.formats.mappings import get_mapping
-from ingressctl.api.kserve import rollouts
+from ingressctl.api.kserve import inferenceservices, model_records, rollouts
 from ingressctl.api.kserve.rollout_plans import Plan, Step
-from ingressctl.api.kserve.rollouts import Progress
+from ingressctl.api.kserve.rollouts import NO_ROLLOUT, Progress
 from ingressctl.api.records import replace
 from ingressctl.api.traffic import FULL_PERCENT
 from ingressctl.core.kinds import KNATIVE_REVISION, KNATIVE_SERVICE
@@ -43,15 +44,16 @@ from ingressctl.sources.kserve.inferenceservice.rollout import (
     target,
 )
 from ingressctl.sources.kserve.inferenceservice.rollout.acceptance import History
+from ingressctl.sources.kserve.inferenceservice.rollout.revision_state import Revision
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
 from ingressctl.sources.kserve.inferenceservice.status import restored_revisions, saved_revisions
 
-_NOTHING_NEW = "there is no new revision to roll out"
+_STABLE_LOST = "the stable revision was lost"
 
 
 def decide_canary(scope: ServiceScope, plan: Plan, canary: str, history: History) -> Progress:
     """Return the progress of a canary in Standard mode."""
-    first, stored = _build_first_step(scope, plan, canary), history.progress
+    first, stored = _build_first_step(scope, plan, canary, history), history.progress
     if continued := _continue(scope, plan, first, stored):
         return continued
     # A canary with the stable model tests something else, such as its resources.
@@ -74,7 +76,7 @@ def decide_revision(
     children: Sequence[Child],
 ) -> Progress:
     """Return the progress of a component in Knative mode. `children` have its desired template."""
-    first, stored = _build_first_step(scope, plan, component, model), history.progress
+    first, stored = _build_first_step(scope, plan, component, history, model), history.progress
     is_accepted = first.model in history.record.accepted
     is_saved = component in saved_revisions.read(scope.service.status)
     if not (is_saved or restored_revisions.get_stable(scope, component)):
@@ -88,7 +90,7 @@ def decide_revision(
     # After a stop, the children have the stable revision's template instead of the manifest's.
     children = () if is_saved else children
     if observation.is_rolled_out(scope, component, children):
-        return _complete(first, _NOTHING_NEW)  # a percentage below 100 would be a rollback
+        return _complete(first, NO_ROLLOUT)  # a percentage below 100 would be a rollback
     if is_accepted or _was_rolled_out(scope, component, model, children):
         return _skip_steps(scope, plan, first, stored)
     return _start(scope, first, stored)
@@ -107,21 +109,26 @@ def decide_observed(
 
     Until there is one, the model is "". Every rollout begins held, and only a promotion ends one.
     """
-    first, stored = _build_first_step(scope, plan, component, model), history.progress
+    first, stored = _build_first_step(scope, plan, component, history, model), history.progress
     held = rollouts.hold(first)
     if not restored_revisions.get_stable(scope, component):
-        return _complete(replace(first, model=""), _NOTHING_NEW)
+        return _complete(replace(first, model=""), NO_ROLLOUT)
     if not model:
         if stored is None or stored.is_complete or stored.revision != first.revision:
-            return held
+            return _recall_rejection(first, history) or held
         return _continue(scope, plan, first, stored) or held
     is_accepted = model in history.record.accepted
     if is_stable and not is_accepted:
         return _leave_unchecked(first, "the stable revision was lost, or its Route was not pinned")
     if is_stable:
         if stored and stored.is_complete and stored.model == model:
-            return _complete(first, _NOTHING_NEW) if stored.shortcut == "Unchecked" else stored
-        return _complete(first, _NOTHING_NEW)
+            is_bypassed = stored.shortcut == "Unchecked"
+            return (
+                _complete(first, NO_ROLLOUT)
+                if is_bypassed
+                else replace(stored, own_spec=first.own_spec)
+            )
+        return _complete(first, NO_ROLLOUT)
     if is_accepted:
         return _skip_steps(scope, plan, first, None)
     # A rollout that was aborted before its Revision existed has no model yet.
@@ -138,6 +145,19 @@ def apply_checks(scope: ServiceScope, plan: Plan, progress: Progress, obstacle: 
     return gate_metrics.hold(followed, comparison.hold(followed, progress), obstacle)
 
 
+def replace_lost_stable(progress: Progress, stable: Revision, latest: Revision) -> Progress:
+    """Let a model serve unchecked once it can, if it was not rejected and no other one is left."""
+    if stable.is_lost and latest.is_available and progress.is_open and not progress.is_accepted:
+        unchecked = _leave_unchecked(rollouts.reset_clocks(progress), _STABLE_LOST)
+        return replace(unchecked, held=False, comparison=None, next_stable="")
+    return progress
+
+
+def build_idle(stored: Progress) -> Progress:
+    """Return the progress that follows a canary which has left the spec."""
+    return Progress(stored.canary, "Succeeded", 1, 1, FULL_PERCENT, NO_ROLLOUT)
+
+
 def select_plan(scope: ServiceScope, plan: Plan, progress: Progress) -> Plan:
     """Return the plan to follow. With a shortcut, it has one step and nothing that can fail."""
     if not progress.shortcut:
@@ -146,13 +166,29 @@ def select_plan(scope: ServiceScope, plan: Plan, progress: Progress) -> Plan:
 
 
 def _build_first_step(
-    scope: ServiceScope, plan: Plan, canary: str, model: str | None = None
+    scope: ServiceScope, plan: Plan, canary: str, history: History, model: str | None = None
 ) -> Progress:
     revision = target.compute_revision(scope.service, scope.mode, canary, plan)
     if model is None:
         model = model_identity.identify_canary(scope, canary)
     first = rollouts.start_step(plan, 1, canary, revision)
-    return replace(first, model=model, attempt=plan.attempt)
+    own_spec = model_identity.hash_own_spec(scope, canary)
+    is_by_runtime = (
+        own_spec == history.record.accepted_spec and model not in history.record.accepted
+    )
+    runtime = _name_runtime(scope, model, history) if is_by_runtime else ""
+    return replace(
+        first, model=model, attempt=plan.attempt, own_spec=own_spec, changed_runtime=runtime
+    )
+
+
+def _name_runtime(scope: ServiceScope, model: str, history: History) -> str:
+    """Name what has made a new model of an accepted spec."""
+    specs = (rollouts.split_digest(accepted)[0] for accepted in history.record.accepted)
+    if rollouts.split_digest(model)[0] in specs:
+        return "the image behind its tag"
+    runtime = inferenceservices.get_recorded_runtime(scope.service.status, scope.service.namespace)
+    return str(runtime) if runtime else "KServe's configuration"
 
 
 def _continue(
@@ -168,7 +204,9 @@ def _continue(
     ):
         return None  # the edit may have corrected what kept the pods from starting
     model = first.model or stored.model
-    current = replace(stored, revision=first.revision, model=model, attempt=plan.attempt)
+    current = replace(
+        stored, revision=first.revision, model=model, attempt=plan.attempt, own_spec=first.own_spec
+    )
     return _follow_plan(current, select_plan(scope, plan, current), scope)
 
 
@@ -186,8 +224,8 @@ def _predates_acceptance(progress: Progress) -> bool:
 def _serve_alone(first: Progress, stored: Progress | None, *, is_accepted: bool) -> Progress:
     """Without a stable revision, the model gets all traffic. That accepts only a first model."""
     if is_accepted or stored is None or (stored.is_complete and stored.shortcut != "Unchecked"):
-        return _complete(first, _NOTHING_NEW)
-    return _leave_unchecked(first, "the stable revision was lost")
+        return _complete(first, NO_ROLLOUT)
+    return _leave_unchecked(first, _STABLE_LOST)
 
 
 def _start(scope: ServiceScope, first: Progress, stored: Progress | None) -> Progress:
@@ -209,15 +247,20 @@ def _skip_steps(
 
 
 def _recall_rejection(first: Progress, history: History) -> Progress | None:
+    """A rollout that was aborted before its Revision existed is only in the stored progress."""
+    last = model_records.build_rejection(history.progress) if history.progress else None
     rejection = history.record.find_rejection(first)
-    if rejection is None:
+    if last and not last.model and last.covers(first):
+        rejection = last
+    if rejection is None or first.model in history.record.accepted:
         return None
-    message = f"this model was rolled back before: {rejection.reason}"
+    message = model_records.RECALLED + rejection.reason
     return replace(first, phase="RolledBack", weight=0, message=message)
 
 
 def _complete(first: Progress, message: str) -> Progress:
-    return replace(first, phase="Succeeded", step=first.steps, weight=FULL_PERCENT, message=message)
+    complete = replace(first, phase="Succeeded", step=first.steps, weight=FULL_PERCENT)
+    return replace(complete, message=message, changed_runtime="")
 
 
 def _leave_unchecked(first: Progress, message: str) -> Progress:

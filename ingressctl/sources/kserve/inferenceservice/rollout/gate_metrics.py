@@ -32,6 +32,8 @@ _DEFAULT_CLIENT_ERRORS = 0.5
 _KNATIVE_TIMEOUT = 300
 """Knative's default `timeoutSeconds`."""
 
+_UNCOUNTED = Wait(Reason.GATEWAY, "a route whose metrics count the canary")
+
 _OWN_CLUSTER = re.compile(r"""envoy_cluster_name\s*=~?\s*["']\$\{namespace\}/\$\{canary\}""")
 """Selects a cluster by the name that only ingressctl's Envoy gives it."""
 
@@ -134,7 +136,7 @@ def add_series(
     if obstacle and state.plan.gates and not state.progress.is_accepted:
         subject = f"metrics of the canary ({codes.GATE_WITHOUT_METRICS}): {obstacle}"
         return state.block(Wait(Reason.CONFIGURATION, subject))
-    if state.wait or not state.plan.has_built_in_gates:
+    if (state.wait and not state.share) or not state.plan.has_built_in_gates:
         return state
     component = state.progress.canary
     backend = Service(scope.service.namespace, state.names["canary"])
@@ -153,7 +155,7 @@ def add_series(
         series=series,
         stable_series=_locate(scope, state.plan, component, state.names["stable"]).series,
         request_timeout=min(timeout, MAX_DURATION.total_seconds()),
-        wait=None if series else Wait(Reason.GATEWAY, "a route whose metrics count the canary"),
+        wait=state.wait or (None if series else _UNCOUNTED),
     )
 
 

@@ -91,6 +91,18 @@ def has_model(revision: Raw, template: Raw) -> bool:
     return running == desired and promotions.runs_model(revision, template)  # adds the storage
 
 
+def hash_own_spec(scope: ServiceScope, canary: str) -> str:
+    """Hash the part of a canary's model that only the service's owner can change."""
+    specs = [target.get_spec(scope.service, scope.mode, canary)]
+    if scope.is_standard:  # a canary inherits from the predictor
+        specs.append(scope.get_component_spec("predictor"))
+    described = []
+    for spec in map(predictor_pod.normalize, specs):
+        model = model_fields.describe(get_mapping(spec, "model"))
+        described.append((model_fields.describe(omit_keys(spec, "model")), model))
+    return _hash(described)
+
+
 def hash_spec(scope: ServiceScope, canary: str) -> str:
     """Hash all that can decide whether a canary's pods start: its whole spec, and its runtime."""
     spec = omit_keys(target.get_spec(scope.service, scope.mode, canary), "canaryTrafficPercent")

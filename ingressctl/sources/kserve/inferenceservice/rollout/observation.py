@@ -6,7 +6,7 @@ from collections.abc import Iterable, Sequence
 
 from ingressctl.api.formats.mappings import get_mapping, get_text
 from ingressctl.api.knative.names import build_revision_name
-from ingressctl.api.kserve import pod_texts
+from ingressctl.api.kserve import pod_texts, route_pins
 from ingressctl.api.kserve.rollout_plans import Plan
 from ingressctl.api.kserve.rollout_waits import Reason, Wait
 from ingressctl.api.kserve.rollouts import Progress, RolloutState
@@ -21,7 +21,11 @@ from ingressctl.core.status import conditions, workload_progress
 from ingressctl.sources.kserve.inferenceservice.errors import ComponentError
 from ingressctl.sources.kserve.inferenceservice.phase_result import ComponentsResult
 from ingressctl.sources.kserve.inferenceservice.reconcile_state import StatusDraft
-from ingressctl.sources.kserve.inferenceservice.rollout import revision_state, revision_traffic
+from ingressctl.sources.kserve.inferenceservice.rollout import (
+    frozen_routes,
+    revision_state,
+    revision_traffic,
+)
 from ingressctl.sources.kserve.inferenceservice.rollout.revision_state import Revision
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
 from ingressctl.sources.kserve.inferenceservice.status import runtime_status, workload_status
@@ -74,6 +78,8 @@ def _observe_deployment(
     pods = _select_newest(_list_pods(scope, name), has_old_pods) if is_written and status else None
     health, weights = pod_health.observe(pods or ()), _list_weights(scope, outcome, name)
     crashes = pod_health.count_crashes(health, progress.pod_crashes, scope.reader, scope.now)
+    # A promoted model keeps the canary's pods and weight until the predictor has loaded it.
+    may_serve = has_started or bool(health.ready) or (pods is None and bool(status))
 
     wait: Wait | None
     if not is_written:
@@ -95,7 +101,7 @@ def _observe_deployment(
         pod_crashes=None if pods is None else crashes,
         interrupted_pods=health.interrupted,
         is_stable_down=not progress.is_accepted and _is_down(scope, stable),
-        share=max(weights, default=0),
+        share=max(weights, default=0) if may_serve else 0,
         is_split_by_routes=True,
     )
 
@@ -197,16 +203,17 @@ def _observe_revision(
     if stable == canary.name:  # at 100%, the canary already counts as rolled out
         stable = get_text(component, "previousRolledoutRevision")
     ref = scope.build_ref(KNATIVE_SERVICE, scope.service.object_name(progress.canary))
-    stored = scope.reader.get(ref) or {}
-    targets = (
-        item for item in status.get("traffic") or () if item.get("revisionName") == canary.name
+    stored = frozen_routes.with_served_shares(scope, scope.reader.get(ref) or {})
+    targets = route_pins.list_targets(stored, "status") if status else ()
+    routed = sum(
+        item.get("percent") or 0 for item in targets if item.get("revisionName") == canary.name
     )
-    routed = sum(item.get("percent") or 0 for item in targets)
+    is_served = conditions.get_status(status, "Ready") == "True" or frozen_routes.is_frozen(stored)
 
     wait = None
     if not (is_updated or progress.has_started(canary.name)):
         wait = revision_state.STARTING if canary.name else revision_state.CREATING
-    elif routed != progress.weight or conditions.get_status(status, "Ready") != "True":
+    elif routed != progress.weight or not is_served:
         wait = revision_traffic.describe_wait(stored, canary.name, progress.weight)
     state = RolloutState(plan, progress, build_names(scope, canary.name, stable), is_updated, wait)
     if progress.is_complete:

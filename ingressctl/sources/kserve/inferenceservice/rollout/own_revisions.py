@@ -26,13 +26,15 @@ from ingressctl.core.results.outcome import Child
 from ingressctl.core.values import Value
 from ingressctl.sources.kserve.common import visibility
 from ingressctl.sources.kserve.inferenceservice.rollout import (
+    frozen_routes,
     model_identity,
     observation,
+    revision_sizes,
     revision_state,
     revision_traffic,
     target,
 )
-from ingressctl.sources.kserve.inferenceservice.rollout.revision_state import Revision
+from ingressctl.sources.kserve.inferenceservice.rollout.revision_sizes import Versions
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
 from ingressctl.sources.kserve.inferenceservice.status import (
     restored_revisions,
@@ -51,12 +53,10 @@ class Steering(Value, frozen=True):
     is_follower_down: bool = False
 
 
-class _Component(Value, frozen=True):
-    name: str
-    stored: Raw
+class Component(Versions, frozen=True):
+    """A component whose `route` is its stored Knative Service."""
+
     desired: Raw
-    stable: Revision
-    latest: Revision
 
 
 def record_promotion(scope: ServiceScope, stored: Progress | None) -> None:
@@ -73,26 +73,30 @@ def record_promotion(scope: ServiceScope, stored: Progress | None) -> None:
         scope.draft.set_component(stored.canary, {**status, **revisions})
 
 
+def observe(scope: ServiceScope, progress: Progress, children: Sequence[Child]) -> list[Component]:
+    """Return the planned component and its followers. `children` have the spec's templates."""
+    names = (progress.canary, *target.list_followers(scope.service, progress.canary))
+    return [_observe(scope, name, children) for name in names]
+
+
 def steer(
-    scope: ServiceScope, plan: Plan, progress: Progress, children: Sequence[Child]
+    scope: ServiceScope, plan: Plan, progress: Progress, components: Sequence[Component]
 ) -> Steering:
-    """`scope` has the rollout's weight, and `children` the templates of the current spec."""
+    """`scope` and `progress` have the share that the canary can get for now."""
     if scope.is_standard or progress.is_complete:
         return Steering(scope)
     if not progress.is_accepted:
         scope = _resume_followers(scope, progress.canary)
-    canary = _observe(scope, progress.canary, children)
+    canary, *followers = components
     if not (canary.stable.name and canary.desired):
         return Steering(scope)
-    names = target.list_followers(scope.service, progress.canary)
-    followers = [_observe(scope, name, children) for name in names]
-    changed = list(filter(_has_new_model, followers))
+    changed = [item for item in followers if item.has_new_model]
     traffic, wait = {}, None
     if scope.reader.snapshot.is_live:
-        late = (item.name for item in changed if not item.latest.is_available)
+        late = (item.name for item in changed if revision_sizes.is_late(scope, item, progress))
         wait = next(map(target.wait_for_follower, late), None)
         is_ready = canary.latest.can_serve(progress) and not wait
-        is_released = progress.is_accepted and is_ready and not progress.held
+        is_released = progress.is_accepted and is_ready and progress.weight == FULL_PERCENT
         # A lone accepted model takes over once it is ready, even if the controller is down then.
         is_automatic = progress.is_accepted and not changed and _is_latest_harmless(canary)
         is_new = canary.latest.name != canary.stable.name
@@ -102,7 +106,7 @@ def steer(
             traffic[canary.name] = _give_all(canary)
     else:  # a preview shows the end of a start, but keeps what the controller has withheld
         is_released = progress.is_accepted
-        stored = [dict(item) for item in route_pins.list_targets(canary.stored)]
+        stored = [dict(item) for item in route_pins.list_targets(canary.route)]
         is_withheld = progress.served == 0 or not any(item.get("latestRevision") for item in stored)
         if stored and is_withheld and canary.latest.name:
             traffic[canary.name] = stored
@@ -124,32 +128,30 @@ def _resume_followers(scope: ServiceScope, canary: str) -> ServiceScope:
     return replace(scope, service=service)
 
 
-def _observe(scope: ServiceScope, name: str, children: Sequence[Child]) -> _Component:
+def _observe(scope: ServiceScope, name: str, children: Sequence[Child]) -> Component:
     ref = scope.build_ref(KNATIVE_SERVICE, scope.service.object_name(name))
     stored = scope.reader.get(ref)
     if scope.reader.snapshot.is_live:  # a revision may have been rolled out since the last status
         workload_status.track_rollout(scope, name, stored)
-    return _Component(
-        name,
-        stored or {},
-        next((child.body for child in children if child.ref == ref), {}),
-        revision_state.read(scope, restored_revisions.get_stable(scope, name)),
-        observation.find_revision(scope, name, children),
+    desired = next((child.body for child in children if child.ref == ref), {})
+    stable = revision_state.read(scope, restored_revisions.get_stable(scope, name))
+    latest = observation.find_revision(scope, name, children)
+    is_replaced = bool(stored and desired) and stable.name not in ("", latest.name)
+    template = get_mapping(desired, "spec", "template")
+    return Component(
+        name=name,
+        route=frozen_routes.with_served_shares(scope, stored or {}),
+        created=get_text(stored, "status", "latestCreatedRevisionName"),
+        stable=stable,
+        latest=latest,
+        has_new_model=is_replaced and not model_identity.has_model(stable.raw, template),
+        desired=desired,
     )
 
 
-def _has_new_model(component: _Component) -> bool:
-    if not (component.stored and component.desired):
-        return False
-    if component.stable.name in ("", component.latest.name):
-        return False
-    template = get_mapping(component.desired, "spec", "template")
-    return not model_identity.has_model(component.stable.raw, template)
-
-
-def _is_latest_harmless(component: _Component) -> bool:
+def _is_latest_harmless(component: Component) -> bool:
     """Return whether `latestRevision` neither freezes the Route nor keeps a retired revision."""
-    ready = get_text(component.stored, "status", "latestReadyRevisionName")
+    ready = get_text(component.route, "status", "latestReadyRevisionName")
     if ready == component.latest.name:
         return component.latest.is_available
     return ready == component.stable.name
@@ -159,14 +161,14 @@ def _is_checked_with_all_traffic(plan: Plan, progress: Progress) -> bool:
     return progress.weight == FULL_PERCENT and bool(plan.gates or plan.steps[-1].pause)
 
 
-def _give_all(canary: _Component) -> list[Target]:
+def _give_all(canary: Component) -> list[Target]:
     """The stable revision keeps its pods for a rollback, unless it would freeze the Route."""
     stable = canary.stable if canary.stable.is_routable else canary.latest
     tags = route_pins.list_tags(canary.desired)
     return revision_traffic.split(stable.name, canary.latest.name, FULL_PERCENT, tags)
 
 
-def _withhold_canary(scope: ServiceScope, canary: _Component, progress: Progress) -> list[Target]:
+def _withhold_canary(scope: ServiceScope, canary: Component, progress: Progress) -> list[Target]:
     previous = get_text(scope.get_component_status(canary.name), PREVIOUS_FIELD)
     if previous and canary.stable.name == canary.latest.name and not progress.is_accepted:
         # At a step of 100 without a pause, the canary already counts as rolled out.
@@ -177,7 +179,7 @@ def _withhold_canary(scope: ServiceScope, canary: _Component, progress: Progress
 
 
 def _withhold(
-    scope: ServiceScope, component: _Component, progress: Progress, tags: Sequence[str]
+    scope: ServiceScope, component: Component, progress: Progress, tags: Sequence[str]
 ) -> list[Target]:
     """Return targets that give the stable revision all traffic, and keep the component's tags."""
     tags = list(dict.fromkeys((*tags, *route_pins.list_tags(component.desired))))
@@ -193,5 +195,5 @@ def _withhold(
     ):
         return targets
     return revision_traffic.add_standby(
-        component.stored, targets, component.stable, [component.latest]
+        component.route, targets, component.stable, [component.latest]
     )

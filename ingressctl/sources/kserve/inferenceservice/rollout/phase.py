@@ -8,6 +8,7 @@ from __future__ import annotations
 from collections.abc import Callable, Sequence
 
 from ingressctl.api.kserve import rollout_plans, rollouts
+from ingressctl.api.kserve.inferenceservices import COMPONENTS
 from ingressctl.api.kserve.rollout_plans import Plan
 from ingressctl.api.kserve.rollout_waits import Reason, Wait
 from ingressctl.api.kserve.rollouts import PLAN_ANNOTATION, Progress, RolloutState
@@ -27,10 +28,15 @@ from ingressctl.sources.kserve.inferenceservice.rollout import (
     observation,
     obstacles,
     own_revisions,
+    pod_pools,
+    revision_sizes,
+    revision_upkeep,
     storage,
     target,
 )
 from ingressctl.sources.kserve.inferenceservice.rollout.acceptance import History
+from ingressctl.sources.kserve.inferenceservice.rollout.own_revisions import Component
+from ingressctl.sources.kserve.inferenceservice.rollout.sizing import Sizing
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
 from ingressctl.sources.kserve.inferenceservice.status import saved_revisions
 from ingressctl.sources.kserve.inferenceservice.workloads import promotions
@@ -48,11 +54,11 @@ def reconcile(scope: ServiceScope, build: Build) -> Outcome:
     if scope.mode == "Knative" and scope.reader.settings.controller.drives_revisions:
         return build(scope)  # `beside_kserve` adds the rollout afterwards
     if PLAN_ANNOTATION not in service.annotations:
-        return storage.write(scope, build(scope), None, None)
+        return _release(scope, build(scope))
     if service.stopped:  # stopping clears the status, but must not undo a rollback
         stored, record = storage.read(scope)
         kept = stored and replace(
-            rollouts.reset_clocks(stored), next_stable="", started="", served=None
+            rollouts.reset_clocks(stored), next_stable="", started="", served=None, size=None
         )
         return storage.write(scope, build(scope), kept, record)
     if ignored := obstacles.check_controller(scope):
@@ -63,12 +69,13 @@ def reconcile(scope: ServiceScope, build: Build) -> Outcome:
     history = acceptance.load_history(scope, plan)
     found, obstacle = gate_metrics.check(scope, plan, canary)
     gate_metrics.requeue_until_routed(scope, plan, canary)
+    handover = None
     if canary:
         decided, history, children = _decide(scope, plan, canary, history, build)
         decided = decision.apply_checks(scope, plan, decided, obstacle)
-        followed = decision.select_plan(scope, plan, decided)
-        outcome = _roll_out(scope, followed, decided, history.progress, children, build)
+        outcome = _roll_out(scope, plan, decided, history.progress, children, build)
     else:
+        handover = _size_successor(scope, history.progress)
         outcome = build(scope)
     if state := outcome.rollout:
         state = comparison.add_job(scope, gate_metrics.add_series(scope, state, outcome, obstacle))
@@ -78,9 +85,31 @@ def reconcile(scope: ServiceScope, build: Build) -> Outcome:
     progress = outcome.rollout.progress if outcome.rollout else None
     outcome = acceptance.report(scope, history, progress, _add_findings(outcome, *found))
     outcome = gate_metrics.mark_routes(outcome, plan)
-    if canary and progress is None:
-        progress = history.progress
+    if progress is None:
+        progress = history.progress if canary else handover
     return storage.write(scope, outcome, progress, history.record.add_result(progress))
+
+
+def _release(scope: ServiceScope, outcome: Outcome) -> Outcome:
+    """Forget a removed plan, once the revisions have lost all that it has set on them."""
+    if restores := tuple(
+        revision_upkeep.restore(scope, COMPONENTS if scope.mode == "Knative" else ())
+    ):
+        return replace(outcome, patches=(*outcome.patches, *restores))
+    return storage.write(scope, outcome, None, None)
+
+
+def _size_successor(scope: ServiceScope, stored: Progress | None) -> Progress | None:
+    """Keep the predictor at the service's size while it takes over from a removed canary.
+
+    Return the progress that records this, if it is still needed.
+    """
+    if not (stored and stored.size):
+        return None
+    idle = decision.build_idle(stored)
+    sizing = pod_pools.size_deployments(scope, idle, stored)
+    scope.draft.stable_replicas = sizing.stable
+    return replace(idle, size=sizing.size) if sizing.size else None
 
 
 def _decide(
@@ -122,13 +151,18 @@ def _roll_out(
     if blocked and is_new and progress.phase == "Progressing":
         progress = rollouts.hold(progress)
 
-    weighted = target.with_weight(scope.service, scope.mode, progress.canary, progress.weight)
-    steering = own_revisions.steer(replace(scope, service=weighted), plan, progress, children)
+    progress, sizing, components = _size(scope, progress, stored, children)
+    plan = decision.select_plan(scope, plan, progress)
+    limited = replace(progress, weight=sizing.share)
+    steering = own_revisions.steer(_with_weight(scope, limited), plan, limited, components)
     scope = steering.scope
     outcome = build(scope)
     if outcome.errors and is_new:
         return outcome  # a spec that cannot be built starts no rollout
-    state = observation.observe(scope, plan, progress, outcome)
+    state = pod_pools.add_size(observation.observe(scope, plan, limited, outcome), progress, sizing)
+    if components:
+        patches = revision_sizes.build_patches(scope, state, sizing, components[0], components[1:])
+        outcome = replace(outcome, patches=(*outcome.patches, *patches))
     if not steering.has_changed_followers:
         state = next_stable.record(scope, state)
     if steering.is_follower_down:
@@ -137,10 +171,33 @@ def _roll_out(
         state = state.block(steering.wait)
     wait = _TRANSFORMER_SPLIT if blocked else next_stable.find_wait(progress)
     if wait and progress.phase != "RolledBack":  # keep the weight, but claim no success
-        waiting = replace(progress, phase="Progressing", message=f"waiting for {wait.subject}")
+        waiting = replace(
+            progress, size=sizing.size, phase="Progressing", message=f"waiting for {wait.subject}"
+        )
         outcome = _add_findings(outcome, blocked) if blocked else outcome
         return replace(outcome, rollout=replace(state.block(wait), progress=waiting))
     return replace(_keep_demoted_predictor(scope, state, outcome), rollout=state)
+
+
+def _size(
+    scope: ServiceScope, progress: Progress, stored: Progress | None, children: Sequence[Child]
+) -> tuple[Progress, Sizing, list[Component]]:
+    """Observe the pods. Standard mode has no components, and gets its sizes in the draft."""
+    if scope.is_standard:
+        sizing = pod_pools.size_deployments(scope, progress, stored)
+        scope.draft.stable_replicas = sizing.stable
+        scope.draft.canary_replicas = {progress.canary: sizing.canary} if sizing.canary else {}
+        return progress, sizing, []
+    canary, *followers = own_revisions.observe(_with_weight(scope, progress), progress, children)
+    if scope.reader.snapshot.is_live:  # a command may not have read the Revisions
+        progress = decision.replace_lost_stable(progress, canary.stable, canary.latest)
+    sizing = revision_sizes.decide(scope, progress, stored, canary, followers)
+    return progress, sizing, [canary, *followers]
+
+
+def _with_weight(scope: ServiceScope, progress: Progress) -> ServiceScope:
+    service = target.with_weight(scope.service, scope.mode, progress.canary, progress.weight)
+    return replace(scope, service=service)
 
 
 def _keep_demoted_predictor(scope: ServiceScope, state: RolloutState, outcome: Outcome) -> Outcome:

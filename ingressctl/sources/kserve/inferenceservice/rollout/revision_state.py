@@ -6,6 +6,7 @@ from collections.abc import Iterable
 
 from ingressctl.api.formats.mappings import get_mapping, list_items
 from ingressctl.api.knative import keys
+from ingressctl.api.kserve import revision_overrides
 from ingressctl.api.kserve.rollout_waits import Reason, Wait
 from ingressctl.api.kserve.rollouts import Progress, RolloutState
 from ingressctl.api.records import replace
@@ -14,7 +15,8 @@ from ingressctl.api.traffic import FULL_PERCENT
 from ingressctl.core.kinds import KNATIVE_REVISION, POD
 from ingressctl.core.status import conditions
 from ingressctl.core.values import Value
-from ingressctl.sources.kserve.inferenceservice.rollout import model_identity
+from ingressctl.sources.kserve.common import visibility
+from ingressctl.sources.kserve.inferenceservice.rollout import frozen_routes, model_identity
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
 from ingressctl.sources.kserve.pods import pod_health
 from ingressctl.sources.kserve.pods.pod_health import Health
@@ -22,12 +24,11 @@ from ingressctl.sources.kserve.pods.pod_health import Health
 CREATING = Wait(Reason.KNATIVE, "Knative to create the latest revision")
 STARTING = Wait(Reason.STARTING, "the latest revision to become ready")
 
-_MIN_SCALE = "autoscaling.knative.dev/min-scale"
 _DEFAULT_PROBE_SECONDS, _DEFAULT_PROBE_FAILURES = 10, 3
 
 
 class Revision(Value, frozen=True):
-    """A Revision and its pods. `raw` is empty if it does not exist."""
+    """A Revision and its pods. `raw` has none of a rollout's overrides, and is empty if missing."""
 
     name: str
     raw: Raw
@@ -35,6 +36,8 @@ class Revision(Value, frozen=True):
     has_ready_pod: bool
     may_be_loading: bool = False
     """Whether each ready pod has restarted too recently for its readiness to be true."""
+    may_freeze: bool = True
+    """Whether a frozen Route would be harmless. It is not while a host has yet to be closed."""
 
     @property
     def model(self) -> str:
@@ -57,6 +60,20 @@ class Revision(Value, frozen=True):
         return not self.raw or self.ready_condition.get("status") == "False"
 
     @property
+    def is_lost(self) -> bool:
+        """Whether it has a name, but does not exist."""
+        return bool(self.name) and not self.raw
+
+    @property
+    def shortage(self) -> str:
+        """Why one of its pods is refused or fits no node, or ""."""
+        if self.ready_condition.get("reason") not in ("FailedCreate", "Unschedulable"):
+            return self.pods.unschedulable
+        return (
+            self.pods.unschedulable or self.ready_condition.get("message") or "no pod was created"
+        )
+
+    @property
     def is_resolved(self) -> bool:
         """Whether Knative has tried to resolve its image tags, which completes `model`."""
         has_digests = bool(get_mapping(self.raw, "status").get("containerStatuses"))
@@ -65,7 +82,7 @@ class Revision(Value, frozen=True):
     @property
     def is_available(self) -> bool:
         """Whether it has a ready pod, or may scale to zero and is not known to fail."""
-        scales_to_zero = annotations_of(self.raw).get(_MIN_SCALE, "0") == "0"
+        scales_to_zero = annotations_of(self.raw).get(revision_overrides.MIN_SCALE, "0") == "0"
         can_start = scales_to_zero and not (self.pods.is_crashed or self.pods.unschedulable)
         return self.is_routable and (self.has_ready_pod or can_start) and not self.may_be_loading
 
@@ -79,8 +96,13 @@ class Revision(Value, frozen=True):
         return (self.is_routable and self.has_ready_pod) or progress.has_started(self.name)
 
     def can_serve(self, progress: Progress) -> bool:
-        """Return whether it may have a rollout's share. An accepted model has run before."""
-        return self.is_available and (progress.is_accepted or self.has_started(progress))
+        """Return whether it may have a rollout's share. An accepted model has run before.
+
+        Knative calls a revision unready if one more pod is refused, but the others keep serving.
+        """
+        is_serving = self.has_ready_pod and not self.may_be_loading
+        is_usable = self.is_available or (is_serving and bool(self.shortage) and self.may_freeze)
+        return is_usable and (progress.is_accepted or self.has_started(progress))
 
 
 def read(scope: ServiceScope, name: str) -> Revision:
@@ -93,7 +115,12 @@ def read(scope: ServiceScope, name: str) -> Revision:
     # A command may not have read the pods.
     ready = health.ready if pods else get_mapping(raw, "status").get("actualReplicas")
     ready_pods = (pod for pod in pods if ref_of(pod).name in health.ready)
-    return Revision(name, raw, health, bool(ready), _may_be_loading(scope, raw, ready_pods))
+    is_loading = _may_be_loading(scope, raw, ready_pods)
+    revision = Revision(name, revision_overrides.restore(raw), health, bool(ready), is_loading)
+    if revision.shortage and visibility.has_local_workloads(scope.service, scope.reader):
+        route = labels_of(raw).get(keys.SERVICE, "")
+        return replace(revision, may_freeze=not frozen_routes.has_public_hosts(scope, route))
+    return revision
 
 
 def _may_be_loading(scope: ServiceScope, revision: Raw, pods: Iterable[Raw]) -> bool:
@@ -134,6 +161,7 @@ def add_health(
         ),
         interrupted_pods=canary.pods.interrupted,
         is_stable_down=bool(stable.name) and stable.is_down and not progress.is_accepted,
+        is_stable_lost=stable.is_lost,
     )
     if not canary.can_serve(progress):
         return state.block(_explain(scope, stable, canary, has_started=state.has_started))
@@ -148,9 +176,7 @@ def _explain(scope: ServiceScope, stable: Revision, canary: Revision, *, has_sta
     if has_started and canary.may_be_loading:
         subject = f"the restarted pods of revision {canary.name} to stay ready"
         return Wait(Reason.UNAVAILABLE, subject)
-    shortage = canary.pods.unschedulable
-    if canary.ready_condition.get("reason") in ("FailedCreate", "Unschedulable"):
-        shortage = shortage or canary.ready_condition.get("message") or "no pod was created"
+    shortage = canary.shortage
     if has_started:
         cause = f": {shortage}" if shortage else ""
         return Wait(Reason.UNAVAILABLE, f"revision {canary.name} to be ready again{cause}")

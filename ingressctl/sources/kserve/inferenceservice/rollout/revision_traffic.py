@@ -12,7 +12,6 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Collection, Iterable
 
-from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.kserve import route_pins
 from ingressctl.api.kserve.rollout_waits import Reason, Wait
 from ingressctl.api.kserve.rollouts import RolloutState
@@ -21,13 +20,10 @@ from ingressctl.api.observed_generation import is_observed
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw
 from ingressctl.api.traffic import FULL_PERCENT
-from ingressctl.core.status import conditions
-from ingressctl.sources.kserve.inferenceservice.rollout import revision_state
+from ingressctl.sources.kserve.inferenceservice.rollout import frozen_routes, revision_state
 from ingressctl.sources.kserve.inferenceservice.rollout.revision_state import Revision
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
 from ingressctl.sources.kserve.inferenceservice.workloads.knative_traffic import LATEST
-
-_FROZEN = "RevisionMissing"
 
 
 def split(stable: str, canary: str, percent: int, tags: Collection[str]) -> list[Target]:
@@ -47,7 +43,7 @@ def add_standby(
 ) -> list[Target]:
     """Name revisions at 0%, so that they get their pods, once that can freeze only `targets`."""
     shares = _sum_shares(targets)
-    names = sorted({revision.name for revision in starting if revision.raw} - shares.keys())
+    names = sorted({revision.name for revision in starting if revision.name} - shares.keys())
     extended = [*(item for name in names for item in route_pins.build_targets(name, 0)), *targets]
     served = _sum_shares(route_pins.list_targets(route, "status"))
     has_no_other = served == shares and served.keys() <= {*shares, *names}
@@ -59,9 +55,12 @@ def add_standby(
 
 def is_routed(route: Raw, targets: list[Target]) -> bool:
     """Return whether the gateways serve exactly these targets."""
-    is_ready = is_observed(route) and _get_condition(route).get("status") == "True"
     served = _sum_shares(route_pins.list_targets(route, "status"))
-    return is_ready and route_pins.list_targets(route) == targets and served == _sum_shares(targets)
+    return (
+        is_settled(route)
+        and route_pins.list_targets(route) == targets
+        and served == _sum_shares(targets)
+    )
 
 
 def add_share(scope: ServiceScope, state: RolloutState, route: Raw, model: str) -> RolloutState:
@@ -78,23 +77,15 @@ def add_share(scope: ServiceScope, state: RolloutState, route: Raw, model: str) 
 
 def is_settled(route: Raw) -> bool:
     """Return whether the gateways serve the split in the status, and no earlier one."""
-    condition, targets = _get_condition(route), route_pins.list_targets(route, "status")
-    is_frozen = condition.get("reason") == _FROZEN and bool(targets)
-    return (condition.get("status") == "True" or is_frozen) and is_observed(route)
+    is_ready = frozen_routes.get_condition(route).get("status") == "True" and is_observed(route)
+    return is_ready or frozen_routes.is_frozen(route)
 
 
 def describe_wait(route: Raw, revision: str, percent: int) -> Wait:
     """Return the wait for a split, with Knative's reason if it refuses the split."""
-    condition = _get_condition(route)
+    condition = frozen_routes.get_condition(route)
     cause = f": {condition.get('message')}" if condition.get("status") == "False" else ""
     return Wait(Reason.KNATIVE, f"Knative to route {percent}% to {revision}{cause}")
-
-
-def _get_condition(route: Raw) -> Raw:
-    status = get_mapping(route, "status")
-    return conditions.get_condition(status, "RoutesReady") or conditions.get_condition(
-        status, "Ready"
-    )
 
 
 def _sum_shares(targets: Iterable[Raw]) -> Counter[str]:

@@ -14,11 +14,13 @@ from ingressctl.api.refs import Raw, uid_of
 from ingressctl.api.traffic import FULL_PERCENT
 from ingressctl.core.snapshot import Reader
 from ingressctl.sources.kserve.inferenceservice.rollout import (
+    frozen_routes,
     revision_state,
     revision_traffic,
     scopes,
 )
 from ingressctl.sources.kserve.inferenceservice.rollout.beside_kserve import revisions
+from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
 
 
 def read_service(obj: Raw, component: str, reader: Reader) -> Raw:
@@ -39,16 +41,23 @@ def update(obj: Raw, progress: Progress, reader: Reader) -> Progress:
     if stable.name in ("", latest):
         return progress
     if stable.raw:  # a command may not have read the Revisions
-        progress = replace(progress, is_stable_down=stable.is_down)
+        progress = rollouts.add_outage(progress, scope.service.ref, is_down=stable.is_down)
     progress = rollout_legacy.add_wait(progress)
     targets = route_pins.list_targets(service, "status")
     is_created = progress.kserve is None or progress.kserve.revision == latest
-    if not (targets and is_created):
+    if not (targets and is_created) or _has_unknown_shares(scope, progress.canary):
         return progress
     share = sum(item.get("percent") or 0 for item in targets if item.get("revisionName") == latest)
     if progress.served and not has_all_traffic(obj, progress.canary, stable.name, reader):
         share = max(share, progress.served)  # an earlier revision may have the same model
     return replace(progress, served=None if share == progress.weight else share)
+
+
+def _has_unknown_shares(scope: ServiceScope, component: str) -> bool:
+    """The controller may have edited the KIngress of a frozen Route, which a user need not see."""
+    _, route = revisions.read_objects(scope, component)
+    is_edited = route_pins.is_pinned(route) and frozen_routes.is_frozen(route)
+    return is_edited and not frozen_routes.read_ingress(scope, route)
 
 
 def summarize_traffic(obj: Raw) -> list[Raw]:
@@ -77,7 +86,9 @@ def has_all_traffic(obj: Raw, component: str, revision: str, reader: Reader) -> 
     """Return whether no other revision of a component has a share, or is about to get one."""
     scope = scopes.build(obj, reader)
     service, route = revisions.read_objects(scope, component) if scope else ({}, {})
-    service = route if route_pins.is_pinned(route) else route_pins.apply(service)
+    if scope and not route_pins.is_pinned(route):
+        route = frozen_routes.with_served_shares(scope, route_pins.apply(service))
+    service = route
     targets = (*route_pins.list_targets(service), *route_pins.list_targets(service, "status"))
     serving = {target.get("revisionName") for target in targets if target.get("percent")}
     return serving == {revision} and revision_traffic.is_settled(service)

@@ -21,7 +21,8 @@ from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
 _Stored = tuple[Progress | None, ModelRecord | None]
 
 _COPIED = (
-    "canary phase step steps weight held revision model attempt shortcut kserve unstarted_spec"
+    "canary phase step steps weight held revision model attempt shortcut kserve unstarted_spec "
+    "own_spec changed_runtime"
 ).split()
 """`next_stable` is left out, because after a restore another revision can have that name."""
 

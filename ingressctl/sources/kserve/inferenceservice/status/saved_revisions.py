@@ -19,6 +19,7 @@ from ingressctl.api import backups
 from ingressctl.api.formats import compression
 from ingressctl.api.formats.mappings import get_mapping, list_items, omit_keys
 from ingressctl.api.knative import keys
+from ingressctl.api.kserve import revision_overrides
 from ingressctl.api.refs import Raw, annotations_of, labels_of
 from ingressctl.api.switches import Switch
 from ingressctl.core.drift import spec_comparison
@@ -122,7 +123,9 @@ def _build_template(revision: Raw) -> Raw:
         for key, text in backups.keep_labels(labels_of(revision), None).items()
         if not key.startswith(_KNATIVE_LABELS)
     }
-    annotations = omit_keys(annotations_of(revision), *_KNATIVE_ANNOTATIONS)
+    annotations = omit_keys(
+        annotations_of(revision_overrides.restore(revision)), *_KNATIVE_ANNOTATIONS
+    )
     spec = {**get_mapping(revision, "spec"), "containers": _pin_images(revision)}
     return {"metadata": {"labels": labels, "annotations": annotations}, "spec": spec}
 

@@ -153,7 +153,7 @@ def _can_roll_back(service: InferenceService) -> bool:
     if rollouts.PLAN_ANNOTATION not in service.annotations:
         return False
     progress = rollouts.read_progress(service.raw)
-    return progress is None or progress.phase != "Succeeded"
+    return progress is None or progress.is_open or progress.phase == "RolledBack"
 
 
 def _count_canary_replicas(canary: Canary, service: InferenceService, reader: Reader) -> int:

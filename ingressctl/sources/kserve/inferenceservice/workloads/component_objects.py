@@ -146,7 +146,8 @@ def add_canary(
         name=name,
         added_labels={**result.labels, **selected.labels},
         config=scope.config,
-        replicas=canaries.compute_canary_replicas(canary_spec, service, reader=reader),
+        replicas=scope.draft.canary_replicas.get(str(canary_spec.predictor.name))
+        or canaries.compute_canary_replicas(canary_spec, service, reader=reader),
     )
     if reader.is_enabled(Switch.MOUNT_CANARY_STORAGE_URIS):
         work = model_mounts.add_storage_uris(scope, work)

@@ -45,7 +45,9 @@ def add(scope: ServiceScope, result: ComponentsResult, now: datetime) -> None:
     pod = predictor_pod.build_pod(selected, scope.service, reader=scope.reader)
 
     serving = _add_canaries(scope, result, selected, now) if scope.is_standard else ()
-    replicas = canaries.compute_stable_replicas(scope.service, serving, reader=scope.reader)
+    replicas = scope.draft.stable_replicas or canaries.compute_stable_replicas(
+        scope.service, serving, reader=scope.reader
+    )
     runtime = selected.choice.serves.spec if selected.choice else None
     component_objects.add_component(
         scope, result, "predictor", pod, selected.written, replicas=replicas, runtime=runtime

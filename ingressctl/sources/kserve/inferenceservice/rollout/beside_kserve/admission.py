@@ -98,7 +98,14 @@ def _check_effect(
     is_own = given == 0 and rollout_legacy.has_own_percent(old or obj, component)
     if given not in (None, rollout_legacy.get_percent(old or {}, component)) and not is_own:
         path = f"spec.{component}.{PERCENT_FIELD}"
-        yield Finding.of(codes.PERCENT_OVERRIDDEN, ref, path=path, given=given)
+        yield Finding.of(
+            codes.PERCENT_OVERRIDDEN,
+            ref,
+            path=path,
+            given=given,
+            name=ref.name,
+            namespace=ref.namespace,
+        )
     if old is None and (backups.get_restore_name(obj) or rollouts.read_progress(obj)):
         yield Finding.of(
             codes.MODEL_BYPASSES_PLAN,

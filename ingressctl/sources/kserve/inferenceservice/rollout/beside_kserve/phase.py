@@ -28,8 +28,11 @@ from ingressctl.sources.kserve.inferenceservice.rollout import (
     next_stable,
     observation,
     obstacles,
+    pod_pools,
+    revision_sizes,
     revision_state,
     revision_traffic,
+    revision_upkeep,
     scopes,
     storage,
     target,
@@ -80,10 +83,14 @@ def _roll_out(scope: ServiceScope, plan: Plan, outcome: Outcome, now: datetime) 
     except ConfigError as error:
         found, obstacle = (), str(error)
     progress = _decide(scope, plan, canary, past, observed, obstacle)
+    progress = decision.replace_lost_stable(progress, canary.stable, canary.latest)
     record = past.record.add_result(progress)
 
-    traffic = _select_traffic(scope, progress, canary, followers)
-    state = _observe(scope, plan, progress, canary, followers, traffic)
+    sizing = revision_sizes.decide(scope, progress, past.progress, canary, followers)
+    limited = replace(progress, weight=sizing.share)
+    traffic = _select_traffic(scope, limited, canary, followers, has_pods=not sizing.wait)
+    state = _observe(scope, plan, limited, canary, followers, traffic)
+    state = pod_pools.add_size(state, progress, sizing)
     if not progress.is_accepted and any(
         item.has_new_model and item.stable.is_down for item in followers
     ):
@@ -96,12 +103,15 @@ def _roll_out(scope: ServiceScope, plan: Plan, outcome: Outcome, now: datetime) 
         observed = replace(observed, is_halted=True)
     observed = replace(observed, is_quota_full=halts.is_status_blocked(scope, canary))
     pins = {item.name: replace(item.pin, is_waiting=item.has_new_model) for item in followers}
-    progress = replace(progress, kserve=replace(observed, pins={canary.name: canary.pin, **pins}))
+    observed = replace(observed, pins={canary.name: canary.pin, **pins})
+    progress = replace(progress, kserve=observed, size=sizing.size)
 
     patches = (
         *pinning.pin(canary, traffic[canary.name], record.encode()),
         *(patch for item in followers for patch in pinning.pin(item, traffic[item.name])),
+        *revision_sizes.build_patches(scope, state, sizing, canary, followers),
         *pinning.unpin(scope, (name for name in COMPONENTS if name not in traffic)),
+        *revision_upkeep.restore(scope, (name for name in COMPONENTS if name not in traffic)),
         *pinning.remove_hold(scope.service.raw, progress),
     )
     outcome = replace(
@@ -145,18 +155,25 @@ def _decide(
     return replace(progress, kserve=observed)
 
 
-def _find_late(followers: Sequence[Component]) -> Component | None:
-    late = (item for item in followers if item.has_new_model and not item.latest.is_available)
-    return next(late, None)
+def _find_late(
+    scope: ServiceScope, progress: Progress, followers: Sequence[Component]
+) -> Component | None:
+    return next((item for item in followers if revision_sizes.is_late(scope, item, progress)), None)
 
 
 def _select_traffic(
-    scope: ServiceScope, progress: Progress, canary: Component, followers: Sequence[Component]
+    scope: ServiceScope,
+    progress: Progress,
+    canary: Component,
+    followers: Sequence[Component],
+    *,
+    has_pods: bool,
 ) -> dict[str, Traffic]:
     """Promote an accepted model together with its followers, once all of them can serve."""
-    are_ready = _find_late(followers) is None
+    are_ready = _find_late(scope, progress, followers) is None
     stable = revision_state.read(scope, restored_revisions.get_stable(scope, canary.name))
-    if progress.is_next_stable and are_ready and canary.latest.can_serve(progress):
+    is_due = progress.is_next_stable or (stable.is_lost and progress.is_complete)
+    if is_due and are_ready and has_pods and canary.latest.is_available:
         stable = canary.latest
     is_released = are_ready and stable.name in ("", canary.latest.name)
     traffic = {canary.name: pinning.route_canary(scope, canary, progress, stable)}
@@ -189,8 +206,10 @@ def _observe(
             wait = revision_traffic.describe_wait(item.route, item.latest.name, progress.weight)
             state = replace(state, wait=wait)
     if progress.phase == "RolledBack":
-        return replace(state, is_stable_down=canary.stable.is_down)
-    if late := _find_late(followers):
+        return replace(
+            state, is_stable_down=canary.stable.is_down, is_stable_lost=canary.stable.is_lost
+        )
+    if late := _find_late(scope, progress, followers):
         is_created = bool(late.latest.name)
         state = state.block(
             target.wait_for_follower(late.name)
@@ -208,6 +227,9 @@ def _observe(
 def _release(scope: ServiceScope, outcome: Outcome, now: datetime) -> Outcome:
     """End the pins of a removed plan, once that gives no traffic to a model which it held back."""
     stored, record = storage.read(scope)
+    if restores := tuple(revision_upkeep.restore(scope, COMPONENTS)):
+        # Only the stored state makes the controller return to a service without a plan.
+        return replace(outcome, patches=(*outcome.patches, *restores))
     objects = (obj for name in COMPONENTS for obj in revisions.read_objects(scope, name))
     if not (stored and stored.kserve and any(map(route_pins.get_stable, objects))):
         return storage.write(scope, outcome, None, None)

@@ -33,14 +33,15 @@ def split(progress: Progress, stable: str, canary: str, requested: Collection[st
     """Return the targets of a progress. `canary` is "" unless it can serve.
 
     `requested` are the tags that KServe asks for. An accepted model that has taken no steps gets
-    its traffic by becoming the stable one.
+    all traffic only by becoming the stable one.
     """
     has_tags = LATEST in requested
     has_prev = has_tags or bool(progress.kserve and progress.kserve.keeps_prev)
     tags = [PREVIOUS_TAG] * has_prev + [LATEST] * has_tags
     if progress.phase == "RolledBack" and not has_tags:
         canary = ""  # Knative then scales it to zero, which makes room for the next model
-    return revision_traffic.split(stable, canary, 0 if progress.shortcut else progress.weight, tags)
+    is_promoted = progress.shortcut and progress.weight == FULL_PERCENT
+    return revision_traffic.split(stable, canary, 0 if is_promoted else progress.weight, tags)
 
 
 def route_canary(
@@ -55,7 +56,7 @@ def route_canary(
     targets = split(progress, other, serving, route_pins.list_tags(component.service))
     starting = [revision_state.read(scope, progress.next_stable)]
     if progress.phase != "RolledBack":
-        starting.append(latest)
+        starting.append(_find_starting(scope, component))
     return Traffic(
         stable.name, revision_traffic.add_standby(component.route, targets, stable, starting)
     )
@@ -76,8 +77,22 @@ def route_follower(
         stable = latest
     targets = revision_traffic.split(stable.name, serving, percent, tags)
     return Traffic(
-        stable.name, revision_traffic.add_standby(component.route, targets, stable, [latest])
+        stable.name,
+        revision_traffic.add_standby(
+            component.route, targets, stable, [_find_starting(scope, component)]
+        ),
     )
+
+
+def _find_starting(scope: ServiceScope, component: Component) -> Revision:
+    """Return the latest revision, even if the garbage collector deletes it before it resolves.
+
+    Knative creates it again under the same name, and keeps it once the Route has that name.
+    """
+    if component.latest.name or not component.is_written:
+        return component.latest
+    created = revision_state.read(scope, component.created)
+    return component.latest if created.is_resolved else created
 
 
 def route_alone(component: Component) -> Traffic:
@@ -132,9 +147,11 @@ def remove_hold(obj: Raw, progress: Progress) -> Iterator[Patch]:
     KServe's webhook must admit that write, so it waits until nothing else is left to do.
     """
     observed = progress.kserve
-    is_over = progress.stage in ("Succeeded", "RolledBack") and progress == rollouts.read_progress(
-        obj
-    )
+    is_over = progress.stage in (
+        "Succeeded",
+        "AwaitingApproval",
+        "RolledBack",
+    ) and progress == rollouts.read_progress(obj)
     if is_over and observed and observed.has_hold and observed.pins[progress.canary].stable:
         body = {"spec": {progress.canary: {rollout_legacy.PERCENT_FIELD: None}}}
         yield Patch(ref_of(obj), body, version=version_of(obj))

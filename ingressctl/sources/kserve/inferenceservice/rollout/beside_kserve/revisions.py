@@ -25,34 +25,29 @@ from ingressctl.api.refs import (
 from ingressctl.core.drift import spec_comparison
 from ingressctl.core.kinds import KNATIVE_ROUTE, KNATIVE_SERVICE
 from ingressctl.core.status import conditions
-from ingressctl.core.values import Value
 from ingressctl.sources.kserve.inferenceservice import components_phase
 from ingressctl.sources.kserve.inferenceservice.reconcile_state import StatusDraft
-from ingressctl.sources.kserve.inferenceservice.rollout import model_identity, revision_state
+from ingressctl.sources.kserve.inferenceservice.rollout import (
+    frozen_routes,
+    model_identity,
+    revision_state,
+)
+from ingressctl.sources.kserve.inferenceservice.rollout.revision_sizes import Versions
 from ingressctl.sources.kserve.inferenceservice.rollout.revision_state import Revision
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
 from ingressctl.sources.kserve.pods import names
 
 
-class Component(Value, frozen=True):
-    """A component's Knative Service and Route, which are empty if missing, and its revisions."""
+class Component(Versions, frozen=True):
+    """A component beside KServe. `latest` has no name until its Revision exists."""
 
-    name: str
     service: Raw
-    route: Raw
-    stable: Revision
-    latest: Revision
-    """The revision of the current spec and runtime. It has no name until it exists."""
+    """Its Knative Service. This and the Route are empty if missing."""
     source: str
     """The identity of the model in the spec."""
     is_written: bool
     """Whether KServe has written that model to the Knative Service."""
     pin: Pin
-
-    @property
-    def has_new_model(self) -> bool:
-        """Whether the spec's model may differ from the stable revision's."""
-        return bool(self.stable.raw) and self.latest.model != self.stable.model
 
 
 def observe(scope: ServiceScope, name: str, stored: Pin, now: datetime) -> Component:
@@ -61,15 +56,19 @@ def observe(scope: ServiceScope, name: str, stored: Pin, now: datetime) -> Compo
     source = identify_source(scope, name)
     current = Pin(source=source, generation=get_generation(service))
     is_written = bool(service) and _is_written(scope, name, service, (stored, current), now)
+    stable = revision_state.read(scope, _find_stable(scope, name, service, route))
+    latest = _find_latest(scope, service if is_written else {})
     return Component(
-        name,
-        service,
-        route,
-        revision_state.read(scope, _find_stable(scope, name, service, route)),
-        _find_latest(scope, service if is_written else {}),
-        source,
-        is_written,
-        replace(current if is_written else stored, stable=route_pins.get_stable(route)),
+        name=name,
+        route=route,
+        created=get_text(service, "status", "latestCreatedRevisionName"),
+        stable=stable,
+        latest=latest,
+        has_new_model=bool(stable.raw) and latest.model != stable.model,
+        service=service,
+        source=source,
+        is_written=is_written,
+        pin=replace(current if is_written else stored, stable=route_pins.get_stable(route)),
     )
 
 
@@ -83,7 +82,9 @@ def read_objects(scope: ServiceScope, name: str) -> tuple[Raw, Raw]:
     if labels_of(service).get(names.SERVICE_LABEL) != scope.service.name or is_terminating(service):
         return {}, {}
     is_foreign = controller_of(route) and not owner_of(service).controls(route)
-    return service, {} if is_foreign or is_terminating(route) else route
+    if is_foreign or is_terminating(route):
+        return service, {}
+    return service, frozen_routes.with_served_shares(scope, route)
 
 
 def identify_source(scope: ServiceScope, name: str) -> str:

@@ -313,7 +313,8 @@ def test_a_lower_final_weight_applies_to_a_canary_but_not_to_a_promoted_revision
     service.store(phase="Succeeded", step=2, weight=100)
     service.annotate({PLAN_ANNOTATION: "steps: [{weight: 80}]"})
     service.reconcile()
-    assert (service.progress.stage, service.progress.weight) == ("Succeeded", weight)
+    assert (service.progress.phase, service.progress.weight) == ("Succeeded", weight)
+    assert service.progress.stage == ("Succeeded" if weight == 100 else "AwaitingApproval")
 
 
 @pytest.mark.parametrize(("held", "weight"), [(True, 0), (False, 50)])
@@ -328,6 +329,7 @@ def test_a_shorter_plan_renumbers_the_step_and_keeps_its_counts(held, weight):
         held=held,
         failures=1,
         model=model_identity.identify_canary(scope, "next"),
+        own_spec=model_identity.hash_own_spec(scope, "next"),
     )
     revision = target.compute_revision(scope.service, "Standard", "next", plan)
     decided = decision.decide_canary(scope, plan, "next", History(stored, ModelRecord()))

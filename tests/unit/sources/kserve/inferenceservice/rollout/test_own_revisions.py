@@ -28,6 +28,12 @@ ACCEPTED = Progress("predictor", "Progressing", 1, 1, 100, shortcut="Accepted")
 UNPAUSED = "steps: [{weight: 50, pause: 1m}, {weight: 100}]\n"
 
 
+def steer_children(scope, plan, progress, children):
+    return own_revisions.steer(
+        scope, plan, progress, own_revisions.observe(scope, progress, children)
+    )
+
+
 def build_scope(service):
     """Return the scope and its Knative Services, in which only the stable revisions are ready."""
     children = []
@@ -53,7 +59,7 @@ def test_knative_may_promote_an_accepted_model_unless_it_needs_its_transformer(i
     for revision in images.values():
         service.set_health(revision, "Unknown", {})
     scope, children = build_scope(service)
-    steering = own_revisions.steer(scope, rollout_plans.parse(PLAN), ACCEPTED, children)
+    steering = steer_children(scope, rollout_plans.parse(PLAN), ACCEPTED, children)
     traffic = {
         name: [{**LATEST, "percent": 0}, *build_targets(stable, 100)]
         for name, stable in withheld.items()
@@ -77,7 +83,7 @@ def test_a_step_of_100_names_its_revisions_while_it_can_fail(plan, weight, stabl
     service.set_health("v1", stable_ready, {})
     scope, children = build_scope(service)
     progress = Progress("predictor", "Progressing", 2 if weight == 100 else 1, 2, weight)
-    steering = own_revisions.steer(scope, rollout_plans.parse(plan), progress, children)
+    steering = steer_children(scope, rollout_plans.parse(plan), progress, children)
     targets = [target for name, share in shares.items() for target in build_targets(name, share)]
     traffic = {"predictor": targets} if targets else {}
     assert steering.scope.service.raw == knative_traffic.override(scope.service.raw, traffic)
@@ -187,7 +193,7 @@ def test_a_transformer_without_a_new_model_is_not_held(followers):
 
 def steer(service, progress):
     """Return the targets that the rollout dictates for the predictor."""
-    steering = own_revisions.steer(
+    steering = steer_children(
         service.build_scope(), rollout_plans.parse(PLAN), progress, service.outcome.children
     )
     targets = knative_traffic.get_override(steering.scope.service, "predictor")

@@ -31,11 +31,12 @@ def build_route(desired=ALONE, served=ALONE, observed=2, **condition):
         (build_route(desired=HALVES), False, True),
         (build_route(observed=1), False, False),
         (build_route(status="Unknown"), False, False),
-        (build_route(status="False", reason="RevisionMissing"), False, True),
+        (build_route(status="False", reason="RevisionMissing"), True, True),
+        (build_route(served=HALVES, status="False", reason="RevisionMissing"), False, True),
         (build_route(served=[], status="False", reason="RevisionMissing"), False, False),
     ],
 )
-def test_a_frozen_route_is_settled_but_not_routed(route, is_routed, is_settled):
+def test_a_frozen_route_is_settled_at_its_last_split(route, is_routed, is_settled):
     assert revision_traffic.is_routed(route, ALONE) == is_routed
     assert revision_traffic.is_settled(route) == is_settled
 
@@ -59,7 +60,7 @@ def test_a_starting_revision_is_named_once_it_can_freeze_no_other_split(
     service.commit(predictor="v2")
     service.set_health("v1", stable_ready, READY)
     stable, *starting = (
-        revision_state.read(service.build_scope(), name) for name in ("v1", "v2", "missing")
+        revision_state.read(service.build_scope(), name) for name in ("v1", "v2", "")
     )
     assert revision_traffic.add_standby(route, ALONE, stable, starting) == targets
 

@@ -1,0 +1,81 @@
+"""Roll out a model of several slow pods, in a namespace whose quota has one pod to spare."""
+
+from __future__ import annotations
+
+import json
+from typing import Any
+
+from e2e.addons import manifests
+from e2e.bed import poll
+from e2e.load.loop import BackgroundLoop
+from e2e.load.traffic import ANY_HOST, Traffic
+from e2e.node import workloads
+from e2e.node.node import Node
+from ingressctl.api.kserve import revision_overrides, rollouts
+from ingressctl.api.kserve.inferenceservices import MODE_ANNOTATION
+
+PODS = 3
+PLAN = {rollouts.PLAN_ANNOTATION: "steps: [{weight: 10, pause: 5s}, {weight: 100}]"}
+SECONDS = 600
+
+
+class Rollout:
+    """A service under load, whose canary can grow only as the stable version shrinks."""
+
+    def __init__(self, node: Node, mode: str) -> None:
+        self._node, self._mode, self._namespace = node, mode, f"several-{mode.lower()}"
+        self._shares: list[int] = []
+
+    def check(self) -> None:
+        """Require that the share follows the pods, no request fails, and nothing stays raised."""
+        self._node.kubectl("create", "namespace", self._namespace)
+        self._kubectl("create", "quota", "pods", f"--hard=pods={PODS + 1}")
+        self._deploy("")
+        workloads.wait_until_ready(self._node, "isvc", "iris", self._namespace)
+        host = f"iris-{self._namespace}.example.com"
+        traffic = Traffic(
+            manifests.LOAD_BALANCER, host, ["v1", "v2"], rate=10, backend_host=ANY_HOST
+        )
+        with BackgroundLoop() as loop:
+            loop.run(traffic.start())
+            try:
+                self._deploy("v2")
+                poll.until("the rollout", self._has_succeeded, seconds=SECONDS, interval=0.5)
+            finally:
+                loop.run(traffic.stop())
+        assert not traffic.failures, traffic.failures
+        assert self._shares == sorted(self._shares), self._shares
+        assert {10, 33, 66, 100} <= set(self._shares), self._shares
+        poll.until("the user's minima", self._is_restored, seconds=SECONDS, interval=1)
+        self._node.kubectl("delete", "namespace", self._namespace, "--wait=false")
+
+    def _kubectl(self, *arguments: str) -> str:
+        return self._node.kubectl(*arguments, "-n", self._namespace)
+
+    def _deploy(self, version: str) -> None:
+        stable, canary = (
+            workloads.build_model(VERSION=name, READY_AFTER="5") for name in ("v1", "v2")
+        )
+        spec: dict[str, Any] = {"predictor": {**stable, "minReplicas": PODS}}
+        if version and self._mode == "Knative":
+            spec["predictor"] |= canary
+        elif version:
+            spec["canary"] = [{"trafficPercent": 0, "predictor": {"name": "next", **canary}}]
+        annotations = {MODE_ANNOTATION: self._mode, **PLAN}
+        service = workloads.build_service(
+            "iris", spec, namespace=self._namespace, annotations=annotations
+        )
+        manifests.apply(self._node, [service])
+
+    def _has_succeeded(self) -> bool:
+        progress = rollouts.read_progress(json.loads(self._kubectl("get", "isvc/iris", "-o=json")))
+        if progress is None or progress.is_idle:
+            return False
+        assert progress.phase != "RolledBack", progress
+        self._shares.append(progress.share)
+        return progress.is_complete
+
+    def _is_restored(self) -> bool:
+        revisions = json.loads(self._kubectl("get", "revisions", "-o=json"))["items"]
+        replaced = map(revision_overrides.read_originals, revisions)
+        return not any(revision_overrides.MIN_SCALE in originals for originals in replaced)

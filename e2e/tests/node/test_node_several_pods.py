@@ -1,0 +1,20 @@
+"""A rollout of several pods on a real node, with the real quota and Deployment controllers."""
+
+import pytest
+
+from e2e import charts, terminal
+from e2e.addons import manifests
+from e2e.node import several_pods
+from e2e.terminal import SCALE_TO_ZERO, Terminal
+
+
+@pytest.fixture(scope="module")
+def installed(node):
+    Terminal(node).run(terminal.read_commands("Install", SCALE_TO_ZERO)[0])
+    manifests.expose(node, charts.NAMESPACE, "ingressctl-gateway")
+    return node
+
+
+@pytest.mark.parametrize("mode", ["Knative", "Standard"])
+def test_a_canary_grows_as_the_stable_version_makes_room(installed, mode):
+    several_pods.Rollout(installed, mode).check()

@@ -1,0 +1,143 @@
+"""Scale, protect and park the Revisions of a component that a rollout plan routes by name.
+
+- A minimum size overrides the revision's `min-scale`.
+- Knative's garbage collector may delete any revision that no Route names, and recreates the latest
+  one with its pods. So the revisions of an unfinished rollout are *protected*.
+- With the HPA class, or without scale to zero, a revision keeps a pod after its traffic has gone.
+  If another revision lacks room, such a revision is *parked* at zero replicas.
+
+Each call describes the whole desired state, so whatever it does not ask for is restored.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterable, Iterator, Mapping
+
+from ingressctl.api.knative import keys
+from ingressctl.api.knative.autoscaling import Annotations
+from ingressctl.api.knative.names import build_child_name
+from ingressctl.api.kserve import revision_overrides
+from ingressctl.api.kserve.revision_overrides import CLASS, MIN_SCALE, ORIGINALS, PARKED
+from ingressctl.api.refs import Raw, annotations_of, is_terminating, labels_of, ref_of
+from ingressctl.core.kinds import DEPLOYMENT, KNATIVE_REVISION, POD
+from ingressctl.core.results.outcome import Patch
+from ingressctl.core.values import Value
+from ingressctl.extensions.serving.resources import POD_AUTOSCALER
+from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
+from ingressctl.sources.kserve.pods import names, pod_health
+
+
+class Upkeep(Value, frozen=True):
+    """What a rollout needs of a component's revisions. The default needs nothing."""
+
+    minima: Mapping[str, int] = {}
+    unchanged: Collection[str] | None = ()
+    """The other revisions that keep their current overrides. None stands for all."""
+    protected: Collection[str] = ()
+    used: Collection[str] | None = None
+    """The revisions that have traffic or are meant to get some. None stands for all."""
+    needs_room: bool = False
+
+
+def build_patches(scope: ServiceScope, component: str, upkeep: Upkeep) -> Iterator[Patch]:
+    """Yield the patches of the component's Revisions, PodAutoscalers and Deployments."""
+    if not scope.reader.snapshot.is_live:
+        return
+    service = scope.service
+    labels = {keys.SERVICE: service.object_name(component)}
+    revisions = scope.reader.list(KNATIVE_REVISION, service.namespace, labels)
+    listed = scope.reader.list(POD, service.namespace, labels) if revisions else ()
+    pods = list(filter(pod_health.is_active, listed))
+    for revision in revisions:
+        if labels_of(revision).get(names.SERVICE_LABEL) == service.name and not is_terminating(
+            revision
+        ):
+            yield from _patch_revision(scope, revision, pods, upkeep)
+
+
+def restore(scope: ServiceScope, components: Iterable[str]) -> Iterator[Patch]:
+    """Yield the patches that remove everything which a rollout has set on these components."""
+    for component in components:
+        yield from build_patches(scope, component, Upkeep())
+
+
+def get_minimum(scope: ServiceScope, name: str) -> int:
+    """Return the minimum size that a rollout has given to a revision, or 0."""
+    revision = scope.reader.get(scope.build_ref(KNATIVE_REVISION, name)) if name else None
+    for obj in (revision, _get_autoscaler(scope, name)) if revision else ():
+        if MIN_SCALE in revision_overrides.read_originals(obj):
+            return Annotations(annotations_of(obj)).get_int("min-scale", 0)
+    return 0
+
+
+def _patch_revision(
+    scope: ServiceScope, revision: Raw, pods: list[Raw], upkeep: Upkeep
+) -> Iterator[Patch]:
+    name = ref_of(revision).name
+    carrier = _select_carrier(scope, revision, pods)
+    has_pods = any(labels_of(pod).get(keys.REVISION) == name for pod in pods)
+    was_parked = revision_overrides.is_parked(carrier)
+    is_parked = _is_unused(revision, upkeep) and (was_parked or (upkeep.needs_room and has_pods))
+    overrides = {CLASS: PARKED} if is_parked else _build_minimum(carrier, upkeep.minima.get(name))
+
+    changes = {
+        ref_of(revision): revision_overrides.diff_protection(
+            revision, is_needed=name in upkeep.protected
+        )
+    }
+    is_kept = name not in upkeep.minima and (upkeep.unchanged is None or name in upkeep.unchanged)
+    if carrier and (was_parked or is_parked or not is_kept):
+        scaling = revision_overrides.diff_overrides(carrier, overrides)
+        changes.setdefault(ref_of(carrier), {}).update(scaling)
+    for ref, changed in changes.items():
+        if changed:
+            yield Patch(ref, {"metadata": {"annotations": changed}})
+    # Until the PodAutoscaler has its new class, Knative would scale the Deployment up again.
+    if is_parked and has_pods and revision_overrides.is_parked(_get_autoscaler(scope, name)):
+        yield _scale(scope, name, 0)
+    elif was_parked and not has_pods and name in (upkeep.used or ()):
+        yield _scale(scope, name, 1)  # an HPA leaves a Deployment without replicas alone
+
+
+def _is_unused(revision: Raw, upkeep: Upkeep) -> bool:
+    """A user's own Route can name any revision."""
+    routes = set(filter(None, annotations_of(revision).get(keys.ROUTES, "").split(",")))
+    if upkeep.used is None or routes - {labels_of(revision).get(keys.SERVICE)}:
+        return False
+    return ref_of(revision).name not in upkeep.used
+
+
+def _scale(scope: ServiceScope, revision: str, replicas: int) -> Patch:
+    deployment = scope.build_ref(DEPLOYMENT, build_child_name(revision, "-deployment"))
+    return Patch(deployment, {"spec": {"replicas": replicas}}, "scale")
+
+
+def _build_minimum(carrier: Raw, pods: int | None) -> dict[str, str]:
+    """Return the overrides for a minimum size, with those that Knative needs beside it."""
+    if pods is None:
+        return {}
+    own = Annotations(annotations_of(revision_overrides.restore(carrier)))
+    overrides = {MIN_SCALE: str(pods)}
+    if own.get_int("activation-scale", pods) < pods:  # Knative would refuse the minimum
+        overrides[own.get_key("activation-scale")] = str(pods)
+    if own.get_int("initial-scale", pods) > pods:  # the revision would wait for pods that don't fit
+        overrides[own.get_key("initial-scale")] = str(pods)
+    return overrides
+
+
+def _select_carrier(scope: ServiceScope, revision: Raw, pods: list[Raw]) -> Raw:
+    """Return the object whose annotations scale a revision, or {} if it does not exist yet.
+
+    From 1.21, Knative copies the Revision's to the PodAutoscaler. Earlier releases copy them to the
+    pods instead, which an edit would restart. So the Revision is used only if its pods show that.
+    """
+    if ORIGINALS in annotations_of(revision) or scope.reader.settings.replaces_serving:
+        return revision
+    autoscaler = _get_autoscaler(scope, ref_of(revision).name)
+    is_copied_to_pods = any(MIN_SCALE in annotations_of(pod) for pod in pods)
+    is_evident = bool(pods) and MIN_SCALE in annotations_of(revision) and not is_copied_to_pods
+    return revision if is_evident and ORIGINALS not in annotations_of(autoscaler) else autoscaler
+
+
+def _get_autoscaler(scope: ServiceScope, name: str) -> Raw:
+    return scope.reader.get(scope.build_ref(POD_AUTOSCALER.identity, name)) or {}

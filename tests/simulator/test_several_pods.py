@@ -1,0 +1,189 @@
+"""Rollouts of a service whose load takes several pods, which start slowly."""
+
+from random import Random
+
+import pytest
+
+from ingressctl.api.kserve import rollout_pins, rollouts
+from tests import tiers
+from tests.simulator import failures
+from tests.simulator.failures import KNATIVE_SETUPS
+from tests.simulator.load import Load
+
+SIZED_SETUPS = (*KNATIVE_SETUPS, "alone-Standard")
+STEPS = [{"weight": 10, "pause": "30s"}, {"weight": 50, "pause": "90s"}, {"weight": 100}]
+BY_LOAD, BY_MINIMUM = {"maxReplicas": 12}, {"minReplicas": 4}
+
+in_each_setup = pytest.mark.parametrize("setup", SIZED_SETUPS)
+in_a_sample_of_setups = pytest.mark.parametrize("setup", tiers.sample(SIZED_SETUPS))
+
+
+def add_load(team, pods=4, fields=BY_LOAD, steps=STEPS):
+    team.load_seconds = lambda: 25
+    team.cluster.pods.default_start_seconds = 25
+    team.plan, team.fields = {"steps": steps}, dict(fields)
+    team.commit()
+    team.cluster.settle()
+    load = Load(team, pods)
+    load.wait_until_scaled()
+    team.cluster.run(120)  # the revision that this edit has replaced loses its pod
+    return load
+
+
+def pause_at(team, weight):
+    team.plan["steps"] = [{"weight": weight, "pause": "10h"}]
+    team.propose()
+    team.run_until(lambda: team.progress.serving_since and team.shares["v2"] == weight, "no pause")
+
+
+def abort(team):
+    status = rollouts.with_progress(team.stored["status"], rollout_pins.abort(team.progress, "bad"))
+    team.cluster.api.set_status(team.stored, status, "ingressctl-canary")
+
+
+def finish(team, load, version):
+    team.expect_shares({version: 100})
+    team.cluster.run(240)
+    assert load.count_ready(version) == load.pods
+    assert load.list_leftovers() == []
+
+
+@in_each_setup
+def test_each_step_waits_for_its_pods(team):
+    load = add_load(team, 6)
+    team.propose()
+    team.run_until(lambda: team.progress.weight == 50 and team.progress.wait == "Pods", "no wait")
+    assert "(1 of 3 are ready)" in team.progress.summary
+    assert team.progress.serving_since is None
+    finish(team, load, "v2")
+    assert team.progress.is_complete
+
+
+@in_a_sample_of_setups
+def test_a_rollback_finds_the_stable_version_at_its_size(team):
+    load = add_load(team)
+    pause_at(team, 80)
+    team.cluster.run(200)
+    assert "4 of 4 needed pods are ready" in team.progress.summary
+    abort(team)
+    finish(team, load, "v1")
+    assert team.progress.size is None
+    assert load.count_ready("v2") <= 1
+
+
+@pytest.mark.parametrize("setup", tiers.sample(SIZED_SETUPS, 2))
+@pytest.mark.parametrize("fields", tiers.sample([BY_MINIMUM, BY_LOAD]))
+@pytest.mark.parametrize("kind", tiers.sample(["quota", "nodes"]))
+@pytest.mark.parametrize("spare", tiers.sample([1, 2]))
+def test_room_for_a_few_more_pods_is_enough(team, fields, kind, spare):
+    load = add_load(team, fields=fields)
+    load.limit_room(kind, spare)
+    team.propose()
+    finish(team, load, "v2")
+
+
+@in_a_sample_of_setups
+@pytest.mark.parametrize("fields", tiers.sample([BY_MINIMUM, BY_LOAD]))
+def test_without_room_a_rollback_moves_the_traffic_at_once(team, fields):
+    load = add_load(team, fields=fields)
+    load.limit_room("quota", 1)
+    pause_at(team, 75)
+    abort(team)
+    team.cluster.run(12)
+    assert (team.shares, team.progress.stage) == ({"v1": 100}, "RolledBack")
+    finish(team, load, "v1")
+
+
+@pytest.mark.slow
+@in_each_setup
+def test_the_need_follows_a_rising_load(team):
+    load = add_load(team, 3, steps=[{"weight": 10, "pause": "4m"}, {"weight": 100}])
+    team.start_good()
+    load.is_checked, load.pods = False, 10
+    team.run_until(lambda: team.progress.weight == 100, "there is no second step")
+    assert team.progress.size.needed in (9, 10, 11)  # an autoscaler reports only whole pods
+    team.run_until(lambda: team.shares["v2"] == 100, "there is no promotion")
+    assert load.count_ready("v2") >= 9
+
+
+@pytest.mark.slow
+@in_each_setup
+def test_a_canary_that_loses_a_pod_keeps_the_share_of_the_others(team):
+    load = add_load(team)
+    pause_at(team, 75)
+    load.excuse()
+    team.cluster.pods.evict("v2", 1)
+    team.cluster.run(12)
+    assert (team.shares["v2"], team.progress.wait) == (50, "Pods")
+    team.expect_shares({"v1": 25, "v2": 75})
+    assert team.progress.failures == 0
+
+
+@pytest.mark.slow
+@in_each_setup
+def test_a_revert_and_the_next_model_get_their_pods_too(team):
+    load = add_load(team, steps=[{"weight": 100}])
+    team.ship_good()
+    team.ship_good()
+    if team.mode == "Standard":  # removing a canary moves its traffic at once, as an abort does
+        team.predictor, team.canary = "v3", ""
+        team.commit()
+    else:
+        team.revert()
+    finish(team, load, team.predictor)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("setup", KNATIVE_SETUPS)
+def test_removing_the_plan_removes_what_it_has_raised(team):
+    load = add_load(team, steps=[{"weight": 100}])
+    team.ship_good()
+    assert load.list_leftovers()
+    load.is_checked, team.plan = False, {}
+    team.commit()
+    assert load.list_leftovers() == []
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("setup", ["beside-Standard"])
+def test_the_weight_waits_for_a_canary_that_kserve_sizes(team):
+    load = add_load(team, fields=BY_MINIMUM)
+    team.propose()
+    team.cluster.run(400)
+    assert (team.shares, team.progress.wait) == ({"v1": 75, "v2": 25}, "Pods")
+    manifest = team.build()
+    manifest["spec"]["predictor"]["minReplicas"] = 8
+    manifest["spec"]["canary"][0]["predictor"]["minReplicas"] = 4
+    team.cluster.apply(manifest)
+    team.reach("Succeeded")
+    assert (load.count_ready("v1"), load.count_ready("v2")) == (4, 4)
+
+
+def _evict_a_canary_pod(team, load):
+    load.excuse()
+    team.cluster.pods.evict("v2", 1)
+
+
+def _abort(team, _):
+    if not team.progress.is_accepted and team.progress.share < 100:
+        abort(team)
+
+
+def _restart(team, _):
+    failures.restart_controller(team, None)
+
+
+@pytest.mark.parametrize("seed", tiers.sample(range(12), 0))
+def test_a_history_with_several_pods(seed):
+    random, setup = Random(seed), SIZED_SETUPS[seed % 3]
+    with failures.start(setup, seed=seed // 3 * 3) as team:
+        pods = random.randint(3, 7)
+        load = add_load(team, pods, random.choice([BY_LOAD, {"minReplicas": pods}]))
+        if kind := random.choice(["", "quota", "nodes"]):
+            load.limit_room(kind, random.randint(1, 2))
+        team.start_good()
+        for fault in random.sample([_evict_a_canary_pod, _abort, _restart], 2):
+            team.cluster.run(random.uniform(20, 90))
+            if not team.progress.is_accepted:
+                fault(team, load)
+        finish(team, load, "v1" if team.progress.phase == "RolledBack" else "v2")

@@ -17,6 +17,7 @@ from ingressctl.core.kinds import CONFIG_MAP
 from ingressctl.core.results.outcome import Finding, Origin, ReconcileFailure
 from ingressctl.plan.checks import finding_report, ignored_settings, inputs
 from ingressctl.plan.manifests import loader
+from ingressctl.plan.routing import predicted_routes
 from ingressctl.plan.routing.effective_state import EffectiveState
 from ingressctl.plan.simulate.engine import Simulation
 
@@ -163,12 +164,14 @@ def report_ignored_settings(
     Return all those of the inputs. As in `check`, what the baseline already had fails no command.
     """
     seen = {(item.code, item.refs) for item in reported}
+    inputs = {item.ref for item in context.overlay.inputs}
     found = ignored_settings.find(simulation, context.overlay, context.settings)
+    if simulation is not None:
+        found += tuple(predicted_routes.find_failures(inputs, context.read(simulation.snapshot)))
     kept = prepare_findings(found, context, exit_flags)
     new = (item for item in kept if (item.code, item.refs) not in seen)
     shown = (item for item in new if not only_config or item.refs[0].group_kind == CONFIG_MAP)
     printer.print_findings(shown, threshold=exit_flags.fail_on)
-    inputs = {item.ref for item in context.overlay.inputs}
     return tuple(item for item in kept if not inputs.isdisjoint(item.refs))
 
 

@@ -17,7 +17,6 @@ from ingressctl.core.snapshot import Snapshot
 from ingressctl.finding_codes import codes
 from ingressctl.plan.checks import mode_settings, runner
 from ingressctl.plan.manifests.overlay import Overlay
-from ingressctl.plan.routing import predicted_routes
 from ingressctl.plan.simulate.engine import Simulation
 
 
@@ -35,7 +34,6 @@ def find(
         *(item for step in simulation.steps for item in step.findings),
         *runner.check_settings(context),
         *mode_settings.find(overlaid, simulation, settings),
-        *predicted_routes.find_failures(inputs, context.reader),
     )
     selected = (item for item in found if is_notable(item) and _has_subject(item, inputs))
     return tuple(dict.fromkeys(selected))

@@ -35,15 +35,20 @@ _KNATIVE_CONFIG = {
 }
 
 
-def install(bed: Bed, layer_namespace: str = charts.NAMESPACE) -> None:
-    """Install KServe so that it writes its own routes, in an empty cluster that runs pods."""
+def install_knative_on_istio(bed: Bed, layer_namespace: str, *configs: knative.Config) -> None:
+    """Install what KServe depends on, in an empty cluster that runs pods."""
     layer = network_layers.ISTIO
     network_layers.GATEWAY_API.add_crds(bed)
-    knative.install(bed, layer.knative_config, _KNATIVE_CONFIG)
+    knative.install(bed, layer.knative_config, _KNATIVE_CONFIG, *configs)
     layer.install(bed, {"replicas": 1}, layer_namespace)
     service = f"{istio.PUBLIC_SERVICE}.{istio.NAMESPACE}.svc.cluster.local"
     gateway = gateway_config.build_gateway_api_gateway(GATEWAY, gateways.PLAIN, service)
     manifests.apply(bed, [gateway])
+
+
+def install(bed: Bed, layer_namespace: str = charts.NAMESPACE) -> None:
+    """Install KServe so that it writes its own routes, in an empty cluster that runs pods."""
+    install_knative_on_istio(bed, layer_namespace)
     kserve.install(bed, enableGatewayApi=True, kserveIngressGateway=GATEWAY)
     bed.apply(scenarios.RUNTIME)
 

@@ -2,9 +2,12 @@
 
 from __future__ import annotations
 
+import contextlib
+import functools
+import itertools
 import json
 import sys
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from typing import Any
 
 import pytest
@@ -23,6 +26,9 @@ from ingressctl.sources.kserve.inferenceservice.workloads import knative_traffic
 
 PLAN = "steps: [{weight: 50, pause: 1h}, {weight: 100}]"
 SAMPLE = 40
+ROUTE = "routes.serving.knative.dev"
+
+_NUMBERS = itertools.count(1)
 
 
 class PlannedService:
@@ -105,8 +111,7 @@ class PlannedService:
 
     def sample(self) -> set[str]:
         """Return the versions that answer some requests, with "failed" for an error."""
-        host = client.get_public_host(self.predictor)
-        responses = (stub.fetch(self._gateway, "/", host=host) for _ in range(SAMPLE))
+        responses = (stub.fetch(self._gateway, "/", host=self._host) for _ in range(SAMPLE))
         return {response.get("version", "failed") for response in responses}
 
     def wait_for_versions(self, *versions: str, never: str = "") -> None:
@@ -119,9 +124,34 @@ class PlannedService:
 
         self._wait(f"the versions {versions}", is_served)
 
+    @functools.cached_property
+    def _host(self) -> str:
+        url: str = client.get(self._bed, "ksvc", self.predictor)["status"]["url"]
+        return url.removeprefix("http://")
+
     def _wait(self, what: str, condition: Callable[[], bool]) -> None:
         try:
             poll.until(what, condition, seconds=client.SECONDS, interval=0.5)
         except poll.WaitTimeoutError:
-            route = client.get(self._bed, "routes.serving.knative.dev", self.predictor)
+            route = client.get(self._bed, ROUTE, self.predictor)
             pytest.fail(f"timed out waiting for {what}: {self.read().get('status')}\n{route}")
+
+
+@contextlib.contextmanager
+def serve_canary(bed: Bed) -> Iterator[PlannedService]:
+    """Create a service whose version `two` has half of the traffic, and delete it afterwards."""
+    service = PlannedService(bed, manifests.LOAD_BALANCER, f"iris-{next(_NUMBERS)}")
+    service.commit("one")
+    client.wait_until("the pin", lambda: rollout_pins.get_pinned(service.read(), "predictor"))
+    service.set_status(latestRolledoutRevision=f"{service.predictor}-00001")
+    start_canary(service, "two", stable="one")
+    yield service
+    bed.kubectl("delete", f"isvc/{service.name}", f"ksvc/{service.predictor}", "-n", NAMESPACE)
+
+
+def start_canary(service: PlannedService, version: str, *, stable: str) -> None:
+    """Commit a version, and wait until it shares the traffic with the stable one."""
+    service.commit(version)
+    service.wait_for("Serving", 50)
+    service.wait_for_versions(stable, version)
+    service.reconcile()

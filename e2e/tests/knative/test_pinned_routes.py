@@ -1,9 +1,9 @@
 """The real Knative follows a pinned Route, and no loss of a pin releases a model.
 
 The rollouts-only chart runs in pods, with its own roles, webhooks and hook. KServe is not needed.
+`main/test_main_pins.py` has the abort and the crash.
 """
 
-import itertools
 import re
 import time
 from concurrent.futures import ThreadPoolExecutor
@@ -17,18 +17,14 @@ from e2e.history.kserve_cluster import INSTALL_ROLLOUTS
 from e2e.history.kserve_rollouts import START_CONTROLLER, STOP_CONTROLLER
 from e2e.knative import client, network_layers
 from e2e.knative.client import NAMESPACE
-from e2e.knative.planned_service import PlannedService
+from e2e.knative.planned_service import ROUTE, serve_canary, start_canary
 from e2e.pods.images import table
 from e2e.terminal import Terminal
-from ingressctl.api.kserve import rollout_legacy, rollout_pins, route_pins
+from ingressctl.api.kserve import rollout_legacy, route_pins
 from tests.apiserver import builders
 
-pytestmark = pytest.mark.full
-
 PARTS = (beds.CRDS, beds.CONTROLLERS)
-ROUTE = "routes.serving.knative.dev"
 REST_SECONDS = 10
-NUMBERS = itertools.count(1)
 
 
 @pytest.fixture(scope="module")
@@ -59,21 +55,8 @@ def shell(bed, pods):
 def service(bed, shell):
     """Provide a service whose version `two` has half of the traffic."""
     shell.run(INSTALL_ROLLOUTS)
-    name = f"iris-{next(NUMBERS)}"
-    service = PlannedService(bed, manifests.LOAD_BALANCER, name)
-    service.commit("one")
-    client.wait_until("the pin", lambda: rollout_pins.get_pinned(service.read(), "predictor"))
-    service.set_status(latestRolledoutRevision=f"{service.predictor}-00001")
-    start_canary(service, "two", stable="one")
-    yield service
-    bed.kubectl("delete", f"isvc/{name}", f"ksvc/{service.predictor}", "-n", NAMESPACE)
-
-
-def start_canary(service, version, *, stable):
-    service.commit(version)
-    service.wait_for("Serving", 50)
-    service.wait_for_versions(stable, version)
-    service.reconcile()
+    with serve_canary(bed) as service:
+        yield service
 
 
 def promote(shell, service):
@@ -108,20 +91,6 @@ def check_released(bed, service):
     assert "route-pins" not in bed.kubectl("get", "mutatingwebhookconfigurations")
 
 
-def test_an_aborted_model_stays_out_of_a_recreated_route(bed, shell, service):
-    shell.run(f"ingressctl canary {service.name} abort -n {NAMESPACE}")
-    assert service.sample() == {"one"}
-    client.wait_for_zero_pods(bed, f"{service.predictor}-00002")
-
-    bed.kubectl("delete", ROUTE, service.predictor, "-n", NAMESPACE)
-    bed.kubectl("wait", ROUTE, service.predictor, "-n", NAMESPACE, "--for=create")
-    client.wait_until(
-        "the Route", lambda: client.is_ready(client.get(bed, ROUTE, service.predictor))
-    )
-    service.wait_for_versions("one", never="two")
-    assert client.get(bed, ROUTE, service.predictor)["metadata"]["generation"] == 1
-
-
 def test_a_pin_at_rest_causes_no_write_and_no_webhook_call(bed, shell, service):
     promote(shell, service)
     client.wait_for_zero_pods(bed, f"{service.predictor}-00001")
@@ -131,13 +100,6 @@ def test_a_pin_at_rest_causes_no_write_and_no_webhook_call(bed, shell, service):
     assert any("route-pins" in line for line in before)
     time.sleep(REST_SECONDS)
     assert count_requests(bed) == before
-
-
-def test_a_dead_canary_loses_its_share_and_blocks_no_successor(service):
-    service.kill_canary("two")
-    service.wait_for("RolledBack", 0)
-    assert service.sample() == {"one"}
-    start_canary(service, "three", stable="one")
 
 
 def test_without_the_webhook_a_pin_holds_and_other_routes_work(bed, shell, service):

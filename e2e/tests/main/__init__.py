@@ -1,0 +1,1 @@
+"""The main uses, on one cluster with the real Knative and Istio. CI runs these tests."""

@@ -1,0 +1,80 @@
+"""One cluster for all modules. Each module installs a release, and removes it afterwards."""
+
+import json
+
+import pytest
+
+from e2e import gateway_config
+from e2e.addons import chart, knative
+from e2e.bed import bed as beds
+from e2e.bed.bed import Bed
+from e2e.conftest import LOGS
+from e2e.history import kserve_cluster
+from e2e.knative import client
+from e2e.pods.runtime import PodRuntime
+from e2e.terminal import Terminal
+
+STANDALONE = {
+    "providers": ["istio", "ingress", "gateway_api"],
+    "provider": "",
+    "replicas": 1,
+    "gatewayResource": {"create": False},
+    "tls": {"enabled": False},
+    "knative": {"enabled": True},
+    "configuration": {
+        "deploymentMode": "Knative",
+        "ingress": {
+            "ingressGateway": gateway_config.PUBLIC,
+            "localGateway": gateway_config.LOCAL,
+            "localGatewayService": gateway_config.LOCAL_SERVICE,
+            "kserveIngressGateway": kserve_cluster.GATEWAY,
+            "ingressClassName": gateway_config.CLASS,
+        },
+    },
+}
+INGRESS_CLASS = f"""
+apiVersion: networking.k8s.io/v1
+kind: IngressClass
+metadata: {{name: {gateway_config.CLASS}}}
+spec: {{controller: istio.io/ingress-controller}}
+"""
+
+
+@pytest.fixture(scope="package")
+def bed():
+    with Bed.start((beds.CONTROLLERS,), logs=LOGS / "main") as cluster:
+        yield cluster
+
+
+@pytest.fixture(scope="package")
+def pods(bed):
+    running = PodRuntime(bed.kubeconfig, logs=bed.logs)
+    running.start()
+    bed.processes.append(running)
+    return running
+
+
+@pytest.fixture(scope="package")
+def shell(bed, pods):
+    """Provide a shell on a cluster with Knative, Istio and KServe's CRDs, but no controller."""
+    shell = Terminal(bed)
+    shell.run("kubectl apply --server-side -f crds/")
+    kserve_cluster.install_knative_on_istio(bed, knative.NAMESPACE, client.FAST_SCALE_TO_ZERO)
+    bed.apply(INGRESS_CLASS)
+    return shell
+
+
+@pytest.fixture(scope="module")
+def standalone(bed, shell):
+    """Install a release that takes KServe's place, and selects providers as KServe does."""
+    (shell.folder / "values.json").write_text(json.dumps(STANDALONE))
+    shell.run(
+        "helm install ingressctl templates/chart -n ingressctl --wait"
+        " -f templates/chart/values/istio.yaml -f values.json"
+    )
+    yield
+    chart.check_controllers(bed)
+    shell.run("""
+        kubectl delete isvc --all --all-namespaces
+        helm uninstall ingressctl -n ingressctl --wait
+    """)

@@ -70,9 +70,11 @@ ETCD = Program(
 )
 ISTIOD = Program("pilot-discovery", "istio", "istio.io/istio/pilot/cmd/pilot-discovery")
 ISTIO_AGENT = Program("pilot-agent", "istio", "istio.io/istio/pilot/cmd/pilot-agent")
-# Envoy Gateway and Helm share most of their libraries with Istio, so one module compiles them once.
+# Envoy Gateway shares most of its libraries with Istio, so one module compiles them once.
 ENVOY_GATEWAY = Program("envoy-gateway", "istio", "github.com/envoyproxy/gateway/cmd/envoy-gateway")
-HELM = Program("helm", "istio", "helm.sh/helm/v3/cmd/helm")
+HELM = Program(
+    "helm", "istio", "helm.sh/helm/v3/cmd/helm", prebuilt=Package("kubernetes-helm", "3.19.0")
+)
 # The endpoint picker needs an older Prometheus library than Istio, so it has a module of its own.
 ENDPOINT_PICKER = Program("epp", "picker", "sigs.k8s.io/gateway-api-inference-extension/cmd/epp")
 
@@ -110,13 +112,12 @@ API_TEST_IMAGES = tuple(
 # Contour uses the same Kubernetes libraries as Knative, so one module compiles them once.
 CONTOUR = Program("contour", "knative", "github.com/projectcontour/contour/cmd/contour")
 
-DEFAULT = (
-    *(ETCD, APISERVER, KUBECTL, CONTROLLER_MANAGER, HELM, *NODE),
-    *(ISTIOD, ISTIO_AGENT, ENVOY_GATEWAY, QUEUE_PROXY),
-)
-"""The programs of `make e2e`. A test that needs another one must be marked `full`."""
-ALL = (
-    *DEFAULT,
-    *(*KNATIVE[:-1], INGRESS_CONFORMANCE, *INGRESS_TEST_IMAGES, CONTOUR),
-    *(API_CONFORMANCE, *API_TEST_IMAGES, ENDPOINT_PICKER),
-)
+CONTROL_PLANE = (ETCD, APISERVER, KUBECTL, CONTROLLER_MANAGER, HELM)
+MAIN = (*CONTROL_PLANE, *KNATIVE, ISTIOD)
+"""The programs of `make e2e`, which CI builds from an empty cache."""
+DEFAULT = (*CONTROL_PLANE, *NODE, ISTIOD, ISTIO_AGENT, ENVOY_GATEWAY, QUEUE_PROXY)
+"""The programs of the shells and the real node."""
+GATEWAYS = (*MAIN, ISTIO_AGENT, ENVOY_GATEWAY, CONTOUR)
+"""The programs for a cluster with any of the gateways."""
+CONFORMANCE = (INGRESS_CONFORMANCE, *INGRESS_TEST_IMAGES, API_CONFORMANCE, *API_TEST_IMAGES)
+ALL = (*GATEWAYS, *NODE, *CONFORMANCE, ENDPOINT_PICKER)

@@ -14,9 +14,9 @@ help:
 	@echo "make test   run the tests that need no cluster"
 	@echo "make test-slow  run their further seeds and load tests, and those that compile Go"
 	@echo "make check  check formatting, types, import layers and released interfaces"
-	@echo "make e2e    run most of test-slow, then the tests on a real API server, istiod and a real node (needs Go and root)"
-	@echo "make e2e-full  also run every provider, Knative's conformance suites and the long scenarios"
-	@echo "make e2e-llama  serve a small language model with llama.cpp (downloads 500 MB)"
+	@echo "make e2e    run the main uses on a real API server, Istio and Knative (needs Go and root)"
+	@echo "make e2e-GROUP  run another group of cluster tests; CONTRIBUTING.md lists them"
+	@echo "make e2e-full  run all those groups in turn (several hours)"
 	@echo "make soak   run the long fuzz, load and fault tests"
 	@echo "make release-check  run what a release needs beyond .ci/run"
 	@echo "make bench  run the main benchmarks"
@@ -26,18 +26,24 @@ help:
 	@echo "make dist   build the wheel and the chart (needs Helm)"
 	@echo "make image  build the image for amd64 and arm64 (needs Docker Buildx)"
 
-.PHONY: help test test-slow e2e e2e-full e2e-node e2e-conformance e2e-traffic e2e-rest e2e-knative e2e-llama soak e2e-shell node-shell mesh-shell check bench bench-long demo docs readme chart lock clean
-.PHONY: venv e2e-build e2e-groups e2e-pairs e2e-history e2e-history-istio e2e-history-others llama-files check-workflows record-interfaces dist image site
+.PHONY: help test test-slow e2e e2e-build e2e-full e2e-pairs soak e2e-shell node-shell mesh-shell
+.PHONY: check check-readme check-workflows bench bench-long demo docs readme chart lock clean venv
+.PHONY: record-interfaces dist image site
 
 # Repositories are tested with kustomize, kubectl and Helm. Without micromamba, those on the PATH
 # are used.
 BUILDERS := $(abspath $(VENV)/builders)
 HELMS := $(patsubst %,$(abspath $(VENV))/helm-%/bin/helm,3.19.0 4.2.0)
-PYTEST = PATH="$(BUILDERS)/bin:$(abspath $(VENV))/helm-4.2.0/bin:$$PATH" $(BIN)/python -m pytest -n 2 --dist worksteal
-test: TIER = not slow
-test-slow: TIER = slow
-test test-slow: $(STAMP) $(if $(shell command -v micromamba),$(BUILDERS)/bin/kustomize $(HELMS))
-	$(PYTEST) -m '$(TIER) and not soak and not full' tests $(addprefix --ignore=,$(SKIPPED)) $(ARGS)
+TEST_TOOLS = $(if $(shell command -v micromamba),$(BUILDERS)/bin/kustomize $(HELMS))
+PYTEST = PATH="$(BUILDERS)/bin:$(abspath $(VENV))/helm-4.2.0/bin:$$PATH" $(BIN)/python -m pytest -n 2 --dist worksteal --durations=15
+
+test: $(STAMP) $(TEST_TOOLS)
+	$(PYTEST) -m 'not slow and not soak' tests $(ARGS)
+
+# The example has its own process, because other tests load altered copies of its package.
+test-slow: $(STAMP) $(TEST_TOOLS)
+	$(BIN)/python -m pytest -q examples/my-gateway
+	$(PYTEST) -m 'slow and not soak' tests $(ARGS)
 
 $(BUILDERS)/bin/kustomize: | $(STAMP)
 	micromamba create -qy -p $(BUILDERS) -c conda-forge kustomize=5.8.1 kubernetes-client=1.34.3
@@ -46,88 +52,32 @@ $(BUILDERS)/bin/kustomize: | $(STAMP)
 $(abspath $(VENV))/helm-%/bin/helm: | $(STAMP)
 	micromamba create -qy -p $(abspath $(VENV))/helm-$* -c conda-forge kubernetes-helm=$*
 
-# The cluster binaries are built once per machine. Without Go, the tests are skipped.
-e2e: MARKERS = not soak and not full
-e2e-full e2e-pairs e2e-knative e2e-llama: MARKERS = not soak
-e2e-full e2e-pairs e2e-knative: PROGRAMS = build-all
-PROGRAMS = build
+# e2e/groups/catalog.py defines the groups of cluster tests. Each builds what it needs, once per machine.
+GROUPS = $(BIN)/python -m e2e.groups
+e2e: $(STAMP)
+	$(GROUPS) run $@ $(ARGS)
 
-# Many tests mostly wait, so several groups run at a time, each in its own network namespace. The
-# longest start first. With more groups than cores, idle clusters starve the steps of the tests.
-JOBS ?= 2
-e2e: GROUPS = e2e-rest e2e-node e2e-traffic e2e-history
-e2e-full: GROUPS = e2e-traffic e2e-history-others e2e-history-istio e2e-rest e2e-node e2e-conformance
-# `make test` has a sample of these folders' seeds and variants, and the release check has the rest.
-SAMPLED_TESTS = $(addprefix tests/,simulator properties advice docs fuzz oversized unit/providers/contract)
-e2e: SKIPPED = $(SAMPLED_TESTS)
-e2e: STAGES = e2e-groups
-e2e-full: STAGES = e2e-groups e2e-pairs
-e2e-full: llama-files
-e2e e2e-full: $(STAMP)
-ifdef ARGS
-	$(MAKE) PROGRAMS=$(PROGRAMS) e2e-build
-	$(E2E) e2e $(ARGS)
-else
-	$(MAKE) --output-sync --jobs=2 PROGRAMS=$(PROGRAMS) SKIPPED='$(SKIPPED)' e2e-build test-slow
-	$(MAKE) --keep-going --jobs=1 MARKERS='$(MARKERS)' GROUPS='$(GROUPS)' $(STAGES)
-endif
+e2e-%: $(STAMP)
+	$(GROUPS) run $@ $(ARGS)
 
-e2e-groups:
-	$(MAKE) --keep-going --output-sync --jobs=$(JOBS) $(GROUPS)
+# A test of the chart upgrades with Helm 3 and 4.
+e2e-chart: $(TEST_TOOLS)
 
-# The builds have the lowest priority, so that they can run beside the tests that need no cluster.
-# They lock their cache, so several of these targets may run at once.
+e2e-full: $(STAMP)
+	$(MAKE) --jobs=1 --keep-going $$($(GROUPS) list)
+
+# The builds have the lowest priority, so that they can run beside other work.
+GROUP ?= e2e
 e2e-build: $(STAMP)
-	nice -n 19 $(BIN)/python -m e2e.bed $(PROGRAMS)
-	nice -n 19 $(BIN)/python -m e2e.pods.images.kserve_home
-	nice -n 19 $(BIN)/python -m e2e.node $(PROGRAMS)
+	nice -n 19 $(GROUPS) build $(GROUP)
 
-E2E = $(BIN)/python -m e2e.pods.private $(BIN)/python -m pytest -rsfE -m '$(MARKERS)'
-NODE_TESTS = e2e/tests/node
-HISTORY_TESTS = e2e/tests/history
-PAIR_TEST = $(HISTORY_TESTS)/test_history.py::test_every_pair_of_steps
-CONFORMANCE_TESTS = e2e/tests/conformance
-TRAFFIC_TESTS = $(addprefix e2e/tests/,load rollouts inference harness knative install)
-KNATIVE_TESTS = $(addprefix e2e/tests/,conformance knative serving)
+E2E_SOAK = $(BIN)/python -m e2e.pods.private $(BIN)/python -m pytest -rsfE -m ''
+HISTORY_TEST = e2e/tests/history/test_history.py
 
-e2e-node:
-	$(E2E) $(NODE_TESTS)
-
-# These tests send requests at a fixed rate, so two at once leave their steps little of two cores.
-e2e-history:
-	$(E2E) $(HISTORY_TESTS) --deselect $(PAIR_TEST)
-
-e2e-history-istio:
-	$(E2E) $(HISTORY_TESTS) --deselect $(PAIR_TEST) -k 'istio or kubeflow'
-
-e2e-history-others:
-	$(E2E) $(HISTORY_TESTS) --deselect $(PAIR_TEST) -k 'not (istio or kubeflow)'
-
-# This test keeps two cores busy for hours, so it runs alone, and prints each step as it starts.
+# This test keeps two cores busy for hours, so it prints each step as it starts.
 e2e-pairs: $(STAMP)
-	$(BIN)/python -m e2e.bed $(PROGRAMS)
-	$(E2E) --capture=no $(PAIR_TEST) $(ARGS)
-
-e2e-conformance:
-	$(E2E) $(CONFORMANCE_TESTS)
-
-e2e-traffic:
-	$(E2E) $(TRAFFIC_TESTS)
-
-# Every folder that no other group names, so a new one needs no entry here.
-e2e-rest:
-	$(E2E) e2e $(addprefix --ignore=,$(NODE_TESTS) $(HISTORY_TESTS) $(CONFORMANCE_TESTS) $(TRAFFIC_TESTS))
-
-e2e-knative: $(STAMP)
-	$(BIN)/python -m e2e.bed $(PROGRAMS)
-	$(BIN)/python -m e2e.pods.images.kserve_home
-	$(E2E) $(KNATIVE_TESTS) $(ARGS)
-
-e2e-llama: llama-files
-	$(E2E) e2e/tests/inference/test_llama.py $(ARGS)
-
-llama-files: $(STAMP)
-	$(BIN)/python -m e2e.llama
+	$(GROUPS) build e2e-history
+	$(E2E_SOAK) --capture=no $(HISTORY_TEST)::test_every_pair_of_steps $(ARGS)
 
 SOAK_SECONDS ?= 3600
 SOAK_SEED ?= 1
@@ -160,33 +110,25 @@ soak-chaos: $(STAMP)
 CRASH_TESTS = $(addprefix e2e/tests/load/,test_load.py test_load_delayed.py test_load_envoy.py)
 soak-crashes: $(STAMP)
 	$(BIN)/python -m e2e.bed build
-	INGRESSCTL_EVERY_WRITE=1 $(E2E) $(CRASH_TESTS) e2e/tests/install/test_install_upgrade.py
+	INGRESSCTL_EVERY_WRITE=1 $(E2E_SOAK) $(CRASH_TESTS) e2e/tests/install/test_install_upgrade.py
 
-# The parts run one at a time, because most of them send load. Each can be repeated alone.
-RELEASE_CHECKS = release-upgrade release-conformance release-seeds release-pairs release-histories release-fuzz release-chaos
-.PHONY: release-check $(RELEASE_CHECKS)
+# The parts run one at a time, because most of them send load.
+RELEASE_GROUPS = test-slow e2e-kserve e2e-kserve-history e2e-node e2e-node-production e2e-node-upgrade \
+    e2e-upgrade e2e-chart e2e-controller e2e-pins e2e-mesh e2e-history e2e-conformance
+RELEASE_SAMPLES = release-pairs release-histories release-fuzz release-chaos
+PARTS = $(RELEASE_GROUPS) $(RELEASE_SAMPLES)
+.PHONY: release-check $(RELEASE_SAMPLES)
 release-check: $(STAMP)
-	$(MAKE) --jobs=1 --keep-going $(RELEASE_CHECKS)
+	$(MAKE) --jobs=1 --keep-going $(PARTS)
 
 # A missing tool fails its tests instead of skipping them.
-$(RELEASE_CHECKS): export CI = true
-# `make e2e` installs an older Kubernetes from conda-forge, so a release is tested on two versions.
-$(RELEASE_CHECKS): export INGRESSCTL_E2E_KUBERNETES ?= source
-
-release-upgrade: $(STAMP)
-	$(BIN)/python -m e2e.bed build
-	$(E2E) $(HISTORY_TESTS)/test_history_upgrade.py $(ARGS)
-
-release-conformance: $(STAMP)
-	$(BIN)/python -m e2e.bed build-all
-	$(E2E) $(CONFORMANCE_TESTS) -k 'envoy and not envoy_gateway' $(ARGS)
-
-release-seeds: $(STAMP) $(BUILDERS)/bin/kustomize $(HELMS)
-	$(PYTEST) -m 'slow and not soak and not full' $(SAMPLED_TESTS) $(ARGS)
+release-check: export CI = true
+# CI installs an older Kubernetes from conda-forge, so a release is tested on two versions.
+release-check: export INGRESSCTL_E2E_KUBERNETES ?= source
 
 release-pairs: $(STAMP)
 	$(BIN)/python -m e2e.bed build
-	INGRESSCTL_HISTORY_SEED=$(SOAK_SEED) $(E2E) --capture=no $(HISTORY_TESTS)/test_history.py::test_a_sample_of_pairs -k istio $(ARGS)
+	INGRESSCTL_HISTORY_SEED=$(SOAK_SEED) $(E2E_SOAK) --capture=no $(HISTORY_TEST)::test_a_sample_of_pairs -k istio $(ARGS)
 
 release-histories: $(STAMP)
 	INGRESSCTL_HISTORY_STEPS=2400 INGRESSCTL_HISTORY_SEED=$(SOAK_SEED) $(BIN)/python -m pytest -n 2 --dist worksteal -m soak tests/simulator/test_histories.py
@@ -215,12 +157,20 @@ check: $(STAMP)
 	$(BIN)/lint-imports
 	$(BIN)/python -m tools.interfaces
 
+# Type the README's first commands into a new environment, apart from the tests. Most modules are
+# never imported, so pip need not compile them.
+check-readme:
+	$(PYTHON) -m venv --clear build/readme-venv
+	awk '/^```sh/ {found = 1; next} found && /^```/ {exit} found && !/^make test/' README.md >build/readme.sh
+	grep -q '^pip install' build/readme.sh
+	PATH="$(abspath build/readme-venv)/bin:$$PATH" PIP_COMPILE=false bash -ex build/readme.sh
+
 # actionlint runs shellcheck on the scripts of a workflow if it is on the PATH. It validates
 # action.yml because the workflow uses it, but does not follow it to the action's scripts.
 LINTERS := $(abspath $(VENV)/linters)
 check-workflows: $(LINTERS)/bin/actionlint
 	PATH="$(LINTERS)/bin:$$PATH" actionlint .github/workflows/*.yaml
-	$(LINTERS)/bin/shellcheck tools/action/*.sh
+	$(LINTERS)/bin/shellcheck tools/action/*.sh .ci/run
 
 $(LINTERS)/bin/actionlint: | $(STAMP)
 	micromamba create -qy -p $(LINTERS) -c conda-forge actionlint=1.7.12 shellcheck

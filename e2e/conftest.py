@@ -13,6 +13,7 @@ import pytest
 from e2e import charts
 from e2e.bed import gateways, prerequisites, timing
 from e2e.bed.bed import ALL, CRDS, Bed
+from e2e.groups import catalog
 from e2e.knative.network_layers import NetworkLayer
 from e2e.llama import files as llama_files
 from e2e.node import bucket
@@ -24,6 +25,7 @@ from e2e.pods.runtime import PodRuntime
 pytest.register_assert_rewrite(
     *("e2e.history", "e2e.load", "e2e.replay", "e2e.worlds"),
     *("e2e.gateway_pod", "e2e.public_gateway", "e2e.rollout_gates", "e2e.second_hop"),
+    *("e2e.knative.planned_service", "e2e.tutorial"),
 )
 
 LOGS = Path(__file__).resolve().parents[1] / "build" / "e2e"
@@ -31,8 +33,22 @@ LOGS = Path(__file__).resolve().parents[1] / "build" / "e2e"
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
-    """Add the option for the number of random configurations replayed through istiod."""
-    parser.addoption("--istiod-worlds", type=int, default=200)
+    """Register the command-line options of the cluster tests."""
+    parser.addoption("--istiod-worlds", type=int, default=200, help="configurations to replay")
+    parser.addoption("--group", choices=catalog.BY_NAME, help="run only the tests of this group")
+
+
+def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
+    """Deselect the tests that share a module with the selected group, but not its layers."""
+    if name := config.getoption("--group", None):
+        group = catalog.BY_NAME[name]
+        config.hook.pytest_deselected(items=[item for item in items if _find_group(item) != group])
+        items[:] = [item for item in items if _find_group(item) == group]
+
+
+def _find_group(item: pytest.Item) -> catalog.Group | None:
+    parameters = item.callspec.params if hasattr(item, "callspec") else {}
+    return catalog.find_group(item.path, str(parameters.get("layer", "")))
 
 
 def pytest_generate_tests(metafunc: pytest.Metafunc) -> None:

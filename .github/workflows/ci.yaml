@@ -15,20 +15,22 @@ concurrency:
   group: ${{ github.workflow }}-${{ github.ref }}
   cancel-in-progress: ${{ github.event_name == 'pull_request' }}
 
+env:
+  INGRESSCTL_E2E_BUILD: quick
+
 jobs:
   verify:
     name: make ${{ matrix.targets }} (Python ${{ matrix.python }})
     runs-on: ubuntu-24.04
-    timeout-minutes: 120
+    timeout-minutes: 45
     strategy:
       fail-fast: false
       matrix:
-        python: ["3.11"] # the oldest supported version
-        targets: [check check-workflows site, test, e2e]
-        include:
-          - python: "3.14" # that of the image, which e2e runs on the real node
-            targets: test test-slow
-    # The test clusters need root on Debian 12, and create their own namespaces.
+        python: ["3.11", "3.14"] # the oldest supported version, and that of the image
+        targets: [check check-readme check-workflows site, test, test-slow]
+        exclude:
+          - {python: "3.14", targets: check check-readme check-workflows site}
+          - {python: "3.11", targets: test-slow}
     container:
       image: python:${{ matrix.python }}-bookworm
       options: --privileged --init
@@ -37,20 +39,112 @@ jobs:
         with:
           fetch-depth: 0 # the upgrade tests install earlier releases
           persist-credentials: false
-      - uses: actions/setup-go@v6
-        with:
-          go-version: "1.26"
-          cache: false
-      - uses: mamba-org/setup-micromamba@v3
-        with:
-          init-shell: none
-          micromamba-binary-path: /usr/local/bin/micromamba
-      - name: Install the Debian packages
-        run: |
-          git config --global --add safe.directory "$GITHUB_WORKSPACE"
-          apt-get update -q
-          grep -v '^#' e2e/packages.txt | xargs apt-get install -y -q --no-install-recommends
+      - uses: ./.github/actions/setup
       - run: make ${{ matrix.targets }}
+
+  programs:
+    name: Build and cache the test clusters' programs
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    # The test clusters need root on Debian 12, and create their own namespaces.
+    container:
+      image: python:3.11-bookworm
+      options: --privileged --init
+    steps:
+      - uses: actions/checkout@v6
+        with:
+          fetch-depth: 0 # the upgrade tests install earlier releases
+          persist-credentials: false
+      - uses: ./.github/actions/setup
+        with:
+          cache: save
+      - run: make venv && .venv/bin/python -m e2e.bed build-all
+
+  cluster:
+    name: make ${{ matrix.group }}
+    needs: programs
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60 # the node's groups first build their images
+    strategy:
+      fail-fast: false
+      matrix:
+        group:
+          - e2e
+          - e2e-cases
+          - e2e-chart
+          - e2e-cli
+          - e2e-conformance
+          - e2e-conformance-contour
+          - e2e-conformance-gateway-api
+          - e2e-conformance-istio
+          - e2e-controller
+          - e2e-gateways
+          - e2e-harness
+          - e2e-history
+          - e2e-history-envoy
+          - e2e-history-others
+          - e2e-inference
+          - e2e-install
+          - e2e-knative
+          - e2e-llama
+          - e2e-load
+          - e2e-mesh
+          - e2e-moves
+          - e2e-node
+          - e2e-node-production
+          - e2e-node-upgrade
+          - e2e-pins
+          - e2e-rollouts
+          - e2e-second-hop
+          - e2e-serving
+          - e2e-upgrade
+    container:
+      image: python:3.11-bookworm
+      options: --privileged --init
+    steps:
+      - uses: actions/checkout@v6
+        with:
+          fetch-depth: 0 # the upgrade tests install earlier releases
+          persist-credentials: false
+      - uses: ./.github/actions/setup
+        with:
+          cache: restore
+      - run: make ${{ matrix.group }}
+
+  # KServe is not built here. Without its archive, these groups fail for a tag, and otherwise do not run.
+  kserve:
+    name: make ${{ matrix.group }}
+    if: vars.KSERVE_ARCHIVE_URL != '' || github.ref_type == 'tag'
+    needs: programs
+    runs-on: ubuntu-24.04
+    timeout-minutes: 45
+    strategy:
+      fail-fast: false
+      matrix:
+        group: [e2e-kserve, e2e-kserve-history]
+    container:
+      image: python:3.11-bookworm
+      options: --privileged --init
+    env:
+      INGRESSCTL_KSERVE: /opt/kserve
+    steps:
+      - uses: actions/checkout@v6
+        with:
+          fetch-depth: 0 # the upgrade tests install earlier releases
+          persist-credentials: false
+      - uses: ./.github/actions/setup
+        with:
+          cache: restore
+      - name: Download KServe's programs and manifests
+        env:
+          URL: ${{ vars.KSERVE_ARCHIVE_URL }}
+          SHA256: ${{ vars.KSERVE_ARCHIVE_SHA256 }}
+        run: |
+          curl -fsSL -o /tmp/kserve.tar.gz "${URL:?set the repository variable KSERVE_ARCHIVE_URL}"
+          echo "$SHA256  /tmp/kserve.tar.gz" | sha256sum --check
+          mkdir -p "$INGRESSCTL_KSERVE"
+          tar -xzf /tmp/kserve.tar.gz -C "$INGRESSCTL_KSERVE"
+      - run: make ${{ matrix.group }}
 
   action:
     name: Run the action on the examples
@@ -67,7 +161,7 @@ jobs:
 
   package:
     if: github.ref_type == 'tag'
-    needs: verify
+    needs: [verify, cluster, kserve]
     runs-on: ubuntu-24.04
     timeout-minutes: 15
     steps:

@@ -9,8 +9,6 @@ from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from typing import Any
 
-import pytest
-
 from e2e import charts, gateway_config
 from e2e.addons import chart, contour, envoy_gateway, istio, knative, manifests
 from e2e.bed import crds, gateways, go_modules, helm
@@ -151,9 +149,7 @@ CONTOUR = NetworkLayer(
 )
 
 ALL = (ENVOY, ISTIO, GATEWAY_API, CONTOUR)
-ENVOY_BY_DEFAULT = (ENVOY, *(pytest.param(item, marks=pytest.mark.full) for item in ALL[1:]))
-"""All layers as test parameters, of which `make e2e` runs only the built-in gateway."""
-CONFORMANCE = (*ENVOY_BY_DEFAULT, pytest.param(ENVOY_GATEWAY, marks=pytest.mark.full))
+CONFORMANCE = (*ALL, ENVOY_GATEWAY)
 """The layers on which Knative's conformance suites run."""
 
 

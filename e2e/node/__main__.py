@@ -1,11 +1,11 @@
-"""Entry points: `build` for ``make e2e``, `build-all` for ``make e2e-full``, and `shell`."""
+"""Entry points: `build` the node's images, and open a `shell` beside it."""
 
 from __future__ import annotations
 
 import argparse
 import sys
 
-from e2e.bed import prerequisites, releases, shell
+from e2e.bed import prerequisites, shell
 from e2e.node import bucket
 from e2e.node.images import catalog
 from e2e.node.node import Node
@@ -14,14 +14,12 @@ from e2e.node.node import Node
 def main() -> int:
     """Run the requested command and return its exit code."""
     parser = argparse.ArgumentParser(prog="python -m e2e.node")
-    parser.add_argument("command", choices=("build", "build-all", "shell"))
+    parser.add_argument("command", choices=("build", "shell"))
     parser.add_argument("--cluster-domain", default="cluster.local")
     args = parser.parse_args()
     try:
         catalog.ensure_all()
-        if args.command == "build-all":
-            catalog.ensure_release(releases.WITH_KEYS)
-        elif args.command == "shell":
+        if args.command == "shell":
             with Node.boot(cluster_domain=args.cluster_domain) as node, bucket.serve():
                 hint = f"The chart's image.repository is {catalog.REPOSITORY}."
                 return shell.run_shell(node, hint)

@@ -63,20 +63,14 @@ def test_nothing_else_comes_from_an_index() -> None:
     assert all("--no-index --find-links /wheels" in text for text in installs)
 
 
-def test_ci_calls_the_makefile() -> None:
-    script = (files.ROOT / ".ci" / "run").read_text("utf-8").splitlines()
-    assert {"make check", "make test", "make e2e"} <= set(script)
-
-
 def test_the_workflow_tests_the_oldest_python_and_that_of_the_image() -> None:
     workflow = yaml.safe_load((files.ROOT / ".github/workflows/ci.yaml").read_text("utf-8"))
     matrix = workflow["jobs"]["verify"]["strategy"]["matrix"]
-    (oldest,), (newest,) = matrix["python"], matrix["include"]
+    oldest, newest = matrix["python"]
     assert PROJECT["project"]["requires-python"] == f">={oldest}"
-    assert "test" in matrix["targets"]
-    assert newest["targets"] == "test test-slow"
+    assert {"test", "test-slow"} <= set(matrix["targets"])
     images = {rest.split()[0] for word, rest in LINES if word == "FROM"}
-    assert images == {f"docker.io/library/python:{newest['python']}-slim"}
+    assert images == {f"docker.io/library/python:{newest}-slim"}
 
 
 def test_the_chart_and_the_manual_name_the_version_of_the_program() -> None:

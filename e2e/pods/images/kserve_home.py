@@ -6,11 +6,9 @@ the e2e cache directory, under a digest of its requirements.
 
 from __future__ import annotations
 
-import sys
 from pathlib import Path
 
-from e2e.bed import prerequisites, venvs
-from e2e.bed.prerequisites import UnavailableError
+from e2e.bed import venvs
 
 # Version 37 of the Kubernetes client checks its arguments, and refuses what KServeClient passes.
 REQUIREMENTS = ("kserve==0.21.0", "kserve-storage==0.21.0", "kubernetes<37", "scikit-learn>=1.5,<2")
@@ -19,16 +17,3 @@ REQUIREMENTS = ("kserve==0.21.0", "kserve-storage==0.21.0", "kubernetes<37", "sc
 def ensure_python() -> Path:
     """Return the environment's interpreter, creating it if needed. Raises UnavailableError."""
     return venvs.ensure_python("kserve", REQUIREMENTS)
-
-
-def main() -> int:
-    """Create the environment before the network is isolated, and return the exit code."""
-    try:
-        print(ensure_python())
-    except UnavailableError as error:
-        return prerequisites.report(error)
-    return 0
-
-
-if __name__ == "__main__":
-    sys.exit(main())

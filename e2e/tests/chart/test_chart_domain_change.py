@@ -10,8 +10,6 @@ from e2e.bed.bed import CRDS
 from e2e.terminal import Terminal
 from ingressctl.reconcile.resources import rbac
 
-pytestmark = pytest.mark.full
-
 PARTS = (CRDS,)
 
 

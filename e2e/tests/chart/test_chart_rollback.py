@@ -67,7 +67,6 @@ def test_the_autoscaler_keeps_its_count(release):
     assert release.run("rollback ingressctl 1") == 8
 
 
-@pytest.mark.full
 def test_a_gateway_that_had_a_fixed_size_never_shrinks(release):
     assert release.upgrade("--set gateway.replicas=3") == 3
     assert release.upgrade(AUTOSCALING) == MAX_REPLICAS

@@ -25,8 +25,6 @@ from ingressctl.providers.gateway_api.envoy_gateway.policies import SECURITY
 from ingressctl.reconcile.resources import rbac
 from tests.unit.sources.kserve.inferencegraph import builders
 
-pytestmark = pytest.mark.full
-
 SECONDS = 60
 STANDARD = ("gateway_api", "ingress", "openshift", "traefik")
 PROVIDERS = ("istio", *STANDARD)

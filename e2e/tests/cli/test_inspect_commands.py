@@ -17,8 +17,6 @@ from e2e.bed import bed as beds
 from e2e.bed.bed import Bed
 from e2e.user_roles import TEAM, role
 
-pytestmark = pytest.mark.full
-
 PARTS = (beds.CRDS,)
 """No controllers: what they would write is written here."""
 

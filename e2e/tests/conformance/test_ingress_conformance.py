@@ -10,8 +10,6 @@ from e2e.addons import chart, knative
 from e2e.bed import bed as beds
 from e2e.knative import ingress_conformance, network_layers, suites
 
-pytestmark = pytest.mark.full
-
 PARTS = (beds.CONTROLLERS,)
 LAYERS = network_layers.CONFORMANCE
 

@@ -11,8 +11,6 @@ from e2e.bed import gateways
 from e2e.knative import ingress_conformance, network_layers, suites
 from e2e.pods import objects
 
-pytestmark = pytest.mark.full
-
 
 def install_gateways(bed):
     istio_mesh.install(bed)

@@ -9,16 +9,14 @@ from e2e.addons import chart
 from e2e.bed import bed as beds
 from e2e.knative import api_conformance, network_layers, serving, suites
 
-pytestmark = pytest.mark.full
-
 PARTS = (beds.CONTROLLERS,)
 LAYERS = network_layers.CONFORMANCE
 NO_MEMORY_LIMITS = pytest.mark.xfail(reason="the test cluster enforces no limits", strict=True)
 
 
-def mark_further(name):
+def mark_expected_failure(name):
     expected = [NO_MEMORY_LIMITS] if name == "CustomResourcesLimits" else []
-    return pytest.param(name, marks=[pytest.mark.full, *expected])
+    return pytest.param(name, marks=expected)
 
 
 @pytest.fixture(scope="module")
@@ -29,7 +27,7 @@ def results(request, bed, pods, layer):
 
 
 @pytest.mark.parametrize(
-    "name", [*api_conformance.CORE, *map(mark_further, api_conformance.FURTHER)]
+    "name", [*api_conformance.CORE, *map(mark_expected_failure, api_conformance.FURTHER)]
 )
 def test_conformance(results, name):
     assert results[name].verdict == "PASS", results[name].output[-4000:]

@@ -22,8 +22,6 @@ from e2e.raw_services import FLAGS, VALUES, apply, eventually, get
 from e2e.scale import cluster
 from tests.apiserver.builders import config, gateway, get_condition_status, service
 
-pytestmark = pytest.mark.full
-
 PARTS = (beds.CRDS,)
 """No other controller runs, so the tests mark Deployments available and delete owned objects."""
 

@@ -18,8 +18,6 @@ from ingressctl.cluster.client.rest import RestClient
 from tests.cases import case_loader
 from tests.cases.case_loader import CaseRun
 
-pytestmark = pytest.mark.full
-
 RUNS = [*case_loader.load_cluster_runs()]
 
 

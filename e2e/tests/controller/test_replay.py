@@ -1,12 +1,10 @@
 """Replay the kserve-ingress and isvc-status cases against a real API server.
 
-CI runs a fixed third of them. replay/left_out.yaml lists the cases that cannot be replayed.
+replay/left_out.yaml lists the cases that cannot be replayed.
 """
 
 from __future__ import annotations
 
-import os
-import zlib
 from collections.abc import Mapping
 from pathlib import Path
 
@@ -22,13 +20,10 @@ from e2e.replay.controller import PROVIDERS
 from tests.cases import case_loader
 from tests.cases.case_loader import CaseRun
 
-pytestmark = pytest.mark.full
-
 PARTS = (beds.CRDS,)
 """No other controller runs, so the statuses in the cases are preserved."""
 
 SUITES = ("kserve-ingress", "isvc-status")
-PARTS_IN_CI = 3
 EXCLUSIONS = yaml.safe_load((Path(__file__).parents[2] / "replay" / "left_out.yaml").read_text())
 LEFT_OUT: Mapping[str, str] = EXCLUSIONS["repository"] | (
     EXCLUSIONS["upstream"] if case_loader.get_upstream_folder() else {}
@@ -45,11 +40,6 @@ def title(run: CaseRun) -> str:
     return f"{run.group}/{run.id}"
 
 
-def is_due(run: CaseRun) -> bool:
-    """Select a fixed third of the cases in CI, and all of them elsewhere."""
-    return os.environ.get("CI") != "true" or zlib.crc32(title(run).encode()) % PARTS_IN_CI == 0
-
-
 @pytest.fixture(scope="module")
 def place(bed: Bed) -> Kubeconfigs:
     """Give the controller only the permissions that the chart grants."""
@@ -59,9 +49,7 @@ def place(bed: Bed) -> Kubeconfigs:
     return Kubeconfigs(bed.kubeconfig, controllers.create_account(bed, values))
 
 
-@pytest.mark.parametrize(
-    "case", [run for run in RUNS if is_due(run) and name(run) not in LEFT_OUT], ids=title
-)
+@pytest.mark.parametrize("case", [run for run in RUNS if name(run) not in LEFT_OUT], ids=title)
 def test_a_case_ends_as_in_its_file(case: CaseRun, place: Kubeconfigs) -> None:
     """The result matches the case, and a resync writes nothing."""
     case.validate_keys()

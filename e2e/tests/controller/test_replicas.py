@@ -24,8 +24,6 @@ from ingressctl.cluster.controller.leader_election import LeaseTiming
 from ingressctl.reconcile.resources import rbac
 from tests.apiserver import builders
 
-pytestmark = pytest.mark.full
-
 VALUES = {"providers": ["gateway_api"], "write": ["routes", "workloads"], "beside": ""}
 FLAGS = (
     "--config-namespace=kserve",

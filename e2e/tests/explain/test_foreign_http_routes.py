@@ -6,8 +6,6 @@ import http.client
 import json
 import random
 
-import pytest
-
 from e2e import gateway_config
 from e2e.bed import bed as beds
 from e2e.bed import poll
@@ -17,8 +15,6 @@ from e2e.worlds.random_http_routes import BACKENDS, NAMESPACE, PORT, RouteSet
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Snapshot
 from ingressctl.plan.explain import model, tracer
-
-pytestmark = pytest.mark.full
 
 ADDRESSES = {name: stubs.get_address(index) for index, name in enumerate(BACKENDS)}
 GATEWAY_NAMESPACE = {"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": "kserve"}}

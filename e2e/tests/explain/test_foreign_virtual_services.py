@@ -22,8 +22,6 @@ from ingressctl.core.snapshot import Snapshot
 from ingressctl.core.table import Request
 from ingressctl.plan.explain import tracer
 
-pytestmark = pytest.mark.full
-
 SETS = 200
 REQUESTS = 10
 SECONDS = 90

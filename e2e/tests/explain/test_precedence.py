@@ -25,8 +25,6 @@ from ingressctl.core.snapshot import Snapshot
 from ingressctl.core.table import Request
 from ingressctl.plan.explain import tracer
 
-pytestmark = pytest.mark.full
-
 SECONDS = 30
 NAMESPACE = "default"
 STUBS = ("one", "two", "three", "four", "five")

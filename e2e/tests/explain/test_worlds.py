@@ -38,8 +38,6 @@ from ingressctl.api.refs import Raw, ref_of
 from ingressctl.core.table import Request
 from tests import variants, worlds
 
-pytestmark = pytest.mark.full
-
 REQUESTS = 12
 SECONDS = 60
 """Until istiod and Envoy have all worlds; then every answer has to be right, in each round."""

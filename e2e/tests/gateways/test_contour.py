@@ -10,8 +10,6 @@ from e2e.bed import bed as beds
 from e2e.pods import objects
 from e2e.public_gateway import NAMESPACE, PublicGateway
 
-pytestmark = pytest.mark.full
-
 PARTS = (beds.CRDS, beds.CONTROLLERS)
 CLASS = "contour-external"
 HOST = f"iris.{NAMESPACE}.example.com"

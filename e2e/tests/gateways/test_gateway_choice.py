@@ -13,8 +13,6 @@ from e2e.history import installations
 from e2e.knative import client
 from e2e.mesh import scenarios
 
-pytestmark = pytest.mark.full
-
 PARTS = (beds.CONTROLLERS,)
 LAYERS = (installations.ISTIO, installations.ENVOY_GATEWAY)
 ANNOTATION = "serving.kserve.io/ingress-gateways"

@@ -15,8 +15,6 @@ from ingressctl.proxy.local.echo_servers import EchoIdentity, EchoServers
 from ingressctl.sources.kserve.inferenceservice.in_cluster import ANNOTATION
 from tests.apiserver.builders import config, get_condition_status, service
 
-pytestmark = pytest.mark.full
-
 PARTS = (beds.CRDS, beds.ISTIOD)
 PORTS = {"rest": 80, "grpc": 9000, "http-metrics": 9090}
 TAG = {"Knative-Serving-Tag": "blue"}

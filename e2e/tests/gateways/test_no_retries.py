@@ -32,8 +32,6 @@ from ingressctl.plan.simulate import engine
 from tests import phases
 from tests.cases import case_loader, comparison, field_stage
 
-pytestmark = pytest.mark.full
-
 NAME = "a prediction is sent to the model once"
 SECONDS = 30
 UNAVAILABLE = {"grpcStatus": 14}

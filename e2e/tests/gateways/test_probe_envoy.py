@@ -14,8 +14,6 @@ from e2e.probes import NAMESPACE, build_service, get_host
 from ingressctl.api.access import settings
 from tests import tls
 
-pytestmark = pytest.mark.full
-
 PARTS = (beds.CONTROLLERS,)
 KNATIVE = {"serving.kserve.io/deploymentMode": "Knative", "autoscaling.knative.dev/window": "6s"}
 FLAGS = (

@@ -12,8 +12,6 @@ from e2e.pods import objects
 from e2e.probes import NAMESPACE, build_service, get_host
 from tests import tls
 
-pytestmark = pytest.mark.full
-
 PARTS = (beds.CRDS, beds.CONTROLLERS)
 FLAGS = (
     f"--config-namespace={charts.NAMESPACE}",

@@ -21,8 +21,6 @@ from e2e.bed.bed import Bed
 from e2e.pods import api
 from ingressctl.cli.commands.run import ProcessFlags
 
-pytestmark = pytest.mark.full
-
 ROUNDS = 10
 SECONDS = 30
 NAMESPACE = "team-a"

@@ -8,7 +8,6 @@ from e2e.knative import network_layers
 from e2e.mesh import scenarios
 
 PARTS = (beds.CONTROLLERS,)
-pytestmark = pytest.mark.full
 
 
 @pytest.fixture(scope="module")

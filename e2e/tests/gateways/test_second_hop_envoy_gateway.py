@@ -9,7 +9,6 @@ from e2e.mesh import scenarios
 
 PARTS = (beds.CONTROLLERS,)
 PAGE = terminal.ROOT / "docs" / "gateways" / "envoy-gateway.md"
-pytestmark = pytest.mark.full
 
 
 @pytest.fixture(scope="module")

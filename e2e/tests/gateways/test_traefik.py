@@ -14,8 +14,6 @@ from e2e.bed import helm, prerequisites
 from e2e.pods import objects
 from e2e.public_gateway import NAMESPACE, PublicGateway
 
-pytestmark = pytest.mark.full
-
 PARTS = (beds.CRDS, beds.CONTROLLERS)
 HOST = f"iris-{NAMESPACE}.example.com"
 URL = f"https://{HOST}/v1/models/iris:predict"

@@ -16,8 +16,6 @@ from e2e.bed.bed import CONTROLLERS, CRDS, Bed
 from e2e.bed.kubectl import KubectlError
 from e2e.bed.processes import Process, ProcessExitedError
 
-pytestmark = pytest.mark.full
-
 PARTS = (CRDS, CONTROLLERS)
 
 DEPLOYMENT = """

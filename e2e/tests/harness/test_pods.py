@@ -15,8 +15,6 @@ from e2e.bed.bed import Bed
 from e2e.pods import objects, runtime
 from e2e.pods.runtime import PodRuntime
 
-pytestmark = pytest.mark.full
-
 PARTS = (beds.CONTROLLERS,)
 SECONDS = 60
 FOREVER = 10_000

@@ -4,16 +4,12 @@ from __future__ import annotations
 
 import functools
 
-import pytest
-
 from e2e import stub
 from e2e.bed import bed as beds
 from e2e.bed import gateways, poll
 from e2e.bed.bed import Bed
 from e2e.pods import objects
 from e2e.pods.runtime import PodRuntime
-
-pytestmark = pytest.mark.full
 
 PARTS = (beds.CONTROLLERS, beds.GATEWAY)
 HOST = "model.istio.test"

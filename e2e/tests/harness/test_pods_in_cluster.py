@@ -1,13 +1,9 @@
 """Pods with in-cluster credentials and several mounts, as real controllers need them."""
 
-import pytest
-
 from e2e.addons import manifests
 from e2e.bed import bed as beds
 from e2e.bed import poll, programs
 from e2e.pods import objects
-
-pytestmark = pytest.mark.full
 
 PARTS = (beds.CONTROLLERS,)
 

@@ -2,8 +2,6 @@
 
 import json
 
-import pytest
-
 from e2e.addons import chart
 from e2e.bed import bed as beds
 from e2e.history import installations, load
@@ -12,8 +10,6 @@ from e2e.history.service import MODES, Service
 from e2e.history.steps import State
 from ingressctl.api.formats.merge_patch import apply_merge_patch
 from ingressctl.finding_codes import codes
-
-pytestmark = pytest.mark.full
 
 PARTS = (beds.CONTROLLERS,)
 LAYERS = (installations.ENVOY_GATEWAY, installations.ISTIO)

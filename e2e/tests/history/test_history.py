@@ -12,9 +12,9 @@ PARTS = (beds.CONTROLLERS,)
 LAYERS = (
     installations.ISTIO,
     installations.ENVOY_GATEWAY,
-    pytest.param(installations.KUBEFLOW, marks=pytest.mark.full),
-    pytest.param(installations.CONTOUR, marks=pytest.mark.full),
-    pytest.param(installations.ENVOY, marks=pytest.mark.full),
+    installations.KUBEFLOW,
+    installations.CONTOUR,
+    installations.ENVOY,
 )
 MAPPED = steps.State(has_domain=True)
 SAMPLE_SEED = int(os.environ.get("INGRESSCTL_HISTORY_SEED", "1"))
@@ -56,7 +56,6 @@ def test_a_short_history(run):
     run("short", {3: ("canary", "revert", "canary", "keys", "promote", "keys")})
 
 
-@pytest.mark.full
 def test_every_step_in_seeded_orders(run):
     shares = {
         1: ("keys", "canary", "restart", "visibility", "visibility"),
@@ -66,7 +65,7 @@ def test_every_step_in_seeded_orders(run):
     run("seed", {seed: steps.shuffle(own, seed) for seed, own in shares.items()})
 
 
-@pytest.mark.full
+@pytest.mark.soak
 def test_every_pair_of_steps(run):
     run("pairs", {seed: steps.cover_pairs(steps.STEPS[seed - 1 :: 3], seed) for seed in (1, 2, 3)})
 

@@ -3,7 +3,6 @@
 These tests need KServe's programs and manifests; see `e2e.addons.kserve`.
 """
 
-import os
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
@@ -14,11 +13,6 @@ from e2e.history import kserve_cluster, load
 from e2e.history.kserve_runner import AloneHistory, BesideHistory, KServeService
 from e2e.history.service import MODES
 from e2e.terminal import Terminal
-
-pytestmark = [
-    pytest.mark.full,
-    pytest.mark.skipif(not os.environ.get(kserve.VARIABLE), reason=f"{kserve.VARIABLE} is not set"),
-]
 
 PARTS = (beds.CONTROLLERS,)
 EDITS = {

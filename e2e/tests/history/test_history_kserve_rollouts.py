@@ -3,8 +3,6 @@
 These tests need KServe's programs and manifests; see `e2e.addons.kserve`.
 """
 
-import os
-
 import pytest
 
 from e2e.addons import kserve
@@ -13,11 +11,6 @@ from e2e.history import kserve_cluster
 from e2e.history.kserve_rollouts import Team
 from e2e.terminal import Terminal
 from ingressctl.api.kserve import rollout_legacy
-
-pytestmark = [
-    pytest.mark.full,
-    pytest.mark.skipif(not os.environ.get(kserve.VARIABLE), reason=f"{kserve.VARIABLE} is not set"),
-]
 
 PARTS = (beds.CONTROLLERS,)
 

@@ -8,8 +8,6 @@ from e2e.bed import poll
 from e2e.history import installations
 from e2e.mesh import scenarios
 
-pytestmark = pytest.mark.full
-
 PARTS = (beds.CONTROLLERS,)
 LAYERS = (installations.ISTIO,)
 LABEL = "networking.knative.dev/visibility"

@@ -20,8 +20,6 @@ from e2e.history.steps import State
 from e2e.pods.images import table
 from ingressctl.api.kserve import rollouts
 
-pytestmark = pytest.mark.full
-
 PARTS = (beds.CONTROLLERS,)
 LAYERS = (installations.ISTIO, installations.ENVOY_GATEWAY, installations.ENVOY)
 PLAN = "steps: [{weight: 10, pause: 6h}, {weight: 100}]"

@@ -17,8 +17,6 @@ from e2e.history.moves import NEW_ADDRESS, OLD_ADDRESS, PAGE, add_documented
 from e2e.mesh import scenarios
 from ingressctl.finding_codes import codes
 
-pytestmark = pytest.mark.full
-
 PARTS = (beds.CONTROLLERS,)
 ON_NGINX = (
     "--set provider=ingress,gatewayResource.create=false,tls.enabled=false"

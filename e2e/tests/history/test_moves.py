@@ -45,7 +45,7 @@ FROM_ISTIO = Installation(
     has_paths=False,
 )
 PARTS = (beds.CONTROLLERS,)
-LAYERS = (FROM_INGRESS, pytest.param(FROM_ISTIO, marks=pytest.mark.full))
+LAYERS = (FROM_INGRESS, FROM_ISTIO)
 MAX_HANDOVER_FAILURES = 4
 KINGRESS_ROUTES = "serving.knative.dev/route"
 

@@ -23,8 +23,6 @@ from e2e.controllers import Controller
 from e2e.pods.runtime import PodRuntime
 from e2e.sdk.client import Sdk
 
-pytestmark = pytest.mark.full
-
 SECONDS = 90
 NAMESPACE, DOMAIN = "team-a", gateway_config.INGRESS["ingressDomain"]
 VALUES = [3, 1, 4]

@@ -20,7 +20,6 @@ from e2e.terminal import ROOT, Terminal, read_commands
 from tests import llm_manifests as m
 
 PARTS = (beds.CONTROLLERS,)
-pytestmark = pytest.mark.full
 
 PAGE = ROOT / "docs" / "guides" / "llm-services.md"
 MODEL_HOST = "models.example.com"

@@ -6,14 +6,10 @@ import json
 import subprocess
 from pathlib import Path
 
-import pytest
-
 from e2e.bed import bed as beds
 from e2e.bed.bed import Bed
 from e2e.pods import images, objects
 from e2e.pods.runtime import PodRuntime
-
-pytestmark = pytest.mark.full
 
 PARTS = (beds.CRDS, beds.CONTROLLERS)
 SECONDS = 60

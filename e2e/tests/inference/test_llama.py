@@ -14,8 +14,6 @@ import yaml
 
 from e2e.bed import http_checks, poll
 
-pytestmark = pytest.mark.full
-
 EXAMPLE = Path(__file__).parents[3] / "examples" / "local-models.yaml"
 QUESTION = [{"role": "user", "content": "What is the capital of France?"}]
 FLAGS = "--offline --threads 1 --ctx-size 1024 --parallel 1 --cache-ram 0"

@@ -128,7 +128,6 @@ def test_the_manual_serves_a_model_and_protects_every_host(bed, shell, gateway, 
     assert gateway.send("http://iris.example.org/").status == 401
 
 
-@pytest.mark.full
 @MODES
 def test_a_stream_and_a_graph(shell, mode):
     name = f"slow-{mode.lower()}"
@@ -141,7 +140,6 @@ def test_a_stream_and_a_graph(shell, mode):
         assert stream.result().split()[-1] == "70"
 
 
-@pytest.mark.full
 @MODES
 def test_grpc(shell, mode):
     name = f"rpc-{mode.lower()}"
@@ -155,7 +153,6 @@ def test_grpc(shell, mode):
         assert call(b"tensor", timeout=30) == b"tensor"
 
 
-@pytest.mark.full
 def test_a_start_from_zero_may_take_20_seconds(shell):
     probe = {"httpGet": {"path": "/ready", "port": 8080}}
     predictor = build_predictor("v1", {"READY_AFTER": "20"}, readinessProbe=probe)
@@ -167,7 +164,6 @@ def test_a_start_from_zero_may_take_20_seconds(shell):
     assert json.loads(curl(shell, "cold", "/"))["version"] == "v1"
 
 
-@pytest.mark.full
 @MODES
 def test_moving_a_canary_fails_no_request(shell, gateway, mode):
     name = f"move-{mode.lower()}"
@@ -204,7 +200,6 @@ def test_moving_a_canary_fails_no_request(shell, gateway, mode):
     assert set(sample(**{"knative-serving-tag": tag})) == {"v2"}
 
 
-@pytest.mark.full
 def test_explain_predicts_the_listeners_own_responses(shell, gateway):
     deploy(shell, "slow-standard", "Standard", predictor=build_predictor("v1"))
     for path, headers in (("/a%2Fb", {}), ("/", {"a_b": "c"})):

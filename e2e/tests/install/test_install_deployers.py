@@ -13,8 +13,6 @@ from e2e.bed import go_modules, poll
 from e2e.terminal import Terminal
 from ingressctl.reconcile.resources import rbac
 
-pytestmark = pytest.mark.full
-
 PARTS = (beds.CRDS, beds.CONTROLLERS)
 PAGE = terminal.ROOT / "docs" / "guides" / "deployers.md"
 MODEL = """

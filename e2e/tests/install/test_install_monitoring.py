@@ -31,7 +31,6 @@ ON_THE_NODE = {
     "IngressctlNamespaceUnreadable",
 }
 """The alerts that test_node_incidents.py provokes. A starting canary may make one pending here."""
-pytestmark = pytest.mark.full
 
 
 @pytest.fixture(scope="module")

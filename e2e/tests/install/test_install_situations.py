@@ -13,8 +13,6 @@ from e2e.bed import helm, poll
 from e2e.terminal import Terminal
 from ingressctl.api.kserve import configmaps
 
-pytestmark = pytest.mark.full
-
 PARTS = (beds.CRDS, beds.CONTROLLERS)
 MODEL = """
 apiVersion: serving.kserve.io/v1beta1

@@ -16,8 +16,6 @@ from e2e.load.traffic import Traffic
 from e2e.pods.images import table
 from e2e.terminal import Terminal
 
-pytestmark = pytest.mark.full
-
 PARTS = (beds.CRDS, beds.CONTROLLERS)
 HOST = "model-default.example.com"
 VALUES = {

@@ -17,7 +17,6 @@ from e2e.mesh.scenarios import MESH_PAGE, build_model, deploy, fetch
 PARTS = (beds.CONTROLLERS,)
 ENVOY = "--set 'providers={istio,envoy},gateway.enabled=true,gateway.replicas=1'"
 
-full = pytest.mark.full
 each_mode = pytest.mark.parametrize("mode", ["Standard", "Knative"])
 
 
@@ -48,7 +47,6 @@ def test_the_first_model_wakes_from_zero_over_https(bed, shell):
     assert "iris-predictor-00001" in shell.run(script)
 
 
-@full
 @each_mode
 def test_grpc_over_tls_and_a_graph(bed, shell, mode):
     name = f"rpc-{mode.lower()}"
@@ -76,7 +74,7 @@ def test_grpc_over_tls_and_a_graph(bed, shell, mode):
         assert (status, f"{step}-predictor" in body) == (200, True), body
 
 
-@pytest.mark.parametrize("mode", [pytest.param("Standard", marks=full), "Knative"])
+@each_mode
 def test_only_a_canary_with_the_right_answers_gets_traffic(bed, shell, mode):
     def build(version, name):
         return build_model(version, env=[{"name": "BUILD", "value": name}])
@@ -91,7 +89,6 @@ def build_canary(mode, percent):
     return {"predictor": {"model": build_model("one")}, "canary": [canary]}
 
 
-@full
 @each_mode
 async def test_a_canary_moves_under_load_and_has_a_tag(bed, mode):
     name = f"split-{mode.lower()}"
@@ -115,7 +112,6 @@ async def test_a_canary_moves_under_load_and_has_a_tag(bed, mode):
     assert json.loads(fetch(get_host(f"{tag}-{name}-predictor"))[1])["version"] == "two"
 
 
-@full
 async def test_a_70_second_stream_and_a_20_second_cold_start(bed):
     names = {mode: f"stream-{mode.lower()}" for mode in ("Standard", "Knative")}
     slow = build_model(
@@ -140,7 +136,6 @@ async def test_a_70_second_stream_and_a_20_second_cold_start(bed):
     assert await asyncio.gather(*calls) == [15, 15, 200]
 
 
-@full
 def test_a_domain_outside_the_gateways_hosts_is_not_ready(bed, shell):
     deploy(bed, "mapped", "Knative", predictor={"model": build_model("one")})
     domain = "mapped.example.org"
@@ -171,7 +166,6 @@ def test_a_domain_outside_the_gateways_hosts_is_not_ready(bed, shell):
     assert fetch(domain)[0] == 200
 
 
-@full
 def test_the_documented_policy_covers_every_host(bed):
     token, rule = scenarios.get_token(bed)
     policies = terminal.read_block("Protect a service", "yaml", MESH_PAGE)
@@ -183,7 +177,6 @@ def test_the_documented_policy_covers_every_host(bed):
         assert fetch(host, Authorization=f"Bearer {token}")[0] == 200
 
 
-@full
 def test_the_envoy_gateway_gets_its_configuration_through_the_sidecars(bed, shell):
     upgrade = "helm upgrade ingressctl templates/chart -n ingressctl --reuse-values"
     shell.run(f"{upgrade} {ENVOY},gateway.service.type=ClusterIP")

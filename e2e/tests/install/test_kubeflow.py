@@ -10,8 +10,6 @@ from e2e.bed import bed as beds
 from e2e.mesh import scenarios
 from e2e.mesh.scenarios import KUBEFLOW_PAGE, build_model, deploy, fetch
 
-pytestmark = pytest.mark.full
-
 PARTS = (beds.CONTROLLERS,)
 HOST = "example.com"
 

@@ -16,8 +16,6 @@ from e2e.knative.client import NAMESPACE, get_local_host, get_public_host
 from e2e.sdk.client import Sdk
 from tests.apiserver.builders import get_condition_status
 
-pytestmark = pytest.mark.full
-
 PARTS = (beds.CRDS, beds.CONTROLLERS)
 LAYERS = (network_layers.ISTIO, network_layers.ENVOY)
 

@@ -25,8 +25,6 @@ from ingressctl.reconcile import registry
 from tests import knative_settings
 from tests.knative_settings import NAMESPACE
 
-pytestmark = pytest.mark.full
-
 PARTS = (beds.CONTROLLERS,)
 LAYERS = (network_layers.ISTIO,)
 KINDS = ("ingresses.networking.internal.knative.dev", "virtualservices", "revisions")

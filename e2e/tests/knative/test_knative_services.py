@@ -15,8 +15,6 @@ from e2e.knative import client, network_layers
 from e2e.knative.client import NAMESPACE, build_service, deploy, get_local_host, get_public_host
 from tests import tls
 
-pytestmark = pytest.mark.full
-
 PARTS = (beds.CONTROLLERS,)
 LAYERS = network_layers.ALL
 FEATURES = {

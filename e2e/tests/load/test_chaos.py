@@ -32,8 +32,6 @@ from tests.apiserver import builders
 from tests.faults.fault_schedule import FaultSchedule, Timing
 from tests.faults.proxy import FaultProxy
 
-pytestmark = pytest.mark.full
-
 CHAOS_SECONDS = float(os.environ.get("INGRESSCTL_CHAOS_SECONDS") or 45)
 SEED = int(os.environ.get("INGRESSCTL_CHAOS_SEED") or 1)
 RATE = 0.2

@@ -14,8 +14,6 @@ from e2e.load.loop import BackgroundLoop
 from e2e.load.runs import RolloutRunner, RolloutTiming
 from e2e.pods.runtime import PodRuntime
 
-pytestmark = pytest.mark.full
-
 DELAY = 5
 PUSHES = {"PILOT_DEBOUNCE_AFTER": f"{DELAY}s", "PILOT_DEBOUNCE_MAX": f"{DELAY}s"}
 PACE = RolloutTiming(settle=2.0 * DELAY, drain=3.0 * DELAY)

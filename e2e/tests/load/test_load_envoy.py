@@ -20,8 +20,6 @@ from e2e.load.rollout import RolloutReport
 from e2e.load.runs import RolloutRunner, RolloutTiming
 from e2e.pods.runtime import PodRuntime
 
-pytestmark = pytest.mark.full
-
 STEP = 1 if EVERY_WRITE else 17
 
 

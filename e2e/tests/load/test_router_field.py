@@ -8,8 +8,6 @@ from tests.cases import case_loader
 from tests.cases.case_loader import CaseRun
 from tests.cases.router import process_cases
 
-pytestmark = pytest.mark.full
-
 RUNS = [*case_loader.load_long_runs()]
 
 

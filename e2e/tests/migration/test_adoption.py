@@ -2,8 +2,6 @@
 
 import json
 
-import pytest
-
 from e2e import charts, controllers
 from e2e.bed import bed as beds
 from e2e.raw_services import VALUES, apply, available, eventually, get
@@ -11,8 +9,6 @@ from tests.apiserver.builders import config, get_condition_status
 from tests.controller.kserve_status import KSERVE_STATUS, READY
 from tests.controller.service_ports import grpc_first, ingress_ports
 from tests.unit.plan.simulate.simulation import Simulation
-
-pytestmark = pytest.mark.full
 
 PARTS = (beds.CRDS,)
 FLAGS = ("--config-namespace=kserve", "--providers=ingress", "--settle-seconds=0")

@@ -16,8 +16,6 @@ from e2e.kserve_dump import SECONDS, is_idle, restore
 from ingressctl.api.refs import ref_of
 from ingressctl.reconcile.resources import rbac
 
-pytestmark = pytest.mark.full
-
 PARTS = (beds.CRDS,)
 CONFIG = ("configmap", "inferenceservice-config", "-n", "kserve")
 ROUTES = "/apis/gateway.networking.k8s.io/v1/httproutes"

@@ -12,8 +12,6 @@ from e2e.istio_settings import FLAGS, VALUES
 from e2e.pods import objects
 from tests.takeover.net_istio import load
 
-pytestmark = pytest.mark.full
-
 PARTS = (beds.CRDS,)
 KINDS = "king,virtualservices,gateways.networking.istio.io,secrets"
 SERVER_FIELDS = ("uid", "resourceVersion", "managedFields", "creationTimestamp", "generation")

@@ -10,8 +10,6 @@ from e2e.bed import bed as beds
 from e2e.bed import poll
 from e2e.kserve_dump import SECONDS, is_idle, restore
 
-pytestmark = pytest.mark.full
-
 
 @pytest.fixture(scope="module")
 def bed(make_bed):

@@ -18,8 +18,6 @@ from e2e.node.workloads import build_model, build_predictor, build_service
 from e2e.terminal import Terminal
 from tests.tls import Authority
 
-pytestmark = pytest.mark.full
-
 PROMETHEUS = "127.0.0.1:9099"
 DOMAIN = "models.example.org"
 KEY = "key-of-alice"

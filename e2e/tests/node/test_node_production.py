@@ -13,8 +13,6 @@ from e2e.bed import poll
 from e2e.node import workloads
 from e2e.terminal import Terminal
 
-pytestmark = pytest.mark.full
-
 PAGE = terminal.ROOT / "docs" / "getting-started" / "production.md"
 TEAM = "team-a"
 HOST = "iris-team-a.models.example.org"

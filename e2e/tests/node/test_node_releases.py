@@ -3,15 +3,12 @@
 import json
 import re
 
-import pytest
 import yaml
 
 from e2e import stub, terminal
 from e2e.bed import poll
 from e2e.node import workloads
 from e2e.terminal import SCALE_TO_ZERO, SIZING, Terminal
-
-pytestmark = pytest.mark.full
 
 TEAMS = {"east": "team-a", "west": "team-b"}
 # The node has too few CPUs for the requests of two replicas each.

@@ -3,15 +3,11 @@
 import json
 from collections import Counter
 
-import pytest
-
 from e2e import charts, terminal, velero
 from e2e.addons import manifests
 from e2e.bed import poll
 from e2e.node import bucket, workloads
 from e2e.terminal import SCALE_TO_ZERO, Terminal
-
-pytestmark = pytest.mark.full
 
 NAMESPACE = "demo"
 KEY = {"x-api-key": "key-of-alice"}

@@ -84,7 +84,7 @@ def test_only_a_request_with_a_key_wakes_a_protected_service(node, shell):
     node.kubectl("delete", "ksvc", "locked")
 
 
-@pytest.mark.parametrize("mode", ["Standard", pytest.param("Knative", marks=pytest.mark.full)])
+@pytest.mark.parametrize("mode", ["Standard", "Knative"])
 def test_only_a_canary_with_the_right_answers_gets_traffic(node, shell, mode):
     def build(version, name):
         return workloads.build_model(VERSION=version, BUILD=name)["model"]
@@ -96,7 +96,7 @@ def test_no_container_restarted(node, shell):
     workloads.check_pods(node)
 
 
-@pytest.mark.parametrize("mode", [pytest.param("Standard", marks=pytest.mark.full), "Knative"])
+@pytest.mark.parametrize("mode", ["Standard", "Knative"])
 def test_a_canary_that_crashes_under_load_is_rolled_back(node, shell, mode):
     crashing_canary.Rollout(node, shell, mode).check()
 

@@ -34,7 +34,6 @@ def test_an_upgrade_to_the_new_defaults_disrupts_nothing(node, shell):
     assert shell.check() == []
 
 
-@pytest.mark.full
 def test_a_rollback_and_the_documented_upgrade_fail_no_request(node, shell):
     with expect_no_disruption(node):
         shell.run("helm rollback prod 1 -n ingressctl")

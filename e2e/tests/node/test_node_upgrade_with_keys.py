@@ -11,8 +11,6 @@ from e2e.load.traffic import Traffic
 from e2e.node import upgrades, workloads
 from ingressctl import __version__
 
-pytestmark = pytest.mark.full
-
 KEY = "key-of-alice"
 HEADERS = {"x-api-key": KEY}
 

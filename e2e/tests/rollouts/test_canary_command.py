@@ -4,15 +4,12 @@ from __future__ import annotations
 
 import json
 
-import pytest
 import yaml
 
 from e2e.bed import bed as beds
 from e2e.user_roles import TEAM, role
 from tests.cli.canary_manifests import PLAN, STANDARD, annotate
 from tests.cli.cli_runner import run
-
-pytestmark = pytest.mark.full
 
 PARTS = (beds.CRDS,)
 

@@ -19,8 +19,6 @@ from e2e.pods import images
 from tests.cli.cli_runner import run
 from tests.envoy.tag_guide import BLUE, CANARY, FIRST, KNATIVE
 
-pytestmark = pytest.mark.full
-
 PARTS = (beds.CONTROLLERS,)
 SERVER = Path(images.__file__).with_name("sklearn_server.py")
 CHANGED_LINES = [7, 64, 131]

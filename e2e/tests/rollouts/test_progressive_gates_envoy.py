@@ -9,7 +9,6 @@ from e2e.mesh import scenarios
 
 PARTS = (beds.CONTROLLERS,)
 FLAGS = f"{monitoring.FLAGS} --set gateway.replicas=1,gateway.workers=1"
-pytestmark = pytest.mark.full
 
 
 @pytest.fixture(scope="module")

@@ -14,7 +14,6 @@ FLAGS = (
     f"{monitoring.FLAGS} --set gateway.secondHop.enabled=true,gateway.replicas=1,gateway.workers=1"
     " --set 'gateway.secretNamespaces={*}'"
 )
-pytestmark = pytest.mark.full
 
 
 @pytest.fixture(scope="module")

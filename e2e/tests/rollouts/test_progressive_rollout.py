@@ -17,8 +17,6 @@ from ingressctl.api.kserve import rollouts
 from ingressctl.core.status import conditions
 from tests.prometheus import running_prometheus
 
-pytestmark = pytest.mark.full
-
 EXAMPLE = Path(__file__).parents[3] / "examples/rollout.yaml"
 DOMAIN = runs.DOMAINS[0]
 

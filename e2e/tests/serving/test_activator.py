@@ -14,10 +14,8 @@ from e2e.knative import client, network_layers, serving
 from e2e.knative.client import NAMESPACE, build_service, deploy, get_public_host
 from tests.apiserver.builders import get_condition_status
 
-pytestmark = pytest.mark.full
-
 PARTS = (beds.CONTROLLERS,)
-LAYERS = network_layers.ENVOY_BY_DEFAULT
+LAYERS = network_layers.ALL
 
 CONFIG = {
     "config-autoscaler": {"allow-zero-initial-scale": "true", "target-burst-capacity": "-1"},

@@ -11,8 +11,6 @@ from e2e.bed import bed as beds
 from e2e.knative import client, network_layers
 from e2e.terminal import SCALE_TO_ZERO, Terminal
 
-pytestmark = pytest.mark.full
-
 PARTS = (beds.CONTROLLERS,)
 LAYERS = (network_layers.ISTIO,)
 FLAGS = (

@@ -11,8 +11,6 @@ from e2e.bed import bed as beds
 from e2e.knative import client, network_layers
 from e2e.knative.client import build_service, deploy, get_public_host
 
-pytestmark = pytest.mark.full
-
 PARTS = (beds.CONTROLLERS,)
 LAYERS = (network_layers.ENVOY,)
 SERVING = {"knativeServing": {"enabled": True}, "webhook": {"enabled": True}}

@@ -22,8 +22,6 @@ from ingressctl.reconcile.resources import rbac
 from tests.apiserver import builders
 from tests.cases import case_loader
 
-pytestmark = pytest.mark.full
-
 SECONDS = 120
 DRY_RUN = {"dryRun": "All"}
 SCHEMA_VIOLATION = 422

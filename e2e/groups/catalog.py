@@ -1,0 +1,101 @@
+"""Assign each cluster test to one group.
+
+A test belongs to the first group that matches it. Each folder's own group comes after those that
+take some of its modules, so a new module needs no entry. Split a group before it takes 30 minutes.
+"""
+
+from __future__ import annotations
+
+import fnmatch
+from collections.abc import Callable
+from dataclasses import dataclass
+from pathlib import Path
+
+from e2e.groups import needs
+
+TESTS = Path(__file__).resolve().parents[1] / "tests"
+
+
+@dataclass(frozen=True, slots=True)
+class Group:
+    """Tests that one make target runs in turn."""
+
+    name: str
+    patterns: tuple[str, ...]
+    """Globs for the modules' paths below `TESTS`."""
+    prepare: Callable[[], None] = needs.prepare_gateways
+    layers: tuple[str, ...] = ()
+    """If set, the group has only the tests that run on these of their modules' `LAYERS`."""
+
+    def has_module(self, path: Path) -> bool:
+        """Return whether a pattern matches the module, which an earlier group may have taken."""
+        name = f"{path.parent.name}/{path.name}"
+        return any(fnmatch.fnmatchcase(name, pattern) for pattern in self.patterns)
+
+
+_CONFORMANCE = (("conformance/*",), needs.prepare_conformance)
+_HISTORY = ("history/test_history.py",)
+
+GROUPS = (
+    Group("e2e", ("main/*",), needs.prepare_main),
+    Group("e2e-kserve-history", ("history/test_history_kserve.py",), needs.prepare_kserve),
+    Group(
+        "e2e-kserve",
+        ("install/test_tutorial.py", "history/test_history_kserve_*"),
+        needs.prepare_kserve,
+    ),
+    Group("e2e-chart", ("chart/*", "validation/*")),
+    Group("e2e-cases", ("controller/test_replay.py", "controller/test_field.py")),
+    Group("e2e-controller", ("controller/*", "migration/*")),
+    Group("e2e-cli", ("cli/*", "explain/*")),
+    Group("e2e-second-hop", ("gateways/test_second_hop_*", "gateways/test_gateway_choice.py")),
+    Group("e2e-gateways", ("gateways/*",)),
+    Group("e2e-mesh", ("install/test_istio_mesh.py", "install/test_kubeflow.py")),
+    Group("e2e-upgrade", ("install/test_install_upgrade.py", "history/test_history_upgrade.py")),
+    Group("e2e-install", ("install/*",)),
+    Group("e2e-pins", ("knative/test_pinned_*",)),
+    Group("e2e-knative", ("knative/*",)),
+    Group("e2e-serving", ("serving/*",)),
+    Group("e2e-rollouts", ("rollouts/*",)),
+    Group("e2e-load", ("load/*",)),
+    Group("e2e-llama", ("inference/test_llama.py",), needs.prepare_llama),
+    Group("e2e-inference", ("inference/*",), needs.prepare_inference),
+    Group("e2e-moves", ("history/test_move*", "history/test_domain_moves.py")),
+    Group("e2e-history-envoy", _HISTORY, layers=("envoy", "envoy_gateway")),
+    Group("e2e-history-others", _HISTORY, layers=("kubeflow", "contour")),
+    Group("e2e-history", ("history/*",)),
+    Group("e2e-conformance-istio", *_CONFORMANCE, layers=("istio",)),
+    Group("e2e-conformance-gateway-api", *_CONFORMANCE, layers=("gateway_api", "envoy_gateway")),
+    Group("e2e-conformance-contour", *_CONFORMANCE, layers=("contour",)),
+    Group("e2e-conformance", *_CONFORMANCE),
+    Group(
+        "e2e-node-upgrade",
+        ("node/test_node_upgrade*", "node/test_node_restore.py", "node/test_node_releases.py"),
+        needs.prepare_node_upgrades,
+    ),
+    Group(
+        "e2e-node-production",
+        ("node/test_node_production.py", "node/test_node_incidents.py"),
+        needs.prepare_node,
+    ),
+    Group("e2e-node", ("node/*",), needs.prepare_node),
+    Group("e2e-harness", ("harness/*",)),
+)
+BY_NAME = {group.name: group for group in GROUPS}
+
+
+def find_group(module: Path, layer: str = "") -> Group | None:
+    """Return the group of a module's tests on a layer."""
+    for group in GROUPS:
+        if group.has_module(module) and (not group.layers or layer in group.layers):
+            return group
+    return None
+
+
+def list_modules(group: Group) -> list[Path]:
+    """Return the modules that have tests of a group."""
+    return [
+        module
+        for module in sorted(TESTS.glob("*/test_*.py"))
+        if any(find_group(module, layer) == group for layer in group.layers or ("",))
+    ]

@@ -1,0 +1,67 @@
+"""What each kind of group builds and downloads before its network is isolated.
+
+Every function raises UnavailableError if something is missing and cannot be built.
+"""
+
+from __future__ import annotations
+
+from e2e.addons import kserve
+from e2e.bed import go_modules, preparation, programs, releases
+from e2e.llama import files as llama_files
+from e2e.node.images import catalog as images
+from e2e.pods.images import kserve_home
+
+_MAIN_MODULES = (
+    *(go_modules.GATEWAY_API, go_modules.ISTIO_API),
+    *(go_modules.KNATIVE_SERVING, go_modules.KNATIVE_NETWORKING, go_modules.KNATIVE_CACHING),
+)
+
+
+def prepare_main() -> None:
+    """Prepare only Kubernetes, Helm, Knative and istiod."""
+    preparation.build_programs(programs.MAIN)
+    preparation.download_modules(_MAIN_MODULES)
+
+
+def prepare_kserve() -> None:
+    """Check for the real KServe first, so that its absence fails before a long build."""
+    kserve.find_folder()
+    prepare_main()
+
+
+def prepare_gateways() -> None:
+    """Prepare every gateway, and KServe's model server and clients."""
+    preparation.build_programs(programs.GATEWAYS)
+    preparation.download_all()
+    kserve_home.ensure_python()
+
+
+def prepare_conformance() -> None:
+    """Prepare the gateways, and Knative's test suites with their images."""
+    prepare_gateways()
+    preparation.build_programs(programs.CONFORMANCE)
+
+
+def prepare_inference() -> None:
+    """Prepare the gateways, and the endpoint picker of InferencePools."""
+    prepare_gateways()
+    preparation.build_programs([programs.ENDPOINT_PICKER])
+
+
+def prepare_llama() -> None:
+    """Download llama.cpp and a model."""
+    llama_files.ensure_server()
+    llama_files.ensure_model()
+
+
+def prepare_node() -> None:
+    """Prepare the real node's programs and images."""
+    preparation.build_programs(programs.DEFAULT)
+    preparation.download_all()
+    images.ensure_all()
+
+
+def prepare_node_upgrades() -> None:
+    """Prepare the real node, and the images of the releases from which it upgrades."""
+    prepare_node()
+    images.ensure_release(releases.WITH_KEYS)

@@ -30,16 +30,18 @@ helm upgrade --install ingressctl templates/chart -n rollouts --create-namespace
 _KNATIVE_CONFIG = {
     "config-features": {"kubernetes.podspec-fieldref": "enabled"},
     "config-network": {"domain-template": "{{.Name}}-{{.Namespace}}.{{.Domain}}"},
-    "config-deployment": {"registries-skipping-tag-resolving": "index.docker.io"},
+    "config-deployment": {
+        "registries-skipping-tag-resolving": f"index.docker.io,{knative.REGISTRY}"
+    },
     **knative.LONG_LEASES,
 }
 
 
-def install_knative_on_istio(bed: Bed, layer_namespace: str, *configs: knative.Config) -> None:
+def install_knative_on_istio(bed: Bed, layer_namespace: str) -> None:
     """Install what KServe depends on, in an empty cluster that runs pods."""
     layer = network_layers.ISTIO
     network_layers.GATEWAY_API.add_crds(bed)
-    knative.install(bed, layer.knative_config, _KNATIVE_CONFIG, *configs)
+    knative.install(bed, layer.knative_config, _KNATIVE_CONFIG)
     layer.install(bed, {"replicas": 1}, layer_namespace)
     service = f"{istio.PUBLIC_SERVICE}.{istio.NAMESPACE}.svc.cluster.local"
     gateway = gateway_config.build_gateway_api_gateway(GATEWAY, gateways.PLAIN, service)

@@ -10,7 +10,6 @@ from e2e.bed import bed as beds
 from e2e.bed.bed import Bed
 from e2e.conftest import LOGS
 from e2e.history import kserve_cluster
-from e2e.knative import client
 from e2e.pods.runtime import PodRuntime
 from e2e.terminal import Terminal
 
@@ -59,7 +58,7 @@ def shell(bed, pods):
     """Provide a shell on a cluster with Knative, Istio and KServe's CRDs, but no controller."""
     shell = Terminal(bed)
     shell.run("kubectl apply --server-side -f crds/")
-    kserve_cluster.install_knative_on_istio(bed, knative.NAMESPACE, client.FAST_SCALE_TO_ZERO)
+    kserve_cluster.install_knative_on_istio(bed, knative.NAMESPACE)
     bed.apply(INGRESS_CLASS)
     return shell
 

@@ -3,9 +3,11 @@
 The rollouts-only chart is installed as in the tutorial, and the tests play KServe.
 """
 
+import json
+
 import pytest
 
-from e2e.addons import manifests
+from e2e.addons import knative, manifests
 from e2e.history.kserve_cluster import INSTALL_ROLLOUTS
 from e2e.knative import client
 from e2e.knative.client import NAMESPACE
@@ -14,7 +16,17 @@ from tests.apiserver import builders
 
 
 @pytest.fixture(scope="module")
-def rollouts(bed, shell):
+def fast_scale_to_zero(bed, shell):
+    """The other modules keep Knative's defaults, as the tutorial's reader does."""
+    ((name, data),) = client.FAST_SCALE_TO_ZERO.items()
+    patch = ("patch", "configmap", name, "-n", knative.NAMESPACE, "--type=merge", "-p")
+    bed.kubectl(*patch, json.dumps({"data": data}))
+    yield
+    bed.kubectl(*patch, json.dumps({"data": dict.fromkeys(data)}))
+
+
+@pytest.fixture(scope="module")
+def rollouts(bed, shell, fast_scale_to_zero):
     manifests.apply(bed, [builders.config()])
     shell.run(INSTALL_ROLLOUTS)
     yield

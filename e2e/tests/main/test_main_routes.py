@@ -9,6 +9,7 @@ from e2e import gateway_config, stub
 from e2e.addons.manifests import LOAD_BALANCER
 from e2e.knative import client
 from e2e.knative.client import NAMESPACE, get_local_host
+from e2e.mesh import scenarios
 
 pytestmark = pytest.mark.usefixtures("standalone")
 
@@ -16,6 +17,7 @@ PERCENT = 30
 
 
 def build_service(name, mode, version="one", **predictor):
+    container = client.build_container(version, name="kserve-container")
     annotations = {
         "serving.kserve.io/deploymentMode": mode,
         "serving.kserve.io/enable-tag-routing": "true",
@@ -24,12 +26,8 @@ def build_service(name, mode, version="one", **predictor):
         "apiVersion": "serving.kserve.io/v1beta1",
         "kind": "InferenceService",
         "metadata": {"name": name, "namespace": NAMESPACE, "annotations": annotations},
-        "spec": {"predictor": build_predictor(version, **predictor)},
+        "spec": {"predictor": {"containers": [container], **predictor}},
     }
-
-
-def build_predictor(version, **fields):
-    return {"containers": [client.build_container(version, name="kserve-container")], **fields}
 
 
 def deploy(shell, service):
@@ -127,7 +125,7 @@ def test_an_ingress_serves_a_service_in_standard_mode(bed, shell):
 
     rules = client.get(bed, "ingresses.networking.k8s.io", "plain")["spec"]["rules"]
     hosts = {rule["host"] for rule in rules}
-    assert hosts == {get_host("plain"), get_host("plain-predictor")}
+    assert hosts == set(map(get_host, ("plain", "plain-predictor", "stable-plain-predictor")))
     for host in hosts:
         wait_for_version(host, "one")
 
@@ -141,9 +139,12 @@ def test_http_routes_split_by_weight_and_route_by_tag(bed, shell):
         " --set configuration.ingress.enableGatewayApi=true"
     )
     service = build_service("split", "Standard")
-    service["spec"]["canary"] = [
-        {"trafficPercent": PERCENT, "predictor": build_predictor("two", name="blue")}
-    ]
+    bed.apply(scenarios.RUNTIME)  # a canary cannot have a custom container
+    blue = {"name": "blue", "model": scenarios.build_model("two")}
+    service["spec"] = {
+        "predictor": {"model": scenarios.build_model("one")},
+        "canary": [{"trafficPercent": PERCENT, "predictor": blue}],
+    }
     deploy(shell, service)
 
     check_split(get_host("split"))

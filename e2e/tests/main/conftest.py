@@ -17,6 +17,7 @@ STANDALONE = {
     "providers": ["istio", "ingress", "gateway_api"],
     "provider": "",
     "replicas": 1,
+    "configNamespace": "kserve",
     "gatewayResource": {"create": False},
     "tls": {"enabled": False},
     "knative": {"enabled": True},

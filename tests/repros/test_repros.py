@@ -13,7 +13,7 @@ import yaml
 from aiohttp import web
 
 from ingressctl.cluster import probing
-from tests.cli import cli_runner
+from tests.cli import cli_runner, printed_commands
 from tests.cli.compare_servers import serve
 from tests.cli.conftest import alone  # noqa: F401
 from tests.cli.repository.conftest import helm  # noqa: F401
@@ -45,3 +45,4 @@ def test_answer(path, monkeypatch, request):
     missing = [item for item in case.get("contains", ()) if not re.search(item, output)]
     unwanted = [item for item in case.get("lacks", ()) if re.search(item, output)]
     assert (result.code, missing, unwanted) == (case["exit"], [], []), f"{case['right']}\n{output}"
+    assert not printed_commands.list_problems(output)

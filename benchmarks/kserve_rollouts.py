@@ -23,7 +23,7 @@ from e2e.bed import helm
 from e2e.bed.bed import Bed
 from e2e.controllers import Controller
 from e2e.scale import cluster, processes
-from ingressctl.api.knative import keys
+from ingressctl.api.knative import ingresses, keys
 from ingressctl.api.kserve import rollout_pins, rollouts, route_pins
 from ingressctl.api.refs import Raw, ref_of
 from ingressctl.cluster.client.rest import MERGE_PATCH, RestClient
@@ -84,7 +84,6 @@ async def measure_all(bed: Bed, size: int) -> dict[str, float]:
         )
         await _wait_for_progress(client, size)
         await bench.wait_until_idle(controller)
-        await _wait_for_events(client, size)
 
         bench.log_progress("resting")
         writes, calls = _count_writes(controller), controller.value(WEBHOOK_CALLS)
@@ -137,15 +136,6 @@ async def _wait_for_progress(client: RestClient, size: int) -> None:
         await _follow_route(client, route)
     for number in range(size):
         await _wait_for(client, _build_service(number), _is_at_rest, interval=1)
-
-
-async def _wait_for_events(client: RestClient, size: int) -> None:
-    """Events are written one at a time, which takes too little CPU to count as busy."""
-    query = {"fieldSelector": "reason=RolloutSucceeded"}
-    async with asyncio.timeout(cluster.STALL_SECONDS):
-        while (count := len((await client.get("/api/v1/events", query))["items"])) < size:
-            bench.log_progress(f"{size - count} Events are still queued")
-            await asyncio.sleep(2)
 
 
 def _is_at_rest(service: Raw) -> bool:
@@ -223,6 +213,7 @@ def _build_objects(number: int) -> Iterator[Object]:
     yield _build_service(number)
     yield _build_child(number, REVISIONS)
     yield _build_route(number)
+    yield _build_ingress(number)
     yield _build_pod(number, REVISIONS)
     for version in range(1, REVISIONS + 1):
         yield from _build_revision(number, version)
@@ -256,13 +247,41 @@ def _build_route(number: int) -> Object:
     return route | {"spec": {"traffic": [target]}, "status": status}
 
 
+def _build_ingress(number: int) -> Object:
+    name, namespace = f"{cluster.get_name(number)}-predictor", cluster.get_namespace(number)
+    revision = _get_revision_name(number, REVISIONS)
+    headers = {"Knative-Serving-Namespace": namespace, "Knative-Serving-Revision": revision}
+    paths: list[Raw] = [
+        {"splits": [ingresses.build_split(namespace, revision, 80) | {"appendHeaders": headers}]}
+    ]
+    local = [f"{name}.{namespace}{suffix}" for suffix in ("", ".svc", ".svc.cluster.local")]
+    rules = [
+        ingresses.build_rule(local, ingresses.CLUSTER_LOCAL, paths),
+        ingresses.build_rule([f"{name}-{namespace}.example.com"], ingresses.EXTERNAL, paths),
+    ]
+    ingress = _build(number, ingresses.API_VERSION, "Ingress", name)
+    ingress["metadata"]["labels"] = _build_template(number, REVISIONS)["metadata"]["labels"]
+    conditions = _build_conditions("LoadBalancerReady", "NetworkConfigured", "Ready")
+    return ingress | {"spec": {"rules": rules}, "status": {"conditions": conditions}}
+
+
 def _build_revision(number: int, version: int) -> Iterator[Object]:
-    """Yield a Revision and its two Services."""
+    """Yield a Revision, its PodAutoscaler and its two Services."""
     template, name = _build_template(number, version), _get_revision_name(number, version)
     revision = _build(number, "serving.knative.dev/v1", "Revision", name)
     conditions = _build_conditions("Active", "ContainerHealthy", "Ready", "ResourcesAvailable")
+    template["metadata"]["labels"][keys.SERVICE] = f"{cluster.get_name(number)}-predictor"
     revision["metadata"] |= template["metadata"]
     yield revision | {"spec": template["spec"], "status": {"conditions": conditions}}
+    autoscaler = _build(number, "autoscaling.internal.knative.dev/v1alpha1", "PodAutoscaler", name)
+    autoscaler["metadata"] |= template["metadata"]
+    target = {"apiVersion": "apps/v1", "kind": "Deployment", "name": f"{name}-deployment"}
+    names = {"serviceName": name, "metricsServiceName": f"{name}-private"}
+    conditions = _build_conditions("Active", "Ready", "SKSReady", "ScaleTargetInitialized")
+    yield autoscaler | {
+        "spec": {"scaleTargetRef": target, "protocolType": "http1", "reachability": "Reachable"},
+        "status": {**names, "conditions": conditions, "actualScale": 1, "desiredScale": 1},
+    }
     ports = [{"name": f"http-{port}", "port": port} for port in (80, 443, 8012, 9090, 9091)]
     for suffix in ("", "-private"):
         backend = _build(number, "v1", "Service", name + suffix)

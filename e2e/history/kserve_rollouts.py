@@ -41,7 +41,9 @@ class Team:
 
     def __init__(self, commands: Terminal, namespace: str) -> None:
         self._commands, self._namespace = commands, namespace
-        self.serving = "v1"
+        self.serving, self.plan = "v1", PLAN
+        self.fields: dict[str, Any] = {}
+        """Further fields of the predictor."""
         host = f"iris-{namespace}.example.com"
         self.traffic = Traffic(
             manifests.LOAD_BALANCER, host, [self.serving], rate=RATE, backend_host=ANY_HOST
@@ -83,9 +85,9 @@ class Team:
             "kind": "InferenceService",
             "metadata": {
                 "name": "iris",
-                "annotations": {rollouts.PLAN_ANNOTATION: json.dumps(PLAN)},
+                "annotations": {rollouts.PLAN_ANNOTATION: json.dumps(self.plan)},
             },
-            "spec": {"predictor": {"model": model}},
+            "spec": {"predictor": {"model": model, **self.fields}},
         }
         self._kubectl(f"apply -f - <<< {shlex.quote(json.dumps(manifest))}")
 
@@ -94,15 +96,15 @@ class Team:
         self.traffic.versions |= {version}
         self.commit(version)
         if midway:
-            self._wait_for("Serving", 50)
+            self.wait_for("Serving", 50)
             midway()
-        self._wait_for("Succeeded", 100)
+        self.wait_for("Succeeded", 100)
         self.expect_only(version)
 
     def ship_bad(self, version: str) -> None:
         """Commit a model that must be rolled back without any request."""
         self.commit(version)
-        self._wait_for("RolledBack", 0)
+        self.wait_for("RolledBack", 0)
         self.expect_only(self.serving)
 
     def restart_controller(self) -> None:
@@ -121,7 +123,9 @@ class Team:
         poll.until(f"only {version} answers", is_only_version, seconds=180)
         self.traffic.versions = frozenset({version})
 
-    def _wait_for(self, stage: rollouts.Stage, share: int) -> None:
+    def wait_for(self, stage: rollouts.Stage, share: int) -> None:
+        """Wait until the rollout of the last commit has this stage and share."""
+
         def is_reported(obj: dict[str, Any]) -> bool:
             progress = rollout_pins.read_current_progress(obj, "predictor")
             return progress is not None and (progress.stage, progress.share) == (stage, share)

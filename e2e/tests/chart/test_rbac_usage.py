@@ -20,7 +20,8 @@ from e2e.bed import bed as beds
 from e2e.bed.bed import Bed
 from e2e.controllers import Controller
 from e2e.scale.cluster import build_accepted_status
-from ingressctl.api.kserve import rollouts
+from ingressctl.api.knative import ingresses, keys, revision_overrides
+from ingressctl.api.kserve import rollouts, route_labels
 from ingressctl.providers.gateway_api.envoy_gateway.policies import SECURITY
 from ingressctl.reconcile.resources import rbac
 from tests.unit.sources.kserve.inferencegraph import builders
@@ -216,6 +217,7 @@ def test_no_right_is_idle(audited: tuple[Bed, Path], controller: Controller) -> 
         apply(bed, config(provider))
         only(bed, provider)
     use_comparison(bed)
+    use_revisions(bed)
     stop(bed, "deployed", "served")
     becomes(bed, "deployment", "deployed-predictor", there=False)
     becomes(bed, "services.serving.knative.dev", "served-predictor", there=False)
@@ -242,6 +244,86 @@ def use_comparison(bed: Bed) -> None:
         return "no requests" in bed.kubectl("get", "isvc/compared", "-n", "team-a", "-o=json")
 
     poll.until("the comparison has read its ConfigMap", has_read, seconds=SECONDS)
+
+
+def use_revisions(bed: Bed) -> None:
+    """Give a plan a frozen Route, and a retired revision whose pod the stable one needs."""
+    planned, name = service("planned", "Knative"), "planned-predictor"
+    planned["metadata"]["annotations"][rollouts.PLAN_ANNOTATION] = "steps: [{weight: 100}]"
+    apply(bed, planned)
+    retired, stable = f"{name}-00002", f"{name}-00001"
+    served = json.loads(json.dumps(SERVED).replace("served-predictor", name))
+    let_serve(bed, "services.serving.knative.dev", name, served)
+    labels = {route_labels.SERVICE_LABEL: "planned", keys.SERVICE: name}
+    for revision, reason in ((stable, "FailedCreate"), (retired, "")):
+        metadata = {
+            "name": revision,
+            "namespace": "team-a",
+            "labels": labels | {keys.REVISION: revision},
+        }
+        pod = {"containers": [{"name": "kserve-container", "image": "stub"}]}
+        target = {"apiVersion": "apps/v1", "kind": "Deployment", "name": f"{revision}-deployment"}
+        template = {"metadata": {"labels": labels}, "spec": pod}
+        protected = {"annotations": {keys.NO_GC: revision_overrides.PROTECTED}}
+        apply(
+            bed,
+            {"apiVersion": "v1", "kind": "Pod", "metadata": metadata, "spec": pod},
+            {
+                "apiVersion": "serving.knative.dev/v1",
+                "kind": "Revision",
+                "metadata": metadata | protected,
+                "spec": pod,
+            },
+            {
+                "apiVersion": "autoscaling.internal.knative.dev/v1alpha1",
+                "kind": "PodAutoscaler",
+                "metadata": metadata,
+                "spec": {"scaleTargetRef": target, "protocolType": "http1"},
+            },
+            {
+                "apiVersion": "apps/v1",
+                "kind": "Deployment",
+                "metadata": {"name": target["name"], "namespace": "team-a"},
+                "spec": {"selector": {"matchLabels": labels}, "template": template},
+            },
+        )
+        let_serve(bed, "pod", revision, {"conditions": [{"type": "Ready", "status": "True"}]})
+        let_serve(
+            bed,
+            "revision",
+            revision,
+            {"conditions": [{"type": "Ready", "status": str(not reason), "reason": reason}]},
+        )
+    split = ingresses.build_split("team-a", retired, 80) | {
+        "appendHeaders": {"Knative-Serving-Revision": retired}
+    }
+    rule = ingresses.build_rule([f"{name}.team-a"], ingresses.CLUSTER_LOCAL, [{"splits": [split]}])
+    metadata = {"name": name, "namespace": "team-a"}
+    apply(
+        bed,
+        {
+            "apiVersion": ingresses.API_VERSION,
+            "kind": "Ingress",
+            "metadata": metadata,
+            "spec": {"rules": [rule]},
+        },
+    )
+    generation = bed.kubectl(
+        "get", "ksvc", name, "-n", "team-a", "-o=jsonpath={.metadata.generation}"
+    )
+    frozen = {"type": "RoutesReady", "status": "False", "reason": "RevisionMissing"}
+    status = {
+        "observedGeneration": int(generation),
+        "conditions": [*served["conditions"][:2], frozen],
+    }
+    let_serve(bed, "services.serving.knative.dev", name, status)
+
+    def is_retired() -> bool:
+        objects = (f"deployment/{retired}-deployment", f"kingress/{name}")
+        stored = json.loads(bed.kubectl("get", *objects, "-n", "team-a", "-o=json"))["items"]
+        return stored[0]["spec"]["replicas"] == 0 and retired not in json.dumps(stored[1]["spec"])
+
+    poll.until("the retired revision has no pod and no traffic", is_retired, seconds=SECONDS)
 
 
 def use_graph(bed: Bed) -> None:

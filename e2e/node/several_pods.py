@@ -11,7 +11,8 @@ from e2e.load.loop import BackgroundLoop
 from e2e.load.traffic import ANY_HOST, Traffic
 from e2e.node import workloads
 from e2e.node.node import Node
-from ingressctl.api.kserve import revision_overrides, rollouts
+from ingressctl.api.knative import revision_overrides
+from ingressctl.api.kserve import rollouts
 from ingressctl.api.kserve.inferenceservices import MODE_ANNOTATION
 
 PODS = 3

@@ -13,10 +13,10 @@ from functools import partial
 
 from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.formats.selectors import Selector
+from ingressctl.api.knative import revision_overrides
 from ingressctl.api.kserve import (
     inferenceservices,
     pin_handover,
-    revision_overrides,
     rollout_legacy,
     rollout_pins,
     rollouts,

@@ -6,14 +6,8 @@ import shlex
 
 import pytest
 
-from ingressctl.api.kserve import (
-    revision_overrides,
-    rollout_legacy,
-    rollout_pins,
-    rollouts,
-    route_labels,
-    route_pins,
-)
+from ingressctl.api.knative import revision_overrides
+from ingressctl.api.kserve import rollout_legacy, rollout_pins, rollouts, route_labels, route_pins
 from ingressctl.api.kserve.rollouts import Observed, Pin, Progress
 from ingressctl.cluster import rollout_release
 from ingressctl.sources.kserve.inferenceservice.workloads import knative_traffic

@@ -11,8 +11,7 @@ import math
 from collections import defaultdict, deque
 
 from ingressctl.api.kinds import KNATIVE_INGRESS
-from ingressctl.api.knative import keys
-from ingressctl.api.kserve import revision_overrides
+from ingressctl.api.knative import keys, revision_overrides
 from ingressctl.api.refs import Ref, labels_of, ref_of
 from ingressctl.core.kinds import DEPLOYMENT
 from ingressctl.extensions.serving.resources import POD_AUTOSCALER

@@ -141,7 +141,27 @@ def test_removing_the_plan_removes_what_it_has_raised(team):
     assert load.list_leftovers()
     load.is_checked, team.plan = False, {}
     team.commit()
+    team.cluster.run(65)
     assert load.list_leftovers() == []
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("setup", ["alone-Knative", "alone-Standard"])
+@pytest.mark.parametrize("spare", [None, 1])
+def test_an_abort_that_removes_the_plan_leaves_the_stable_version_its_pods(team, spare):
+    load = add_load(team, fields=BY_MINIMUM if spare else BY_LOAD)
+    if spare:
+        load.limit_room("quota", spare)
+    pause_at(team, 75)
+    team.cluster.run(100)
+    team.plan = {}
+    if team.mode == "Knative":
+        team.fields["canaryTrafficPercent"] = 0
+    team.commit()
+    team.cluster.run(8)
+    assert team.shares == {"v1": 100}
+    finish(team, load, "v1")
+    assert team.progress is None
 
 
 @pytest.mark.slow

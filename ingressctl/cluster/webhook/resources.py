@@ -6,9 +6,9 @@ from collections.abc import Collection, Mapping, Sequence
 
 from ingressctl import __version__
 from ingressctl.api.formats import field_paths
+from ingressctl.api.knative import revision_overrides
 from ingressctl.api.kserve import (
     inferenceservices,
-    revision_overrides,
     rollout_legacy,
     rollout_pins,
     rollouts,

@@ -12,7 +12,7 @@ from ingressctl.api.formats.mappings import get_mapping, get_text, list_items, s
 from ingressctl.api.formats.merge_patch import apply_merge_patch
 from ingressctl.api.formats.timestamps import parse_timestamp
 from ingressctl.api.knative import keys
-from ingressctl.api.kserve.revision_overrides import MIN_SCALE
+from ingressctl.api.knative.revision_overrides import MIN_SCALE
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, annotations_of, is_terminating, labels_of, ref_of
 from ingressctl.core.snapshot import Reader

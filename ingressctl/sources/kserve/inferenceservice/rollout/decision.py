@@ -153,11 +153,6 @@ def replace_lost_stable(progress: Progress, stable: Revision, latest: Revision) 
     return progress
 
 
-def build_idle(stored: Progress) -> Progress:
-    """Return the progress that follows a canary which has left the spec."""
-    return Progress(stored.canary, "Succeeded", 1, 1, FULL_PERCENT, NO_ROLLOUT)
-
-
 def select_plan(scope: ServiceScope, plan: Plan, progress: Progress) -> Plan:
     """Return the plan to follow. With a shortcut, it has one step and nothing that can fail."""
     if not progress.shortcut:

@@ -8,7 +8,6 @@ from __future__ import annotations
 from collections.abc import Callable, Sequence
 
 from ingressctl.api.kserve import rollout_plans, rollouts
-from ingressctl.api.kserve.inferenceservices import COMPONENTS
 from ingressctl.api.kserve.rollout_plans import Plan
 from ingressctl.api.kserve.rollout_waits import Reason, Wait
 from ingressctl.api.kserve.rollouts import PLAN_ANNOTATION, Progress, RolloutState
@@ -30,9 +29,9 @@ from ingressctl.sources.kserve.inferenceservice.rollout import (
     own_revisions,
     pod_pools,
     revision_sizes,
-    revision_upkeep,
     storage,
     target,
+    wind_down,
 )
 from ingressctl.sources.kserve.inferenceservice.rollout.acceptance import History
 from ingressctl.sources.kserve.inferenceservice.rollout.own_revisions import Component
@@ -54,7 +53,7 @@ def reconcile(scope: ServiceScope, build: Build) -> Outcome:
     if scope.mode == "Knative" and scope.reader.settings.controller.drives_revisions:
         return build(scope)  # `beside_kserve` adds the rollout afterwards
     if PLAN_ANNOTATION not in service.annotations:
-        return _release(scope, build(scope))
+        return _release(scope, build)
     if service.stopped:  # stopping clears the status, but must not undo a rollback
         stored, record = storage.read(scope)
         kept = stored and replace(
@@ -75,7 +74,7 @@ def reconcile(scope: ServiceScope, build: Build) -> Outcome:
         decided = decision.apply_checks(scope, plan, decided, obstacle)
         outcome = _roll_out(scope, plan, decided, history.progress, children, build)
     else:
-        handover = _size_successor(scope, history.progress)
+        handover = wind_down.size_predictor(scope, history.progress)
         outcome = build(scope)
     if state := outcome.rollout:
         state = comparison.add_job(scope, gate_metrics.add_series(scope, state, outcome, obstacle))
@@ -90,26 +89,15 @@ def reconcile(scope: ServiceScope, build: Build) -> Outcome:
     return storage.write(scope, outcome, progress, history.record.add_result(progress))
 
 
-def _release(scope: ServiceScope, outcome: Outcome) -> Outcome:
-    """Forget a removed plan, once the revisions have lost all that it has set on them."""
-    if restores := tuple(
-        revision_upkeep.restore(scope, COMPONENTS if scope.mode == "Knative" else ())
-    ):
-        return replace(outcome, patches=(*outcome.patches, *restores))
-    return storage.write(scope, outcome, None, None)
-
-
-def _size_successor(scope: ServiceScope, stored: Progress | None) -> Progress | None:
-    """Keep the predictor at the service's size while it takes over from a removed canary.
-
-    Return the progress that records this, if it is still needed.
-    """
-    if not (stored and stored.size):
-        return None
-    idle = decision.build_idle(stored)
-    sizing = pod_pools.size_deployments(scope, idle, stored)
-    scope.draft.stable_replicas = sizing.stable
-    return replace(idle, size=sizing.size) if sizing.size else None
+def _release(scope: ServiceScope, build: Build) -> Outcome:
+    """Build a service whose plan was removed. The record of models goes at once."""
+    stored = None if scope.service.stopped else rollouts.read_progress(scope.service.raw)
+    if scope.mode == "Knative":
+        outcome, kept = wind_down.release_revisions(scope, build(scope), stored)
+    else:
+        kept = wind_down.size_predictor(scope, stored)
+        outcome = build(scope)
+    return storage.write(scope, outcome, kept, None)
 
 
 def _decide(
@@ -161,7 +149,9 @@ def _roll_out(
         return outcome  # a spec that cannot be built starts no rollout
     state = pod_pools.add_size(observation.observe(scope, plan, limited, outcome), progress, sizing)
     if components:
-        patches = revision_sizes.build_patches(scope, state, sizing, components[0], components[1:])
+        patches = revision_sizes.build_patches(
+            scope, state.progress, state.wait, sizing, components
+        )
         outcome = replace(outcome, patches=(*outcome.patches, *patches))
     if not steering.has_changed_followers:
         state = next_stable.record(scope, state)

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
 from contextlib import suppress
 from datetime import timedelta
 
@@ -14,12 +13,12 @@ from ingressctl.api.kserve.configmaps import ConfigError
 from ingressctl.api.kserve.rollout_waits import Reason
 from ingressctl.api.kserve.rollouts import Progress, RolloutState
 from ingressctl.api.records import replace
-from ingressctl.api.refs import Raw, Ref, annotations_of, labels_of, uid_of
+from ingressctl.api.refs import Ref, annotations_of, labels_of, uid_of
 from ingressctl.core.kinds import CONFIG_MAP, POD
 from ingressctl.core.status import conditions, workload_progress
 from ingressctl.sources.kserve.common.autoscaling import CLASS_ANNOTATION
 from ingressctl.sources.kserve.inferenceservice.rollout import revision_upkeep, sizing
-from ingressctl.sources.kserve.inferenceservice.rollout.revision_state import Revision
+from ingressctl.sources.kserve.inferenceservice.rollout.revision_state import Revision, count_placed
 from ingressctl.sources.kserve.inferenceservice.rollout.sizing import Pool, Sizing, Split
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
 from ingressctl.sources.kserve.pods import pod_health
@@ -31,6 +30,7 @@ def size_deployments(scope: ServiceScope, progress: Progress, stored: Progress |
     canary = next(
         (item for item in service.canaries if item.predictor.name == progress.canary), None
     )
+    canary = None if progress.is_idle else canary
     name = service.canary_name(canary) if canary else ""
     if not (scope.reader.snapshot.is_live or uid_of(scope.get_deployment(name)) or not canary):
         return Sizing(progress.weight)  # a preview shows the end of a start
@@ -54,7 +54,7 @@ def size_deployments(scope: ServiceScope, progress: Progress, stored: Progress |
         size = result.size if result.size and result.size.measured else None
         pods = max(size.needed, pool.minimum) if size and can_scale else None
         return Sizing(progress.weight, size, canary=pods)
-    if result.size and result.size.release_at and _is_handing_over(scope, stored):
+    if result.size and result.size.release_at and stored and _is_handing_over(scope, stored.canary):
         size = replace(result.size, release_at=None, wanted=result.size.needed)
         return replace(result, size=size)  # the predictor has yet to get the load
     return result
@@ -87,9 +87,7 @@ def size_revisions(
     seconds = Annotations(annotations_of(stable.raw)).get_seconds("window", config.stable_window)
     split = replace(
         split,
-        retired=_count_placed(
-            pod for pod in pods if labels_of(pod).get(keys.REVISION) not in names
-        ),
+        retired=count_placed(pod for pod in pods if labels_of(pod).get(keys.REVISION) not in names),
         has_scaled_followers=has_scaled_followers,
         window=timedelta(seconds=seconds),
     )
@@ -109,7 +107,7 @@ def read_revision(scope: ServiceScope, revision: Revision) -> Pool:
     ready = len(revision.pods.ready) if pods else int(status.get("actualReplicas") or 0)
     return Pool(
         ready=ready,
-        placed=max(_count_placed(pods), ready),
+        placed=max(count_placed(pods), ready),
         desired=int(status.get("desiredReplicas") or 0),
         minimum=minimum,
         maximum=own.get_int("max-scale", config.max_scale),
@@ -159,7 +157,7 @@ def _read_deployment(scope: ServiceScope, name: str) -> Pool:
     ready, desired = workload_progress.count_pods(deployment), get_mapping(deployment, "spec")
     return Pool(
         ready=ready,
-        placed=max(_count_placed(pods), ready),
+        placed=max(count_placed(pods), ready),
         desired=desired.get(
             "replicas", workload_progress.count_pods(deployment, "updatedReplicas")
         ),
@@ -167,18 +165,15 @@ def _read_deployment(scope: ServiceScope, name: str) -> Pool:
     )
 
 
-def _is_handing_over(scope: ServiceScope, stored: Progress | None) -> bool:
+def _is_handing_over(scope: ServiceScope, name: str) -> bool:
     """Return whether a promoted canary still serves while the predictor loads its model."""
-    return stored is not None and any(
-        item.get("name") == stored.canary and item.get("ready") and item.get("trafficPercent")
+    specified = {canary.predictor.name: canary.trafficPercent for canary in scope.service.canaries}
+    return any(
+        item.get("name") == name
+        and item.get("ready")
+        and (item.get("trafficPercent") or 0) > specified.get(name, 0)
         for item in list_items(scope.service.status, "canaryStatuses")
     )
-
-
-def _count_placed(pods: Iterable[Raw]) -> int:
-    statuses = (get_mapping(pod, "status") for pod in pods)
-    running = (status for status in statuses if status.get("phase") not in ("Failed", "Succeeded"))
-    return sum(conditions.get_status(status, "PodScheduled") != "False" for status in running)
 
 
 def _load_config(scope: ServiceScope) -> AutoscalerConfig:

@@ -10,8 +10,8 @@ from collections.abc import Iterator, Sequence
 
 from ingressctl.api.formats.mappings import get_text
 from ingressctl.api.kserve import route_pins
-from ingressctl.api.kserve.rollout_waits import Reason
-from ingressctl.api.kserve.rollouts import Progress, RolloutState
+from ingressctl.api.kserve.rollout_waits import Reason, Wait
+from ingressctl.api.kserve.rollouts import Progress
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw
 from ingressctl.core.results.outcome import Patch
@@ -73,22 +73,23 @@ def is_late(scope: ServiceScope, follower: Versions, progress: Progress) -> bool
 
 def build_patches(
     scope: ServiceScope,
-    state: RolloutState,
+    progress: Progress,
+    wait: Wait | None,
     sizing: Sizing,
-    canary: Versions,
-    followers: Sequence[Versions],
+    versions: Sequence[Versions],
+    *,
+    is_quota_full: bool = False,
 ) -> Iterator[Patch]:
     """Yield the patches of the revisions, and of the KIngress of each frozen Route."""
-    progress, versions = state.progress, (canary, *followers)
     is_rejected = progress.phase == "RolledBack"
     needed = [item.stable for item in versions]
     if not is_rejected:
         needed += (item.latest for item in versions)
-    is_draining = state.wait is not None and state.wait.reason == Reason.DRAINING
-    needs_room = is_draining or any(revision.shortage for revision in needed)
+    is_draining = wait is not None and wait.reason == Reason.DRAINING
+    needs_room = is_quota_full or is_draining or any(revision.shortage for revision in needed)
     for item in versions:
         upkeep = _describe_use(item, progress, needs_room=needs_room)
-        if item is canary:
+        if item.name == progress.canary:
             upkeep = replace(upkeep, minima=_list_minima(scope, item, progress, sizing))
         elif item.has_new_model and not is_rejected:
             pods = _size_follower(scope, item)

@@ -5,8 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 
 from ingressctl.api.formats.mappings import get_mapping, list_items
-from ingressctl.api.knative import keys
-from ingressctl.api.kserve import revision_overrides
+from ingressctl.api.knative import keys, revision_overrides
 from ingressctl.api.kserve.rollout_waits import Reason, Wait
 from ingressctl.api.kserve.rollouts import Progress, RolloutState
 from ingressctl.api.records import replace
@@ -36,6 +35,8 @@ class Revision(Value, frozen=True):
     has_ready_pod: bool
     may_be_loading: bool = False
     """Whether each ready pod has restarted too recently for its readiness to be true."""
+    has_placed_pod: bool = False
+    """Whether one of its pods has room, even if others have none."""
     may_freeze: bool = True
     """Whether a frozen Route would be harmless. It is not while a host has yet to be closed."""
 
@@ -116,11 +117,20 @@ def read(scope: ServiceScope, name: str) -> Revision:
     ready = health.ready if pods else get_mapping(raw, "status").get("actualReplicas")
     ready_pods = (pod for pod in pods if ref_of(pod).name in health.ready)
     is_loading = _may_be_loading(scope, raw, ready_pods)
-    revision = Revision(name, revision_overrides.restore(raw), health, bool(ready), is_loading)
+    is_placed = count_placed(filter(pod_health.is_active, pods)) > 0
+    own = revision_overrides.restore(raw)
+    revision = Revision(name, own, health, bool(ready), is_loading, is_placed)
     if revision.shortage and visibility.has_local_workloads(scope.service, scope.reader):
         route = labels_of(raw).get(keys.SERVICE, "")
         return replace(revision, may_freeze=not frozen_routes.has_public_hosts(scope, route))
     return revision
+
+
+def count_placed(pods: Iterable[Raw]) -> int:
+    """Count the pods that take up room, including those that start or terminate."""
+    statuses = (get_mapping(pod, "status") for pod in pods)
+    running = (status for status in statuses if status.get("phase") not in ("Failed", "Succeeded"))
+    return sum(conditions.get_status(status, "PodScheduled") != "False" for status in running)
 
 
 def _may_be_loading(scope: ServiceScope, revision: Raw, pods: Iterable[Raw]) -> bool:
@@ -183,7 +193,7 @@ def _explain(scope: ServiceScope, stable: Revision, canary: Revision, *, has_sta
     if canary.is_available:
         subject = f"a request to start the first pod of {canary.name}; minReplicas: 1 does so too"
         return Wait(Reason.IDLE, subject)
-    if not shortage:
+    if not shortage or canary.has_placed_pod:
         return STARTING
     service = labels_of(canary.raw).get(keys.SERVICE, "")
     if retired := find_retired(scope, service, stable.name, canary.name):

@@ -13,11 +13,10 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Iterator, Mapping
 
-from ingressctl.api.knative import keys
+from ingressctl.api.knative import keys, revision_overrides
 from ingressctl.api.knative.autoscaling import Annotations
 from ingressctl.api.knative.names import build_child_name
-from ingressctl.api.kserve import revision_overrides
-from ingressctl.api.kserve.revision_overrides import CLASS, MIN_SCALE, ORIGINALS, PARKED
+from ingressctl.api.knative.revision_overrides import CLASS, MIN_SCALE, ORIGINALS, PARKED
 from ingressctl.api.refs import Raw, annotations_of, is_terminating, labels_of, ref_of
 from ingressctl.core.kinds import DEPLOYMENT, KNATIVE_REVISION, POD
 from ingressctl.core.results.outcome import Patch
@@ -70,6 +69,11 @@ def get_minimum(scope: ServiceScope, name: str) -> int:
     return 0
 
 
+def is_parked(scope: ServiceScope, name: str) -> bool:
+    """Return whether a revision's autoscaler has let go of it."""
+    return bool(name) and revision_overrides.is_parked(_get_autoscaler(scope, name))
+
+
 def _patch_revision(
     scope: ServiceScope, revision: Raw, pods: list[Raw], upkeep: Upkeep
 ) -> Iterator[Patch]:
@@ -77,8 +81,8 @@ def _patch_revision(
     carrier = _select_carrier(scope, revision, pods)
     has_pods = any(labels_of(pod).get(keys.REVISION) == name for pod in pods)
     was_parked = revision_overrides.is_parked(carrier)
-    is_parked = _is_unused(revision, upkeep) and (was_parked or (upkeep.needs_room and has_pods))
-    overrides = {CLASS: PARKED} if is_parked else _build_minimum(carrier, upkeep.minima.get(name))
+    must_park = _is_unused(revision, upkeep) and (was_parked or (upkeep.needs_room and has_pods))
+    overrides = {CLASS: PARKED} if must_park else _build_minimum(carrier, upkeep.minima.get(name))
 
     changes = {
         ref_of(revision): revision_overrides.diff_protection(
@@ -86,14 +90,14 @@ def _patch_revision(
         )
     }
     is_kept = name not in upkeep.minima and (upkeep.unchanged is None or name in upkeep.unchanged)
-    if carrier and (was_parked or is_parked or not is_kept):
+    if carrier and (was_parked or must_park or not is_kept):
         scaling = revision_overrides.diff_overrides(carrier, overrides)
         changes.setdefault(ref_of(carrier), {}).update(scaling)
     for ref, changed in changes.items():
         if changed:
             yield Patch(ref, {"metadata": {"annotations": changed}})
     # Until the PodAutoscaler has its new class, Knative would scale the Deployment up again.
-    if is_parked and has_pods and revision_overrides.is_parked(_get_autoscaler(scope, name)):
+    if must_park and has_pods and is_parked(scope, name):
         yield _scale(scope, name, 0)
     elif was_parked and not has_pods and name in (upkeep.used or ()):
         yield _scale(scope, name, 1)  # an HPA leaves a Deployment without replicas alone

@@ -81,9 +81,9 @@ def decide(split: Split, stored: Size | None, now: datetime) -> Sizing:
     if earlier and not is_sharing:
         release_at = earlier.release_at or now + split.window
         is_raised = earlier.needed > max(split.stable.minimum, 1) or split.has_scaled_followers
-        if now < release_at and is_raised and split.can_scale:
+        if now < release_at and (is_raised or earlier.room) and split.can_scale:
             # Until its autoscaler has seen the whole load, it would remove pods that are needed.
-            size = Size(earlier.needed, earlier.measured, release_at=release_at)
+            size = Size(earlier.needed, earlier.measured, room=earlier.room, release_at=release_at)
             return Sizing(0, size, stable=earlier.needed, due=release_at)
         earlier = None
     measured = _measure(split, earlier)

@@ -18,8 +18,7 @@ import msgspec
 from ingressctl.api import backups
 from ingressctl.api.formats import compression
 from ingressctl.api.formats.mappings import get_mapping, list_items, omit_keys
-from ingressctl.api.knative import keys
-from ingressctl.api.kserve import revision_overrides
+from ingressctl.api.knative import keys, revision_overrides
 from ingressctl.api.refs import Raw, annotations_of, labels_of
 from ingressctl.api.switches import Switch
 from ingressctl.core.drift import spec_comparison

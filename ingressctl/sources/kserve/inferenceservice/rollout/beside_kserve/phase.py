@@ -109,7 +109,14 @@ def _roll_out(scope: ServiceScope, plan: Plan, outcome: Outcome, now: datetime) 
     patches = (
         *pinning.pin(canary, traffic[canary.name], record.encode()),
         *(patch for item in followers for patch in pinning.pin(item, traffic[item.name])),
-        *revision_sizes.build_patches(scope, state, sizing, canary, followers),
+        *revision_sizes.build_patches(
+            scope,
+            progress,
+            state.wait,
+            sizing,
+            (canary, *followers),
+            is_quota_full=observed.is_quota_full,
+        ),
         *pinning.unpin(scope, (name for name in COMPONENTS if name not in traffic)),
         *revision_upkeep.restore(scope, (name for name in COMPONENTS if name not in traffic)),
         *pinning.remove_hold(scope.service.raw, progress),

@@ -7,7 +7,7 @@ import pytest
 from ingressctl.api.formats.merge_patch import apply_merge_patch
 from ingressctl.api.knative import keys
 from ingressctl.api.knative.autoscaling import PREFIX
-from ingressctl.api.kserve.revision_overrides import CLASS, MIN_SCALE, PARKED
+from ingressctl.api.knative.revision_overrides import CLASS, MIN_SCALE, PARKED
 from ingressctl.api.refs import annotations_of
 from ingressctl.sources.kserve.inferenceservice.rollout import revision_upkeep
 from ingressctl.sources.kserve.inferenceservice.rollout.revision_upkeep import Upkeep

@@ -1,4 +1,11 @@
-"""``ingressctl check``: find problems in manifests, a directory or a cluster."""
+"""``ingressctl check``: find problems in manifests, a directory or a cluster.
+
+For each environment, `_check` compares the findings before the change (`_check_base`) with those
+after it (`_check_overlay`), and adds the findings about lost or opened URLs (`_check_traffic`).
+Both sides use `_run_checks`. The *base* is what ``--against`` names, and the *overlay* is the base
+with the input files applied. Every call passes ``whole=True``, so that the objects which the
+files do not touch are simulated and checked too.
+"""
 
 from __future__ import annotations
 
@@ -109,7 +116,11 @@ def command(
 def _check_each(
     flags: Flags, printer: console.Printer, *, may_skip: bool, is_brief: bool, show_all: bool
 ) -> Iterator[tuple[Report, list[str]]]:
-    """Yield the findings of each environment, and the facts that a token for them covers."""
+    """Yield the report of each environment, with the lines that identify its change.
+
+    The token for --accept is a hash of those lines, which describe the findings and the edited
+    objects. `flags.standing` has the suppressions of the project file.
+    """
     diagnostics.parse_ignores(flags.exit)  # report a mistake even if no environment is checked
     contexts = command_context.build_each(
         flags.input,
@@ -149,7 +160,10 @@ def _narrow(
     *,
     show_all: bool,
 ) -> tuple[Finding, ...]:
-    """With files, -n is only their default namespace, as it is for kubectl."""
+    """Keep the findings in the namespace of -n, or fold those about a repository's samples.
+
+    With files, -n selects nothing. It is only the files' default namespace, as for kubectl.
+    """
     snapshot = context.overlay.snapshot
     if flags.namespace and not flags.has_files:
         return scope.select_namespace(findings, flags.namespace, snapshot, printer)
@@ -176,6 +190,7 @@ def require_permission(context: CommandContext) -> None:
 def _check(
     context: CommandContext, base: options.BaselineFlags, exit_flags: options.ExitFlags
 ) -> Comparison:
+    """Return the findings of one environment, grouped as introduced, fixed or unchanged."""
     installed = _read_installation(context, base)
     before = (*context.base_findings, *_check_base(context, installed))
     if _should_compare(context):
@@ -215,7 +230,7 @@ def _read_installation(context: CommandContext, base: options.BaselineFlags) -> 
 def _check_base(context: CommandContext, installed: Installation | None) -> tuple[Finding, ...]:
     """Return the findings for the base, or () if there is nothing to compare.
 
-    Manifests take the same steps as the input, so that equal ones have equal findings.
+    A base of files takes the same steps as the input, so that equal files have equal findings.
     """
     if not _should_compare(context):
         return ()
@@ -240,7 +255,7 @@ def _check_overlay(
     installed: Installation | None,
     simulation: engine.Simulation | None = None,
 ) -> tuple[Finding, ...]:
-    """Simulate and check the result. Admission runs on the inputs before they are defaulted."""
+    """Return the findings once the inputs are applied. Admission sees the inputs undefaulted."""
     settings, raw = context.settings, context.overlay.snapshot
     if simulation is None:
         simulation = _predict(context.overlay, context).simulation
@@ -283,7 +298,7 @@ def _should_compare(context: CommandContext) -> bool:
 def _run_checks(
     simulation: engine.Simulation, raw: Snapshot, settings: Settings, installed: Installation | None
 ) -> tuple[Finding, ...]:
-    """Check the objects, then their URLs, then what the cluster itself reports."""
+    """Check one state: its objects, their URLs, and then what the cluster itself reports."""
     found = [*runner.collect_findings(simulation, base=raw, settings=settings, installed=installed)]
     found += url_traces.find_failures(simulation, settings, found)
     context = runner.build_context(simulation, base=raw, settings=settings)

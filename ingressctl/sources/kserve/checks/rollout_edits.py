@@ -1,4 +1,7 @@
-"""Warn of an edit that does not do what a rollout plan suggests, in previews and at admission."""
+"""Warn of edits that bypass a rollout plan, or that have no effect because of the plan.
+
+`preview` calls `check`, and the admission webhook calls `review`.
+"""
 
 from __future__ import annotations
 
@@ -32,7 +35,7 @@ from ingressctl.sources.kserve.inferenceservice.views import DISABLE_AUTO_UPDATE
 
 
 def review(obj: Raw, old: Raw | None, reader: Reader) -> Iterator[Finding]:
-    """Yield admission's warnings: those that the reconciler will report, and those of the edit."""
+    """Yield the webhook's warnings: the plan's obstacles, and the findings of `check`."""
     obj = {**obj, "status": (old or {}).get("status") or {}}
     scope, plan = _build_scope(obj, reader), rollouts.read_plan(obj)
     if scope and plan:
@@ -48,29 +51,41 @@ def review(obj: Raw, old: Raw | None, reader: Reader) -> Iterator[Finding]:
 
 
 def check(obj: Raw, old: Raw, reader: Reader) -> Iterator[Finding]:
-    """Compare two versions of a service. Both have their defaults, and the earlier status."""
+    """Compare an edited service with the stored one. Both need defaults and the stored status."""
     before, after = _build_scope(old, reader), _build_scope(obj, reader)
     if not (before and after) or obstacles.check_controller(after):
         return
-    plan, progress = rollouts.read_plan(obj), rollouts.read_progress(old)
-    planned = target.select_canary(after.service, after.mode, plan) if plan else ""
+    plan = rollouts.read_plan(obj)
     if plan:
         yield from _check_skip(before, after, plan)
-        yield from _check_other_components(before, after, plan, planned)
+        yield from _check_other_components(before, after, plan)
     else:
         yield from _check_removal(before, after)
-    if progress is None and after.is_standard:
+    if progress := rollouts.read_progress(old):
+        yield from _check_canary(before, after, plan, progress)
+    elif after.is_standard:
         yield from _check_fixed_weights(before, after)
-    if progress is None or not target.get_spec(before.service, before.mode, progress.canary):
+
+
+def _check_canary(
+    before: ServiceScope, after: ServiceScope, plan: Plan | None, progress: Progress
+) -> Iterator[Finding]:
+    """Report what an edit does to the canary of the current or last rollout.
+
+    The edit can replace the canary's model, take the canary out of the plan, or keep both.
+    """
+    if not target.get_spec(before.service, before.mode, progress.canary):
         return
     progress = replace(progress, model=_identify_in_spec(before, progress))
     if not _has_model(after, progress):
-        if after.is_standard and (progress.is_complete or after.is_fresh):
+        # Files have no status, so the canary's rollout may have succeeded.
+        may_have_all_traffic = progress.is_complete or after.is_fresh
+        if after.is_standard and may_have_all_traffic:
             yield from _check_return(before, after, progress.canary, is_certain=not after.is_fresh)
-    elif progress.canary != planned:
-        yield from _check_release(after, progress)
-    elif plan:
+    elif plan and progress.canary == target.select_canary(after.service, after.mode, plan):
         yield from _check_rejected(before, after, plan, progress)
+    else:
+        yield from _check_release(after, progress)
 
 
 def check_auto_update(obj: Raw, reader: Reader) -> Iterator[Finding]:
@@ -82,8 +97,13 @@ def check_auto_update(obj: Raw, reader: Reader) -> Iterator[Finding]:
 
 
 def _check_gates(scope: ServiceScope, plan: Plan) -> Iterable[Finding]:
+    """Report gates that cannot get metrics.
+
+    Gates that only might lack metrics are not reported, because the controller has not yet
+    written the routes of this edit, and those routes may provide the metrics.
+    """
     found, obstacle = gate_metrics.check(scope, plan, plan.component)
-    return found if obstacle else ()  # the routes of this edit may remove a mere doubt
+    return found if obstacle else ()
 
 
 def _build_scope(obj: Raw, reader: Reader) -> ServiceScope | None:
@@ -133,9 +153,10 @@ def _check_skip(before: ServiceScope, after: ServiceScope, plan: Plan) -> Iterat
 
 
 def _check_other_components(
-    before: ServiceScope, after: ServiceScope, plan: Plan, planned: str
+    before: ServiceScope, after: ServiceScope, plan: Plan
 ) -> Iterator[Finding]:
     """Report a new model in a component that the plan does not control."""
+    planned = target.select_canary(after.service, after.mode, plan)
     had_plan = rollouts.read_plan(before.service.raw) is not None
     paired = component_pairs.list_changed(before, after, planned)
     for name in paired:
@@ -219,7 +240,10 @@ def _check_rejected(
 
 
 def _check_fixed_weights(before: ServiceScope, after: ServiceScope) -> Iterator[Finding]:
-    """Without a plan, the spec shows that a canary had all traffic. Removing it is an abort."""
+    """Report a replaced canary that had `trafficPercent: 100` without a plan.
+
+    Removing every canary is how users abort, so that edit is not reported.
+    """
     if not after.service.canaries or target.find_full_canary(after.service.raw):
         return
     if name := target.find_full_canary(before.service.raw):

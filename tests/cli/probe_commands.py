@@ -9,6 +9,7 @@ import yaml
 from ingressctl.cluster import probing
 from tests.cli.cli_runner import run
 from tests.cli.compare_servers import serve
+from tests.cli.probe_gateways import respond
 
 HOST, PREDICTOR = "iris-demo.example.com", "iris-predictor-demo.example.com"
 HOSTS = {HOST, PREDICTOR}
@@ -19,6 +20,9 @@ ALLOW_LIST = {"nginx.ingress.kubernetes.io/whitelist-source-range": "192.0.2.0/2
 NGINX = "--set=inferenceservice-config.ingress.ingressClassName=nginx", "--provider=ingress"
 HTTPS = "--set=inferenceservice-config.ingress.urlScheme=https"
 URL = f"http://{HOST}/v1/models/iris:predict"
+WEIGHTS = "--provider=gateway_api"
+TAGS = {"serving.kserve.io/enable-tag-routing": "true"}
+READY = '{"name": "iris", "ready": true}'
 
 
 def build_service(name="iris", mode="Standard", labels=(), annotations=(), **model):
@@ -40,6 +44,21 @@ def build_service(name="iris", mode="Standard", labels=(), annotations=(), **mod
 def build_custom(name="iris", **options):
     predictor = {"containers": [{"name": "kserve-container", "image": "app:1"}]}
     return build_service(name, **options) | {"spec": {"predictor": predictor}}
+
+
+def build_split(percent, name="iris", **options):
+    obj = build_service(name, **options)
+    canary = {"name": "blue", **obj["spec"]["predictor"]}
+    obj["spec"]["canary"] = [{"trafficPercent": percent, "predictor": canary}]
+    return obj
+
+
+def respond_as(variant):
+    return respond(200, READY, **{"X-Ingressctl-Variant": variant})
+
+
+def list_flagged(report):
+    return {item["url"] for item in report["probes"] if item["codes"]}
 
 
 @pytest.fixture(autouse=True)

@@ -17,44 +17,32 @@ from tests.cli.probe_commands import (  # noqa: F401
     PASSWORD,
     PREDICTOR,
     PRIVATE,
+    READY,
+    TAGS,
     URL,
+    WEIGHTS,
     build_custom,
     build_service,
+    build_split,
     command,
+    list_flagged,
     probe,
     quick_retry,
+    respond_as,
 )
 from tests.cli.probe_gateways import describe_model, respond, route
 from tests.repros import commands
 
-WEIGHTS = "--provider=gateway_api"
 SETTING = "--set=inferenceservice-config.ingress"
 PATHS = SETTING + ".pathTemplate=/serving/{{ .Namespace }}/{{ .Name }}"
 DOMAINS = SETTING + '.additionalIngressDomains=["example.org"]'
-TAGS = {"serving.kserve.io/enable-tag-routing": "true"}
 V2 = {"protocolVersion": "v2"}
 MISSING = respond(404, '{"error": "Model with name iris does not exist."}')
 PAGE = respond(200, "<html>Sign in</html>")
-READY = '{"name": "iris", "ready": true}'
 
 
 def of_format(name, **fields):
     return {"modelFormat": {"name": name}, **fields}
-
-
-def build_split(percent, name="iris", **options):
-    obj = build_service(name, **options)
-    canary = {"name": "blue", **obj["spec"]["predictor"]}
-    obj["spec"]["canary"] = [{"trafficPercent": percent, "predictor": canary}]
-    return obj
-
-
-def respond_as(variant):
-    return respond(200, READY, **{"X-Ingressctl-Variant": variant})
-
-
-def list_flagged(report):
-    return {item["url"] for item in report["probes"] if item["codes"]}
 
 
 @pytest.mark.parametrize(

@@ -17,14 +17,19 @@ from tests.cli.probe_commands import (  # noqa: F401
     HOSTS,
     IN_CLUSTER,
     PREDICTOR,
+    READY,
+    TAGS,
     URL,
+    WEIGHTS,
     build_custom,
+    build_split,
     command,
+    list_flagged,
     probe,
     quick_retry,
+    respond_as,
 )
 from tests.cli.probe_gateways import respond, route
-from tests.cli.test_probe_models import READY, TAGS, WEIGHTS, build_split, list_flagged, respond_as
 
 FAST = (WEIGHTS, "--rate=1e6")
 TAG_HOSTS = {f"{tag}-{PREDICTOR}": tag for tag in ("stable", "blue")}

@@ -13,8 +13,8 @@ from ingressctl.proxy.local.command_backends import Command, CommandBackends
 from ingressctl.proxy.local.replica_set import Reporter
 from tests.cli.cli_runner import run
 from tests.cli.compare_servers import serve
+from tests.cli.probe_commands import TAGS, build_split
 from tests.cli.probe_gateways import respond, route
-from tests.cli.test_probe_models import TAGS, build_split
 from tests.envoy.local_proxy import manifest, running
 
 

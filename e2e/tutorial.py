@@ -17,11 +17,9 @@ class Reader:
         self._shell = shell
         self._variables: list[str] = []
 
-    def follow(self, *, skipped: Collection[str] = (), until: str = "") -> None:
-        """Run the blocks before the heading `until`, except for those with a `skipped` command."""
-        text = PAGE.read_text("utf-8")
-        end = text.index(f" {until}\n") if until else len(text)
-        blocks = re.findall(r"(?ms)^```(\w+)\n(.*?)^```", text[:end])
+    def follow(self, *, skipped: Collection[str] = ()) -> None:
+        """Run the page's blocks, except for those that contain one of the `skipped` commands."""
+        blocks = re.findall(r"(?ms)^```(\w+)\n(.*?)^```", PAGE.read_text("utf-8"))
         _manifest, *steps = blocks  # the first commands copy it from the examples
         for language, block in steps:
             if not any(f"$ {command}" in block for command in skipped):

@@ -12,6 +12,7 @@ from contextlib import contextmanager
 from itertools import product
 from random import Random
 
+from ingressctl.api.kserve import rollout_pins, rollouts
 from ingressctl.api.kserve.rollout_waits import STABLE_DOWN
 from tests.simulator import installations
 from tests.simulator.cluster import Cluster
@@ -77,6 +78,17 @@ class ReportedShares:
         if (is_quiet or progress.stage == "RolledBack") and team.shares[version] != progress.share:
             problem = f"{version} is reported at {progress.share}% in {dict(team.shares)}"
             raise ViolationError("reported share", f"{problem}: {progress}")
+
+
+def pause_at(team, weight, **plan):
+    team.plan = {"steps": [{"weight": weight, "pause": "1h"}], **plan}
+    team.start_good()
+    team.cluster.settle()
+
+
+def abort(team):
+    status = rollouts.with_progress(team.stored["status"], rollout_pins.abort(team.progress, "bad"))
+    team.cluster.api.set_status(team.stored, status, "ingressctl-canary")
 
 
 def crash_once(team, version):

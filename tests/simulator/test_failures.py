@@ -13,7 +13,7 @@ from ingressctl.core.results.digests import DigestResult
 from tests import tiers
 from tests.simulator import failures
 from tests.simulator.comparisons import WRONG
-from tests.simulator.failures import CASES, KNATIVE_SETUPS, SETUPS, History
+from tests.simulator.failures import CASES, KNATIVE_SETUPS, SETUPS, History, pause_at
 from tests.simulator.installations import build_knative_config
 from tests.simulator.manifests import KSERVE_LABEL, SERVICE
 from tests.simulator.pods import NEVER
@@ -34,12 +34,6 @@ def test_a_history_with_failures(setup, seed):
 @pytest.mark.parametrize("seed", range(2 * len(CASES)))
 def test_every_failure_in_every_state(setup, seed):
     History(setup, seed).run()
-
-
-def pause_at(team, weight, **plan):
-    team.plan = {"steps": [{"weight": weight, "pause": "1h"}], **plan}
-    team.start_good()
-    team.cluster.settle()
 
 
 @pytest.mark.parametrize("setup", tiers.sample(SETUPS, 3))

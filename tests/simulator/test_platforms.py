@@ -6,16 +6,15 @@ from ingressctl.api.knative import keys
 from ingressctl.api.kserve import rollouts
 from ingressctl.api.kserve.rollout_waits import STABLE_LOST
 from ingressctl.api.refs import Ref
-from ingressctl.core.kinds import KNATIVE_REVISION
+from ingressctl.cluster.client.api_errors import ApiStatusError
+from ingressctl.core.kinds import KNATIVE_REVISION, KNATIVE_SERVICE
 from tests import tiers
 from tests.simulator import failures
 from tests.simulator.comparisons import WRONG
-from tests.simulator.failures import KNATIVE_SETUPS, SETUPS
+from tests.simulator.failures import KNATIVE_SETUPS, SETUPS, abort, pause_at
 from tests.simulator.installations import build_knative_config
 from tests.simulator.manifests import SERVICE
 from tests.simulator.pods import NEVER
-from tests.simulator.test_failures import pause_at
-from tests.simulator.test_several_pods import abort
 
 EAGER_GC = {
     "retain-since-create-time": "disabled",
@@ -171,3 +170,18 @@ def test_a_canary_that_awaits_approval_is_rolled_back_for_its_crashes(team):
 def test_a_service_without_a_rollout_reports_none(team):
     assert rollouts.read_progress(team.stored) is None or team.progress.is_idle
     assert not [event for event in team.cluster.events if event.reason.startswith("Rollout")]
+
+
+@pytest.mark.parametrize("setup", ["alone-Knative"])
+def test_a_step_stays_while_the_knative_service_has_an_outdated_status(team):
+    team.plan = {"steps": [{"weight": 20, "pause": "1m"}, {"weight": 50, "pause": "1h"}]}
+    team.start_good()
+    team.expect_shares({"v1": 80, "v2": 20})
+
+    def delay_status(write):
+        if write.ref.group_kind == KNATIVE_SERVICE and write.subresource:
+            raise ApiStatusError(503, "unavailable")
+
+    team.cluster.api.intercept = delay_status
+    team.cluster.run(120)
+    assert team.shares == {"v1": 50, "v2": 50}

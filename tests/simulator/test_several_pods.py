@@ -4,10 +4,9 @@ from random import Random
 
 import pytest
 
-from ingressctl.api.kserve import rollout_pins, rollouts
 from tests import tiers
 from tests.simulator import failures
-from tests.simulator.failures import KNATIVE_SETUPS
+from tests.simulator.failures import KNATIVE_SETUPS, abort
 from tests.simulator.load import Load
 
 SIZED_SETUPS = (*KNATIVE_SETUPS, "alone-Standard")
@@ -34,11 +33,6 @@ def pause_at(team, weight):
     team.plan["steps"] = [{"weight": weight, "pause": "10h"}]
     team.propose()
     team.run_until(lambda: team.progress.serving_since and team.shares["v2"] == weight, "no pause")
-
-
-def abort(team):
-    status = rollouts.with_progress(team.stored["status"], rollout_pins.abort(team.progress, "bad"))
-    team.cluster.api.set_status(team.stored, status, "ingressctl-canary")
 
 
 def finish(team, load, version):

@@ -10,6 +10,7 @@ from ingressctl.api.kserve import pod_texts, route_pins
 from ingressctl.api.kserve.rollout_plans import Plan
 from ingressctl.api.kserve.rollout_waits import Reason, Wait
 from ingressctl.api.kserve.rollouts import Progress, RolloutState
+from ingressctl.api.observed_generation import get_generation, is_outdated
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, labels_of
 from ingressctl.core import naming
@@ -208,7 +209,8 @@ def _observe_revision(
     routed = sum(
         item.get("percent") or 0 for item in targets if item.get("revisionName") == canary.name
     )
-    is_served = conditions.get_status(status, "Ready") == "True" or frozen_routes.is_frozen(stored)
+    is_ready = conditions.get_status(status, "Ready") == "True" and not is_outdated(stored)
+    is_served = is_ready or frozen_routes.is_frozen(stored)
 
     wait = None
     if not (is_updated or progress.has_started(canary.name)):
@@ -243,8 +245,18 @@ def _get_current_status(scope: ServiceScope, ref: Ref, children: Iterable[Child]
     status = stored.get("status") or {}
     if not status and scope.is_fresh and ref.group_kind == KNATIVE_SERVICE:
         return {"latestCreatedRevisionName": build_revision_name(ref.name)}  # a baseline of files
-    generation = stored["metadata"].get("generation") or 0
-    return status if (status.get("observedGeneration") or 0) >= generation else {}
+    is_current = (status.get("observedGeneration") or 0) >= get_generation(stored)
+    return status if is_current or _has_only_new_traffic(scope, stored) else {}
+
+
+def _has_only_new_traffic(scope: ServiceScope, workload: Raw) -> bool:
+    """Return whether a Knative Service's last revision still has the Service's template.
+
+    Each step changes the Service's generation. If that hid the canary until Knative caught up,
+    the canary would be withheld, which changes the generation again.
+    """
+    revision = revision_state.read(scope, get_text(workload, "status", "latestCreatedRevisionName"))
+    return bool(revision.raw) and revision.has_template(get_mapping(workload, "spec", "template"))
 
 
 def build_names(scope: ServiceScope, canary: str, stable: str) -> dict[str, str]:

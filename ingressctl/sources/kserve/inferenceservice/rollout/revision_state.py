@@ -11,6 +11,7 @@ from ingressctl.api.kserve.rollouts import Progress, RolloutState
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, annotations_of, is_terminating, labels_of, ref_of
 from ingressctl.api.traffic import FULL_PERCENT
+from ingressctl.core.drift import spec_comparison
 from ingressctl.core.kinds import KNATIVE_REVISION, POD
 from ingressctl.core.status import conditions
 from ingressctl.core.values import Value
@@ -91,6 +92,15 @@ class Revision(Value, frozen=True):
     def is_down(self) -> bool:
         """Whether its requests fail."""
         return not self.has_ready_pod and (self.has_failed or self.pods.is_crashed)
+
+    def has_template(self, template: Raw) -> bool:
+        """Return whether Knative created it from the template of a stored Knative Service."""
+        return (
+            annotations_of(template).items() <= annotations_of(self.raw).items()
+            and spec_comparison.is_subset(template.get("spec"), self.raw.get("spec"))
+            and model_identity.describe_template(template)
+            == model_identity.describe_template(self.raw)
+        )
 
     def has_started(self, progress: Progress) -> bool:
         """Return whether one of its pods has been ready during a rollout."""

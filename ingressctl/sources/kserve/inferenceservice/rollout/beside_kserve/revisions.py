@@ -15,14 +15,12 @@ from ingressctl.api.observed_generation import get_generation, is_observed
 from ingressctl.api.records import replace
 from ingressctl.api.refs import (
     Raw,
-    annotations_of,
     controller_of,
     is_terminating,
     labels_of,
     owner_of,
     ref_of,
 )
-from ingressctl.core.drift import spec_comparison
 from ingressctl.core.kinds import KNATIVE_ROUTE, KNATIVE_SERVICE
 from ingressctl.core.status import conditions
 from ingressctl.sources.kserve.inferenceservice import components_phase
@@ -146,14 +144,6 @@ def _find_latest(scope: ServiceScope, service: Raw) -> Revision:
     is_confirmed = (
         is_observed(service) and conditions.get_status(status, "ConfigurationsReady") == "True"
     )
-    if revision.is_resolved and (is_confirmed or _has_template(revision.raw, template)):
+    if revision.is_resolved and (is_confirmed or revision.has_template(template)):
         return revision
     return revision_state.read(scope, "")
-
-
-def _has_template(revision: Raw, template: Raw) -> bool:
-    return (
-        annotations_of(template).items() <= annotations_of(revision).items()
-        and spec_comparison.is_subset(template.get("spec"), revision.get("spec"))
-        and model_identity.describe_template(template) == model_identity.describe_template(revision)
-    )

@@ -31,7 +31,8 @@ def images(released):
 def test_a_rollout_continues_and_no_minimum_stays_raised(bed, pods, released):
     kserve_cluster.install(bed)
     shell, install = Terminal(bed), kserve_cluster.INSTALL_ROLLOUTS.strip()
-    shell.run(f"cd {released} && {install} --set image.tag=released")
+    image = "--set image.repository=registry.example.com/ingressctl --set image.tag=released"
+    shell.run(f"cd {released} && {install} {image}")
     team = Team(shell, "upgrade")
     team.plan = {"steps": [{"weight": 60, "pause": "6h"}, {"weight": 100}]}
     team.fields = {"minReplicas": 2}
@@ -54,7 +55,7 @@ def test_a_rollout_continues_and_no_minimum_stays_raised(bed, pods, released):
         began = poll.until("the pause", lambda: rollouts.read_progress(team.read()).serving_since)
         before = list_pods()
 
-        shell.run(install)
+        shell.run(f"{install} --reset-values")
         wait_for_controller()
         poll.until("a second canary pod", lambda: len(list_pods()) == 4, seconds=120, interval=1)
         team.wait_for("Serving", 60)

@@ -128,7 +128,7 @@ def test_check_reports_invalid_specs_misspelled_fields_and_unknown_classes(write
 def test_explain_fails_only_for_the_hosts_of_a_rejected_kingress(write, url, code):
     broken = kingress("bad", {"hosts": ["bad.test", "*.bad.example"]})
     result = run("explain", url, "-f", write("input", build_split(30), broken), "--against", "none")
-    assert (result.code, "IC2501" in result.err) == (code, bool(code))
+    assert (result.code, "IC2501" in result.err) == (code, True)
 
 
 def test_explain_fails_if_the_second_hop_is_rejected(write):

@@ -52,7 +52,9 @@ def test_a_rollout_continues_and_no_minimum_stays_raised(bed, pods, released):
         team.traffic.versions |= {"v2"}
         team.commit("v2")
         team.wait_for("Serving", 60)
-        began = poll.until("the pause", lambda: rollouts.read_progress(team.read()).serving_since)
+        began = poll.until(
+            "the pause", lambda: rollouts.read_progress(team.read()).serving_since, seconds=60
+        )
         before = list_pods()
 
         shell.run(f"{install} --reset-values")

@@ -20,6 +20,10 @@ PLAN = {rollouts.PLAN_ANNOTATION: "steps: [{weight: 10, pause: 5s}, {weight: 100
 SECONDS = 600
 
 
+class ShareFellError(AssertionError):
+    """The canary's share was lowered, so it had been more than its pods could carry."""
+
+
 class Rollout:
     """A service under load, whose canary can grow only as the stable version shrinks."""
 
@@ -45,10 +49,11 @@ class Rollout:
             finally:
                 loop.run(traffic.stop())
         assert not traffic.failures, traffic.failures
-        assert self._shares == sorted(self._shares), self._shares
         assert {10, 33, 66, 100} <= set(self._shares), self._shares
         poll.until("the user's minima", self._is_restored, seconds=SECONDS, interval=1)
         self._node.kubectl("delete", "namespace", self._namespace, "--wait=false")
+        if self._shares != sorted(self._shares):
+            raise ShareFellError(self._shares)
 
     def _kubectl(self, *arguments: str) -> str:
         return self._node.kubectl(*arguments, "-n", self._namespace)

@@ -369,7 +369,8 @@ class RolloutState(msgspec.Struct, frozen=True):
 
 
 def _describe_pods(size: Size) -> str:
-    return f"{size.ready} of {size.wanted} needed pods are ready" if size.wanted else ""
+    ready = min(size.ready, size.wanted)
+    return f"{ready} of {size.wanted} needed pods are ready" if size.wanted else ""
 
 
 def split_model(model: str) -> tuple[str, str]:

@@ -6,7 +6,6 @@ from collections.abc import Collection, Mapping, Sequence
 
 from ingressctl import __version__
 from ingressctl.api.formats import field_paths
-from ingressctl.api.knative import revision_overrides
 from ingressctl.api.kserve import (
     inferenceservices,
     rollout_legacy,
@@ -27,7 +26,6 @@ from ingressctl.core.provider import Provider
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.interface import Source
-from ingressctl.extensions.serving.resources import POD_AUTOSCALER, REVISION
 from ingressctl.reconcile.admission import decisions, registration
 from ingressctl.reconcile.resources import cache_filter
 
@@ -109,14 +107,16 @@ class ResourceWebhooks:
         return _to_response(decisions.review_rollout(obj, old, self._read_cache()))
 
     def _warn_of_scaled_revisions(self) -> tuple[str, ...]:
-        kinds = (REVISION.identity, POD_AUTOSCALER.identity)
-        objects = (obj for kind in kinds for obj in self._read_cache().list(kind))
-        scaled = {ref_of(obj)[2:] for obj in objects if revision_overrides.build_restore_patch(obj)}
+        """The webhook does not watch Revisions, so the progress stands in for their overrides."""
+        stored = map(rollouts.read_progress, self._read_cache().list(inferenceservices.KIND))
+        count = sum(
+            bool(item.size) or not item.is_complete for item in stored if item and item.kserve
+        )
         warning = (
-            f"after this change, {len(scaled)} Revision(s) keep the minimum size or the protection "
+            f"after this change, {count} InferenceService(s) keep the minimum sizes or protections "
             f"that a rollout has set; run release-rollouts of ingressctl {__version__} afterwards"
         )
-        return (warning,) if scaled else ()
+        return (warning,) if count else ()
 
     def _warn_of_held_services(self) -> tuple[str, ...]:
         services = self._read_cache().list(inferenceservices.KIND)

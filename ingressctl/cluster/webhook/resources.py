@@ -107,7 +107,10 @@ class ResourceWebhooks:
         return _to_response(decisions.review_rollout(obj, old, self._read_cache()))
 
     def _warn_of_scaled_revisions(self) -> tuple[str, ...]:
-        """The webhook does not watch Revisions, so the progress stands in for their overrides."""
+        """Warn of raised minimum sizes before a rollback to 0.9.0, which would keep them.
+
+        The webhook does not watch Revisions, so it reads each service's rollout progress instead.
+        """
         stored = map(rollouts.read_progress, self._read_cache().list(inferenceservices.KIND))
         count = sum(
             bool(item.size) or not item.is_complete for item in stored if item and item.kserve

@@ -93,9 +93,9 @@ class Observation(Record):
     failures: int = 0
     """The number of failed requests. The other fields describe the worst of the last sample."""
     intermittent_failure: str = ""
-    """What an earlier request got, if it did not recur and a new route cannot cause it."""
+    """A failure that did not recur on retry, and that a route still loading cannot explain."""
     variant_counts: tuple[tuple[str, int], ...] = ()
-    """How often each variant answered in the last sample, if every response named one."""
+    """Responses per variant in the last sample. Empty unless every response names its variant."""
 
     @property
     def may_have_reached_model(self) -> bool:

@@ -87,7 +87,7 @@ class Probe(Record):
 
     @property
     def header_text(self) -> str:
-        """What follows the URL in a message if the request has a tag header, and otherwise ""."""
+        """The tag header as a suffix for the URL in messages, or "" if the request has none."""
         return f" ({self.url.tag_header}: {self.url.tag})" if self.url.tag_header else ""
 
 

@@ -193,10 +193,11 @@ class GraphFile:
 
     def read(self) -> bytes:
         """Return the content. Raises OSError, or InvalidGraphError for an unsuitable file."""
-        self._seen = self._read_fingerprint()
+        self._seen = _build_fingerprint(os.stat(self._path))
         if not self._path.is_file():  # opening a pipe or device could block forever
             raise _refuse(f"{self.name} is not a regular file", "pass a JSON or YAML file")
         with open(self._path, "rb", opener=_open_nonblocking) as file:
+            self._seen = _build_fingerprint(os.fstat(file.fileno()))  # it may be a newer one
             text = file.read(MAX_GRAPH_BYTES + 1)
         if len(text) > MAX_GRAPH_BYTES:
             raise _refuse(
@@ -207,11 +208,11 @@ class GraphFile:
 
     def has_changed(self) -> bool:
         """Return whether the file changed since the last read. Raises OSError if missing."""
-        return self._read_fingerprint() != self._seen
+        return _build_fingerprint(os.stat(self._path)) != self._seen
 
-    def _read_fingerprint(self) -> tuple[int, ...]:
-        stat = os.stat(self._path)
-        return (stat.st_dev, stat.st_ino, stat.st_mtime_ns, stat.st_size)
+
+def _build_fingerprint(stat: os.stat_result) -> tuple[int, ...]:
+    return (stat.st_dev, stat.st_ino, stat.st_mtime_ns, stat.st_size)
 
 
 def _open_nonblocking(path: str, flags: int) -> int:

@@ -58,10 +58,12 @@ async def following(file: Path, build: Built) -> AsyncIterator[int]:
     plan = worker_process.RouterOptions(spec, build, BETTER, file=file)
     process = worker_process.WorkerProcess(plan, worker_process.Sockets(taken))
     running = asyncio.create_task(process.run())
-    await build.until("one")
-    yield taken.getsockname()[1]
-    process._signals.put_nowait(signal.SIGINT)
-    await running
+    try:
+        await build.until("one")
+        yield taken.getsockname()[1]
+    finally:
+        process._signals.put_nowait(signal.SIGINT)
+        await running
 
 
 @pytest.fixture(autouse=True)

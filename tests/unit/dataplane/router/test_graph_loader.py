@@ -47,3 +47,18 @@ def test_only_regular_files_of_some_size_are_read(tmp_path: Path) -> None:
     for path in (tmp_path / "pipe", tmp_path, Path("/dev/zero")):
         with pytest.raises(graph_loader.InvalidGraphError, match="not a regular file"):
             graph_loader.GraphFile(path).read()
+
+
+def test_a_file_that_is_replaced_while_it_is_opened_is_read_once(tmp_path, monkeypatch):
+    file, newer = tmp_path / "graph.json", tmp_path / "newer.json"
+    file.write_text("old")
+    newer.write_text("new")
+
+    def replace_and_open(path, flags):
+        newer.replace(file)
+        return os.open(path, flags)
+
+    monkeypatch.setattr(graph_loader, "_open_nonblocking", replace_and_open)
+    graph = graph_loader.GraphFile(file)
+    assert graph.read() == b"new"
+    assert not graph.has_changed()

@@ -155,6 +155,26 @@ def test_a_rejected_runtime_is_named_and_gets_a_new_try(team):
     team.expect_shares({"v1-fixed": 100})
 
 
+@in_knative_mode
+def test_a_runtime_that_interrupts_a_rollout_gives_it_one_more_try(team):
+    pause_at(team, 50)
+    team.cluster.on_change = lambda: None  # the versions get the runtime's suffix
+    team.models.append("v2-broken")
+    team.edit_runtime("-broken")
+    team.expect_shares({"v1": 50, "v2-broken": 50})
+    abort(team)
+    team.reach("RolledBack")
+    assert "ServingRuntime" in team.progress.revert_advice
+    team.edit_runtime("")
+    team.expect_shares({"v1": 50, "v2": 50})
+    abort(team)
+    team.reach("RolledBack")
+    team.models.append("v2-next")
+    team.edit_runtime("-next")
+    team.cluster.run(200)
+    assert (team.progress.stage, team.shares) == ("RolledBack", {"v1": 100})
+
+
 @pytest.mark.parametrize("setup", tiers.sample(SETUPS))
 def test_a_canary_that_awaits_approval_is_rolled_back_for_its_crashes(team):
     team.plan = {"steps": [{"weight": 30}], "failureLimit": 2}

@@ -183,7 +183,7 @@ class Progress(msgspec.Struct, frozen=True, omit_defaults=True, rename="camel"):
     own_spec: str = ""
     """A hash of the part of `model` that the service's own spec has, without its runtime."""
     changed_runtime: str = ""
-    """The runtime, if it is the source of the new model because that spec is the accepted one."""
+    """The runtime, if its edit made this model of a spec that was accepted or under test."""
 
     @property
     def share(self) -> int:

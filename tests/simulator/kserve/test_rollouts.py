@@ -11,17 +11,9 @@ from tests.simulator.kserve import rollouts
 from tests.simulator.kserve.rollouts import RefusedError
 from tests.simulator.manifests import PREREQUISITES, SERVICE
 
-KEEPS_REJECTION = pytest.mark.xfail(
-    reason="a model that a runtime's edit broke mid-rollout stays rejected after the revert",
-    strict=True,
-)
-
 
 @pytest.mark.slow
-@pytest.mark.parametrize(
-    "seed",
-    [pytest.param(seed, marks=KEEPS_REJECTION if seed in (0, 4) else ()) for seed in range(6)],
-)
+@pytest.mark.parametrize("seed", range(6))
 def test_a_series_serves_only_accepted_models(seed):
     rollouts.run(seed)
 

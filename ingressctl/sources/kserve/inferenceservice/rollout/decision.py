@@ -21,7 +21,7 @@ and gates: from held to the first step, from step to step, and from there to Suc
 RolledBack. `acceptance` then records the model as accepted or rejected. Only an edit leaves those
 two states: another model, another `attempt`, a `skip`, or a further step in the plan. For a
 model that never started, any edit of its spec does. A runtime's edit makes another model, but
-ends a rejection only if the runtime was what had changed.
+ends a rejection only if the runtime was what had changed last.
 """
 
 from __future__ import annotations
@@ -168,22 +168,35 @@ def _build_first_step(
         model = model_identity.identify_canary(scope, canary)
     first = rollouts.start_step(plan, 1, canary, revision)
     own_spec = model_identity.hash_own_spec(scope, canary)
-    is_by_runtime = (
-        own_spec == history.record.accepted_spec and model not in history.record.accepted
-    )
-    runtime = _name_runtime(scope, model, history) if is_by_runtime else ""
-    return replace(
-        first, model=model, attempt=plan.attempt, own_spec=own_spec, changed_runtime=runtime
-    )
+    first = replace(first, model=model, attempt=plan.attempt, own_spec=own_spec)
+    return replace(first, changed_runtime=_name_runtime(scope, first, history))
 
 
-def _name_runtime(scope: ServiceScope, model: str, history: History) -> str:
-    """Name what has made a new model of an accepted spec."""
-    specs = (rollouts.split_digest(accepted)[0] for accepted in history.record.accepted)
-    if rollouts.split_digest(model)[0] in specs:
+def _name_runtime(scope: ServiceScope, first: Progress, history: History) -> str:
+    """Name what has made a new model of a spec that was accepted or under test, or return ""."""
+    stored, record = history.progress, history.record
+    if first.model in record.accepted:
+        return ""
+    if first.own_spec == record.accepted_spec:
+        earlier = record.accepted
+    elif stored and _is_interrupted(stored, first):
+        earlier = (stored.model,)
+    else:
+        return ""
+    specs = (rollouts.split_digest(model)[0] for model in earlier if model)
+    if rollouts.split_digest(first.model)[0] in specs:
         return "the image behind its tag"
     runtime = inferenceservices.get_recorded_runtime(scope.service.status, scope.service.namespace)
     return str(runtime) if runtime else "KServe's configuration"
+
+
+def _is_interrupted(stored: Progress, first: Progress) -> bool:
+    """Return whether another model replaces a running canary, with no edit of the spec."""
+    if not (stored.is_open and stored.own_spec == first.own_spec):
+        return False
+    if stored.changed_runtime and not stored.model:  # KServe had yet to create the Revision
+        return True
+    return bool(stored.started) and not stored.has_same_model(first)
 
 
 def _continue(

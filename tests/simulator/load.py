@@ -13,7 +13,7 @@ from collections import defaultdict, deque
 from ingressctl.api.kinds import KNATIVE_INGRESS
 from ingressctl.api.knative import keys, revision_overrides
 from ingressctl.api.refs import Ref, labels_of, ref_of
-from ingressctl.core.kinds import DEPLOYMENT
+from ingressctl.core.kinds import DEPLOYMENT, KNATIVE_REVISION
 from ingressctl.extensions.serving.resources import POD_AUTOSCALER
 from tests.simulator.invariants import ViolationError
 
@@ -51,10 +51,14 @@ class Load:
         self._grace = GRACE_TICKS
 
     def list_leftovers(self):
-        """Return the objects that still have a scale from a rollout."""
+        """Return the objects that still have a scale from a rollout.
+
+        Knative copies annotations to the other children once, and reads no scale from them.
+        """
         return [
             ref_of(obj)
-            for obj in self._cluster.api.objects.values()
+            for kind in (KNATIVE_REVISION, POD_AUTOSCALER.identity)
+            for obj in self._cluster.api.list_kind(kind)
             if revision_overrides.MIN_SCALE in revision_overrides.read_originals(obj)
             or (not self._team.plan and revision_overrides.build_restore_patch(obj))
         ]

@@ -69,10 +69,7 @@ def test_a_rollback_finds_the_stable_version_at_its_size(team):
 @pytest.mark.parametrize("fields", tiers.sample([BY_MINIMUM, BY_LOAD]))
 @pytest.mark.parametrize("kind", tiers.sample(["quota", "nodes"]))
 @pytest.mark.parametrize("spare", tiers.sample([1, 2]))
-def test_room_for_a_few_more_pods_is_enough(team, fields, kind, spare, request):
-    if request.node.callspec.id == "2-quota-fields0-beside-Knative":
-        reason = "the promoted revision still has an override four minutes after the rollout"
-        request.applymarker(pytest.mark.xfail(reason=reason, strict=True))
+def test_room_for_a_few_more_pods_is_enough(team, fields, kind, spare):
     load = add_load(team, fields=fields)
     load.limit_room(kind, spare)
     team.propose()
@@ -191,10 +188,7 @@ def _restart(team, _):
 
 
 @pytest.mark.parametrize("seed", tiers.sample(range(12), 0))
-def test_a_history_with_several_pods(seed, request):
-    if seed == 9:
-        reason = "without spare room, the step keeps waiting for the stable version to shrink"
-        request.applymarker(pytest.mark.xfail(reason=reason, strict=True))
+def test_a_history_with_several_pods(seed):
     random, setup = Random(seed), SIZED_SETUPS[seed % 3]
     with failures.start(setup, seed=seed // 3 * 3) as team:
         pods = random.randint(3, 7)

@@ -15,6 +15,7 @@ into that space, and so on. With a need of 4 and room for 5, a step to 100 goes 
 from __future__ import annotations
 
 from datetime import datetime, timedelta
+from operator import floordiv
 
 from ingressctl.api.kserve.rollout_waits import Reason, Wait
 from ingressctl.api.kserve.rollouts import Size
@@ -146,7 +147,11 @@ def _divide(split: Split, size: Size, now: datetime) -> Sizing:
 
     # If both versions together are short of pods, neither gets more than its part of them.
     carriers = min(needed, canary.ready + stable.ready)
-    share = min(split.weight, canary.ready * FULL_PERCENT // carriers) if carriers else split.weight
+    # The stable version's autoscaler frees a pod only once a whole pod's traffic has left it.
+    divide = divide_up if is_tight else floordiv
+    share = split.weight
+    if carriers:
+        share = min(share, divide(canary.ready * FULL_PERCENT, carriers))
     wait = _explain(split, size, is_tight=is_tight) if share < split.weight else None
     if not split.can_scale:
         return Sizing(share, size, wait=wait)

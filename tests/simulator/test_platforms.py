@@ -4,10 +4,12 @@ import pytest
 
 from ingressctl.api.knative import keys
 from ingressctl.api.kserve import rollouts
+from ingressctl.api.kserve.inferenceservices import TAG_ANNOTATION
 from ingressctl.api.kserve.rollout_waits import STABLE_LOST
 from ingressctl.api.refs import Ref
 from ingressctl.cluster.client.api_errors import ApiStatusError
 from ingressctl.core.kinds import KNATIVE_REVISION, KNATIVE_SERVICE
+from ingressctl.plan.describe import traffic_splits
 from tests import tiers
 from tests.simulator import failures
 from tests.simulator.comparisons import WRONG
@@ -153,6 +155,17 @@ def test_a_rejected_runtime_is_named_and_gets_a_new_try(team):
     team.models.append("v1-fixed")
     team.edit_runtime("-fixed")
     team.expect_shares({"v1-fixed": 100})
+
+
+@in_knative_mode
+def test_a_promoted_model_is_shown_under_the_tag_latest(team):
+    team.annotations[TAG_ANNOTATION] = "true"
+    team.commit()
+    team.ship_good()
+    team.cluster.settle()
+    (service,) = team.cluster.api.list_kind(KNATIVE_SERVICE)
+    shares = traffic_splits.list_revision_shares(service, team.cluster.snapshot)
+    assert {share.variant: share.served for share in shares if share.served} == {"latest": 100}
 
 
 @in_knative_mode

@@ -312,7 +312,21 @@ def list_revision_shares(obj: Raw, snapshot: Snapshot) -> tuple[Share, ...]:
     if not is_steered:
         return shares
     older = max(shares, key=lambda share: (share.backend != name, share.desired or 0))
-    return tuple(_name_variants(shares, route_pins.get_stable(obj) or older.backend, name))
+    stable = route_pins.get_stable(obj) or older.backend
+    return tuple(_name_variants(_credit_latest(shares, name), stable, name))
+
+
+def _credit_latest(shares: tuple[Share, ...], newest: str) -> tuple[Share, ...]:
+    """Show a promoted revision's traffic under its tag latest, although prev has the same one."""
+    by_tag = {share.tag: share for share in shares if share.backend == newest}
+    latest, previous = by_tag.get("latest"), by_tag.get(PREVIOUS_TAG)
+    if not (latest and previous and previous.desired):
+        return shares
+    return (
+        replace(latest, desired=previous.desired, served=previous.served),
+        replace(previous, desired=latest.desired, served=latest.served),
+        *(share for share in shares if share not in (latest, previous)),
+    )
 
 
 def _is_steered(obj: Raw) -> bool:

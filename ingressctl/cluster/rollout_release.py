@@ -92,7 +92,7 @@ async def restore_revisions(
 ) -> list[Ref]:
     """Remove what rollouts have set on Revisions and PodAutoscalers, and return those objects.
 
-    Raises ApiStatusError or TransportError.
+    Raises TransportError, or the first ApiStatusError once every other object is restored.
     """
     running = [item for item in configurations if item.runs_rollouts and item.sizes_revisions]
     owners = {
@@ -100,13 +100,19 @@ async def restore_revisions(
         for obj in await _list(client, inferenceservices.KIND, namespaces)
         if selector.selects(labels_of(obj)) and not any(item.covers(obj) for item in running)
     }
-    restored = []
+    restored, errors = [], []
     for kind in (KNATIVE_REVISION, POD_AUTOSCALER.identity):
         for obj in await _list(client, kind, namespaces):
             patch = revision_overrides.build_restore_patch(obj)
             if patch and route_labels.find_owner(obj) in owners:
-                await _merge(client, obj, patch)
-                restored.append(ref_of(obj))
+                try:
+                    await _merge(client, obj, patch)
+                    restored.append(ref_of(obj))
+                except ApiStatusError as error:
+                    if error.status != api_errors.NOT_FOUND:
+                        errors.append(error)
+    if errors:
+        raise errors[0]
     return restored
 
 

@@ -237,11 +237,7 @@ async def test_the_remedy_of_check_removes_a_stranded_pin(cluster):
     assert (cluster.is_pinned(), await cluster.check()) == (False, [])
 
 
-@pytest.mark.parametrize(("controller", "minimum"), [("", "1"), ("true", "1"), ("sized", "6")])
-async def test_a_raised_minimum_is_restored_unless_its_controller_runs(
-    cluster, controller, minimum
-):
-    cluster.store("Succeeded", predictor=2)
+def raise_minimum(cluster, api_version="serving.knative.dev/v1", kind="Revision"):
     own = {"metadata": {"annotations": {revision_overrides.MIN_SCALE: "1"}}}
     metadata = {
         "name": "m-predictor-2",
@@ -249,9 +245,26 @@ async def test_a_raised_minimum_is_restored_unless_its_controller_runs(
         "labels": {route_labels.SERVICE_LABEL: "m"},
         "annotations": revision_overrides.diff_overrides(own, {revision_overrides.MIN_SCALE: "6"}),
     }
-    cluster.server.put(
-        {"apiVersion": "serving.knative.dev/v1", "kind": "Revision", "metadata": metadata}
-    )
+    cluster.server.put({"apiVersion": api_version, "kind": kind, "metadata": metadata})
+
+
+async def test_a_refused_patch_does_not_keep_the_other_minima(cluster):
+    cluster.store("Succeeded", predictor=2)
+    raise_minimum(cluster)
+    raise_minimum(cluster, "autoscaling.internal.knative.dev/v1alpha1", "PodAutoscaler")
+    cluster.server.forbidden.add(("patch", "revisions"))
+    result = await cluster.release()
+    stored = cluster.server.get("PodAutoscaler", "m-predictor-2")["metadata"]["annotations"]
+    assert stored[revision_overrides.MIN_SCALE] == "1"
+    assert "a revision may keep the minimum size" in result.err
+
+
+@pytest.mark.parametrize(("controller", "minimum"), [("", "1"), ("true", "1"), ("sized", "6")])
+async def test_a_raised_minimum_is_restored_unless_its_controller_runs(
+    cluster, controller, minimum
+):
+    cluster.store("Succeeded", predictor=2)
+    raise_minimum(cluster)
     if controller:
         cluster.add_configuration("release", "rollouts", {"ingressctl.dev/pins-routes": controller})
     result = await cluster.release()

@@ -14,14 +14,11 @@ from e2e.node.node import Node
 from ingressctl.api.knative import revision_overrides
 from ingressctl.api.kserve import rollouts
 from ingressctl.api.kserve.inferenceservices import MODE_ANNOTATION
+from ingressctl.core.status import workload_progress
 
 PODS = 3
 PLAN = {rollouts.PLAN_ANNOTATION: "steps: [{weight: 10, pause: 5s}, {weight: 100}]"}
 SECONDS = 600
-
-
-class ShareFellError(AssertionError):
-    """The canary's share was lowered, so it had been more than its pods could carry."""
 
 
 class Rollout:
@@ -37,6 +34,8 @@ class Rollout:
         self._kubectl("create", "quota", "pods", f"--hard=pods={PODS + 1}")
         self._deploy("")
         workloads.wait_until_ready(self._node, "isvc", "iris", self._namespace)
+        # The service is ready with its first pod, and an HPA adds the others at its next sync.
+        poll.until("the stable pods", self._has_all_pods, seconds=SECONDS, interval=1)
         host = f"iris-{self._namespace}.example.com"
         traffic = Traffic(
             manifests.LOAD_BALANCER, host, ["v1", "v2"], rate=10, backend_host=ANY_HOST
@@ -49,11 +48,10 @@ class Rollout:
             finally:
                 loop.run(traffic.stop())
         assert not traffic.failures, traffic.failures
-        assert {10, 33, 66, 100} <= set(self._shares), self._shares
+        assert {10, 34, 67, 100} <= set(self._shares), self._shares
+        assert self._shares == sorted(self._shares), self._shares
         poll.until("the user's minima", self._is_restored, seconds=SECONDS, interval=1)
         self._node.kubectl("delete", "namespace", self._namespace, "--wait=false")
-        if self._shares != sorted(self._shares):
-            raise ShareFellError(self._shares)
 
     def _kubectl(self, *arguments: str) -> str:
         return self._node.kubectl(*arguments, "-n", self._namespace)
@@ -72,6 +70,10 @@ class Rollout:
             "iris", spec, namespace=self._namespace, annotations=annotations
         )
         manifests.apply(self._node, [service])
+
+    def _has_all_pods(self) -> bool:
+        deployments = json.loads(self._kubectl("get", "deployments", "-o=json"))["items"]
+        return sum(map(workload_progress.count_pods, deployments)) == PODS
 
     def _has_succeeded(self) -> bool:
         progress = rollouts.read_progress(json.loads(self._kubectl("get", "isvc/iris", "-o=json")))

@@ -15,13 +15,6 @@ def installed(node):
     return node
 
 
-OVERSHOOT = pytest.mark.xfail(
-    reason="while a full quota is being measured, one of three pods can get 50% for some seconds",
-    raises=several_pods.ShareFellError,
-    strict=False,
-)
-
-
-@pytest.mark.parametrize("mode", ["Knative", pytest.param("Standard", marks=OVERSHOOT)])
+@pytest.mark.parametrize("mode", ["Knative", "Standard"])
 def test_a_canary_grows_as_the_stable_version_makes_room(installed, mode):
     several_pods.Rollout(installed, mode).check()

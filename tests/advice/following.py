@@ -40,8 +40,8 @@ WITHDRAWING = {"IC7450"}
 """The findings about a service that its owner wants to stop."""
 REVERTING = {"IC7459"}
 """The findings about a predicted move to other hosts, which the remedy prevents."""
-MOVING = {"IC2071"}
-"""The findings whose remedy renames hosts, and says so."""
+MOVING = {"IC1310", "IC2071"}
+"""The findings whose remedy renames hosts, and says so or completes the user's own renaming."""
 PREVIEWING = {"IC7407"}
 """The findings whose flag only shows another set-up, with its own errors and hosts."""
 LOCKING = {"IC7452", "IC7453", "IC7457"}

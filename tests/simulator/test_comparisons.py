@@ -48,7 +48,8 @@ def test_only_a_canary_with_the_right_answers_gets_traffic(gateway, mode):
 
 
 @pytest.mark.slow
-def test_it_works_beside_kserve():
+def test_it_works_beside_kserve(monkeypatch):
+    monkeypatch.setattr(manifests, "MIN_REPLICAS", 1)  # KServe gives the canary one pod
     with KServeCluster("istio") as cluster:
         check_wrong_then_right(Rollout(cluster))
 

@@ -22,6 +22,7 @@ from tests.apiserver.replica import eventually
 from tests.serving import cluster as serving
 from tests.serving.fixtures import cluster as serving_cluster
 from tests.simulator import cluster as simulator
+from tests.simulator import manifests
 from tests.simulator.installations import ISTIO, WITHOUT_KNATIVE
 from tests.simulator.kserve.cluster import KServeCluster
 from tests.simulator.manifests import SERVICE
@@ -219,7 +220,9 @@ def test_a_rejected_model_is_never_healthy_and_fails_until_it_is_replaced(judge,
             assert (set(seen), seen[-1]) == ({("InProgress", "Progressing"), final}, final)
 
 
-def test_the_override_follows_a_rollout_beside_kserve(judge):
+def test_the_override_follows_a_rollout_beside_kserve(judge, monkeypatch):
+    monkeypatch.setattr(manifests, "MIN_REPLICAS", 1)  # KServe gives the canary one pod
+
     def record(ref, obj, _):
         if ref == SERVICE and (progress := rollouts.read_progress(obj)):
             seen[progress.phase, progress.needs_comparison] = judge(obj)["override"]

@@ -22,8 +22,8 @@ from ingressctl.api.kserve import rollout_plans, rollouts
 from ingressctl.api.kserve.rollout_plans import DEFAULT_WINDOW, Gate
 from ingressctl.api.kserve.rollouts import Progress, RolloutState
 from ingressctl.api.records import replace
-from ingressctl.reconcile.writes import rollout_gates, rollout_steps
-from ingressctl.reconcile.writes.rollout_gates import GateCheck, GateResult
+from ingressctl.rollouts import gate_checks, step_machine
+from ingressctl.rollouts.gate_checks import GateCheck, GateResult
 
 START = datetime(2024, 1, 1, tzinfo=UTC)
 STEPS = "steps: [{weight: 10, pause: 5m}, {weight: 50, pause: 10m}, {weight: 100}]\n"
@@ -104,9 +104,9 @@ class Rollout:
         state = RolloutState(plan, first, {}, True, None, canary, stable, REQUEST_TIMEOUT)
         while state.progress.phase == "Progressing" and self.second < seconds:
             now = START + timedelta(seconds=self.second)
-            decision = rollout_steps.decide(state, None, now)
+            decision = step_machine.decide(state, None, now)
             if decision.needs_check:
-                decision = rollout_steps.decide(state, self.check(state, now), now)
+                decision = step_machine.decide(state, self.check(state, now), now)
             state = replace(state, progress=decision.progress)
             if decision.due:
                 self.serve(state.progress, (decision.due - START).total_seconds())
@@ -144,11 +144,11 @@ class Rollout:
         end = self._find_scrape(self.second, math.floor)
         if start < end and self.canary.count(-math.inf, start - self.scrape) == (0, 0):
             start -= self.scrape  # series that are new count from zero
-        result = rollout_gates.evaluate_gate(gate, self._list_values(gate, start, end))
-        if not rollout_gates.build_evidence_queries(index, result, state, now):
+        result = gate_checks.evaluate_gate(gate, self._list_values(gate, start, end))
+        if not gate_checks.build_evidence_queries(index, result, state, now):
             return result
         samples = (_list_samples(gate, item, start, end) for item in (self.canary, self.stable))
-        return rollout_gates.add_evidence(gate, result, state, *samples)
+        return gate_checks.add_evidence(gate, result, state, *samples)
 
     def _find_scrape(self, second: float, to_whole: Callable[[float], int]) -> float:
         scrapes = to_whole((second - self.first_scrape) / self.scrape)

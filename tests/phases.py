@@ -24,11 +24,11 @@ from ingressctl.sources.kserve.inferenceservice.reconcile import fail_invalid_co
 from ingressctl.sources.kserve.inferenceservice.reconcile_state import (
     StatusDraft,
 )
-from ingressctl.sources.kserve.inferenceservice.rollout import target as rollout_target
 from ingressctl.sources.kserve.inferenceservice.routing_phase import run_routing_phase
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
 from ingressctl.sources.kserve.inferenceservice.status import workload_status
 from ingressctl.sources.kserve.inferenceservice.workloads import predictors
+from ingressctl.sources.kserve.rollouts import target as rollout_target
 
 
 def reconcile_routes(obj: Raw, *, reader: Reader, now: datetime) -> Outcome:

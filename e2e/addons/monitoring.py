@@ -18,7 +18,7 @@ from e2e.addons import manifests
 from e2e.bed import go_modules, poll
 from e2e.bed.bed import Bed
 from e2e.pods.network import addresses
-from ingressctl.cluster.client import prometheus
+from ingressctl.cluster.rollouts import prometheus
 from tests.prometheus import serve_config
 
 ADDRESS = f"{addresses.HOST}:9099"

@@ -14,7 +14,7 @@ from yarl import URL
 from ingressctl import __version__
 from ingressctl.api.comparison.responses import Response
 from ingressctl.api.records import Record, replace
-from ingressctl.cluster.comparison.sender import Endpoint, Sender
+from ingressctl.cluster.rollouts.comparison.sender import Endpoint, Sender
 from ingressctl.core.table import Request
 from ingressctl.plan.probe import observations, samples
 from ingressctl.plan.probe.observations import Observation, Outcome, Signature

@@ -11,7 +11,7 @@ import yaml
 from aiohttp import web
 
 from ingressctl.cli.canary.compare import runner
-from ingressctl.cluster.comparison import replay
+from ingressctl.cluster.rollouts.comparison import replay
 from ingressctl.core.model import VARIANT_HEADER
 from tests import tiers
 from tests.cli.canary_manifests import STANDARD

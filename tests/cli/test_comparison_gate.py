@@ -13,7 +13,7 @@ from ingressctl.api.kserve import rollout_plans, rollouts
 from ingressctl.api.kserve.inferenceservices import InferenceService
 from ingressctl.api.kserve.rollout_plans import PlanError
 from ingressctl.api.kserve.rollouts import Comparison, Progress
-from ingressctl.sources.kserve.inferenceservice.rollout import target
+from ingressctl.sources.kserve.rollouts import target
 from tests.cli import mesh_inputs as mesh
 from tests.cli.cli_runner import run
 from tests.unit.plan.installation.objects import RUNTIME

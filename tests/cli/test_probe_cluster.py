@@ -12,7 +12,7 @@ import yaml
 from benchmarks import cluster_dump
 from ingressctl.api.comparison.responses import Response
 from ingressctl.cluster import probing
-from ingressctl.cluster.comparison.sender import Sender
+from ingressctl.cluster.rollouts.comparison.sender import Sender
 from tests import builders
 from tests.cli.cli_runner import run
 from tests.cli.probe_gateways import describe_model

@@ -13,7 +13,7 @@ from ingressctl.core.kinds import KNATIVE_REVISION
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.canary_edits import Request
 from ingressctl.sources.kserve.canary_edits import actions
-from ingressctl.sources.kserve.inferenceservice.rollout import served_state
+from ingressctl.sources.kserve.rollouts import served_state
 from tests.cli.cli_runner import run
 from tests.simulator.manifests import PREREQUISITES
 from tests.simulator.model_series import start

@@ -19,7 +19,7 @@ from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.core.source.canary_edits import CanaryError, Request
 from ingressctl.reconcile.admission import decisions
 from ingressctl.sources.kserve.canary_edits import actions
-from ingressctl.sources.kserve.inferenceservice.rollout import served_state
+from ingressctl.sources.kserve.rollouts import served_state
 from tests.cli.cli_runner import run
 from tests.simulator.comparisons import WRONG
 from tests.simulator.kserve.rollouts import start

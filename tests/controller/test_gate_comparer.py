@@ -18,7 +18,7 @@ from ingressctl.api.kserve.rollouts import ComparedBackend, ComparisonJob
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Ref
 from ingressctl.cluster.client.api_errors import ApiStatusError
-from ingressctl.cluster.controller import gate_comparer
+from ingressctl.cluster.rollouts import gate_comparer
 from tests.cli.compare_servers import serve
 from tests.unit.api.comparison.tensors import build_tensor_header
 

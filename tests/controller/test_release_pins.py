@@ -9,7 +9,7 @@ import pytest
 from ingressctl.api.knative import revision_overrides
 from ingressctl.api.kserve import rollout_legacy, rollout_pins, rollouts, route_labels, route_pins
 from ingressctl.api.kserve.rollouts import Observed, Pin, Progress
-from ingressctl.cluster import rollout_release
+from ingressctl.cluster.rollouts import release_hook
 from ingressctl.sources.kserve.inferenceservice.workloads import knative_traffic
 from tests.apiserver import builders
 from tests.cli.cli_runner import run
@@ -127,7 +127,7 @@ class Cluster:
 
 @pytest.fixture
 def cluster(server, kubeconfig, monkeypatch):
-    monkeypatch.setattr(rollout_release, "POLL_SECONDS", 0.01)
+    monkeypatch.setattr(release_hook, "POLL_SECONDS", 0.01)
     return Cluster(server, kubeconfig)
 
 
@@ -168,7 +168,7 @@ async def test_an_edit_that_no_controller_has_seen_is_held(cluster):
 
 @pytest.mark.parametrize("stopped", ["KServe", "Knative"])
 async def test_the_pin_stays_until_both_controllers_follow(cluster, monkeypatch, stopped):
-    monkeypatch.setattr(rollout_release, "TIMEOUT_SECONDS", 0)
+    monkeypatch.setattr(release_hook, "TIMEOUT_SECONDS", 0)
     cluster.store("Progressing", predictor=3, transformer=2)
     await cluster.release()
     controllers = {"KServe": cluster.run_kserve, "Knative": cluster.run_knative}

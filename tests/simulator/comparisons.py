@@ -6,8 +6,8 @@ from functools import partial
 from unittest import mock
 
 from ingressctl.api.comparison.responses import Response
-from ingressctl.cluster.comparison.replay import CANARY
-from ingressctl.cluster.controller import gate_comparer
+from ingressctl.cluster.rollouts import gate_comparer
+from ingressctl.cluster.rollouts.comparison.replay import CANARY
 from tests.kingress.builders import build
 
 WRONG = "-wrong"

@@ -3,5 +3,5 @@
 `requests` reads the input, with `json_stream` and `envelopes`. `responses` decodes what a version
 returned, and `formats` knows the structure of each API's response. `differences` compares two
 responses under the user's `criteria`, `tally` adds up the results, and `verdict` decides.
-`cluster.comparison` sends the requests.
+`cluster.rollouts.comparison` sends the requests.
 """

@@ -28,6 +28,12 @@ def list_targets(obj: Raw, part: str = "spec") -> list[Raw]:
     return list(list_items(obj.get(part), "traffic"))
 
 
+def sum_share(obj: Raw, revision: str, part: str = "status") -> int:
+    """Return the percentage that the targets of a Route or Knative Service give to a revision."""
+    targets = list_targets(obj, part)
+    return sum(item.get("percent") or 0 for item in targets if item.get("revisionName") == revision)
+
+
 def list_tags(obj: Raw, part: str = "spec") -> list[str]:
     """Return the tags of those targets."""
     return [target["tag"] for target in list_targets(obj, part) if target.get("tag")]

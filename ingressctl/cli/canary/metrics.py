@@ -76,7 +76,7 @@ def observe(flags: MetricsFlags, target: Target, description: Description) -> Ob
     """Measure requests, or return None without a source. Raises CommandError for invalid flags."""
     if not flags.urls:
         return None
-    from ingressctl.cluster.client import prometheus, request_counts
+    from ingressctl.cluster.rollouts import prometheus, request_counts
 
     try:
         for url in flags.urls:
@@ -94,7 +94,7 @@ def observe(flags: MetricsFlags, target: Target, description: Description) -> Ob
 
 
 def _query_prometheus(flags: MetricsFlags, target: Target, description: Description) -> Observation:
-    from ingressctl.cluster.client import request_counts
+    from ingressctl.cluster.rollouts import request_counts
 
     found = backend_series.locate(description, target.context.settings, target.context.providers)
     series = {name: measurement.series for name, measurement in found.items()}

@@ -13,9 +13,9 @@ from ingressctl.cli import diagnostics, label_selector, options
 from ingressctl.cli.exit_status import CommandError
 from ingressctl.cli.inputs import cluster_reader
 from ingressctl.cli.output import console
-from ingressctl.cluster import rollout_release
 from ingressctl.cluster.client import api_errors, connection, rest
-from ingressctl.cluster.rollout_release import Release
+from ingressctl.cluster.rollouts import release_hook
+from ingressctl.cluster.rollouts.release_hook import Release
 from ingressctl.cluster.webhook import pin_configurations
 from ingressctl.cluster.webhook.pin_configurations import PinConfiguration
 from ingressctl.reconcile.resources import rbac
@@ -72,11 +72,11 @@ def _release(
         async with rest.RestClient(
             cluster_reader.to_kubeconfig_selection(connection_flags)
         ) as client:
-            if name and await rollout_release.is_installed(client, name):
+            if name and await release_hook.is_installed(client, name):
                 printer.warn(f"nothing is released, because {name} still runs rollouts")
                 return []
             kept = await _list_configurations(client, name, printer)
-            releases = await rollout_release.release_all(client, flags.namespace, selector, kept)
+            releases = await release_hook.release_all(client, flags.namespace, selector, kept)
             printer.print_lines(f"released {item.ref}" for item in releases if not item.problem)
             for item in releases:
                 if item.problem:
@@ -118,7 +118,7 @@ async def _restore_revisions(
     printer: console.Printer,
 ) -> None:
     try:
-        restored = await rollout_release.restore_revisions(client, flags.namespace, selector, kept)
+        restored = await release_hook.restore_revisions(client, flags.namespace, selector, kept)
     except api_errors.ApiStatusError as error:
         if error.status != api_errors.FORBIDDEN:
             raise
@@ -134,7 +134,7 @@ async def _delete_configuration(
 ) -> None:
     subject = f"MutatingWebhookConfiguration {configuration.name}"
     try:
-        if await rollout_release.delete_if_unused(client, configuration):
+        if await release_hook.delete_if_unused(client, configuration):
             printer.print_lines([f"deleted {subject}"])
         else:
             printer.warn(f"{subject} stays, because it keeps the remaining Routes pinned")

@@ -29,8 +29,8 @@ from ingressctl.cli.run_options import ScopeFlags as ScopeFlags  # noqa: PLC0414
 from ingressctl.core import deferred
 
 if TYPE_CHECKING:
-    from ingressctl.cluster.client.prometheus import Credentials
     from ingressctl.cluster.controller.manager_config import ManagerConfig, RouteServer
+    from ingressctl.cluster.rollouts.prometheus import Credentials
 
 
 @options.command
@@ -152,7 +152,7 @@ def _check_secret_name(text: str) -> str:
 
 
 def _check_prometheus_url(url: str) -> str:
-    from ingressctl.cluster.client import prometheus
+    from ingressctl.cluster.rollouts import prometheus
 
     if url:
         try:
@@ -163,7 +163,7 @@ def _check_prometheus_url(url: str) -> str:
 
 
 def _check_prometheus_credentials(process: ProcessFlags) -> Credentials:
-    from ingressctl.cluster.client import prometheus
+    from ingressctl.cluster.rollouts import prometheus
 
     credentials = prometheus.Credentials(process.prometheus_token_file, process.prometheus_ca_file)
     if credentials.token_file and "@" in process.prometheus_url.partition("//")[2].split("/")[0]:

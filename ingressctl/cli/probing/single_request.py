@@ -16,7 +16,7 @@ from ingressctl.cli.exit_status import CommandError
 from ingressctl.cli.inputs.command_context import CommandContext
 from ingressctl.cli.probing import gateway_state
 from ingressctl.cluster import probing
-from ingressctl.cluster.comparison.sender import Endpoint
+from ingressctl.cluster.rollouts.comparison.sender import Endpoint
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.table import Request
 from ingressctl.finding_codes import codes

@@ -17,12 +17,10 @@ from ingressctl.api.kserve import rollouts
 from ingressctl.api.refs import Kind, Raw, Ref, labels_of
 from ingressctl.cluster.background_task import BackgroundTask
 from ingressctl.cluster.cache.cluster_cache import CacheObserver, ClusterCache
-from ingressctl.cluster.client import prometheus
 from ingressctl.cluster.client.api_errors import ApiStatusError
 from ingressctl.cluster.client.rest import RestClient, TransportError
 from ingressctl.cluster.controller import source_tasks
 from ingressctl.cluster.controller.baseline_store import BaselineStore
-from ingressctl.cluster.controller.gate_comparer import GateComparer
 from ingressctl.cluster.controller.gateway_probe import GatewayProber
 from ingressctl.cluster.controller.guard_reporter import GuardReporter
 from ingressctl.cluster.controller.hop_gate import HopGate
@@ -30,7 +28,6 @@ from ingressctl.cluster.controller.mass_change_guard import GuardOptions, MassCh
 from ingressctl.cluster.controller.owner_delay import OwnerDelay
 from ingressctl.cluster.controller.reconcile_reporter import ReconcileReporter
 from ingressctl.cluster.controller.restore_gate import RestoreGate
-from ingressctl.cluster.controller.rollout_driver import RolloutDriver
 from ingressctl.cluster.controller.route_publisher import BACKEND_KINDS, RoutePublisher, RouteSink
 from ingressctl.cluster.controller.secret_loader import SecretLoader, SecretUser
 from ingressctl.cluster.controller.service_reporter import ServiceReporter
@@ -42,6 +39,9 @@ from ingressctl.cluster.controller.writer import (
     WriteResult,
 )
 from ingressctl.cluster.pki.self_signed import SelfSignedIssuer
+from ingressctl.cluster.rollouts import prometheus
+from ingressctl.cluster.rollouts.driver import RolloutDriver
+from ingressctl.cluster.rollouts.gate_comparer import GateComparer
 from ingressctl.cluster.telemetry import provider_metrics
 from ingressctl.cluster.telemetry.events import EventRecorder
 from ingressctl.cluster.telemetry.metrics import Metrics

@@ -68,14 +68,10 @@ if TYPE_CHECKING:
     from ingressctl.sources.kserve.inferencegraph import claims as graph_claims
     from ingressctl.sources.kserve.inferencegraph import reconcile as graph_reconcile
     from ingressctl.sources.kserve.inferenceservice import last_applied, stock_servers
-    from ingressctl.sources.kserve.inferenceservice.rollout import served_state
-    from ingressctl.sources.kserve.inferenceservice.rollout.beside_kserve import (
-        admission as rollout_admission,
-    )
-    from ingressctl.sources.kserve.inferenceservice.rollout.beside_kserve import (
-        prediction,
-    )
     from ingressctl.sources.kserve.pods import mutator, pod_health
+    from ingressctl.sources.kserve.rollouts import served_state
+    from ingressctl.sources.kserve.rollouts.pinned_routes import admission as rollout_admission
+    from ingressctl.sources.kserve.rollouts.pinned_routes import prediction
 else:
     canary_actions = DeferredModule("ingressctl.sources.kserve.canary_edits.actions")
     additional_hosts = DeferredModule("ingressctl.sources.kserve.common.additional_hosts")
@@ -84,13 +80,9 @@ else:
     graph_reconcile = DeferredModule("ingressctl.sources.kserve.inferencegraph.reconcile")
     last_applied = DeferredModule("ingressctl.sources.kserve.inferenceservice.last_applied")
     stock_servers = DeferredModule("ingressctl.sources.kserve.inferenceservice.stock_servers")
-    rollout_admission = DeferredModule(
-        "ingressctl.sources.kserve.inferenceservice.rollout.beside_kserve.admission"
-    )
-    prediction = DeferredModule(
-        "ingressctl.sources.kserve.inferenceservice.rollout.beside_kserve.prediction"
-    )
-    served_state = DeferredModule("ingressctl.sources.kserve.inferenceservice.rollout.served_state")
+    rollout_admission = DeferredModule("ingressctl.sources.kserve.rollouts.pinned_routes.admission")
+    prediction = DeferredModule("ingressctl.sources.kserve.rollouts.pinned_routes.prediction")
+    served_state = DeferredModule("ingressctl.sources.kserve.rollouts.served_state")
     pod_health = DeferredModule("ingressctl.sources.kserve.pods.pod_health")
     mutator = DeferredModule("ingressctl.sources.kserve.pods.mutator")
 

@@ -14,9 +14,9 @@ from aiohttp import web
 from ingressctl.api.formats import promql
 from ingressctl.api.kserve import rollouts
 from ingressctl.api.kserve.rollout_plans import Gate
-from ingressctl.cluster.client import prometheus
+from ingressctl.cluster.rollouts import prometheus
 from ingressctl.proxy.local import https
-from ingressctl.reconcile.writes.rollout_gates import evaluate_gate
+from ingressctl.rollouts.gate_checks import evaluate_gate
 from tests.envoy import backends
 from tests.envoy.local_proxy import TIMEOUT_SECONDS
 from tests.envoy.models.host import CHAT, serve

@@ -5,9 +5,9 @@ import asyncio
 import pytest
 
 from ingressctl.api.refs import Ref
-from ingressctl.cluster.client import prometheus
-from ingressctl.cluster.controller.rollout_driver import RolloutDriver
 from ingressctl.cluster.fairness import NestedLimiter
+from ingressctl.cluster.rollouts import prometheus
+from ingressctl.cluster.rollouts.driver import RolloutDriver
 from ingressctl.cluster.workqueue import Priority, WorkQueue
 
 

@@ -12,8 +12,8 @@ from ingressctl.cli.canary.compare.flags import CompareFlags
 from ingressctl.cli.canary.compare.report import Report
 from ingressctl.cli.canary.compare.sides import Side
 from ingressctl.cli.exit_status import Problem
-from ingressctl.cluster.comparison.replay import CANARY
-from ingressctl.cluster.comparison.sender import Endpoint
+from ingressctl.cluster.rollouts.comparison.replay import CANARY
+from ingressctl.cluster.rollouts.comparison.sender import Endpoint
 from ingressctl.core import naming
 from ingressctl.core.routing import service_protocols
 from ingressctl.plan.describe.inspector import Description

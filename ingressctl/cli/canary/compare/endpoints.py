@@ -11,7 +11,7 @@ from ingressctl.cli.canary.compare.sides import Side
 from ingressctl.cli.canary.target import Target
 from ingressctl.cli.exit_status import CommandError
 from ingressctl.cli.tracing import request_flags
-from ingressctl.cluster.comparison.sender import Endpoint
+from ingressctl.cluster.rollouts.comparison.sender import Endpoint
 from ingressctl.plan.describe.inspector import Description
 from ingressctl.sources import registry
 

@@ -14,7 +14,7 @@ from ingressctl.api.comparison.responses import Response
 from ingressctl.api.records import replace
 from ingressctl.cli.canary.compare.sides import Side
 from ingressctl.cli.exit_status import CommandError
-from ingressctl.cluster.comparison.sender import Sender
+from ingressctl.cluster.rollouts.comparison.sender import Sender
 from ingressctl.core.model import COMMAND_HEADER, UPSTREAM_HEADER, VARIANT_HEADER
 
 _UPSTREAM = re.compile(r"[^/ ]+/(?P<backend>[a-z0-9-]+)\S* (?P<address>\S+)")

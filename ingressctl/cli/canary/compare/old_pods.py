@@ -12,7 +12,7 @@ from ingressctl.cli.canary.target import Target
 from ingressctl.cli.exit_status import CommandError
 from ingressctl.cli.inputs import command_context
 from ingressctl.cli.output.console import Printer
-from ingressctl.cluster.comparison import answering_pods
+from ingressctl.cluster.rollouts.comparison import answering_pods
 from ingressctl.core.kinds import SERVICE
 from ingressctl.extensions.serving.resources import POD
 

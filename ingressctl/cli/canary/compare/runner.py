@@ -25,9 +25,9 @@ from ingressctl.cli.canary.target import Target
 from ingressctl.cli.exit_status import CommandError
 from ingressctl.cli.inputs import cluster_reader
 from ingressctl.cli.output.console import Printer, pluralize
-from ingressctl.cluster.comparison.replay import Bounds, Replay
-from ingressctl.cluster.comparison.sender import Endpoint, Sender
-from ingressctl.cluster.comparison.worker import Worker
+from ingressctl.cluster.rollouts.comparison.replay import Bounds, Replay
+from ingressctl.cluster.rollouts.comparison.sender import Endpoint, Sender
+from ingressctl.cluster.rollouts.comparison.worker import Worker
 from ingressctl.plan.describe.inspector import Description
 
 PROGRESS_SECONDS = 5.0

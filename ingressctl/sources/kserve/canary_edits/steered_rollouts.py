@@ -18,8 +18,8 @@ from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.canary_edits import CanaryError, Edit, Request
 from ingressctl.sources.kserve.canary_edits import overrides
 from ingressctl.sources.kserve.canary_edits.rollback_target import RollbackTarget
-from ingressctl.sources.kserve.inferenceservice.rollout import scopes, served_state
-from ingressctl.sources.kserve.inferenceservice.rollout.beside_kserve import revisions
+from ingressctl.sources.kserve.rollouts import scopes, served_state
+from ingressctl.sources.kserve.rollouts.pinned_routes import revisions
 
 _REVERT = "put the earlier model in the spec, which needs no rollout"
 

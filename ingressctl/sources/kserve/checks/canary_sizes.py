@@ -15,8 +15,8 @@ from ingressctl.api.traffic import FULL_PERCENT
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader
 from ingressctl.finding_codes import codes
-from ingressctl.sources.kserve.inferenceservice.rollout import scopes
-from ingressctl.sources.kserve.inferenceservice.rollout.sizing import divide_up
+from ingressctl.rollouts.sizing import divide_up
+from ingressctl.sources.kserve.rollouts import scopes
 
 
 def check(obj: Raw, progress: Progress, reader: Reader) -> Iterator[Finding]:

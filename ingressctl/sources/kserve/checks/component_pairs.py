@@ -14,9 +14,9 @@ from ingressctl.finding_codes import codes
 from ingressctl.sources.kserve.inferenceservice import components_phase
 from ingressctl.sources.kserve.inferenceservice.podspec import model_fields
 from ingressctl.sources.kserve.inferenceservice.reconcile_state import StatusDraft
-from ingressctl.sources.kserve.inferenceservice.rollout import model_identity, storage
-from ingressctl.sources.kserve.inferenceservice.rollout.beside_kserve import prediction
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
+from ingressctl.sources.kserve.rollouts import model_identity, storage
+from ingressctl.sources.kserve.rollouts.pinned_routes import prediction
 
 _ANY_TIME = datetime.fromtimestamp(0, UTC)
 

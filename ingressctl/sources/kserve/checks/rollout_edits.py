@@ -21,7 +21,10 @@ from ingressctl.core.snapshot import Reader
 from ingressctl.finding_codes import codes
 from ingressctl.sources.kserve.checks import component_pairs
 from ingressctl.sources.kserve.inferenceservice import validation
-from ingressctl.sources.kserve.inferenceservice.rollout import (
+from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
+from ingressctl.sources.kserve.inferenceservice.status import revisions
+from ingressctl.sources.kserve.inferenceservice.views import DISABLE_AUTO_UPDATE
+from ingressctl.sources.kserve.rollouts import (
     acceptance,
     gate_metrics,
     model_identity,
@@ -29,9 +32,6 @@ from ingressctl.sources.kserve.inferenceservice.rollout import (
     scopes,
     target,
 )
-from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
-from ingressctl.sources.kserve.inferenceservice.status import revisions
-from ingressctl.sources.kserve.inferenceservice.views import DISABLE_AUTO_UPDATE
 
 
 def review(obj: Raw, old: Raw | None, reader: Reader) -> Iterator[Finding]:

@@ -14,13 +14,9 @@ from ingressctl.api.refs import Raw
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader
 from ingressctl.finding_codes import codes
-from ingressctl.sources.kserve.inferenceservice.rollout import (
-    revision_state,
-    scopes,
-    served_state,
-    target,
-)
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
+from ingressctl.sources.kserve.rollouts import scopes, served_state, target
+from ingressctl.sources.kserve.rollouts.knative import revision_state
 
 _ONE_EDIT = timedelta(seconds=10)
 """Revisions of two components that are created this close together come from one edit."""

@@ -12,7 +12,7 @@ from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader
 from ingressctl.sources.kserve import admission
 from ingressctl.sources.kserve.checks.context import KServeContext
-from ingressctl.sources.kserve.inferenceservice.rollout import target
+from ingressctl.sources.kserve.rollouts import target
 
 if TYPE_CHECKING:
     from ingressctl.sources.kserve.checks import canary_sizes, rollout_edits, rollout_results

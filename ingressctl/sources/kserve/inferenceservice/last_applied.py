@@ -21,9 +21,9 @@ from ingressctl.core.snapshot import Reader
 from ingressctl.sources.kserve.common import claim_priority, configuration, deployment_modes
 from ingressctl.sources.kserve.inferenceservice import readiness, routing_phase, views
 from ingressctl.sources.kserve.inferenceservice.reconcile_state import StatusDraft
-from ingressctl.sources.kserve.inferenceservice.rollout import target as rollout_target
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
 from ingressctl.sources.kserve.inferenceservice.workloads import handover
+from ingressctl.sources.kserve.rollouts import target as rollout_target
 
 
 def recover_routes(obj: Raw, reader: Reader) -> tuple[Route, ...]:

@@ -52,15 +52,11 @@ from ingressctl.sources.kserve.inferenceservice.status import restored_revisions
 from ingressctl.sources.kserve.inferenceservice.views import DISABLE_AUTO_UPDATE
 
 if TYPE_CHECKING:
-    from ingressctl.sources.kserve.inferenceservice.rollout import phase as rollout_phase
-    from ingressctl.sources.kserve.inferenceservice.rollout.beside_kserve import (
-        phase as kserve_rollout_phase,
-    )
+    from ingressctl.sources.kserve.rollouts import phase as rollout_phase
+    from ingressctl.sources.kserve.rollouts.pinned_routes import phase as kserve_rollout_phase
 else:
-    kserve_rollout_phase = DeferredModule(
-        "ingressctl.sources.kserve.inferenceservice.rollout.beside_kserve.phase"
-    )
-    rollout_phase = DeferredModule("ingressctl.sources.kserve.inferenceservice.rollout.phase")
+    kserve_rollout_phase = DeferredModule("ingressctl.sources.kserve.rollouts.pinned_routes.phase")
+    rollout_phase = DeferredModule("ingressctl.sources.kserve.rollouts.phase")
 
 # Named here, so that a server loads them at startup.
 _reconcile_rollout, _add_kserve_rollout = rollout_phase.reconcile, kserve_rollout_phase.reconcile

@@ -25,8 +25,8 @@ from ingressctl.sources.kserve.common import (
     visibility,
 )
 from ingressctl.sources.kserve.inferenceservice import in_cluster
-from ingressctl.sources.kserve.inferenceservice.rollout import target as rollout_target
 from ingressctl.sources.kserve.inferenceservice.routes import variant_validation
+from ingressctl.sources.kserve.rollouts import target as rollout_target
 
 _MODEL_NAME_PATHS = frozenset(f"spec.predictor.{key}.name" for key in ("model", *FRAMEWORKS))
 """Older KServe releases admitted these fields. They have no effect, so deployed services may keep

@@ -23,13 +23,13 @@ from ingressctl.core.status import workload_progress
 from ingressctl.sources.kserve.common import configuration
 from ingressctl.sources.kserve.inferenceservice import last_applied
 from ingressctl.sources.kserve.inferenceservice.reconcile_state import StatusDraft
-from ingressctl.sources.kserve.inferenceservice.rollout import target as rollout_target
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
 from ingressctl.sources.kserve.inferenceservice.workloads import (
     canary_updates,
     kserve_backends,
     promotions,
 )
+from ingressctl.sources.kserve.rollouts import target as rollout_target
 
 
 def take_traffic(service: InferenceService, outcome: Outcome, reader: Reader) -> Outcome:

@@ -5,10 +5,9 @@ from datetime import timedelta
 
 from ingressctl.api.kserve import rollouts
 from ingressctl.api.records import replace
-from ingressctl.cluster.client import prometheus
-from ingressctl.cluster.controller.rollout_driver import RolloutDriver
+from ingressctl.cluster.rollouts import progress_writes, prometheus
+from ingressctl.cluster.rollouts.driver import RolloutDriver
 from ingressctl.cluster.telemetry.metrics import Metrics
-from ingressctl.reconcile.writes import rollout_writes
 from ingressctl.reconcile.writes.write_plan import WritePlan
 from tests.unit.plan.simulate.gated_rollouts import BUILT_IN, reconcile, start
 from tests.unit.plan.simulate.simulation import NOW
@@ -30,7 +29,7 @@ async def test_gate_values_last_until_the_rollout_is_forgotten(monkeypatch):
         return metrics.registry.get_sample_value(f"ingressctl_rollout_{name}", LABELS | labels)
 
     monkeypatch.setattr(prometheus, "query", query)
-    monkeypatch.setattr(rollout_writes, "wait_for_routes", lambda state, *_: state)
+    monkeypatch.setattr(progress_writes, "wait_for_routes", lambda state, *_: state)
     cluster, metrics, checked = (
         start("envoy", BUILT_IN + "\nfailureLimit: 1"),
         Metrics(),

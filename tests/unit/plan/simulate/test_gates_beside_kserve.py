@@ -9,8 +9,8 @@ from ingressctl.core.results.outcome import Outcome
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.reconcile.admission import decisions
-from ingressctl.reconcile.writes import rollout_gates
-from ingressctl.sources.kserve.inferenceservice.rollout import gate_metrics, scopes
+from ingressctl.rollouts import gate_checks
+from ingressctl.sources.kserve.rollouts import gate_metrics, scopes
 from tests.unit.plan.simulate.rollout_states import PLAN
 from tests.unit.plan.simulate.simulation import NOW, service
 
@@ -49,7 +49,7 @@ def build_last_query(obj, reader):
     state = RolloutState(plan, start_step(plan, 1, "predictor", ""), names, True, None)
     state = gate_metrics.add_series(scopes.build(obj, reader), state, Outcome(), "")
     assert not state.wait
-    return rollout_gates.build_query(plan.gates[-1], state, NOW)
+    return gate_checks.build_query(plan.gates[-1], state, NOW)
 
 
 @pytest.mark.parametrize(

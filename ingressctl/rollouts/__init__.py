@@ -1,0 +1,22 @@
+"""The engine of rollout plans: pure decisions on plain values, with no Kubernetes object.
+
+    verdicts       which state the manifest's model is in: new, accepted or rejected
+    sizing         how many pods each version gets, and which share they can carry
+    step_machine   whether a rollout waits, checks its gates, advances or rolls back
+    gate_checks    what a gate asks for, and how a check counts toward the plan's limits
+    gate_evidence  whether the requests behind a failed gate are more than chance
+
+A reconcile calls the first two from `sources.kserve.rollouts`, whose adapters observe pods, route
+a share and set sizes. `cluster.rollouts.driver` then calls the step machine, and stores the result.
+The stored formats are in `api.kserve`: the plan, the progress and the record of models.
+
+    stable    the version that serves when no rollout runs; the *canary* is the one under test
+    weight    the percentage that a step asks for; the *share* is the one that is served
+    need      the number of pods that all of a service's traffic takes
+    held      kept at 0% before the first step
+    accepted  a model that has passed the plan or skipped it, so that a return takes no steps
+    follower  a transformer or explainer, which is released together with the model
+    pinned    a Knative Route whose traffic ingressctl writes, although KServe owns the Service
+    frozen    a Route that Knative no longer updates, because it names an unready revision
+    parked    a revision without traffic that is kept at zero pods, to make room for another
+"""

@@ -1,0 +1,244 @@
+"""Build the queries of a rollout's gates, and judge their results."""
+
+from __future__ import annotations
+
+import math
+from collections import defaultdict
+from collections.abc import Iterable, Mapping, Sequence
+from datetime import datetime, timedelta
+from typing import Literal, NamedTuple
+
+from ingressctl.api.formats import promql, request_metrics
+from ingressctl.api.kserve.gate_tallies import Counters, Tally
+from ingressctl.api.kserve.rollout_plans import DEFAULT_PERCENTILE, DEFAULT_WINDOW, Gate
+from ingressctl.api.kserve.rollouts import Progress, RolloutState
+from ingressctl.api.records import replace
+from ingressctl.api.traffic import FULL_PERCENT
+from ingressctl.rollouts import gate_evidence
+from ingressctl.rollouts.gate_evidence import Measurement, Reading
+
+SCRAPE_DELAY = timedelta(minutes=1)
+"""The time until a counted request is in Prometheus, which is its default scrape interval."""
+
+_NO_REQUESTS = "no requests to the canary were found"
+_PARTS: Mapping[str, request_metrics.Part] = {
+    "error-rate": "errors",
+    "client-error-rate": "client_errors",
+    "latency": "durations",
+}
+
+Samples = Iterable[tuple[Mapping[str, str], float]]
+
+
+class GateResult(NamedTuple):
+    """The verdict on one gate, and the reason unless it passed."""
+
+    verdict: Literal["passed", "failed", "unproven", "inconclusive"]
+    """A gate is unproven if it cannot pass, but has no new evidence against the canary."""
+    message: str = ""
+    value: float | None = None
+    """The value that failed the gate, or else the highest one."""
+    measurement: Measurement | None = None
+    """The counters by which `count_check` decides whether a built-in gate's failure stands."""
+
+
+class GateCheck(NamedTuple):
+    """The results of all gates, and the time at which they were requested."""
+
+    time: datetime
+    results: tuple[GateResult, ...]
+    is_idle: bool = False
+    """Whether the gateway reports that no request to the canary is in progress."""
+
+
+class CountedCheck(NamedTuple):
+    """The progress with a check's counts, and what kept the check from passing, or ""."""
+
+    progress: Progress
+    problem: str = ""
+    is_rejected: bool = False
+
+
+def build_query(gate: Gate, state: RolloutState, now: datetime) -> str:
+    """Return the PromQL for a gate's value."""
+    if gate.metric is None:
+        return promql.substitute(gate.query, state.names)
+    seconds = _get_window(gate, state, now)
+    if gate.metric == "error-rate":
+        return request_metrics.build_error_rate(state.series, seconds)
+    if gate.metric == "client-error-rate":
+        # At 100% the stable version's series may be gone, so the earlier steps' verdict stands.
+        is_judged = state.progress.weight == FULL_PERCENT and had_traffic(state)
+        return request_metrics.build_client_error_excess(
+            state.series, state.stable_series, seconds, default=1 if is_judged else 0
+        )
+    percentile = gate.percentile or DEFAULT_PERCENTILE
+    return request_metrics.build_latency(state.series, seconds, percentile)
+
+
+def _get_window(gate: Gate, state: RolloutState, now: datetime) -> float:
+    """A built-in gate reads no further back than the start of the step's pause.
+
+    Before that, the same series may have counted an earlier model, or on Envoy Gateway another
+    backend.
+    """
+    served = now - (state.progress.serving_since or state.progress.watched_since or now)
+    return min(gate.window or DEFAULT_WINDOW, served).total_seconds()
+
+
+def had_traffic(state: RolloutState) -> bool:
+    """Return whether an earlier step gave the canary a share."""
+    return any(step.weight for step in state.plan.steps[: state.progress.step - 1])
+
+
+def evaluate_gate(gate: Gate, values: Sequence[float]) -> GateResult:
+    """Pass only if there are values and all of them are finite and within the bounds."""
+    subject, unit = f"gate {gate.title}", "s" if gate.metric == "latency" else ""
+    for value in values:
+        if value > gate.max:
+            message = f"{subject}: {value:g}{unit} is above {gate.max:g}{unit}"
+            return GateResult("failed", message, value)
+        if value < gate.min:
+            return GateResult("failed", f"{subject}: {value:g} is below {gate.min:g}", value)
+    if values and all(map(math.isfinite, values)):
+        return GateResult("passed", value=max(values))
+    if gate.metric:
+        hint = "" if values else "; check that the service has traffic and the gateway is scraped"
+        return GateResult("inconclusive", f"{subject}: {_NO_REQUESTS}{hint}")
+    returned = "NaN or infinity" if values else "no data"
+    return GateResult("inconclusive", f"{subject}: the query returned {returned}")
+
+
+def build_evidence_queries(
+    index: int, result: GateResult, state: RolloutState, now: datetime
+) -> list[str]:
+    """Return the queries for the canary's counters and the stable version's, if a gate needs them.
+
+    A healthy canary needs none.
+    """
+    gate = state.plan.gates[index]
+    has_tally = _get_key(index, gate) in state.progress.tallies
+    if (
+        gate.metric is None
+        or result.value is None
+        or (result.verdict == "passed" and not has_tally)
+    ):
+        return []
+    part, spans = _PARTS[gate.metric], {"window": _get_window(gate, state, now)}
+    queries = [request_metrics.build_counters(state.series, part, spans)]
+    if state.stable_series:
+        spans["hour"] = request_metrics.BASELINE_SECONDS
+        queries.append(request_metrics.build_counters(state.stable_series, part, spans))
+    return queries
+
+
+def add_evidence(
+    gate: Gate, result: GateResult, state: RolloutState, canary: Samples = (), stable: Samples = ()
+) -> GateResult:
+    """Return the result with the responses to `build_evidence_queries`."""
+    reading = _read_counters(gate, state, canary)
+    if reading is None:
+        return result
+    return result._replace(measurement=Measurement(reading, _read_counters(gate, state, stable)))
+
+
+def _read_counters(gate: Gate, state: RolloutState, samples: Samples) -> Reading | None:
+    spans: dict[str, dict[str, float]] = defaultdict(dict)
+    buckets: dict[str, dict[float, float]] = defaultdict(dict)
+    for labels, value in samples:
+        if "span" not in labels or not math.isfinite(value):
+            continue
+        if "le" in labels:
+            buckets[labels["span"]][float(labels["le"])] = value
+        else:
+            spans[labels["span"]][labels["count"]] = value
+    if not (spans or buckets):
+        return None
+
+    def read(span: str) -> Counters:
+        answered, bad = spans[span].get("answered", 0), spans[span].get("bad", 0)
+        if gate.metric == "latency":  # so far, only the timeouts are bad
+            measured = buckets[span].get(math.inf, 0)
+            fast = _count_up_to(gate.max * state.series[0].units_per_second, buckets[span])
+            answered, bad = measured + bad, max(0, measured - fast) + bad
+        return Counters(round(answered), round(bad), round(spans[span].get("abandoned", 0)))
+
+    return Reading(read("ever"), read("window"), read("hour"))
+
+
+def _count_up_to(bound: float, buckets: Mapping[float, float]) -> float:
+    """Interpolate within a bucket, as `histogram_quantile` does."""
+    lower, below = 0.0, 0.0
+    for upper, count in sorted(buckets.items()):
+        if upper >= bound:
+            return below + (count - below) * (bound - lower) / (upper - lower)
+        lower, below = upper, count
+    return below
+
+
+def count_check(state: RolloutState, check: GateCheck, *, is_final: bool) -> CountedCheck:
+    """Count a check toward the plan's limits. Missing data counts only if `is_final`.
+
+    Only the counters and tallies change, and not even those while every gate keeps passing.
+    """
+    plan, progress = state.plan, state.progress
+    results, tallies, forgiven = [], {}, 0
+    for index, (gate, measured) in enumerate(zip(plan.gates, check.results, strict=True)):
+        key = _get_key(index, gate)
+        before = progress.tallies.get(key, Tally())
+        result, tally = _judge(gate, measured, state, before, check.time)
+        if result.verdict == "failed":
+            tally = replace(tally, failures=tally.failures + 1, failed_at=check.time)
+        if tally == Tally():
+            forgiven += before.failures
+        else:
+            tallies[key] = tally
+        results.append(result)
+    verdicts = {result.verdict for result in results}
+    # A check that failed several gates has counted once, and stays until all of them forgive it.
+    kept = max((tally.failures for tally in tallies.values()), default=0)
+    counted = progress.failures + ("failed" in verdicts)
+    progress = replace(progress, tallies=tallies, failures=max(counted - forgiven, kept))
+    message = "; ".join(result.message for result in results if result.verdict != "passed")
+    if "failed" in verdicts:
+        message += f" (failed check {progress.failures} of {plan.failure_limit})"
+        return CountedCheck(progress, message, progress.failures >= plan.failure_limit)
+    if "inconclusive" not in verdicts or not is_final:
+        return CountedCheck(progress, message)
+    progress = replace(progress, inconclusive=progress.inconclusive + 1)
+    message += f" (inconclusive check {progress.inconclusive} of {plan.inconclusive_limit})"
+    if progress.inconclusive < plan.inconclusive_limit:
+        return CountedCheck(progress, message)
+    lack = "requests" if _NO_REQUESTS in message else "data"
+    ending = f"the rollout ended for lack of {lack}, with no verdict on the model"
+    return CountedCheck(progress, f"{ending}: {message}", is_rejected=True)
+
+
+def _judge(
+    gate: Gate, result: GateResult, state: RolloutState, tally: Tally, now: datetime
+) -> tuple[GateResult, Tally]:
+    """Return a gate's verdict in the light of its earlier checks, and its next tally."""
+    if result.measurement is None or result.value is None:
+        # Approval can take days, in which the rare failures of a user's query would add up.
+        is_forgiven = result.verdict == "passed" and state.progress.phase == "Succeeded"
+        return result, Tally() if is_forgiven else tally
+    if result.verdict == "passed":
+        tally = gate_evidence.add_requests(tally, result.measurement)
+        if gate_evidence.is_forgiven(gate, tally, now):
+            return result, Tally()
+        if not gate_evidence.is_on_probation(gate, tally, now):
+            return result, tally
+        evidence = gate_evidence.describe(gate, tally)
+        message = f"gate {gate.title}: {evidence}; waiting for more requests"
+        return result._replace(verdict="unproven", message=message), tally
+    tally, excuse = gate_evidence.weigh(
+        gate, state, tally, result.measurement, value=result.value, now=now
+    )
+    message = f"{result.message}: {gate_evidence.describe(gate, tally)}"
+    if excuse:
+        return result._replace(verdict="unproven", message=f"{message}; {excuse}"), tally
+    return result._replace(message=message), tally
+
+
+def _get_key(index: int, gate: Gate) -> str:
+    return f"{index}:{gate.title}"

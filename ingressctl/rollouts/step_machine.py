@@ -1,0 +1,263 @@
+"""Decide whether a rollout waits, checks its gates, advances or rolls back.
+
+While a rollout is Progressing, `decide` takes the first of these that applies:
+
+    the canary has crashed         count a failed check, and go on with the next row
+    a comparison is due            ask for it; `apply_comparison` records the result
+    the canary or route is behind  wait, and roll back at the plan's ready timeout
+    the plan has no gates          pause, then go to the next step
+    otherwise                      pause, and ask for a check of the gates at each interval
+
+A passed check at the end of the pause leads to the next step, and from the last one to Succeeded.
+Too many failed or inconclusive checks lead to RolledBack. The caller sends the queries.
+
+A canary is *watched* whenever it has traffic outside of a pause and is not accepted: during a wait,
+and after a last step below 100. Crashes and failed checks still count then.
+"""
+
+from __future__ import annotations
+
+from datetime import datetime, timedelta
+from typing import NamedTuple
+
+from ingressctl.api.formats.timestamps import format_timestamp
+from ingressctl.api.kserve import rollouts
+from ingressctl.api.kserve.rollout_plans import Plan
+from ingressctl.api.kserve.rollout_waits import Wait
+from ingressctl.api.kserve.rollouts import Comparison, Progress, RolloutState
+from ingressctl.api.records import replace
+from ingressctl.api.traffic import FULL_PERCENT
+from ingressctl.rollouts import gate_checks
+from ingressctl.rollouts.gate_checks import SCRAPE_DELAY, GateCheck, had_traffic
+
+
+class Decision(NamedTuple):
+    """The progress to store, when to decide again, and whether to query or compare now."""
+
+    progress: Progress
+    due: datetime | None = None
+    needs_check: bool = False
+
+
+def decide(state: RolloutState, check: GateCheck | None, now: datetime) -> Decision:
+    """Return the next progress. `check` is the response to an earlier `needs_check`."""
+    state = replace(state, progress=_record_pods(state, now))
+    plan, progress = state.plan, state.progress
+    if progress.stage == "AwaitingApproval":
+        return _watch(state, Decision(_succeed(plan, progress) if check else progress), check, now)
+    if progress.phase != "Progressing":
+        return Decision(progress)
+    if progress.needs_comparison:
+        return _wait_for_comparison(state, now)
+    if progress.held and state.may_start:
+        return Decision(rollouts.move_to_step(plan, 1, progress))
+    if state.wait:
+        return _watch(state, _wait(state, state.wait, now), check, now)
+    if progress.is_next_stable:  # it is routed as the stable revision
+        return Decision(replace(_succeed(plan, progress), next_stable=""))
+    return _pause(state, check, now)
+
+
+def _record_pods(state: RolloutState, now: datetime) -> Progress:
+    """Count each new crash as a failed check. Those before the rollout began do not count."""
+    progress, limit = state.progress, state.plan.failure_limit
+    if not progress.is_open or progress.is_accepted:
+        return progress
+    if state.has_started:
+        progress = replace(progress, started=state.names["canary"])
+    if state.pod_crashes is None:
+        return progress
+    known = state.pod_crashes if progress.pod_crashes is None else progress.pod_crashes
+    crashed = state.pod_crashes.keys() - state.interrupted_pods
+    new = sum(max(0, state.pod_crashes[pod] - known.get(pod, 0)) for pod in crashed)
+    progress = replace(progress, pod_crashes=state.pod_crashes)
+    if not new:
+        return progress
+    failures, crashes = progress.failures + new, progress.crashes + new
+    progress = replace(progress, failures=failures, crashes=crashes, recovered_at=now)
+    if max(failures, crashes) < limit:
+        return progress
+    message = f"the canary crashed (failed check {max(failures, crashes)} of {limit})"
+    return _roll_back(progress, message, "" if state.has_started else state.spec_hash)
+
+
+def _watch(
+    state: RolloutState, waiting: Decision, check: GateCheck | None, now: datetime
+) -> Decision:
+    """Keep checking the gates of a canary that has traffic outside of a pause.
+
+    Only failures count, since nothing depends on a pass, and a quiet night must reject no model.
+    """
+    plan, progress, wait = state.plan, waiting.progress, state.wait
+    is_serving = bool(progress.weight if state.share is None else state.share) and state.is_updated
+    has_series = bool(state.series) or not plan.has_built_in_gates
+    is_measurable = has_series and not (state.is_stable_down or (wait and wait.restarts_pause))
+    if progress.is_accepted or not (
+        progress.is_open and plan.gates and is_serving and is_measurable
+    ):
+        return waiting._replace(progress=replace(progress, watched_since=None))
+    since = progress.serving_since or progress.watched_since or now
+    progress = replace(progress, watched_since=None if progress.serving_since else since)
+    if check is not None:
+        counted = gate_checks.count_check(replace(state, progress=progress), check, is_final=False)
+        is_failed = counted.progress.failures > progress.failures
+        progress = replace(counted.progress, checked_at=check.time)
+        if counted.is_rejected:
+            return Decision(_roll_back(progress, counted.problem))
+        return Decision(replace(progress, message=counted.problem) if is_failed else progress)
+    due = max(since, progress.checked_at or since) + plan.interval
+    if now >= due:
+        return Decision(progress, waiting.due, needs_check=True)
+    return Decision(progress, min(due, waiting.due or due))
+
+
+def _pause(state: RolloutState, check: GateCheck | None, now: datetime) -> Decision:
+    """Serve the step's weight for its pause, and for one interval after a crash."""
+    plan, progress = state.plan, _resume(state.progress, now)
+    since = progress.serving_since or now
+    pause = plan.steps[progress.step - 1].pause
+    end = since + (max(pause, plan.interval) if plan.gates else pause)
+    end += timedelta(seconds=progress.suspended_seconds)
+    if progress.recovered_at:
+        end = max(end, progress.recovered_at + plan.interval)
+    pausing = f"pausing until {format_timestamp(end)}"
+    if progress.serving_since is None or state.progress.suspended_since or not plan.gates:
+        progress = replace(
+            progress, serving_since=since, waiting_since=None, watched_since=None, message=pausing
+        )
+    if not plan.gates:
+        return Decision(_advance(plan, progress)) if now >= end else Decision(progress, end)
+    if check is not None:
+        checked = replace(state, progress=replace(progress, message=pausing))
+        return Decision(_apply_check(checked, check, end))
+    last_check = max(since, progress.checked_at or since)
+    due = last_check + plan.interval
+    if last_check < end:  # the final check is at the end of the pause
+        due = min(due, end)
+    return Decision(progress, needs_check=True) if now >= due else Decision(progress, due)
+
+
+def apply_comparison(state: RolloutState, comparison: Comparison, now: datetime) -> Progress:
+    """Record a finished comparison. One failure is enough, since it covers many requests."""
+    progress = replace(state.progress, comparison=comparison, checked_at=now)
+    message = f"comparison {comparison.result.lower()}: {comparison.summary}"
+    if comparison.result == "Failed":
+        return _roll_back(progress, message)
+    if comparison.result == "Inconclusive":
+        limit = state.plan.inconclusive_limit
+        progress = replace(progress, inconclusive=progress.inconclusive + 1)
+        message += f" (attempt {progress.inconclusive} of {limit})"
+        if progress.inconclusive >= limit:
+            return _roll_back(progress, message)
+    return replace(progress, message=message)
+
+
+def _wait_for_comparison(state: RolloutState, now: datetime) -> Decision:
+    """Ask for a comparison once both versions are ready, and again after an inconclusive one."""
+    if state.wait:
+        return _wait(state, state.wait, now)
+    progress = replace(state.progress, waiting_since=None)
+    if progress.checked_at and now < (due := progress.checked_at + state.plan.interval):
+        return Decision(progress, due)
+    progress = replace(progress, message="comparing the canary with the stable version")
+    return Decision(progress, needs_check=True)
+
+
+def _wait(state: RolloutState, wait: Wait, now: datetime) -> Decision:
+    """Stop the pause, and roll back once the canary has been late for the plan's timeout."""
+    progress, timeout = state.progress, state.plan.ready_timeout
+    message = f"waiting for {wait.subject}"
+    # The routes that take a crashed canary's share away, or give it back, belong to its crash.
+    is_interrupted = progress.suspended_since or progress.recovered_at
+    if wait.is_start or (wait.restarts_pause and not is_interrupted):
+        progress = replace(rollouts.reset_clocks(progress), waiting_since=progress.waiting_since)
+    elif progress.serving_since:
+        progress = replace(progress, suspended_since=progress.suspended_since or now)
+    if state.is_stable_down:  # a rollback would help no client
+        return Decision(replace(_stop_timeout(progress, now), message=message))
+    progress = replace(progress, message=message)
+    if progress.is_accepted or not (timeout and wait.times_out):
+        return Decision(_stop_timeout(progress, now))
+    since = progress.waiting_since or now
+    deadline = since + timeout - timedelta(seconds=progress.waited_seconds)
+    if now < deadline:
+        return Decision(replace(progress, waiting_since=since), deadline)
+    is_unstarted = wait.is_start or not state.has_started
+    return Decision(
+        _roll_back(progress, f"timed out {message}", state.spec_hash if is_unstarted else "")
+    )
+
+
+def _stop_timeout(progress: Progress, now: datetime) -> Progress:
+    """A recovery from a crash does not give back the time that it took."""
+    waited = progress.waited_seconds
+    if progress.waiting_since and progress.recovered_at:
+        waited += (now - progress.waiting_since).total_seconds()
+    return replace(progress, waiting_since=None, waited_seconds=waited)
+
+
+def _resume(progress: Progress, now: datetime) -> Progress:
+    """End a wait. The pause is extended by the time in which the canary did not serve."""
+    if progress.serving_since and not progress.suspended_since:
+        return progress
+    suspended = (now - (progress.suspended_since or now)).total_seconds()
+    return replace(
+        _stop_timeout(progress, now),
+        suspended_since=None,
+        suspended_seconds=progress.suspended_seconds + suspended,
+        recovered_at=progress.recovered_at and now,
+    )
+
+
+def _apply_check(state: RolloutState, check: GateCheck, end: datetime) -> Progress:
+    """Count a check. Missing data is expected early in a step, so it counts only after `end`."""
+    is_final = check.time >= end
+    counted = gate_checks.count_check(state, check, is_final=is_final)
+    progress = replace(counted.progress, checked_at=check.time)
+    if counted.is_rejected:
+        return _roll_back(progress, counted.problem)
+    if counted.problem:
+        return replace(progress, message=counted.problem)
+    return _finish_step(replace(state, progress=progress), check) if is_final else progress
+
+
+def _finish_step(state: RolloutState, check: GateCheck) -> Progress:
+    """Advance, unless requests may be hanging that the gates cannot have counted yet.
+
+    Only the first share and the last one wait for that, so that a plan of many steps stays short.
+    """
+    plan, progress = state.plan, state.progress
+    is_intermediate = had_traffic(state) and progress.step < len(plan.steps)
+    if check.is_idle or is_intermediate or not state.request_timeout:
+        return _advance(plan, progress)
+    since = progress.serving_since or check.time
+    seconds = state.request_timeout + progress.suspended_seconds
+    counted_at = since + timedelta(seconds=seconds) + SCRAPE_DELAY
+    if check.time >= counted_at:
+        return _advance(plan, progress)
+    message = f"pausing until {format_timestamp(counted_at)}, so that hanging requests are counted"
+    return replace(progress, message=message)
+
+
+def _advance(plan: Plan, progress: Progress) -> Progress:
+    if progress.step < len(plan.steps):
+        return rollouts.move_to_step(plan, progress.step + 1, progress)
+    if progress.kserve and progress.weight == FULL_PERCENT:
+        revision = progress.kserve.revision
+        return replace(progress, next_stable=revision, message=f"promoting {revision}")
+    return _succeed(plan, progress)
+
+
+def _succeed(plan: Plan, progress: Progress) -> Progress:
+    message = "the plan's steps were skipped" if progress.shortcut else "all steps completed"
+    if progress.shortcut == "Accepted":
+        message += ", because the model is already accepted"
+    elif not (progress.shortcut or plan.gates):
+        message += "; no gate checked live requests"
+    return replace(progress, phase="Succeeded", message=message)
+
+
+def _roll_back(progress: Progress, message: str, unstarted_spec: str = "") -> Progress:
+    return replace(
+        progress, phase="RolledBack", weight=0, message=message, unstarted_spec=unstarted_spec
+    )

@@ -1,1 +1,0 @@
-"""Apply a progressive rollout to a service. `reconcile.writes.rollout_steps` advances it."""

@@ -1,0 +1,106 @@
+"""Keep a service's record of models up to date, and report a model that serves unaccepted."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from ingressctl.api.kserve.model_records import ModelRecord
+from ingressctl.api.kserve.rollout_plans import Plan
+from ingressctl.api.kserve.rollouts import Progress, is_same_model, split_model
+from ingressctl.api.records import replace
+from ingressctl.core import findings
+from ingressctl.core.results.outcome import Event, Finding, Outcome
+from ingressctl.core.status import workload_progress
+from ingressctl.finding_codes import codes
+from ingressctl.rollouts.verdicts import History
+from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
+from ingressctl.sources.kserve.rollouts import model_identity, storage
+
+
+def load_history(scope: ServiceScope, plan: Plan) -> History:
+    """Read the stored history, and add the models that the manifest itself accepts."""
+    progress, record = storage.read(scope)
+    is_new, is_first = record is None, not (record and record.accepted)
+    record = (record or ModelRecord()).add_result(progress)
+    stable = model_identity.identify_component(scope, "predictor") if scope.is_standard else ""
+    record = _add_suffixes(scope, plan, record, stable)
+    if plan.skip and plan.skip not in record.skips:
+        component = "predictor" if scope.is_standard else plan.component
+        if is_new:  # the record may have been lost, and this value used long ago
+            record = record.use_skip(plan.skip)
+        elif model := model_identity.identify_component(scope, component):
+            record = record.use_skip(plan.skip).accept(model)
+    if stable and not record.accepted and not _has_served(scope):
+        return History(progress, record)  # the first model may be corrected until it starts
+    # Accepting the stable model again keeps later canaries from pushing it out of the record.
+    is_known = is_first or stable in record.accepted
+    if stable and (is_known or _is_promotion(scope, progress, stable)):
+        record = record.accept(stable)
+    return History(progress, record, stable)
+
+
+def _add_suffixes(scope: ServiceScope, plan: Plan, record: ModelRecord, stable: str) -> ModelRecord:
+    """Complete the identities that 0.7.0 recorded for the models which the manifest has now."""
+    if all(split_model(model)[1] for model in record.models):
+        return record
+    names = [plan.component]
+    if scope.is_standard:
+        record = record.add_suffix(stable, is_stable=True)
+        names = [canary.predictor.name or "" for canary in scope.service.canaries]
+    for name in names:
+        record = record.add_suffix(model_identity.identify_canary(scope, name), is_stable=False)
+    return record
+
+
+def _has_served(scope: ServiceScope) -> bool:
+    deployment = scope.get_deployment(scope.service.object_name("predictor"))
+    return scope.assumes_ready or workload_progress.count_pods(deployment) > 0
+
+
+def _is_promotion(scope: ServiceScope, progress: Progress | None, stable: str) -> bool:
+    """A user may promote a canary before its last step. Files do not show how far it has got."""
+    if progress is None or progress.shortcut == "Unchecked":
+        return False
+    if not is_same_model(progress.model, stable):
+        return False
+    return scope.is_fresh or not (progress.phase == "RolledBack" or progress.held)
+
+
+def check(scope: ServiceScope, history: History, progress: Progress | None) -> Iterator[Finding]:
+    """Report the model that gets traffic although the plan has not accepted it."""
+    if history.is_stable_unchecked:
+        problem = f"the predictor's model or runtime was changed in place (model {history.stable})"
+        for rejection in history.record.rejected:
+            if rejection.model == history.stable:
+                problem = f"the predictor has a model that was rolled back ({rejection.reason})"
+        remedy = "revert the change and make it in spec.canary"
+    elif progress and progress.shortcut == "Unchecked":
+        problem, remedy = progress.message, "put the model that should serve in spec.predictor"
+    else:
+        return
+    yield Finding.of(
+        codes.MODEL_BYPASSES_PLAN,
+        scope.service.ref,
+        path="spec.predictor",
+        problem=problem,
+        remedy=f"{remedy}; to accept the predictor's model, add skip: REASON to the plan",
+    )
+
+
+def report(
+    scope: ServiceScope, history: History, progress: Progress | None, outcome: Outcome
+) -> Outcome:
+    """Add that finding to an outcome, with its Event."""
+    for finding in check(scope, history, progress):
+        outcome = warn(outcome, "RolloutBypassed", finding)
+    return outcome
+
+
+def warn(outcome: Outcome, reason: str, finding: Finding) -> Outcome:
+    """Add a finding about a plan that does not hold or run, and a Warning with its text."""
+    message = f"{findings.format_message(finding)}; {findings.format_help(finding)}"
+    return replace(
+        outcome,
+        findings=(*outcome.findings, finding),
+        events=(*outcome.events, Event("Warning", reason, message)),
+    )

@@ -1,0 +1,1 @@
+"""Run a canary in Standard mode."""

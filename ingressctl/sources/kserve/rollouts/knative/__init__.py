@@ -1,0 +1,1 @@
+"""Observe, size and route revisions, whoever writes their Knative Services."""

@@ -1,0 +1,1 @@
+"""Run a canary in Knative mode, where ingressctl writes the Knative Services."""

@@ -1,0 +1,198 @@
+"""Withhold traffic from the revisions of the Knative Services that ingressctl itself writes.
+
+A step is an ordinary `canaryTrafficPercent`. That gives its share to the latest *ready* revision,
+whatever has become of its pods, so a canary that cannot serve needs other targets. So does a
+transformer or explainer that changes together with the model, and a step of 100 that can still
+fail, since a latest revision with all traffic counts as the stable one.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from ingressctl.api.formats.mappings import get_mapping, get_text
+from ingressctl.api.kserve import route_pins
+from ingressctl.api.kserve.inferenceservices import PREVIOUS_TAG
+from ingressctl.api.kserve.rollout_pins import PREVIOUS_FIELD, STABLE_FIELD
+from ingressctl.api.kserve.rollout_plans import Plan
+from ingressctl.api.kserve.rollout_waits import Wait
+from ingressctl.api.kserve.rollouts import Progress
+from ingressctl.api.kserve.route_pins import Target
+from ingressctl.api.records import replace
+from ingressctl.api.refs import Raw
+from ingressctl.api.traffic import FULL_PERCENT
+from ingressctl.core.kinds import KNATIVE_SERVICE
+from ingressctl.core.results.outcome import Child
+from ingressctl.core.values import Value
+from ingressctl.sources.kserve.common import visibility
+from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
+from ingressctl.sources.kserve.inferenceservice.status import (
+    restored_revisions,
+    saved_revisions,
+    workload_status,
+)
+from ingressctl.sources.kserve.inferenceservice.workloads import knative_traffic
+from ingressctl.sources.kserve.rollouts import model_identity, target
+from ingressctl.sources.kserve.rollouts.knative import (
+    frozen_routes,
+    revision_sizes,
+    revision_state,
+    revision_traffic,
+)
+from ingressctl.sources.kserve.rollouts.knative.revision_sizes import Versions
+from ingressctl.sources.kserve.rollouts.own_revisions import observation
+
+
+class Steering(Value, frozen=True):
+    """The scope in which to build the service, and the state of the components that follow."""
+
+    scope: ServiceScope
+    has_changed_followers: bool = False
+    wait: Wait | None = None
+    is_follower_down: bool = False
+
+
+class Component(Versions, frozen=True):
+    """A component whose `route` is its stored Knative Service."""
+
+    desired: Raw
+
+
+def record_promotion(scope: ServiceScope, stored: Progress | None) -> None:
+    """Make a revision stable that has passed its last step by name, even if a commit follows."""
+    if not (stored and stored.is_complete and stored.started):
+        return
+    ref = scope.build_ref(KNATIVE_SERVICE, scope.service.object_name(stored.canary))
+    targets = route_pins.list_targets(scope.reader.get(ref) or {})
+    serving = [item.get("revisionName") for item in targets if item.get("percent")]
+    stable = restored_revisions.get_stable(scope, stored.canary)
+    if serving == [stored.started] and stable not in ("", stored.started):
+        status = scope.get_component_status(stored.canary)
+        revisions = {STABLE_FIELD: stored.started, PREVIOUS_FIELD: stable}
+        scope.draft.set_component(stored.canary, {**status, **revisions})
+
+
+def observe(scope: ServiceScope, progress: Progress, children: Sequence[Child]) -> list[Component]:
+    """Return the planned component and its followers. `children` have the spec's templates."""
+    names = (progress.canary, *target.list_followers(scope.service, progress.canary))
+    return [_observe(scope, name, children) for name in names]
+
+
+def steer(
+    scope: ServiceScope, plan: Plan, progress: Progress, components: Sequence[Component]
+) -> Steering:
+    """`scope` and `progress` have the share that the canary can get for now."""
+    if progress.is_complete:
+        return Steering(scope)
+    if not progress.is_accepted:
+        scope = _resume_followers(scope, progress.canary)
+    canary, *followers = components
+    if not (canary.stable.name and canary.desired):
+        return Steering(scope)
+    changed = [item for item in followers if item.has_new_model]
+    traffic, wait = {}, None
+    if scope.reader.snapshot.is_live:
+        late = (item.name for item in changed if revision_sizes.is_late(scope, item, progress))
+        wait = next(map(target.wait_for_follower, late), None)
+        is_ready = canary.latest.can_serve(progress) and not wait
+        is_released = progress.is_accepted and is_ready and progress.weight == FULL_PERCENT
+        # A lone accepted model takes over once it is ready, even if the controller is down then.
+        is_automatic = progress.is_accepted and not changed and _is_latest_harmless(canary)
+        is_new = canary.latest.name != canary.stable.name
+        if canary.stable.raw and not (is_ready or is_automatic):
+            traffic[canary.name] = _withhold_canary(scope, canary, progress)
+        elif is_ready and is_new and _is_checked_with_all_traffic(plan, progress):
+            traffic[canary.name] = _give_all(canary)
+    else:  # a preview shows the end of a start, but keeps what the controller has withheld
+        is_released = progress.is_accepted
+        stored = [dict(item) for item in route_pins.list_targets(canary.route)]
+        is_withheld = progress.served == 0 or not any(item.get("latestRevision") for item in stored)
+        if stored and is_withheld and canary.latest.name:
+            traffic[canary.name] = stored
+    for follower in () if is_released else changed:
+        traffic[follower.name] = _withhold(scope, follower, progress, ())
+    service = scope.service.with_raw(knative_traffic.override(scope.service.raw, traffic))
+    is_down = not progress.is_accepted and any(
+        item.stable.raw and item.stable.is_down for item in changed
+    )
+    return Steering(replace(scope, service=service), bool(changed), wait, is_down)
+
+
+def _resume_followers(scope: ServiceScope, canary: str) -> ServiceScope:
+    """After a stop, only a component with a split gets its stable revision back."""
+    service, saved = scope.service, saved_revisions.read(scope.service.status)
+    for name in target.list_followers(service, canary):
+        if name in saved:
+            service = target.with_weight(service, scope.mode, name, 0)
+    return replace(scope, service=service)
+
+
+def _observe(scope: ServiceScope, name: str, children: Sequence[Child]) -> Component:
+    ref = scope.build_ref(KNATIVE_SERVICE, scope.service.object_name(name))
+    stored = scope.reader.get(ref)
+    if scope.reader.snapshot.is_live:  # a revision may have been rolled out since the last status
+        workload_status.track_rollout(scope, name, stored)
+    desired = next((child.body for child in children if child.ref == ref), {})
+    stable = revision_state.read(scope, restored_revisions.get_stable(scope, name))
+    latest = observation.find_revision(scope, name, children)
+    is_replaced = bool(stored and desired) and stable.name not in ("", latest.name)
+    template = get_mapping(desired, "spec", "template")
+    return Component(
+        name=name,
+        route=frozen_routes.with_served_shares(scope, stored or {}),
+        created=get_text(stored, "status", "latestCreatedRevisionName"),
+        stable=stable,
+        latest=latest,
+        has_new_model=is_replaced and not model_identity.has_model(stable.raw, template),
+        desired=desired,
+    )
+
+
+def _is_latest_harmless(component: Component) -> bool:
+    """Return whether `latestRevision` neither freezes the Route nor keeps a retired revision."""
+    ready = get_text(component.route, "status", "latestReadyRevisionName")
+    if ready == component.latest.name:
+        return component.latest.is_available
+    return ready == component.stable.name
+
+
+def _is_checked_with_all_traffic(plan: Plan, progress: Progress) -> bool:
+    return progress.weight == FULL_PERCENT and bool(plan.gates or plan.steps[-1].pause)
+
+
+def _give_all(canary: Component) -> list[Target]:
+    """The stable revision keeps its pods for a rollback, unless it would freeze the Route."""
+    stable = canary.stable if canary.stable.is_routable else canary.latest
+    tags = route_pins.list_tags(canary.desired)
+    return revision_traffic.split(stable.name, canary.latest.name, FULL_PERCENT, tags)
+
+
+def _withhold_canary(scope: ServiceScope, canary: Component, progress: Progress) -> list[Target]:
+    previous = get_text(scope.get_component_status(canary.name), PREVIOUS_FIELD)
+    if previous and canary.stable.name == canary.latest.name and not progress.is_accepted:
+        # At a step of 100 without a pause, the canary already counts as rolled out.
+        canary = replace(canary, stable=revision_state.read(scope, previous))
+        restored_revisions.set_stable(scope, canary.name, previous)
+    tags = (PREVIOUS_TAG,) if progress.weight < FULL_PERCENT else ()
+    return _withhold(scope, canary, progress, tags)
+
+
+def _withhold(
+    scope: ServiceScope, component: Component, progress: Progress, tags: Sequence[str]
+) -> list[Target]:
+    """Return targets that give the stable revision all traffic, and keep the component's tags."""
+    tags = list(dict.fromkeys((*tags, *route_pins.list_tags(component.desired))))
+    if _is_latest_harmless(component) or not component.stable.raw:
+        latest, *_ = route_pins.list_targets(component.desired)
+        others = [tag for tag in tags if tag != latest.get("tag")]
+        stable = route_pins.build_targets(component.stable.name, FULL_PERCENT, others)
+        return [{**latest, "percent": 0}, *stable]
+    targets = revision_traffic.split(component.stable.name, "", 0, tags)
+    # A frozen Route would keep the public hosts of a service that has just become private.
+    if progress.phase == "RolledBack" or visibility.has_local_workloads(
+        scope.service, scope.reader
+    ):
+        return targets
+    return revision_traffic.add_standby(
+        component.route, targets, component.stable, [component.latest]
+    )

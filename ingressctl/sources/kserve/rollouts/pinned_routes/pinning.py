@@ -1,0 +1,157 @@
+"""Turn a rollout's progress into the traffic of each Route, and into the patches that pin it."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterable, Iterator
+
+from ingressctl.api.formats.mappings import get_text
+from ingressctl.api.kserve import rollout_legacy, rollout_pins, rollouts, route_pins
+from ingressctl.api.kserve.inferenceservices import PREVIOUS_TAG
+from ingressctl.api.kserve.rollouts import Progress
+from ingressctl.api.kserve.route_pins import Target
+from ingressctl.api.refs import Raw, ref_of, version_of
+from ingressctl.api.traffic import FULL_PERCENT
+from ingressctl.core.results.outcome import Patch
+from ingressctl.core.values import Value
+from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
+from ingressctl.sources.kserve.inferenceservice.status.revisions import get_percent
+from ingressctl.sources.kserve.inferenceservice.workloads.knative_traffic import LATEST
+from ingressctl.sources.kserve.rollouts.knative import revision_state, revision_traffic
+from ingressctl.sources.kserve.rollouts.knative.revision_state import Revision
+from ingressctl.sources.kserve.rollouts.pinned_routes import revisions
+from ingressctl.sources.kserve.rollouts.pinned_routes.revisions import Component
+
+
+class Traffic(Value, frozen=True):
+    """The stable revision and the targets that a Route must have."""
+
+    stable: str
+    targets: list[Target]
+
+
+def split(progress: Progress, stable: str, canary: str, requested: Collection[str]) -> list[Target]:
+    """Return the targets of a progress. `canary` is "" unless it can serve.
+
+    `requested` are the tags that KServe asks for. An accepted model that has taken no steps gets
+    all traffic only by becoming the stable one.
+    """
+    has_tags = LATEST in requested
+    has_prev = has_tags or bool(progress.kserve and progress.kserve.keeps_prev)
+    tags = [PREVIOUS_TAG] * has_prev + [LATEST] * has_tags
+    if progress.phase == "RolledBack" and not has_tags:
+        canary = ""  # Knative then scales it to zero, which makes room for the next model
+    is_promoted = progress.shortcut and progress.weight == FULL_PERCENT
+    return revision_traffic.split(stable, canary, 0 if is_promoted else progress.weight, tags)
+
+
+def route_canary(
+    scope: ServiceScope, component: Component, progress: Progress, stable: Revision
+) -> Traffic:
+    """Return the traffic of the component that the plan rolls out."""
+    latest = component.latest
+    serving = latest.name if latest.can_serve(progress) else ""
+    has_all = bool(serving) and progress.weight == FULL_PERCENT and not progress.shortcut
+    # Even at 0%, a stable revision that has failed would freeze the Route.
+    other = serving if has_all and not stable.is_routable else stable.name
+    targets = split(progress, other, serving, route_pins.list_tags(component.service))
+    starting = [revision_state.read(scope, progress.next_stable)]
+    if progress.phase != "RolledBack":
+        starting.append(_find_starting(scope, component))
+    return Traffic(
+        stable.name, revision_traffic.add_standby(component.route, targets, stable, starting)
+    )
+
+
+def route_follower(
+    scope: ServiceScope, component: Component, progress: Progress, *, is_released: bool
+) -> Traffic:
+    """Return the traffic of a transformer or explainer. Once released, it has the spec's share."""
+    stable, latest = component.stable, component.latest
+    tags = route_pins.list_tags(component.service)
+    is_held = component.has_new_model and not is_released
+    if is_held and progress.phase == "RolledBack":
+        return route_alone(component)
+    serving = latest.name if latest.is_available else ""
+    percent = get_percent(scope.service.raw, component.name) if serving and not is_held else 0
+    if percent == FULL_PERCENT or (serving and not stable.raw):
+        stable = latest
+    targets = revision_traffic.split(stable.name, serving, percent, tags)
+    return Traffic(
+        stable.name,
+        revision_traffic.add_standby(
+            component.route, targets, stable, [_find_starting(scope, component)]
+        ),
+    )
+
+
+def _find_starting(scope: ServiceScope, component: Component) -> Revision:
+    """Return the latest revision, even if the garbage collector deletes it before it resolves.
+
+    Knative creates it again under the same name, and keeps it once the Route has that name.
+    """
+    if component.latest.name or not component.is_written:
+        return component.latest
+    created = revision_state.read(scope, component.created)
+    return component.latest if created.is_resolved else created
+
+
+def route_alone(component: Component) -> Traffic:
+    """Return the traffic with only the stable revision."""
+    stable, tags = component.stable.name, route_pins.list_tags(component.service)
+    return Traffic(stable, revision_traffic.split(stable, "", 0, tags))
+
+
+def pin(component: Component, traffic: Traffic, record: str | None = None) -> Iterator[Patch]:
+    """Yield the next patch. The Knative Service keeps what a new Route or a restore needs.
+
+    Its patch comes second, so that no failure of it delays a rollback.
+    """
+    route = component.route
+    if not (route and traffic.stable):
+        return
+    if (
+        route_pins.get_stable(route) != traffic.stable
+        or route_pins.list_targets(route) != traffic.targets
+    ):
+        mark = route_pins.build_mark(traffic.stable)
+        yield Patch(ref_of(route), {**mark, "spec": {"traffic": traffic.targets}})
+    else:
+        yield Patch(ref_of(component.service), rollout_pins.build_copy(traffic.stable, record))
+
+
+def unpin(scope: ServiceScope, names: Iterable[str]) -> Iterator[Patch]:
+    """Yield the next patches that hand the traffic of these components back to KServe."""
+    obj = scope.service.raw
+    for name in names:
+        service, route = revisions.read_objects(scope, name)
+        stable = route_pins.get_stable(route) or route_pins.get_stable(service)
+        if not stable:
+            continue
+        is_stale = get_text(obj, "status", "components", name, rollout_pins.STABLE_FIELD) != stable
+        named = {target.get("revisionName") for target in route_pins.list_targets(service)}
+        is_used = bool(scope.get_component_spec(name)) and route_pins.is_pinned(route)
+        if is_used and is_stale:
+            body = rollout_pins.build_stable_patch(name, stable)
+            yield Patch(ref_of(obj), body, "status", version_of(obj))
+        elif is_used and not named <= {None, stable}:
+            continue  # KServe still asks for a retired revision
+        elif route_pins.get_stable(service):
+            yield Patch(ref_of(service), rollout_pins.build_copy(None, None))
+        else:
+            yield Patch(ref_of(route), route_pins.build_mark(None))
+
+
+def remove_hold(obj: Raw, progress: Progress) -> Iterator[Patch]:
+    """Yield the patch that removes the field of 0.8.0, once the pin has replaced it.
+
+    KServe's webhook must admit that write, so it waits until nothing else is left to do.
+    """
+    observed = progress.kserve
+    is_over = progress.stage in (
+        "Succeeded",
+        "AwaitingApproval",
+        "RolledBack",
+    ) and progress == rollouts.read_progress(obj)
+    if is_over and observed and observed.has_hold and observed.pins[progress.canary].stable:
+        body = {"spec": {progress.canary: {rollout_legacy.PERCENT_FIELD: None}}}
+        yield Patch(ref_of(obj), body, version=version_of(obj))

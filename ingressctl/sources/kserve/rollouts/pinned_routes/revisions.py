@@ -1,0 +1,146 @@
+"""Observe a component's Knative objects, and whether they have the model of the current spec.
+
+KServe's copy of their status is not used, because it stops while KServe cannot reconcile.
+"""
+
+from __future__ import annotations
+
+from datetime import datetime
+
+from ingressctl.api.formats.mappings import get_mapping, get_text
+from ingressctl.api.kserve import pod_texts, rollout_legacy, rollout_pins, route_pins
+from ingressctl.api.kserve.configmaps import ConfigError
+from ingressctl.api.kserve.rollouts import Pin
+from ingressctl.api.observed_generation import get_generation, is_observed
+from ingressctl.api.records import replace
+from ingressctl.api.refs import (
+    Raw,
+    controller_of,
+    is_terminating,
+    labels_of,
+    owner_of,
+    ref_of,
+)
+from ingressctl.core.kinds import KNATIVE_ROUTE, KNATIVE_SERVICE
+from ingressctl.core.status import conditions
+from ingressctl.sources.kserve.inferenceservice import components_phase
+from ingressctl.sources.kserve.inferenceservice.reconcile_state import StatusDraft
+from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
+from ingressctl.sources.kserve.pods import names
+from ingressctl.sources.kserve.rollouts import model_identity
+from ingressctl.sources.kserve.rollouts.knative import frozen_routes, revision_state
+from ingressctl.sources.kserve.rollouts.knative.revision_sizes import Versions
+from ingressctl.sources.kserve.rollouts.knative.revision_state import Revision
+
+
+class Component(Versions, frozen=True):
+    """A component beside KServe. `latest` has no name until its Revision exists."""
+
+    service: Raw
+    """Its Knative Service. This and the Route are empty if missing."""
+    source: str
+    """The identity of the model in the spec."""
+    is_written: bool
+    """Whether KServe has written that model to the Knative Service."""
+    pin: Pin
+
+
+def observe(scope: ServiceScope, name: str, stored: Pin, now: datetime) -> Component:
+    """Return a component's state. `stored` is its entry in the progress."""
+    service, route = read_objects(scope, name)
+    source = identify_source(scope, name)
+    current = Pin(source=source, generation=get_generation(service))
+    is_written = bool(service) and _is_written(scope, name, service, (stored, current), now)
+    stable = revision_state.read(scope, _find_stable(scope, name, service, route))
+    latest = _find_latest(scope, service if is_written else {})
+    return Component(
+        name=name,
+        route=route,
+        created=get_text(service, "status", "latestCreatedRevisionName"),
+        stable=stable,
+        latest=latest,
+        has_new_model=bool(stable.raw) and latest.model != stable.model,
+        service=service,
+        source=source,
+        is_written=is_written,
+        pin=replace(current if is_written else stored, stable=route_pins.get_stable(route)),
+    )
+
+
+def read_objects(scope: ServiceScope, name: str) -> tuple[Raw, Raw]:
+    """Return a component's Knative Service and Route, unless they have another owner."""
+    service, route = (
+        scope.reader.get(scope.build_ref(kind, scope.service.object_name(name))) or {}
+        for kind in (KNATIVE_SERVICE, KNATIVE_ROUTE)
+    )
+    # A restore drops owner references.
+    if labels_of(service).get(names.SERVICE_LABEL) != scope.service.name or is_terminating(service):
+        return {}, {}
+    is_foreign = controller_of(route) and not owner_of(service).controls(route)
+    if is_foreign or is_terminating(route):
+        return service, {}
+    return service, frozen_routes.with_served_shares(scope, route)
+
+
+def identify_source(scope: ServiceScope, name: str) -> str:
+    """Identify the model in the spec. Without its runtime, any edit may have changed it."""
+    return model_identity.identify_component(scope, name) or model_identity.hash_spec(scope, name)
+
+
+def _find_stable(scope: ServiceScope, name: str, service: Raw, route: Raw) -> str:
+    """Return the pinned revision, or else the one that KServe treats as rolled out."""
+    if route_pins.is_pinned(route):
+        return route_pins.get_stable(route)
+    known = [route_pins.get_stable(route), route_pins.get_stable(service)]
+    if service and rollout_legacy.is_held(scope.service.raw, name):
+        known.append(get_text(scope.service.status, "components", name, rollout_pins.STABLE_FIELD))
+    known += (target.get("revisionName") or "" for target in route_pins.list_targets(service))
+    existing = (item for item in known if revision_state.read(scope, item).raw)
+    return next(existing, get_text(service, "status", "latestReadyRevisionName"))
+
+
+def _is_written(
+    scope: ServiceScope, name: str, service: Raw, pins: tuple[Pin, Pin], now: datetime
+) -> bool:
+    """KServe does not report which generation it has seen, so compare with what it would write.
+
+    Releases and forks write other templates. So once KServe has written anything since the last
+    match, it is enough that the template has the values that the user chose for the model.
+    """
+    stored, current = pins
+    is_rewritten = stored.generation != current.generation
+    if stored.source == current.source and not is_rewritten:
+        return True
+    actual, expected = (
+        get_mapping(service, "spec", "template"),
+        _predict_template(scope, service, now),
+    )
+    if not expected:
+        return is_rewritten
+    if not is_rewritten:
+        return expected == model_identity.describe_template(actual)
+    chosen = scope.get_component_spec(name)
+    return not pod_texts.is_missing_any(chosen, desired=expected, stored=actual)
+
+
+def _predict_template(scope: ServiceScope, service: Raw, now: datetime) -> tuple[Raw, ...]:
+    """Return what identifies the model in KServe's next template, or nothing after an error."""
+    trial = replace(scope, draft=StatusDraft.of(scope.service, scope.reader))
+    try:
+        children = components_phase.reconcile(trial, now).children
+    except ConfigError:
+        return ()
+    body = next((child.body for child in children if child.ref == ref_of(service)), None)
+    return model_identity.describe_template(get_mapping(body, "spec", "template")) if body else ()
+
+
+def _find_latest(scope: ServiceScope, service: Raw) -> Revision:
+    """Return the Revision that has the Knative Service's template, once its images are resolved."""
+    status, template = get_mapping(service, "status"), get_mapping(service, "spec", "template")
+    revision = revision_state.read(scope, get_text(status, "latestCreatedRevisionName"))
+    is_confirmed = (
+        is_observed(service) and conditions.get_status(status, "ConfigurationsReady") == "True"
+    )
+    if revision.is_resolved and (is_confirmed or revision.has_template(template)):
+        return revision
+    return revision_state.read(scope, "")

@@ -1,0 +1,57 @@
+"""End a rollout whose plan or canary was removed, where ingressctl writes the workloads.
+
+Such an edit moves the traffic, as an abort or a promotion does. Until it has moved and the
+autoscaler has seen it, the service keeps an idle progress, which makes the controller return.
+"""
+
+from __future__ import annotations
+
+from ingressctl.api.kserve import route_pins
+from ingressctl.api.kserve.inferenceservices import COMPONENTS
+from ingressctl.api.kserve.rollouts import NO_ROLLOUT, Progress
+from ingressctl.api.records import replace
+from ingressctl.api.traffic import FULL_PERCENT
+from ingressctl.core.results.outcome import Outcome
+from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
+from ingressctl.sources.kserve.rollouts.deployments import sizes
+from ingressctl.sources.kserve.rollouts.knative import (
+    revision_pools,
+    revision_sizes,
+    revision_upkeep,
+)
+from ingressctl.sources.kserve.rollouts.own_revisions import steering
+
+
+def size_predictor(scope: ServiceScope, stored: Progress | None) -> Progress | None:
+    """Keep a Standard-mode predictor at the service's size, and return the progress to store."""
+    if not (scope.is_standard and stored and stored.size):
+        return None
+    idle = _build_idle(stored)
+    sizing = sizes.decide(scope, idle, stored)
+    scope.draft.stable_replicas = sizing.stable
+    return replace(idle, size=sizing.size) if sizing.size else None
+
+
+def release_revisions(
+    scope: ServiceScope, outcome: Outcome, stored: Progress | None
+) -> tuple[Outcome, Progress | None]:
+    """Add the patches that follow the removal of a plan, and return the progress to store."""
+    if stored is None or not scope.reader.snapshot.is_live:
+        return outcome, None
+    idle = _build_idle(stored)
+    ended = replace(idle, phase="RolledBack", weight=0)
+    canary, *_ = steering.observe(scope, ended, outcome.children)
+    stable, before = canary.stable, replace(stored, weight=0, served=None)
+    sizing = revision_pools.size_revisions(scope, ended, before, (stable, canary.latest))
+    desired = route_pins.sum_share(canary.desired, stable.name, "spec")
+    is_moving = route_pins.sum_share(canary.route, stable.name) < desired
+    is_regrowing = bool(stable.shortage) and revision_upkeep.is_parked(scope, canary.latest.name)
+    if sizing.size or is_moving or is_regrowing:
+        patches = tuple(revision_sizes.build_patches(scope, ended, None, sizing, [canary]))
+    elif not (patches := tuple(revision_upkeep.restore(scope, COMPONENTS))):
+        return outcome, None
+    return replace(outcome, patches=(*outcome.patches, *patches)), replace(idle, size=sizing.size)
+
+
+def _build_idle(stored: Progress) -> Progress:
+    return Progress(stored.canary, "Succeeded", 1, 1, FULL_PERCENT, NO_ROLLOUT)

@@ -1,0 +1,176 @@
+"""The controller's own queries on the real Prometheus, which is loaded with simulated scrapes.
+
+The series have the labels of Envoy's and of Istio's. As there, each begins with its first event.
+"""
+
+import math
+import shutil
+import subprocess
+from collections import defaultdict
+from itertools import count, takewhile
+
+import pytest
+
+from benchmarks.gate_odds import SCENARIOS, START, STEPS, Outage, Rollout, Scenario
+from e2e.bed import ports
+from ingressctl.api.formats import request_metrics
+from ingressctl.api.records import replace
+from ingressctl.cluster.rollouts.driver import RolloutDriver
+from ingressctl.rollouts import step_machine
+from tests.prometheus import serve_config
+
+pytestmark = [
+    pytest.mark.slow,
+    pytest.mark.skipif(not shutil.which("promtool"), reason="promtool is missing"),
+]
+
+CLIENT_ERRORS = STEPS + "gates: [{metric: client-error-rate, max: 0.05}]"
+LONG_WINDOW = STEPS + "gates: [{metric: error-rate, max: 0.001, window: 5m}]"
+BURST = Outage(1, 100, seconds=2, fraction=1, is_shared=False)
+CASES = {
+    # The scenario, the requests per second, the scrape interval, and the end.
+    "healthy": (SCENARIOS["errors_0.3"], 0.5, 30, "Succeeded"),
+    "failing": (SCENARIOS["errors_30"], 2, 15, "RolledBack"),
+    "rarely-failing": (SCENARIOS["errors_5"], 2, 60, "RolledBack"),
+    "outage": (SCENARIOS["outage"], 2, 15, "Succeeded"),
+    "outage-at-100": (SCENARIOS["outage_at_100"], 2, 60, "Succeeded"),
+    "burst": (Scenario(0, 0, BURST, LONG_WINDOW), 20, 60, "Succeeded"),
+    "slow": (SCENARIOS["slow_30"], 2, 15, "RolledBack"),
+    "both-slow": (SCENARIOS["slow_outage"], 2, 30, "Succeeded"),
+    "refusing": (Scenario(0.9, 0.1, plan=CLIENT_ERRORS), 2, 15, "RolledBack"),
+    "both-refusing": (Scenario(0.1, 0.1, plan=CLIENT_ERRORS), 2, 30, "Succeeded"),
+    "hanging": (SCENARIOS["errors_30"], 2, 15, "RolledBack"),
+    "restart": (SCENARIOS["errors_30"], 2, 15, "RolledBack"),
+}
+RESTART_SECOND = 40
+TARGET = 'job="gateway",instance="one"'
+SELECTORS = {
+    "envoy": lambda name: request_metrics.select_kourier_service("ns", name),
+    "istio": lambda name: request_metrics.select_istio_service("ns", name),
+}
+
+
+def list_envoy_counts(name, code, bad, total, slow):
+    labels = f'{TARGET},envoy_cluster_name="ns/{name}_80"'
+    yield "envoy_cluster_upstream_rq_total", labels, total
+    yield "envoy_cluster_upstream_rq_active", labels, 0
+    answered = total - bad if code == 0 else total
+    for digit, value in ((2, total - bad), (code // 100, bad if code else 0)):
+        if value:
+            kind = f'envoy_response_code_class="{digit}"'
+            yield "envoy_cluster_upstream_rq_xx", f"{labels},{kind}", value
+    yield from list_buckets("envoy_cluster_upstream_rq_time_bucket", labels, answered, slow)
+
+
+def list_istio_counts(name, code, bad, total, slow):
+    for reporter in ("source", "destination"):
+        for status, value in ((200, total - bad), (code, bad)):
+            labels = (
+                f'{TARGET},reporter="{reporter}",source_workload="gateway",'
+                f'destination_service="{name}.ns.svc.cluster.local",'
+                f'destination_service_name="{name}",destination_service_namespace="ns",'
+                f'request_protocol="http",response_code="{status}",grpc_response_status="",'
+                f'response_flags="{"-" if status else "DC"}",connection_security_policy="unknown"'
+            )
+            if value:
+                yield "istio_requests_total", labels, value
+                histogram = "istio_request_duration_milliseconds_bucket"
+                yield from list_buckets(histogram, labels, value, slow)
+
+
+def list_buckets(metric, labels, total, slow):
+    bounds = {"1000": total - slow, "2500": total - slow, "5000": total, "+Inf": total}
+    for bound, value in bounds.items() if total else ():
+        yield metric, f'{labels},le="{bound}"', value
+
+
+def list_samples(case, rollout):
+    plan = rollout.scenario.plan
+    code = 0 if case == "hanging" else 400 if plan == CLIENT_ERRORS else 503
+    scrapes = count(rollout.first_scrape, rollout.scrape)
+    for second in takewhile(lambda second: second <= rollout.second, scrapes):
+        since = RESTART_SECOND if case == "restart" and second > RESTART_SECOND else -math.inf
+        for side, version in (("canary", rollout.canary), ("stable", rollout.stable)):
+            bad, total = version.count(since, second)
+            counts = (0, total, bad) if "latency" in plan else (bad, total, 0)
+            for list_counts in (list_envoy_counts, list_istio_counts):
+                for metric, labels, value in list_counts(f"{case}-{side}", code, *counts):
+                    yield f"{metric}{{{labels}}}", second, value
+
+
+@pytest.fixture(scope="module")
+def simulated():
+    """Each case's rollout as the benchmark runs it, with its last progress."""
+    rollouts = {
+        case: Rollout(scenario, rate, 1, scrape)
+        for case, (scenario, rate, scrape, _) in CASES.items()
+    }
+    return {case: (rollout, rollout.run()) for case, rollout in rollouts.items()}
+
+
+@pytest.fixture(scope="module")
+def url(simulated, tmp_path_factory):
+    series = defaultdict(list, {f"up{{{TARGET}}}": [(at, 1) for at in range(-3700, 2400, 60)]})
+    for case, (rollout, _) in simulated.items():
+        for name, second, value in list_samples(case, rollout):
+            series[name].append((second, value))
+    lines = (
+        f"{name} {value} {START.timestamp() + second:.3f}\n"
+        for name, samples in series.items()
+        for second, value in samples
+    )
+    folder = tmp_path_factory.mktemp("prometheus")
+    (folder / "scrapes").write_text("".join(lines) + "# EOF\n")
+    command = ("promtool", "tsdb", "create-blocks-from", "openmetrics", "scrapes", "tsdb")
+    subprocess.run(command, cwd=folder, check=True, stdout=subprocess.DEVNULL)
+    with serve_config(folder, {}, f"127.0.0.1:{ports.allocate(1)[0]}") as address:
+        yield address
+
+
+async def replay(url, gateway, case, rollout):
+    """Return the progress after each check, at the times of the simulated ones."""
+    canary, stable = ((SELECTORS[gateway](f"{case}-{side}"),) for side in ("canary", "stable"))
+    state = replace(rollout.checks[0][0], series=canary, stable_series=stable)
+    history = []
+    for _, simulated_check in rollout.checks:
+        now = simulated_check.time
+        driver = RolloutDriver(f"{url}?time={now.timestamp()}", lambda _: None)
+        check = await driver._check_gates("ns", state, now)
+        # The simulation knows no open requests, and neither does Istio.
+        history.append(step_machine.decide(state, check._replace(is_idle=False), now).progress)
+        state = replace(state, progress=history[-1])
+        state = replace(state, progress=step_machine.decide(state, None, now).progress)
+    return history
+
+
+@pytest.mark.parametrize("gateway", SELECTORS)
+@pytest.mark.parametrize("case", [case for case in CASES if case != "restart"])
+async def test_the_real_queries_give_the_simulated_verdicts(url, simulated, gateway, case):
+    rollout, last = simulated[case]
+    history = await replay(url, gateway, case, rollout)
+    expected = [*(state.progress for state, _ in rollout.checks[1:]), last]
+    assert last.phase == CASES[case][-1]
+    assert list(map(summarize, history)) == list(map(summarize, expected))
+
+
+def summarize(progress):
+    return progress.phase, progress.step, progress.failures, progress.inconclusive
+
+
+@pytest.mark.parametrize("gateway", SELECTORS)
+@pytest.mark.parametrize(
+    ("case", "bad"), [("failing", "failed"), ("slow", "took longer than 2.5s")]
+)
+async def test_the_message_has_the_exact_counts(url, simulated, gateway, case, bad):
+    rollout, _ = simulated[case]
+    scraped = rollout.second - (rollout.second - rollout.first_scrape) % rollout.scrape
+    canary, stable = (item.count(0, scraped) for item in (rollout.canary, rollout.stable))
+    evidence = "{} of {} requests {}; the stable version had {} of {} ("
+    history = await replay(url, gateway, case, rollout)
+    assert evidence.format(*canary, bad, *stable) in history[-1].message
+
+
+@pytest.mark.parametrize("gateway", SELECTORS)
+async def test_a_restart_of_the_gateway_costs_at_most_one_check(url, simulated, gateway):
+    history = await replay(url, gateway, "restart", simulated["restart"][0])
+    assert history[-1].failures >= 2

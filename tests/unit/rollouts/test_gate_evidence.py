@@ -1,0 +1,211 @@
+"""Built-in gates fail only on evidence against the canary."""
+
+import math
+from datetime import timedelta
+
+import pytest
+
+from benchmarks.gate_odds import (
+    ERRORS,
+    LATENCY,
+    SCENARIOS,
+    START,
+    STEPS,
+    Outage,
+    Rollout,
+    Scenario,
+    measure_odds,
+)
+from ingressctl.api.formats import request_metrics
+from ingressctl.api.kserve import rollout_plans, rollouts
+from ingressctl.api.kserve.gate_tallies import Counters, Counts, Tally
+from ingressctl.api.records import replace
+from ingressctl.rollouts import gate_checks, gate_evidence
+from ingressctl.rollouts.gate_checks import GateCheck, GateResult
+from ingressctl.rollouts.gate_evidence import Measurement, Reading
+
+CLIENT_ERRORS = STEPS + "gates: [{metric: client-error-rate, max: 0.05}]"
+QUERY = STEPS + "gates: [{name: a, query: up, max: 1}]"
+SERIES = (request_metrics.select_envoy_cluster("a"),)
+
+
+def build_state(text=ERRORS, **stored):
+    plan = rollout_plans.parse(text)
+    progress = replace(rollouts.start_step(plan, 1, "next", "a"), serving_since=START, **stored)
+    return rollouts.RolloutState(plan, progress, {}, True, None, SERIES, SERIES)
+
+
+def count_checks(state, results):
+    """Yield each counted check. The progress is stored between them, as across a restart."""
+    for number, result in enumerate(results, start=1):
+        check = GateCheck(START + number * state.plan.interval, (result,))
+        counted = gate_checks.count_check(state, check, is_final=True)
+        stored = {"status": rollouts.with_progress({}, counted.progress)}
+        state = replace(state, progress=rollouts.read_progress(stored))
+        yield counted
+
+
+def run(checks, text=ERRORS, window=4):
+    """Count checks, each given by its new (bad, total) of the canary and of the stable version."""
+
+    def read(rows):
+        ever, recent = (
+            Counters(sum(total for _, total in part), sum(bad for bad, _ in part))
+            for part in (rows, rows[-window:])
+        )
+        return Reading(ever, recent, ever)
+
+    state, results = build_state(text), []
+    for end in range(1, len(checks) + 1):
+        canary, stable = map(read, zip(*checks[:end], strict=True))
+        value = canary.window.bad / canary.window.answered
+        result = gate_checks.evaluate_gate(state.plan.gates[0], [value])
+        results.append(result._replace(measurement=Measurement(canary, stable)))
+    return list(count_checks(state, results))
+
+
+GOOD, BAD = ((0, 140), (0, 1260)), ((12, 140), (1, 1260))
+
+
+@pytest.mark.parametrize("window", [1, 4, 10, 120])
+@pytest.mark.parametrize("burst", [1, 3])
+def test_one_burst_counts_once_for_any_window(window, burst):
+    checks = run([((burst, 3), (0, 27)), *[((0, 1), (0, 9))] * 150], window=window)
+    assert max(item.progress.failures for item in checks) == 1
+    assert not any(item.is_rejected or item.progress.inconclusive for item in checks)
+    assert not checks[-1].problem
+
+
+@pytest.mark.parametrize(
+    ("checks", "ending"),
+    [
+        (
+            [BAD],
+            "12 of 140 requests failed; the stable version had 1 of 1,260 (failed check 1 of 3)",
+        ),
+        (
+            [BAD] * 3,
+            "36 of 420 requests failed; the stable version had 3 of 3,780 (failed check 3 of 3)",
+        ),
+        ([((2, 140), (0, 1260))], "0 of 1,260; that may be chance"),
+        ([BAD, GOOD], "an earlier check has counted that"),
+        ([((50, 140), *GOOD[1:]), *[GOOD] * 4], "waiting for more requests"),
+        ([((70, 140), (600, 1260))], "600 of 1,260; the stable version has the same problem"),
+        ([((0, 1), (70, 1260)), *[((0, 1), (0, 0))] * 4, ((8, 140), (0, 0))], "in the last hour"),
+        (
+            [((70, 140), (0, 0))] * 2,
+            "no requests; that may be an outage, which an earlier check has counted",
+        ),
+    ],
+)
+def test_the_message_shows_the_evidence(checks, ending):
+    assert run(checks)[-1].problem.endswith(ending)
+
+
+def test_a_limit_of_zero_fails_each_check_with_a_new_error():
+    error = ((1, 1000), (0, 9000))
+    checks = run([error, GOOD, error, *[GOOD] * 20, error], ERRORS.replace("0.01", "0"))
+    assert [item.is_rejected for item in checks] == [*[False] * 23, True]
+
+
+def test_a_single_allowed_failure_needs_all_of_the_evidence():
+    plan = ERRORS + "failureLimit: 1"
+    assert not run([((1, 3), (0, 27))], plan)[-1].is_rejected
+    assert run([((3, 5), (0, 27))], plan)[-1].is_rejected
+
+
+@pytest.mark.parametrize(("errors", "checks"), [(12, 9), (140, 100), (1000, 121)])
+def test_a_failure_is_forgiven_once_the_canary_is_within_its_limit_or_after_an_hour(errors, checks):
+    history = run([((errors, max(errors, 140)), (0, 1260)), *[GOOD] * 130])
+    assert [item.progress.failures for item in history].index(0) + 1 == checks
+    assert history[-1].progress == build_state().progress
+
+
+def test_recurring_bursts_add_up():
+    assert run([((140, 140), (0, 1260)), *[GOOD] * 11] * 3)[24].is_rejected
+
+
+@pytest.mark.parametrize(
+    ("counters", "window", "new"),
+    [
+        pytest.param(Counters(110, 12, 5), Counters(40, 9, 3), Counts(2, 10), id="new requests"),
+        pytest.param(Counters(100, 10, 5), Counters(40, 9, 3), Counts(), id="no new scrape"),
+        pytest.param(Counters(20, 20, 0), Counters(20, 20, 0), Counts(), id="a reset"),
+        pytest.param(Counters(900, 90, 50), Counters(40, 0, 0), Counts(0, 40), id="an old gateway"),
+        pytest.param(Counters(100, 10, 9), Counters(40, 9, 0), Counts(), id="streams end"),
+        pytest.param(Counters(100, 10, 9), Counters(40, 9, 6), Counts(4, 4), id="clients leave"),
+    ],
+)
+def test_only_what_the_counters_and_the_window_both_show_is_new(counters, window, new):
+    first = Measurement(Reading(Counters(100, 10, 5), Counters()), None)
+    tally = gate_evidence.add_requests(Tally(), first)
+    tally = gate_evidence.add_requests(tally, Measurement(Reading(counters, window), None))
+    assert tally.canary.pending == new
+
+
+def test_slow_requests_are_estimated_within_their_bucket_and_include_timeouts():
+    state = build_state(LATENCY.replace("2.5s", "300ms"))
+    buckets = {"250": 80, "500.0": 90, "+Inf": 100}
+    samples = [({"span": "ever", "count": "answered", "le": le}, n) for le, n in buckets.items()]
+    samples.append(({"span": "ever", "count": "bad"}, 5))
+    result = gate_checks.add_evidence(state.plan.gates[0], GateResult("failed"), state, samples)
+    assert result.measurement.canary.counters == Counters(105, 23)
+
+
+@pytest.mark.parametrize(
+    ("text", "values", "queries"),
+    [(ERRORS, [0], 0), (ERRORS, [], 0), (ERRORS, [1], 2), (QUERY, [2], 0)],
+)
+def test_only_a_built_in_gate_over_its_limit_asks_for_counters(text, values, queries):
+    state = build_state(text)
+    result = gate_checks.evaluate_gate(state.plan.gates[0], values)
+    assert len(gate_checks.build_evidence_queries(0, result, state, START)) == queries
+
+
+@pytest.mark.parametrize(("text", "lack"), [(ERRORS, "requests"), (QUERY, "data")])
+def test_a_rollout_without_data_does_not_blame_the_model(text, lack):
+    state = build_state(text)
+    result = gate_checks.evaluate_gate(state.plan.gates[0], [math.nan])
+    *_, last = count_checks(state, [result] * 10)
+    assert last.is_rejected
+    assert last.problem.startswith(f"the rollout ended for lack of {lack}, with no verdict on the")
+
+
+@pytest.mark.parametrize(("phase", "failures"), [("Progressing", 3), ("Succeeded", 1)])
+def test_failures_of_a_query_add_up_in_a_step_but_not_while_approval_is_awaited(phase, failures):
+    results = [GateResult(verdict) for verdict in ("failed", "passed") * 3][:-1]
+    *_, last = count_checks(build_state(QUERY, phase=phase), results)
+    assert last.progress.failures == failures
+
+
+@pytest.mark.parametrize(
+    ("scenario", "rate", "rolled_back", "waiting"),
+    [
+        pytest.param(SCENARIOS["errors_0.3"], 0.5, 0, 0, id="chance"),
+        pytest.param(SCENARIOS["outage"], 0.5, 0, 0, id="a shared outage"),
+        pytest.param(SCENARIOS["outage_at_100"], 0.5, 0, 0, id="an outage at 100%"),
+        pytest.param(Scenario(0, 0, Outage(2, 500, 600)), 0.5, 0, 0, id="a long outage"),
+        pytest.param(SCENARIOS["slow_outage"], 0.5, 0, 0, id="shared slowness"),
+        pytest.param(Scenario(0.3, 0.3), 1, 0, 100, id="both always fail"),
+        pytest.param(Scenario(0.2, 0.2, plan=CLIENT_ERRORS), 1, 0, 0, id="both refuse"),
+        pytest.param(Scenario(0.7, 0.2, plan=CLIENT_ERRORS), 1, 100, 0, id="more refusals"),
+        pytest.param(Scenario(0.3, 0.03), 1, 100, 0, id="worse than a bad stable version"),
+        pytest.param(Scenario(0, 0, Outage(3, 0, 9999)), 1, 100, 0, id="lasting errors at 100%"),
+        pytest.param(SCENARIOS["errors_5"], 2, 100, 0, id="errors"),
+        pytest.param(SCENARIOS["slow_5"], 2, 100, 0, id="slowness"),
+    ],
+)
+@pytest.mark.parametrize("scrape", [15, 60])
+def test_seeded_rollouts(scenario, rate, rolled_back, waiting, scrape):
+    odds = measure_odds(scenario, rate, 4, scrape)
+    assert (odds["rolled_back"], odds["waiting"]) == (rolled_back, waiting)
+
+
+@pytest.mark.parametrize(("later_errors", "phase"), [(0.005, "Progressing"), (0.3, "RolledBack")])
+def test_chance_does_not_add_up_over_days_but_a_late_fault_is_found(later_errors, phase):
+    days = timedelta(days=2).total_seconds()
+    plan = "steps: [{weight: 50, pause: 100h}]\ngates: [{metric: error-rate, max: 0.01}]"
+    fault = Outage(1, days, days, later_errors, is_shared=False)
+    rollout = Rollout(Scenario(0.005, outage=fault, plan=plan), 0.5, seed=0)
+    assert rollout.run(days + 900).phase == phase
+    assert rollout.second > days

@@ -45,8 +45,34 @@ class Benchmark:
     """The keys of the figures whose limits are goals, as `limits` defines them."""
 
 
+_GATE_FIGURES = {
+    "rolled_back": ("rolled back", "%"),
+    "promoted": ("promoted", "%"),
+    "lost": ("failed requests", ""),
+    "minutes": ("time until the rollback", "min"),
+}
+_HARD_GATE_ROWS = (
+    ("quiet", "healthy", 0, "rolled_back", "<= 1"),
+    ("quiet", "healthy", 0.05, "rolled_back", "<= 1"),
+    ("quiet", "healthy", 0.05, "promoted", ">= 99"),
+    ("quiet_tutorial", "healthy, short pauses", 0.05, "rolled_back", "<= 1"),
+    ("quiet_errors_30", "30% errors, short pauses", 0.05, "promoted", "<= 2"),
+    *(("p99_15s", "p99 of 15 s, max 20s", rate, "rolled_back", "<= 2") for rate in (2, 50)),
+    ("both_p99_15s", "both have a p99 of 15 s", 50, "promoted", ">= 98"),
+    *(
+        (f"burst_{pods}_pods", f"fails for 5 s, {pods} gateway pods", rate, "rolled_back", "<= 2")
+        for pods in (2, 3)
+        for rate in (5, 50)
+    ),
+    *(("errors_0.9", "0.9% errors", rate, "rolled_back", "<= 2") for rate in (5, 50)),
+    ("errors_1.5", "1.5% errors", 50, "rolled_back", ">= 99"),
+    ("errors_30_after_outage", "30% errors after an outage", 0.5, "minutes", "<= 6"),
+    ("errors_30_after_outage", "30% errors after an outage", 10, "minutes", "<= 2.5"),
+)
+
+
 def define_gate_benchmark() -> Benchmark:
-    """Return the odds of a rollback at 0.5, 2 and 10 requests a second."""
+    """Return the odds of a rollback for both sources, by the requests a second."""
     rare, likely = ("<= 2",) * 3, (">= 90", ">= 99", ">= 99")
     scenarios = (
         ("errors_0.1", "0.1% errors", ("<= 1",) * 3),
@@ -62,17 +88,31 @@ def define_gate_benchmark() -> Benchmark:
         ("slow_30", "30% slow", ("100",) * 3),
     )
     rates = (0.5, 2, 10)
-    odds = (
-        (f"{key}_at_{rate}_rolled_back", f"{label}, {rate}/s: rolled back", "%", limit)
-        for key, label, targets in scenarios
-        for rate, limit in zip(rates, targets, strict=True)
-    )
     # Twice as many as if every check over the limit failed.
-    lost = (
-        (f"errors_30_at_{rate}_lost", f"30% errors, {rate}/s: failed requests", "", limit)
-        for rate, limit in zip(rates, ("<= 4.6", "<= 11.6", "<= 53"), strict=True)
+    lost = ("<= 4.6", "<= 11.6", "<= 53")
+    rows = (
+        *(
+            (key, label, rate, "rolled_back", limit)
+            for key, label, targets in scenarios
+            for rate, limit in zip(rates, targets, strict=True)
+        ),
+        *(
+            ("errors_30", "30% errors", rate, "lost", n)
+            for rate, n in zip(rates, lost, strict=True)
+        ),
+        *_HARD_GATE_ROWS,
     )
-    return Benchmark("gate-odds", ("-m", "benchmarks.gate_odds"), (*odds, *lost), runs=1)
+    figures = tuple(
+        (
+            f"{source}_{key}_at_{rate}_{figure}",
+            f"{source}: {label}, {rate}/s: {_GATE_FIGURES[figure][0]}",
+            _GATE_FIGURES[figure][1],
+            limit,
+        )
+        for source in ("prometheus", "pods")
+        for key, label, rate, figure, limit in rows
+    )
+    return Benchmark("gate-odds", ("-m", "benchmarks.gate_odds"), figures, runs=1)
 
 
 def define_render_benchmark(mode: str, provider: str) -> Benchmark:
@@ -259,6 +299,14 @@ BENCHMARKS = (
             ("mb", "probe, 1,000 services: peak memory", "MB", "< 300"),
         ),
         runs=1,
+    ),
+    Benchmark(
+        "gate-reads",
+        ("-m", "benchmarks.gate_reads", "100"),
+        (
+            ("cpu_percent", "100 rollouts read three gateway pods: CPU", "% of a core", "< 10"),
+            ("unread", "rollouts without a result", "", "0"),
+        ),
     ),
     Benchmark(
         "comparison-gate",

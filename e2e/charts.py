@@ -63,6 +63,7 @@ SETS: Mapping[str, Mapping[str, Any]] = {
         "compat": "better,-Q4",
         "settleSeconds": 0,
         "prometheusUrl": "http://prometheus.monitoring:9090",
+        "rolloutGateways": ["istio-ingress/public"],
         "probeGateways": ["kserve/public=10.0.0.1:80"],
         "imagePullSecrets": ["registry"],
         "nodeSelector": {"kubernetes.io/os": "linux"},

@@ -189,6 +189,15 @@ class ProcessFlags:
             help="File with the CA certificates of Prometheus [default: the system's].",
         ),
     ] = field(default="", kw_only=True)
+    rollout_gateway: Annotated[
+        list[str],
+        typer.Option(
+            "--rollout-gateway",
+            metavar="NAMESPACE/NAME",
+            help="Service of an Istio or Kourier gateway whose pods the gates read without "
+            "Prometheus (repeatable) [default: those that Knative and KServe are configured with].",
+        ),
+    ] = field(default_factory=list, kw_only=True)
     mesh_proxy_port: Annotated[
         int,
         options.port_option(

@@ -51,15 +51,15 @@ SHARED = Measurement(
 
 
 def report_missing_prometheus(service: Ref, plan: Plan) -> Iterator[Finding]:
-    """Yield a finding for each gate, because the controller has no server to query."""
-    for gate in plan.gates:
+    """Yield a finding for each gate with a query, because the controller has no server to ask."""
+    for gate in (gate for gate in plan.gates if gate.query):
         yield Finding.of(
             codes.GATE_WITHOUT_METRICS,
             service,
             path=PLAN_PATH,
             gate=gate.title,
             problem="the controller has no --prometheus-url, so a new model gets no traffic",
-            remedy="set the chart value prometheusUrl, or remove the gate",
+            remedy="set the chart value prometheusUrl, or use a built-in gate",
         )
 
 

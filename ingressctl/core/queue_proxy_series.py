@@ -60,6 +60,7 @@ def _select_opentelemetry(revision: Service) -> Series:
         f"{name}_bucket{{{labels}}}",
         client_errors=f'{name}_count{{{labels},http_response_status_code=~"4.."}}',
         units_per_second=1,
+        bounds=(0.005, 0.01, 0.025, 0.05, 0.075, 0.1, 0.25, 0.5, 0.75, 1, 2.5, 5, 7.5, 10),
     )
 
 

@@ -73,6 +73,8 @@ class Settings(Record, dict=True):
     """The kinds that the user of a command may not read."""
     lacks_prometheus: bool = False
     """Whether this process is a controller that has no server to query for rollout gates."""
+    rollout_gateways: tuple[str, ...] = ()
+    """The Services (``namespace/name``) of Istio's or Kourier's gateways, if not the usual ones."""
 
     @property
     def setup(self) -> Setup:

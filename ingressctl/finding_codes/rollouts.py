@@ -183,12 +183,11 @@ GATE_WITHOUT_METRICS = define(
     "gate {gate} cannot measure the canary: {problem}",
     "{remedy}",
 )
-"""Cause: A gate of a rollout plan has no metrics for the canary. The controller has no Prometheus,
-or the gateway does not count requests by backend. The rollout does not start, or a healthy canary
-is rolled back. The level is lowered to `info` if the gateway is merely unknown.
+"""Cause: A gate of a rollout plan has no metrics for the canary. It needs a Prometheus that the
+controller lacks, its source cannot be read, or the gateway does not count requests by backend. The
+rollout does not start. The level is lowered to `info` if the gateway is merely unknown.
 
-Example: A plan has the gate `{metric: error-rate, max: 0.01}`, and the chart value `prometheusUrl`
-is empty.
+Example: A plan has a gate with a `query`, and the chart value `prometheusUrl` is empty.
 
 Fix: Follow the `help` line: set `prometheusUrl`, name the gateway's implementation, or give the
 gate its own query. See docs/reference/rollouts.md.
@@ -265,6 +264,22 @@ first step, and the controller takes the others by itself.
 Example: The model of a canary that was rolled back is replaced.
 
 Fix: None is needed if the model is meant to get that traffic.
+"""
+
+LATENCY_LIMIT_ROUNDED = define(
+    "IC7207",
+    "warning",
+    "latency gate checks a higher limit",
+    "gate {gate} checks {bound} instead of {limit}, which is no bound of the gateway's buckets",
+    "set max to {choices}",
+)
+"""Cause: A gateway counts durations in buckets, and a request is slow only if its bucket proves it.
+So a gate's `max` is rounded up to the next bound. This finding assumes the default buckets.
+
+Example: Envoy's buckets end at 10 and 30 s. So a gate with `max: 20s` passes a model that
+takes 29 s.
+
+Fix: Use a bound as `max`, or give the gate a query for your model server's metrics.
 """
 
 MODEL_BYPASSES_PLAN = define(

@@ -5,6 +5,7 @@
     step_machine   whether a rollout waits, checks its gates, advances or rolls back
     gate_checks    what a gate asks for, and how a check counts toward the plan's limits
     gate_evidence  whether the requests behind a failed gate are more than chance
+    gateway_counts the requests in a gate's window, from readings of the gateway's pods
 
 A reconcile calls the first two from `sources.kserve.rollouts`, whose adapters observe pods, route
 a share and set sizes. `cluster.rollouts.driver` then calls the step machine, and stores the result.

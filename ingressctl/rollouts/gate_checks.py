@@ -10,17 +10,19 @@ from typing import Literal, NamedTuple
 
 from ingressctl.api.formats import promql, request_metrics
 from ingressctl.api.kserve.gate_tallies import Counters, Tally
-from ingressctl.api.kserve.rollout_plans import DEFAULT_PERCENTILE, DEFAULT_WINDOW, Gate
+from ingressctl.api.kserve.rollout_plans import DEFAULT_PERCENTILE, DEFAULT_WINDOW, Gate, Plan
 from ingressctl.api.kserve.rollouts import Progress, RolloutState
 from ingressctl.api.records import replace
 from ingressctl.api.traffic import FULL_PERCENT
 from ingressctl.rollouts import gate_evidence
-from ingressctl.rollouts.gate_evidence import Measurement, Reading
+from ingressctl.rollouts.gate_evidence import MIN_REQUESTS, Measurement, Reading
 
 SCRAPE_DELAY = timedelta(minutes=1)
 """The time until a counted request is in Prometheus, which is its default scrape interval."""
 
-_NO_REQUESTS = "no requests to the canary were found"
+URGENT_ERRORS = 0.5
+"""A canary that fails more of its requests is worse than an overloaded stable version."""
+
 _PARTS: Mapping[str, request_metrics.Part] = {
     "error-rate": "errors",
     "client-error-rate": "client_errors",
@@ -33,8 +35,9 @@ Samples = Iterable[tuple[Mapping[str, str], float]]
 class GateResult(NamedTuple):
     """The verdict on one gate, and the reason unless it passed."""
 
-    verdict: Literal["passed", "failed", "unproven", "inconclusive"]
-    """A gate is unproven if it cannot pass, but has no new evidence against the canary."""
+    verdict: Literal["passed", "failed", "unproven", "quiet", "inconclusive"]
+    """A gate is unproven if it cannot pass, but has no new evidence against the canary. It is
+    quiet if its source works but has no requests, and inconclusive if the source has no data."""
     message: str = ""
     value: float | None = None
     """The value that failed the gate, or else the highest one."""
@@ -49,6 +52,8 @@ class GateCheck(NamedTuple):
     results: tuple[GateResult, ...]
     is_idle: bool = False
     """Whether the gateway reports that no request to the canary is in progress."""
+    delay: timedelta = SCRAPE_DELAY
+    """How long the source may take to show a request that has ended."""
 
 
 class CountedCheck(NamedTuple):
@@ -57,6 +62,7 @@ class CountedCheck(NamedTuple):
     progress: Progress
     problem: str = ""
     is_rejected: bool = False
+    is_urgent: bool = False
 
 
 def build_query(gate: Gate, state: RolloutState, now: datetime) -> str:
@@ -67,13 +73,19 @@ def build_query(gate: Gate, state: RolloutState, now: datetime) -> str:
     if gate.metric == "error-rate":
         return request_metrics.build_error_rate(state.series, seconds)
     if gate.metric == "client-error-rate":
-        # At 100% the stable version's series may be gone, so the earlier steps' verdict stands.
-        is_judged = state.progress.weight == FULL_PERCENT and had_traffic(state)
         return request_metrics.build_client_error_excess(
-            state.series, state.stable_series, seconds, default=1 if is_judged else 0
+            state.series, state.stable_series, seconds, default=get_default_baseline(state)
         )
     percentile = gate.percentile or DEFAULT_PERCENTILE
     return request_metrics.build_latency(state.series, seconds, percentile)
+
+
+def get_default_baseline(state: RolloutState) -> float:
+    """Return the 4xx rate of a stable version without requests.
+
+    At 100% its series may be gone, so the earlier steps' verdict stands.
+    """
+    return 1 if state.progress.weight == FULL_PERCENT and had_traffic(state) else 0
 
 
 def _get_window(gate: Gate, state: RolloutState, now: datetime) -> float:
@@ -82,7 +94,7 @@ def _get_window(gate: Gate, state: RolloutState, now: datetime) -> float:
     Before that, the same series may have counted an earlier model, or on Envoy Gateway another
     backend.
     """
-    served = now - (state.progress.serving_since or state.progress.watched_since or now)
+    served = now - (state.progress.measured_since or now)
     return min(gate.window or DEFAULT_WINDOW, served).total_seconds()
 
 
@@ -103,10 +115,17 @@ def evaluate_gate(gate: Gate, values: Sequence[float]) -> GateResult:
     if values and all(map(math.isfinite, values)):
         return GateResult("passed", value=max(values))
     if gate.metric:
-        hint = "" if values else "; check that the service has traffic and the gateway is scraped"
-        return GateResult("inconclusive", f"{subject}: {_NO_REQUESTS}{hint}")
+        return GateResult("quiet", f"{subject}: no recent requests to the canary were found")
     returned = "NaN or infinity" if values else "no data"
     return GateResult("inconclusive", f"{subject}: the query returned {returned}")
+
+
+def evaluate_stable(state: RolloutState, advice: str, *, is_seen: bool) -> GateResult:
+    """Judge a source that responds. If it has never seen the stable version, it may be blind."""
+    if is_seen or state.is_stable_down or not state.stable_series:
+        return GateResult("passed")
+    problem = f"the gates have seen 0 requests to {state.names['stable']}; send it one, or {advice}"
+    return GateResult("quiet", problem)
 
 
 def build_evidence_queries(
@@ -114,19 +133,15 @@ def build_evidence_queries(
 ) -> list[str]:
     """Return the queries for the canary's counters and the stable version's, if a gate needs them.
 
-    A healthy canary needs none.
+    A healthy canary needs only its own.
     """
     gate = state.plan.gates[index]
-    has_tally = _get_key(index, gate) in state.progress.tallies
-    if (
-        gate.metric is None
-        or result.value is None
-        or (result.verdict == "passed" and not has_tally)
-    ):
+    if gate.metric is None or result.value is None:
         return []
+    is_healthy = result.verdict == "passed" and _get_key(index, gate) not in state.progress.tallies
     part, spans = _PARTS[gate.metric], {"window": _get_window(gate, state, now)}
     queries = [request_metrics.build_counters(state.series, part, spans)]
-    if state.stable_series:
+    if state.stable_series and not is_healthy:
         spans["hour"] = request_metrics.BASELINE_SECONDS
         queries.append(request_metrics.build_counters(state.stable_series, part, spans))
     return queries
@@ -135,51 +150,75 @@ def build_evidence_queries(
 def add_evidence(
     gate: Gate, result: GateResult, state: RolloutState, canary: Samples = (), stable: Samples = ()
 ) -> GateResult:
-    """Return the result with the responses to `build_evidence_queries`."""
+    """Return the result with the responses to `build_evidence_queries`.
+
+    A percentile is only an estimate within its bucket, so the buckets have the last word.
+    """
     reading = _read_counters(gate, state, canary)
     if reading is None:
         return result
+    if reading.bound and result.verdict == "failed":
+        window = gate_evidence.to_counts(reading.window)
+        if window.total and not window.exceeds(gate_evidence.get_limit(gate)):
+            result = GateResult("passed", value=result.value)
+        else:
+            message = f"gate {gate.title}: {result.value:g}s is above {reading.bound:g}s"
+            result = result._replace(message=message)
     return result._replace(measurement=Measurement(reading, _read_counters(gate, state, stable)))
 
 
 def _read_counters(gate: Gate, state: RolloutState, samples: Samples) -> Reading | None:
     spans: dict[str, dict[str, float]] = defaultdict(dict)
     buckets: dict[str, dict[float, float]] = defaultdict(dict)
+    units = state.series[0].units_per_second if state.series else 1
     for labels, value in samples:
         if "span" not in labels or not math.isfinite(value):
             continue
         if "le" in labels:
-            buckets[labels["span"]][float(labels["le"])] = value
+            buckets[labels["span"]][float(labels["le"]) / units] = value
         else:
             spans[labels["span"]][labels["count"]] = value
     if not (spans or buckets):
         return None
+    bound = find_bound(gate, buckets["ever"]) if gate.metric == "latency" else None
 
     def read(span: str) -> Counters:
         answered, bad = spans[span].get("answered", 0), spans[span].get("bad", 0)
-        if gate.metric == "latency":  # so far, only the timeouts are bad
+        if bound:  # so far, only the timeouts are bad
             measured = buckets[span].get(math.inf, 0)
-            fast = _count_up_to(gate.max * state.series[0].units_per_second, buckets[span])
+            fast = buckets[span].get(bound, measured)
             answered, bad = measured + bad, max(0, measured - fast) + bad
         return Counters(round(answered), round(bad), round(spans[span].get("abandoned", 0)))
 
-    return Reading(read("ever"), read("window"), read("hour"))
+    age = timedelta(seconds=spans["ever"].get("age", 0))
+    return Reading(read("ever"), read("window"), read("hour"), age, bound)
 
 
-def _count_up_to(bound: float, buckets: Mapping[float, float]) -> float:
-    """Interpolate within a bucket, as `histogram_quantile` does."""
-    lower, below = 0.0, 0.0
-    for upper, count in sorted(buckets.items()):
-        if upper >= bound:
-            return below + (count - below) * (bound - lower) / (upper - lower)
-        lower, below = upper, count
-    return below
+def find_bound(gate: Gate, bounds: Iterable[float]) -> float:
+    """Return the limit that a latency gate can check: its `max`, rounded up to a bucket's bound."""
+    return min((bound for bound in bounds if gate.max <= bound < math.inf), default=gate.max)
+
+
+def count_first_read(state: RolloutState, check: GateCheck) -> CountedCheck:
+    """Record why the gates of a held canary cannot see. Without a problem, the steps may begin.
+
+    A plan with an `inconclusiveLimit` gives up, when its first step would have.
+    """
+    plan, (result,) = state.plan, check.results
+    progress = replace(state.progress, unreadable=result.message, checked_at=check.time)
+    if result.verdict == "passed" or plan.inconclusive_limit is None:
+        return CountedCheck(progress, result.message)
+    progress = replace(progress, inconclusive=progress.inconclusive + 1)
+    if progress.inconclusive < plan.inconclusive_limit + plan.steps[0].pause / plan.interval:
+        return CountedCheck(progress, result.message)
+    lack = "requests" if result.verdict == "quiet" else "data"
+    return _give_up(replace(progress, unreadable=""), lack, result.message)
 
 
 def count_check(state: RolloutState, check: GateCheck, *, is_final: bool) -> CountedCheck:
     """Count a check toward the plan's limits. Missing data counts only if `is_final`.
 
-    Only the counters and tallies change, and not even those while every gate keeps passing.
+    A lack of requests only makes the step wait, unless the plan sets `inconclusiveLimit`.
     """
     plan, progress = state.plan, state.progress
     results, tallies, forgiven = [], {}, 0
@@ -199,17 +238,70 @@ def count_check(state: RolloutState, check: GateCheck, *, is_final: bool) -> Cou
     kept = max((tally.failures for tally in tallies.values()), default=0)
     counted = progress.failures + ("failed" in verdicts)
     progress = replace(progress, tallies=tallies, failures=max(counted - forgiven, kept))
+    progress = _add_requests(progress, plan.gates, results)
     message = "; ".join(result.message for result in results if result.verdict != "passed")
     if "failed" in verdicts:
         message += f" (failed check {progress.failures} of {plan.failure_limit})"
-        return CountedCheck(progress, message, progress.failures >= plan.failure_limit)
-    if "inconclusive" not in verdicts or not is_final:
+        is_urgent = any(map(_fails_most_requests, plan.gates, results))
+        return CountedCheck(progress, message, progress.failures >= plan.failure_limit, is_urgent)
+    is_lacking = "quiet" in verdicts and plan.inconclusive_limit is not None
+    if "inconclusive" in verdicts or is_lacking:
+        lack = "data" if "inconclusive" in verdicts else "requests"
+        return _count_inconclusive(plan, progress, lack, message, is_final=is_final)
+    if "quiet" in verdicts:  # in a wait of days, rare failures of the source would add up
+        progress = replace(progress, inconclusive=0)
+    is_counted = any(result.measurement for result in results)
+    if "quiet" in verdicts or (is_counted and not message and progress.requests < MIN_REQUESTS):
+        return CountedCheck(progress, f"waiting for requests; {describe_requests(progress)}")
+    return CountedCheck(progress, message)
+
+
+def describe_requests(progress: Progress) -> str:
+    """Return how many requests the built-in gates have seen, for a message."""
+    if progress.requests < MIN_REQUESTS:
+        return f"the gates have seen {progress.requests} of the {MIN_REQUESTS} requests they need"
+    return f"the gates have seen {progress.requests:,} requests"
+
+
+def _add_requests(
+    progress: Progress, gates: Sequence[Gate], results: Sequence[GateResult]
+) -> Progress:
+    """Count the canary's new requests, and record the limits that differ from the plan's."""
+    readings = [
+        (gate, result.measurement.canary)
+        for gate, result in zip(gates, results, strict=True)
+        if result.measurement
+    ]
+    if not readings:
+        return progress
+    counters, new = gate_evidence.count_new(progress.counters, readings[0][1])
+    bounds = {
+        gate.title: reading.bound
+        for gate, reading in readings
+        if reading.bound and reading.bound != gate.max
+    }
+    requests = progress.requests + new
+    return replace(progress, counters=counters, requests=requests, latency_bounds=bounds)
+
+
+def _fails_most_requests(gate: Gate, result: GateResult) -> bool:
+    is_error_gate = gate.metric in ("error-rate", "client-error-rate")
+    return is_error_gate and result.verdict == "failed" and (result.value or 0) > URGENT_ERRORS
+
+
+def _count_inconclusive(
+    plan: Plan, progress: Progress, lack: str, message: str, *, is_final: bool
+) -> CountedCheck:
+    if not is_final:
         return CountedCheck(progress, message)
     progress = replace(progress, inconclusive=progress.inconclusive + 1)
-    message += f" (inconclusive check {progress.inconclusive} of {plan.inconclusive_limit})"
-    if progress.inconclusive < plan.inconclusive_limit:
+    message += f" (inconclusive check {progress.inconclusive} of {plan.max_inconclusive})"
+    if progress.inconclusive < plan.max_inconclusive:
         return CountedCheck(progress, message)
-    lack = "requests" if _NO_REQUESTS in message else "data"
+    return _give_up(progress, lack, message)
+
+
+def _give_up(progress: Progress, lack: str, message: str) -> CountedCheck:
     ending = f"the rollout ended for lack of {lack}, with no verdict on the model"
     return CountedCheck(progress, f"{ending}: {message}", is_rejected=True)
 
@@ -228,13 +320,13 @@ def _judge(
             return result, Tally()
         if not gate_evidence.is_on_probation(gate, tally, now):
             return result, tally
-        evidence = gate_evidence.describe(gate, tally)
+        evidence = gate_evidence.describe(gate, tally, result.measurement)
         message = f"gate {gate.title}: {evidence}; waiting for more requests"
         return result._replace(verdict="unproven", message=message), tally
     tally, excuse = gate_evidence.weigh(
         gate, state, tally, result.measurement, value=result.value, now=now
     )
-    message = f"{result.message}: {gate_evidence.describe(gate, tally)}"
+    message = f"{result.message}: {gate_evidence.describe(gate, tally, result.measurement)}"
     if excuse:
         return result._replace(verdict="unproven", message=f"{message}; {excuse}"), tally
     return result._replace(message=message), tally

@@ -18,14 +18,22 @@ from ingressctl.api.records import replace
 
 CHANCE = 0.003
 """The probability that a canary at its limit gives the evidence of a whole rollback by chance."""
+TALLY_CHANCE = 0.5
+"""The last failed check also tests the whole tally. That begins with a bad window, so it must reach
+this fraction of `CHANCE`."""
 MAX_CHANCE_PER_CHECK = 0.15
 LONG_STEP = timedelta(minutes=15)
 """A step that lasts longer gives chance more tries, so it needs ever stronger evidence."""
 SHARED_MARGIN = 1.5
 """How many times worse the canary must be than a stable version that is over the limit too."""
+MIN_REQUESTS = 20
+"""The requests before any step passes, and after a failed check. A model that fails 30% of its
+requests answers that many in fewer than one of 1,000 tries."""
 MIN_STABLE_REQUESTS = 5
 OUTAGE_SPACING = timedelta(seconds=90)
 """The time between failed checks if the stable version has too few requests to show an outage."""
+MAX_SCRAPE_AGE = timedelta(minutes=2)
+"""An older scrape is that of a gateway pod that is gone."""
 MAX_PROBATION = timedelta(minutes=5)
 MEMORY = timedelta(hours=1)
 """The time after its last failed check at which a gate that passes forgets them all."""
@@ -34,6 +42,7 @@ _CHANCE = "that may be chance"
 _SHARED = "the stable version has the same problem"
 _SHARED_EARLIER = "the stable version had the same problem in the last hour"
 _OUTAGE = "that may be an outage, which an earlier check has counted"
+_SCRAPING = "that may be a burst, which an earlier check has counted at another gateway pod"
 _COUNTED = "an earlier check has counted that"
 _BAD_REQUESTS = {"error-rate": "failed", "client-error-rate": "got a 4xx response"}
 
@@ -45,6 +54,10 @@ class Reading(NamedTuple):
     window: Counters
     hour: Counters = Counters()
     """The stable version's rise in the last hour, which it has even at a step of 100."""
+    age: timedelta = timedelta()
+    """The time since the oldest of the gateway pods' latest scrapes."""
+    bound: float | None = None
+    """For a latency gate, the seconds above which a bucket proves a request slow."""
 
 
 class Measurement(NamedTuple):
@@ -67,6 +80,12 @@ def add_requests(tally: Tally, measurement: Measurement) -> Tally:
     return replace(tally, canary=canary, stable=_add_reading(tally.stable, measurement.stable))
 
 
+def count_new(before: Counters | None, reading: Reading) -> tuple[Counters | None, int]:
+    """Return the counters to remember, and the number of requests since the earlier ones."""
+    version = _add_reading(VersionTally(before), reading)
+    return version.counters, version.seen.total
+
+
 def _add_reading(version: VersionTally, reading: Reading | None) -> VersionTally:
     if reading is None:
         return version
@@ -84,25 +103,29 @@ def _add_reading(version: VersionTally, reading: Reading | None) -> VersionTally
         )
         if window.abandoned:  # it dips with each stream that opens, and must not count again
             counters = replace(counters, abandoned=max(counters.abandoned, before.abandoned))
-    counts = _to_counts(new)
+    counts = to_counts(new)
     return VersionTally(counters, version.pending + counts, version.seen + counts)
 
 
-def _to_counts(new: Counters) -> Counts:
+def to_counts(new: Counters) -> Counts:
+    """Return the bad requests and all requests, both with the abandoned ones."""
     return Counts(new.bad + new.abandoned, max(new.answered, new.bad) + new.abandoned)
 
 
 def is_forgiven(gate: Gate, tally: Tally, now: datetime) -> bool:
     """Return whether a gate that passes may drop its tally, and with it its failed checks."""
-    if tally.failed_at is None or now - tally.failed_at >= MEMORY:
+    if tally.failed_at is None:
         return True
-    return not tally.canary.seen.exceeds(get_limit(gate))
+    is_old = now - tally.failed_at >= MEMORY and tally.canary.pending.total >= MIN_REQUESTS
+    return is_old or not tally.canary.seen.exceeds(get_limit(gate))
 
 
 def is_on_probation(gate: Gate, tally: Tally, now: datetime) -> bool:
     """Return whether a check failed so recently that one good window may be chance too."""
-    duration = min(3 * (gate.window or DEFAULT_WINDOW), MAX_PROBATION)
-    return tally.failed_at is not None and now - tally.failed_at < duration
+    duration = min(3 * (gate.window or DEFAULT_WINDOW), MAX_PROBATION) * tally.failures
+    if tally.failed_at is None:
+        return False
+    return now - tally.failed_at < duration or tally.canary.pending.total < MIN_REQUESTS
 
 
 def weigh(
@@ -122,7 +145,7 @@ def weigh(
     canary, stable = tally.canary.pending, tally.stable.pending
     overall, chance = _get_chances(state, now)
     if gate.metric == "client-error-rate":  # its limit and value are on top of the stable version's
-        window = _to_counts(measurement.canary.window)
+        window = to_counts(measurement.canary.window)
         limit += max(0, window.bad / max(1, window.total) - value)
         chance = max(chance**2, overall)  # that rate is an estimate too
     if not _is_above(canary, limit, chance):
@@ -132,12 +155,18 @@ def weigh(
         return (_clear_pending(tally) if is_settled else tally), excuse
     baseline = measurement.stable or Reading(Counters(), Counters())
     if _is_shared(gate, canary, stable, overall):
-        has_recovered = not _to_counts(baseline.window).exceeds(get_limit(gate))
+        has_recovered = not to_counts(baseline.window).exceeds(get_limit(gate))
         return (_clear_pending(tally) if has_recovered else tally), _SHARED
-    if _is_shared(gate, canary, _to_counts(baseline.hour), overall):
+    hour = to_counts(baseline.hour)
+    if _is_shared(gate, canary, hour, overall) and not _has_recovered(stable, baseline):
         return tally, _SHARED_EARLIER
     if canary.bad == before.canary.pending.bad:
         return tally, _CHANCE
+    if tally.failed_at and now - tally.failed_at < min(measurement.canary.age, MAX_SCRAPE_AGE):
+        return tally, _SCRAPING
+    is_last = state.progress.failures + 1 >= state.plan.failure_limit
+    if is_last and not _is_above(tally.canary.seen, limit, overall * TALLY_CHANCE):
+        return replace(tally, failed_at=tally.failed_at and now), _CHANCE  # renews the probation
     is_comparable = stable.total >= max(MIN_STABLE_REQUESTS, canary.total / 2)
     if not (is_comparable or _is_worse(canary, stable, chance)) and _has_just_failed(state, now):
         return _clear_pending(tally), _OUTAGE
@@ -149,6 +178,12 @@ def _is_shared(gate: Gate, canary: Counts, stable: Counts, chance: float) -> boo
     margin = 1 if gate.metric == "client-error-rate" else SHARED_MARGIN
     is_affected = _is_above(stable, get_limit(gate), MAX_CHANCE_PER_CHECK)
     return is_affected and not _is_worse(canary, stable, chance, margin)
+
+
+def _has_recovered(pending: Counts, baseline: Reading) -> bool:
+    """Return whether the stable version's current requests are better than those of its hour."""
+    current = max(pending, to_counts(baseline.window), key=lambda counts: counts.total)
+    return _is_worse(to_counts(baseline.hour), current, MAX_CHANCE_PER_CHECK)
 
 
 def _get_chances(state: RolloutState, now: datetime) -> tuple[float, float]:
@@ -196,9 +231,10 @@ def _compute_tail(hits: int, tries: int, probability: float) -> float:
     return total
 
 
-def describe(gate: Gate, tally: Tally) -> str:
+def describe(gate: Gate, tally: Tally, measurement: Measurement) -> str:
     """Return the requests that a tally has seen, for a message."""
     canary, stable = tally.canary.seen, tally.stable.seen
-    bad = _BAD_REQUESTS.get(gate.metric or "", f"took longer than {gate.max:g}s")
+    bound = measurement.canary.bound
+    bad = f"took longer than {bound:g}s" if bound else _BAD_REQUESTS[gate.metric or ""]
     baseline = f"{stable.bad:,} of {stable.total:,}" if stable.total else "no requests"
     return f"{canary.bad:,} of {canary.total:,} requests {bad}; the stable version had {baseline}"

@@ -4,6 +4,7 @@ While a rollout is Progressing, `decide` takes the first of these that applies:
 
     the canary has crashed         count a failed check, and go on with the next row
     a comparison is due            ask for it; `apply_comparison` records the result
+    the canary is held             ask whether the gates can see, then go to the first step
     the canary or route is behind  wait, and roll back at the plan's ready timeout
     the plan has no gates          pause, then go to the next step
     otherwise                      pause, and ask for a check of the gates at each interval
@@ -28,7 +29,7 @@ from ingressctl.api.kserve.rollouts import Comparison, Progress, RolloutState
 from ingressctl.api.records import replace
 from ingressctl.api.traffic import FULL_PERCENT
 from ingressctl.rollouts import gate_checks
-from ingressctl.rollouts.gate_checks import SCRAPE_DELAY, GateCheck, had_traffic
+from ingressctl.rollouts.gate_checks import GateCheck, had_traffic
 
 
 class Decision(NamedTuple):
@@ -50,12 +51,31 @@ def decide(state: RolloutState, check: GateCheck | None, now: datetime) -> Decis
     if progress.needs_comparison:
         return _wait_for_comparison(state, now)
     if progress.held and state.may_start:
-        return Decision(rollouts.move_to_step(plan, 1, progress))
+        return _start(state, check, now)
     if state.wait:
         return _watch(state, _wait(state, state.wait, now), check, now)
     if progress.is_next_stable:  # it is routed as the stable revision
         return Decision(replace(_succeed(plan, progress), next_stable=""))
     return _pause(state, check, now)
+
+
+def _start(state: RolloutState, check: GateCheck | None, now: datetime) -> Decision:
+    """Take the first step, once the gates have read their source."""
+    plan, progress = state.plan, state.progress
+    first = Decision(rollouts.move_to_step(plan, 1, progress))
+    if not plan.gates or progress.is_accepted:
+        return first
+    if check is not None:
+        counted = gate_checks.count_first_read(state, check)
+        if counted.is_rejected:
+            return Decision(_roll_back(counted.progress, counted.problem))
+        return Decision(counted.progress) if counted.problem else first
+    waiting = _wait(state, state.wait, now) if state.wait else Decision(progress)
+    if progress.unreadable and progress.checked_at:
+        due = progress.checked_at + plan.interval
+        if now < due:
+            return waiting._replace(due=due)
+    return waiting._replace(needs_check=True)
 
 
 def _record_pods(state: RolloutState, now: datetime) -> Progress:
@@ -96,7 +116,7 @@ def _watch(
         progress.is_open and plan.gates and is_serving and is_measurable
     ):
         return waiting._replace(progress=replace(progress, watched_since=None))
-    since = progress.serving_since or progress.watched_since or now
+    since = progress.measured_since or now
     progress = replace(progress, watched_since=None if progress.serving_since else since)
     if check is not None:
         counted = gate_checks.count_check(replace(state, progress=progress), check, is_final=False)
@@ -144,7 +164,7 @@ def apply_comparison(state: RolloutState, comparison: Comparison, now: datetime)
     if comparison.result == "Failed":
         return _roll_back(progress, message)
     if comparison.result == "Inconclusive":
-        limit = state.plan.inconclusive_limit
+        limit = state.plan.max_inconclusive
         progress = replace(progress, inconclusive=progress.inconclusive + 1)
         message += f" (attempt {progress.inconclusive} of {limit})"
         if progress.inconclusive >= limit:
@@ -218,7 +238,12 @@ def _apply_check(state: RolloutState, check: GateCheck, end: datetime) -> Progre
         return _roll_back(progress, counted.problem)
     if counted.problem:
         return replace(progress, message=counted.problem)
-    return _finish_step(replace(state, progress=progress), check) if is_final else progress
+    if is_final:
+        return _finish_step(replace(state, progress=progress), check)
+    if not progress.requests:
+        return progress
+    requests = gate_checks.describe_requests(progress)
+    return replace(progress, message=f"{progress.message}; {requests}")
 
 
 def _finish_step(state: RolloutState, check: GateCheck) -> Progress:
@@ -232,7 +257,7 @@ def _finish_step(state: RolloutState, check: GateCheck) -> Progress:
         return _advance(plan, progress)
     since = progress.serving_since or check.time
     seconds = state.request_timeout + progress.suspended_seconds
-    counted_at = since + timedelta(seconds=seconds) + SCRAPE_DELAY
+    counted_at = since + timedelta(seconds=seconds) + check.delay
     if check.time >= counted_at:
         return _advance(plan, progress)
     message = f"pausing until {format_timestamp(counted_at)}, so that hanging requests are counted"
@@ -254,6 +279,8 @@ def _succeed(plan: Plan, progress: Progress) -> Progress:
         message += ", because the model is already accepted"
     elif not (progress.shortcut or plan.gates):
         message += "; no gate checked live requests"
+    elif progress.requests:
+        message += f"; the gates checked {progress.requests:,} requests"
     return replace(progress, phase="Succeeded", message=message)
 
 

@@ -15,6 +15,7 @@ Each reconcile starts here. The first row that applies gives the state:
 Unchecked is a Succeeded rollout that accepts no model, because nothing could hold the model back.
 In Standard mode, the row of an accepted model comes directly after that of the stored progress.
 The last two states begin *held* at 0 if pods of an unaccepted model could get their weight.
+The last one also does if the plan has gates, which must first show that they can see.
 
 This module never advances a rollout. `step_machine` does, by time, comparisons
 and gates: from held to the first step, from step to step, and from there to Succeeded or
@@ -227,7 +228,7 @@ def _serve_alone(first: Progress, stored: Progress | None, *, is_accepted: bool)
 def _start(candidate: Candidate, first: Progress, stored: Progress | None) -> Progress:
     if stored and (stored.phase == "RolledBack" or stored.held) and not candidate.assumes_ready:
         return rollouts.hold(first)
-    return first
+    return rollouts.hold(first) if candidate.plan.gates and candidate.is_live else first
 
 
 def _skip_steps(candidate: Candidate, first: Progress, stored: Progress | None) -> Progress:

@@ -249,8 +249,13 @@ compat: better
 settleSeconds: null
 
 # -- Prometheus server that evaluates the gates of progressive rollouts, such as
-# `http://prometheus.monitoring:9090`.
+# `http://prometheus.monitoring:9090`. Without it, built-in gates read the gateway's pods.
 prometheusUrl: ""
+
+# -- Services (NAMESPACE/NAME) of the Istio or Kourier gateways that gates read without Prometheus.
+# Empty means those that Knative and KServe are configured with. With `namespaces`, list them to
+# grant access to their pods.
+rolloutGateways: []
 
 # -- File in the controller's container with a bearer token for Prometheus.
 prometheusTokenFile: ""

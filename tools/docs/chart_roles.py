@@ -54,6 +54,11 @@ ROLES = {
     "template-example": ("controller", "watched namespaces", "`templateProviders.example`"),
     "plugin-custom": ("controller", "watched namespaces", "`pluginProviders.custom`"),
     "plugin-custom-hop": ("controller", "the release's namespace", "also a hop and `namespaces`"),
+    "gateway-pods": (
+        "controller",
+        "namespaces of the built-in gateway and of `rolloutGateways`",
+        "`namespaces` without `prometheusUrl`",
+    ),
     "activator": ("activator", "watched namespaces", "`knativeServing.enabled`"),
     "activator-configuration": ("activator", "`knative-serving`", "`knativeServing.enabled`"),
     "release-rollouts": ("Job that ends rollouts", "watched namespaces", "removal of `rollouts`"),

@@ -197,6 +197,7 @@ def test_values_become_controller_flags() -> None:
         "--compat=better,-Q4",
         "--settle-seconds=0",
         "--prometheus-url=http://prometheus.monitoring:9090",
+        "--rollout-gateway=istio-ingress/public",
         "--probe-gateway=kserve/public=10.0.0.1:80",
         "--leader-elect",
         "--xds-port=18000",

@@ -177,14 +177,48 @@ async def test_minimal_metrics_keep_those_of_rate_limits():
             }
 
 
-def test_only_the_configured_peers_may_read_the_metrics():
+@pytest.mark.parametrize("url", ["", "http://prometheus:9090"])
+def test_only_the_configured_peers_and_the_gates_may_read_the_metrics(url):
     peers = [{"namespaceSelector": {"matchLabels": {"team": "monitoring"}}}]
     values = {**charts.SETS["standalone"], "networkPolicy": {"metricsFrom": peers}}
-    policy = charts.find_object(charts.render(values), "NetworkPolicy", "ingressctl-gateway")
+    objects = charts.render({**values, "prometheusUrl": url})
+    policy = charts.find_object(objects, "NetworkPolicy", "ingressctl-gateway")
+    controller = charts.find_object(objects, "Deployment", "ingressctl")["spec"]["selector"]
     rules = [rule for rule in policy["spec"]["ingress"] if {"port": "health"} in rule["ports"]]
     kubelet = ("169.254.7.127/32", "fd16:9254:7127:1337:ffff:ffff:ffff:ffff/128")  # in ambient mode
     sources = [*peers, *({"ipBlock": {"cidr": cidr}} for cidr in kubelet)]
+    sources += [] if url else [{"podSelector": controller}]
     assert rules == [{"ports": [{"port": "health"}], "from": sources}]
+
+
+@pytest.mark.parametrize(
+    ("changes", "granted"),
+    [
+        ({}, {charts.NAMESPACE: ["ingressctl-gateway"], "edge": ["a", "b"]}),
+        ({"namespaces": ["edge", charts.NAMESPACE]}, {}),
+        ({"namespaces": []}, {}),
+        ({"prometheusUrl": "http://prometheus:9090"}, {}),
+    ],
+)
+def test_gates_may_find_the_gateway_pods_only_where_they_must(changes, granted):
+    values = {"namespaces": ["team"], "rolloutGateways": ["edge/a", "edge/b"], **changes}
+    roles = {
+        obj["metadata"]["namespace"]: obj["rules"]
+        for obj in charts.render({**charts.SETS["standalone"], **values})
+        if obj["kind"] == "Role" and obj["metadata"]["name"].endswith("-gateway-pods")
+    }
+    assert roles == {
+        namespace: [
+            {
+                "apiGroups": [""],
+                "resources": ["services"],
+                "verbs": ["get"],
+                "resourceNames": names,
+            },
+            {"apiGroups": [""], "resources": ["pods"], "verbs": ["list"]},
+        ]
+        for namespace, names in granted.items()
+    }
 
 
 def test_a_second_hop_renders_what_an_enabled_gateway_does() -> None:

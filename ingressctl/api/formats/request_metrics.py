@@ -14,8 +14,12 @@ from typing import Literal, NamedTuple
 
 import msgspec
 
+from ingressctl.api.records import replace
+
 _REGEX_SYNTAX = re.compile(r"[\\.+*?()|\[\]{}^$]")
 Part = Literal["requests", "errors", "client_errors", "durations"]
+Proxy = Literal["istio", "kourier", "built-in"]
+"""The gateways whose pods the controller can read without Prometheus."""
 
 BASELINE_SECONDS = 3600
 """The window for the stable version's metrics if it currently gets no requests."""
@@ -25,6 +29,12 @@ _LAST_BOUND_MS = 3_600_000
 """The bound of the last finite bucket in Envoy and Istio."""
 UNANSWERED_SECONDS = _LAST_BOUND_MS / 1000
 """The result of `build_latency` if the percentile falls among requests without a response."""
+_ENVOY_BOUNDS = (
+    *(0.0005, 0.001, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60),
+    *(300, 600, 1800, UNANSWERED_SECONDS),
+)
+_SCRAPE_MEMORY = "7d"
+"""How long a series that ended with its gateway pod still shows which job scrapes that gateway."""
 
 
 class Usage(NamedTuple):
@@ -61,6 +71,11 @@ class Series(msgspec.Struct, frozen=True):
     """Whether the gateway also reports the copies that it sends as shadow traffic."""
     units_per_second: int = 1000
     """The unit of `durations`. The series of one query must share it."""
+    bounds: tuple[float, ...] = ()
+    """The default bounds of the buckets in `durations`, in seconds, if they are known."""
+    proxy: Proxy | None = None
+    backend: str = ""
+    """The gateway whose pods have these series, and their backend as ``NAMESPACE/NAME``."""
 
 
 def escape(text: str) -> str:
@@ -79,6 +94,7 @@ def select_envoy_clusters(pattern: str, infix: str = "") -> Series:
         client_errors=f'{prefix}_xx{{{name},envoy_response_code_class="4"}}',
         timeouts=(f"{prefix}_timeout{{{name}}}", f"{prefix}_per_try_timeout{{{name}}}"),
         counts_mirrors=True,
+        bounds=_ENVOY_BOUNDS,
     )
 
 
@@ -92,8 +108,15 @@ def select_envoy_cluster(name: str) -> Series:
 
 
 def select_kourier_service(namespace: str, name: str) -> Series:
-    """Return the series of Kourier, or of the built-in gateway, which appends a port."""
-    return select_envoy_clusters(escape(f"{namespace}/{name}") + "([:_].*)?")
+    """Return the series of Kourier."""
+    backend = f"{namespace}/{name}"
+    series = select_envoy_clusters(escape(backend) + "([:_].*)?")
+    return replace(series, proxy="kourier", backend=backend)
+
+
+def select_built_in_service(namespace: str, name: str) -> Series:
+    """Return the series of the built-in gateway, which appends a port to Kourier's names."""
+    return replace(select_kourier_service(namespace, name), proxy="built-in")
 
 
 def select_contour_service(namespace: str, name: str) -> Series:
@@ -116,6 +139,9 @@ def select_istio_service(namespace: str, name: str) -> Series:
         f'istio_request_duration_milliseconds_bucket{{{labels},response_flags!~".*UT.*"}}',
         client_errors=f'istio_requests_total{{{labels},response_code=~"4.."}}',
         timeouts=(f'istio_requests_total{{{labels},response_flags=~".*UT.*"}}',),
+        bounds=_ENVOY_BOUNDS,
+        proxy="istio",
+        backend=f"{namespace}/{name}",
     )
 
 
@@ -159,6 +185,18 @@ def build_open_requests(series: Sequence[Series]) -> str:
     return f"sum({_join(gauges)})" if gauges and len(gauges) == len(series) else ""
 
 
+def build_scrape_tests(series: Sequence[Series]) -> list[str]:
+    """Return queries, of which one has a result if Prometheus scrapes the gateway of some series.
+
+    A restarted gateway has no series until its next request, so the last one asks for its job.
+    """
+    if not series:
+        return []
+    current = _join([item.requests for item in series])
+    earlier = _join([f"last_over_time({item.requests}[{_SCRAPE_MEMORY}])" for item in series])
+    return [f"count({current})", f"count(up == 1 and on (job, namespace) ({earlier}))"]
+
+
 def build_latency(series: Sequence[Series], seconds: float, percentile: float) -> str:
     """Return a query for a percentile of the response time, in seconds."""
     buckets = _build_terms(series, "durations", seconds)
@@ -171,6 +209,7 @@ def build_counters(series: Sequence[Series], part: Part, spans: Mapping[str, flo
 
     The label `span` is such a name, or "ever". The label `count` is "answered", "bad" or
     "abandoned". For `durations`, "answered" has the buckets, and "bad" the timeouts.
+    The count "age" is the number of seconds since the least recently scraped pod was scraped.
     """
     windows = {span: max(1, math.floor(seconds)) for span, seconds in spans.items()}
     terms: dict[tuple[str, str], list[str]] = defaultdict(list)
@@ -186,6 +225,8 @@ def build_counters(series: Sequence[Series], part: Part, spans: Mapping[str, flo
             for span, window in windows.items():
                 abandoned = _build_abandoned(attempts, selector.requests, window)
                 terms[span, "abandoned"].append(abandoned)
+    scrapes = _join([f"timestamp({selector.requests})" for selector in series])
+    terms["ever", "age"] = [f"time() - min({scrapes})"]
     return " or ".join(
         _add_label(_add_label(f"sum by (le) ({_join(group)})", "span", span), "count", name)
         for (span, name), group in terms.items()

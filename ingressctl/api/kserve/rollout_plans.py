@@ -21,6 +21,7 @@ PLACEHOLDERS = ("namespace", "name", "canary", "stable")
 MAX_LENGTH = 16_384
 MIN_INTERVAL, MAX_DURATION = timedelta(seconds=1), timedelta(days=365)
 DEFAULT_PERCENTILE, DEFAULT_WINDOW = 99.0, timedelta(minutes=2)
+DEFAULT_INCONCLUSIVE_LIMIT = 10
 MAX_COMPARISON_TIME, MAX_COMPARISON_CONCURRENCY = timedelta(hours=6), 4
 
 _Limit = Annotated[int, msgspec.Meta(ge=1)]
@@ -95,7 +96,7 @@ class Plan(_Section, frozen=True):
     gates: Annotated[tuple[Gate, ...], msgspec.Meta(max_length=10)] = ()
     interval: Duration = Duration(seconds=30)
     failure_limit: _Limit = 3
-    inconclusive_limit: _Limit = 10
+    inconclusive_limit: _Limit | None = None
     ready_timeout: Duration = Duration()
     attempt: _Limit = 1
     compare: Compare | None = None
@@ -105,6 +106,11 @@ class Plan(_Section, frozen=True):
     def component(self) -> str:
         """In Knative mode, the component whose revisions the plan rolls out."""
         return self.canary or "predictor"
+
+    @property
+    def max_inconclusive(self) -> int:
+        """The limit that applies. Only one that the plan sets also counts a lack of requests."""
+        return self.inconclusive_limit or DEFAULT_INCONCLUSIVE_LIMIT
 
     @property
     def has_built_in_gates(self) -> bool:

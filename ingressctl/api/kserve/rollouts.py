@@ -9,13 +9,14 @@ from typing import Annotated, Any, Literal
 import msgspec
 
 from ingressctl.api.formats.mappings import get_mapping
+from ingressctl.api.formats.proxy_stats import Gateway
 from ingressctl.api.formats.request_metrics import Series
 from ingressctl.api.kserve import rollout_plans
-from ingressctl.api.kserve.gate_tallies import Tally
+from ingressctl.api.kserve.gate_tallies import Counters, Tally
 from ingressctl.api.kserve.rollout_plans import Compare, Plan, PlanError
 from ingressctl.api.kserve.rollout_waits import STABLE_DOWN, STABLE_LOST, Reason, Wait
 from ingressctl.api.records import replace
-from ingressctl.api.refs import Raw, Ref, annotations_of
+from ingressctl.api.refs import Raw, Ref, annotations_of, ref_of
 from ingressctl.api.traffic import FULL_PERCENT
 
 PLAN_ANNOTATION = "ingressctl.dev/rollout"
@@ -126,7 +127,7 @@ class Progress(msgspec.Struct, frozen=True, omit_defaults=True, rename="camel"):
     """A hash of the canary's own spec and the attempt, which stands in for an unknown `model`."""
     held: bool = False
     """Whether the weight stays at 0 until the pods of a rolled-back model are replaced, the
-    built-in gates have metrics, and the comparison has passed."""
+    gates can read their metrics, and the comparison has passed."""
     waiting_since: _Time | None = None
     """The start of `readyTimeout`. A wait that has no timeout does not count toward a later one."""
     serving_since: _Time | None = None
@@ -141,6 +142,14 @@ class Progress(msgspec.Struct, frozen=True, omit_defaults=True, rename="camel"):
     """The number of checks after the pause in which a gate had no usable result."""
     tallies: Mapping[str, Tally] = {}
     """The evidence of each gate that has recently been over its limit in this step."""
+    requests: int = 0
+    """The canary's requests that the built-in gates have seen in all steps."""
+    counters: Counters | None = None
+    """The canary's counters at this step's latest check, from which `requests` continues."""
+    latency_bounds: Mapping[str, float] = {}
+    """The seconds against which a latency gate is checked, if its `max` is no bucket's bound."""
+    unreadable: str = ""
+    """Why the gates of a held canary cannot see the stable version, and the remedy."""
     comparison: Comparison | None = None
     """The comparison of this model, if the plan has asked for one."""
     model: str = ""
@@ -179,7 +188,7 @@ class Progress(msgspec.Struct, frozen=True, omit_defaults=True, rename="camel"):
     is_stable_lost: bool = False
     """Whether the stable model is down because its Revision no longer exists."""
     promote_command: str = ""
-    """While the stable model is down, the command that serves the new one."""
+    """While the stable model is down, the command that serves the new one. It is not stored."""
     own_spec: str = ""
     """A hash of the part of `model` that the service's own spec has, without its runtime."""
     changed_runtime: str = ""
@@ -189,6 +198,11 @@ class Progress(msgspec.Struct, frozen=True, omit_defaults=True, rename="camel"):
     def share(self) -> int:
         """The percentage of the traffic that the model gets. `weight` is only the desired one."""
         return self.weight if self.served is None else self.served
+
+    @property
+    def measured_since(self) -> datetime | None:
+        """The earliest time that the built-in gates may read back to, if they are being checked."""
+        return self.serving_since or self.watched_since
 
     @property
     def stage(self) -> Stage:
@@ -215,6 +229,8 @@ class Progress(msgspec.Struct, frozen=True, omit_defaults=True, rename="camel"):
             parts.append(_AWAITING_APPROVAL)
         if self.size and self.size.needed > 1 and self.is_open and self.wait != Reason.PODS:
             parts.append(_describe_pods(self.size))
+        for gate, bound in self.latency_bounds.items():
+            parts.append(f"gate {gate} checks {bound:g}s, the next bound of the gateway's buckets")
         # Earlier releases stored the outage as part of the message.
         if self.is_stable_down and self.share < FULL_PERCENT and STABLE_DOWN not in self.message:
             parts.append(self.outage)
@@ -334,6 +350,8 @@ class RolloutState(msgspec.Struct, frozen=True):
     series: tuple[Series, ...] = ()
     """The metrics of the canary's requests, for built-in gates."""
     stable_series: tuple[Series, ...] = ()
+    gateways: tuple[Gateway, ...] = ()
+    """Where to read those series, if the controller has no Prometheus."""
     request_timeout: float = 0
     """The seconds after which a hanging request fails, and the built-in gates can count it."""
     comparison_job: ComparisonJob | None = None
@@ -409,6 +427,8 @@ def move_to_step(plan: Plan, step: int, progress: Progress) -> Progress:
         next_stable=progress.next_stable,
         kserve=progress.kserve,
         started=progress.started,
+        requests=progress.requests,
+        latency_bounds=progress.latency_bounds,
         crashes=progress.crashes,
         pod_crashes=progress.pod_crashes,
         size=progress.size,
@@ -472,7 +492,10 @@ def read_compare(obj: Raw) -> Compare | None:
 
 def read_progress(obj: Raw) -> Progress | None:
     """Return the object's stored progress, or None if it is missing or malformed."""
-    return parse_progress(get_mapping(obj.get("status"), "annotations"))
+    progress = parse_progress(get_mapping(obj.get("status"), "annotations"))
+    if progress is None or not progress.is_stable_down:
+        return progress
+    return add_outage(progress, ref_of(obj), is_down=True, is_lost=progress.is_stable_lost)
 
 
 def parse_progress(annotations: Mapping[str, object]) -> Progress | None:
@@ -497,7 +520,9 @@ def with_progress(status: Mapping[str, Any], progress: Progress | None) -> Mappi
     if progress is not None:
         model, digest = split_digest(progress.model)
         prefix, suffix = split_model(model)
-        stored = replace(progress, model=prefix, model_suffix=suffix, model_digest=digest)
+        stored = replace(
+            progress, model=prefix, model_suffix=suffix, model_digest=digest, promote_command=""
+        )
         annotations[PROGRESS_ANNOTATION] = msgspec.json.encode(stored).decode()
     rest = {key: value for key, value in status.items() if key != "annotations"}
     return {**rest, "annotations": annotations} if annotations else rest

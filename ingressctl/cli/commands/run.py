@@ -92,6 +92,10 @@ def _build_config(
     settings = replace(settings, ingress_classes=frozenset(classes), selector=selector)
     settings = replace(settings, has_llm_services=scope.llm_services)
     settings = replace(settings, lacks_prometheus=not process.prometheus_url)
+    gateways = (
+        xds_options.parse_service("--rollout-gateway", text) for text in process.rollout_gateway
+    )
+    settings = replace(settings, rollout_gateways=tuple(gateways))
     settings = serving_options.apply_flags(settings, serving, knative=scope.knative)
     providers = controller_selection.select_providers(
         installed, scope.providers, settings.provider, classes.values()

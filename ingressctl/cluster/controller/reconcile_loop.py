@@ -42,6 +42,7 @@ from ingressctl.cluster.pki.self_signed import SelfSignedIssuer
 from ingressctl.cluster.rollouts import prometheus
 from ingressctl.cluster.rollouts.driver import RolloutDriver
 from ingressctl.cluster.rollouts.gate_comparer import GateComparer
+from ingressctl.cluster.rollouts.gate_reader import GateReader
 from ingressctl.cluster.telemetry import provider_metrics
 from ingressctl.cluster.telemetry.events import EventRecorder
 from ingressctl.cluster.telemetry.metrics import Metrics
@@ -169,9 +170,8 @@ class Controller:
         self._prober = GatewayProber(self.requeue, self._list_probes if options.probes else None)
         comparer = GateComparer(client, options.settle, options.mesh_proxy_port)
         self._rollouts = RolloutDriver(
-            options.prometheus_url,
+            GateReader(options.prometheus_url, options.prometheus_credentials, client),
             self.requeue,
-            options.prometheus_credentials,
             metrics.rollouts,
             None if options.dry_run else comparer,
         )

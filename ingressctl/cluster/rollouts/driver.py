@@ -8,35 +8,30 @@ from datetime import datetime
 from functools import partial
 from typing import NamedTuple, TypeVar
 
-from ingressctl.api.formats import request_metrics
 from ingressctl.api.kserve import rollouts
 from ingressctl.api.kserve.rollouts import ComparedBackend, Comparison, ComparisonJob, RolloutState
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref
 from ingressctl.cluster.background_task import PerOwnerTask
-from ingressctl.cluster.fairness import NestedLimiter
-from ingressctl.cluster.rollouts import progress_writes, prometheus
+from ingressctl.cluster.rollouts import progress_writes
 from ingressctl.cluster.rollouts.gate_comparer import GateComparer
+from ingressctl.cluster.rollouts.gate_reader import GateReader
 from ingressctl.cluster.telemetry.rollout_metrics import RolloutCollector
 from ingressctl.core import waits
 from ingressctl.core.control_annotations import is_paused
 from ingressctl.finding_codes import codes
 from ingressctl.reconcile.pipeline import ReconcileResult
 from ingressctl.reconcile.writes.planner import WritePlan
-from ingressctl.rollouts import gate_checks, step_machine
-from ingressctl.rollouts.gate_checks import GateCheck, GateResult
+from ingressctl.rollouts import step_machine
+from ingressctl.rollouts.gate_checks import GateCheck
 from ingressctl.rollouts.step_machine import Decision
-
-QUERY_TIMEOUT_SECONDS = 10.0
-MAX_CONCURRENT_QUERIES, MAX_QUERIES_PER_NAMESPACE = 32, 8
-MAX_ERROR_LENGTH = 300
 
 T = TypeVar("T")
 
 
 class _PendingCheck(NamedTuple):
     state: RolloutState
-    task: asyncio.Task[GateCheck]
+    task: asyncio.Task[GateCheck | None]
 
 
 class _PendingComparison(NamedTuple):
@@ -58,17 +53,14 @@ class RolloutDriver(PerOwnerTask[_PendingCheck | _PendingComparison | _PendingWa
 
     def __init__(
         self,
-        prometheus_url: str,
+        gates: GateReader,
         requeue: Callable[[Ref], None],
-        credentials: prometheus.Credentials = prometheus.NO_CREDENTIALS,
         metrics: RolloutCollector | None = None,
         comparer: GateComparer | None = None,
     ) -> None:
         super().__init__()
         self._metrics = metrics or RolloutCollector()
-        self._url, self._credentials = prometheus_url, credentials
-        self._requeue, self._comparer = requeue, comparer
-        self._slots = NestedLimiter(MAX_CONCURRENT_QUERIES, MAX_QUERIES_PER_NAMESPACE)
+        self._gates, self._requeue, self._comparer = gates, requeue, comparer
 
     def advance(
         self, obj: Raw, result: ReconcileResult, plan: WritePlan, *, delay: float, now: datetime
@@ -96,7 +88,7 @@ class RolloutDriver(PerOwnerTask[_PendingCheck | _PendingComparison | _PendingWa
         progress = progress_writes.add_observations(
             state, decision.progress, rollouts.read_progress(obj)
         )
-        self._metrics.record(ref, progress, _list_values(state, check) if check else None)
+        self._metrics.record(ref, progress, _list_values(state, check))
         self._metrics.record_bypass(ref, is_bypassed)
         plan = progress_writes.add_progress(plan, obj, progress)
         return replace(plan, requeue_after=requeue_after)
@@ -104,11 +96,13 @@ class RolloutDriver(PerOwnerTask[_PendingCheck | _PendingComparison | _PendingWa
     def forget(self, ref: Ref) -> None:
         """Cancel a rollout's gate check, and stop exporting it."""
         super().forget(ref)
+        self._gates.forget(ref)
         self._metrics.forget(ref)
 
     def step_down(self) -> None:
         """Cancel all gate checks. The next leader exports the rollouts."""
         self._metrics.clear()
+        self._gates.clear()
         for ref in tuple(self._owners):
             self.forget(ref)
 
@@ -164,8 +158,11 @@ class RolloutDriver(PerOwnerTask[_PendingCheck | _PendingComparison | _PendingWa
         self, ref: Ref, state: RolloutState, check: GateCheck | None, now: datetime
     ) -> Decision:
         decision = step_machine.decide(state, check, now)
-        if decision.needs_check and ref not in self._owners:
-            task = self._start(ref, self._check_gates(ref.namespace, state, now))
+        if state.progress.held or not decision.progress.is_open:
+            self._gates.forget(ref)
+        is_due = decision.needs_check or self._gates.needs_baseline(ref, state)
+        if is_due and ref not in self._owners:
+            task = self._start(ref, self._gates.check(ref, state, now))
             self._owners[ref] = _PendingCheck(state, task)
         return decision
 
@@ -180,48 +177,9 @@ class RolloutDriver(PerOwnerTask[_PendingCheck | _PendingComparison | _PendingWa
         del self._owners[ref]
         return pending.task.result()
 
-    async def _check_gates(self, namespace: str, state: RolloutState, now: datetime) -> GateCheck:
-        # This comes first, so that the gates count every request that had ended by then.
-        is_idle = await self._is_idle(namespace, state)
-        indexes = range(len(state.plan.gates))
-        queries = (self._check_gate(namespace, index, state, now) for index in indexes)
-        return GateCheck(now, tuple(await asyncio.gather(*queries)), is_idle)
 
-    async def _is_idle(self, namespace: str, state: RolloutState) -> bool:
-        """Return whether the canary is known to have no request in progress."""
-        expression = request_metrics.build_open_requests(state.series)
-        if not expression:
-            return False
-        try:
-            samples = await self._query(namespace, expression)
-        except prometheus.PrometheusError:  # the gates report it
-            return False
-        return [sample.value for sample in samples] == [0]
-
-    async def _check_gate(
-        self, namespace: str, index: int, state: RolloutState, now: datetime
-    ) -> GateResult:
-        gate = state.plan.gates[index]
-        try:
-            samples = await self._query(namespace, gate_checks.build_query(gate, state, now))
-            result = gate_checks.evaluate_gate(gate, [sample.value for sample in samples])
-            queries = gate_checks.build_evidence_queries(index, result, state, now)
-            counters = [await self._query(namespace, expression) for expression in queries]
-        except prometheus.PrometheusError as error:
-            return GateResult("inconclusive", f"gate {gate.title}: {error}"[:MAX_ERROR_LENGTH])
-        return gate_checks.add_evidence(gate, result, state, *counters)
-
-    async def _query(self, namespace: str, expression: str) -> list[prometheus.Sample]:
-        if not self._url:
-            raise prometheus.PrometheusError(
-                "Prometheus is not configured; set --prometheus-url or the chart's prometheusUrl"
-            )
-        async with self._slots.hold(namespace):
-            return await prometheus.query(
-                self._url, expression, timeout=QUERY_TIMEOUT_SECONDS, credentials=self._credentials
-            )
-
-
-def _list_values(state: RolloutState, check: GateCheck) -> dict[str, float]:
+def _list_values(state: RolloutState, check: GateCheck | None) -> dict[str, float] | None:
+    if check is None or state.progress.held:
+        return None
     results = zip(state.plan.gates, check.results, strict=True)
     return {gate.title: result.value for gate, result in results if result.value is not None}

@@ -49,7 +49,7 @@ class Envoy(Extensions):
 
     name = "envoy"
     kinds: tuple[Kind, ...] = ()
-    meter = NamedMeter(request_metrics.select_kourier_service)
+    meter = NamedMeter(request_metrics.select_built_in_service)
     traits = Traits(
         has_local_gateway=True,
         extra_reads=(ENDPOINT_SLICE,),

@@ -7,7 +7,7 @@ import pytest
 from ingressctl.api.refs import Ref
 from ingressctl.cluster.fairness import NestedLimiter
 from ingressctl.cluster.rollouts import prometheus
-from ingressctl.cluster.rollouts.driver import RolloutDriver
+from ingressctl.cluster.rollouts.gate_reader import GateReader
 from ingressctl.cluster.workqueue import Priority, WorkQueue
 
 
@@ -46,10 +46,10 @@ async def test_slow_gates_of_another_namespace_cause_no_delay(monkeypatch):
         return []
 
     monkeypatch.setattr(prometheus, "query", query)
-    driver = RolloutDriver("http://127.0.0.1", lambda _: None)
-    slow = [asyncio.create_task(driver._query("busy", "1")) for _ in range(100)]
+    reader = GateReader("http://127.0.0.1")
+    slow = [asyncio.create_task(reader._query("busy", "1")) for _ in range(100)]
     await asyncio.sleep(0)
-    assert await asyncio.wait_for(driver._query("quiet", "0"), 30) == []
+    assert await asyncio.wait_for(reader._query("quiet", "0"), 30) == []
     for task in slow:
         task.cancel()
     await asyncio.wait(slow)

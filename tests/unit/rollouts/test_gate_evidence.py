@@ -7,8 +7,10 @@ import pytest
 
 from benchmarks.gate_odds import (
     ERRORS,
+    HARD_ROWS,
     LATENCY,
     SCENARIOS,
+    SOURCES,
     START,
     STEPS,
     Outage,
@@ -118,7 +120,7 @@ def test_a_single_allowed_failure_needs_all_of_the_evidence():
 def test_a_failure_is_forgiven_once_the_canary_is_within_its_limit_or_after_an_hour(errors, checks):
     history = run([((errors, max(errors, 140)), (0, 1260)), *[GOOD] * 130])
     assert [item.progress.failures for item in history].index(0) + 1 == checks
-    assert history[-1].progress == build_state().progress
+    assert replace(history[-1].progress, requests=0, counters=None) == build_state().progress
 
 
 def test_recurring_bursts_add_up():
@@ -143,26 +145,46 @@ def test_only_what_the_counters_and_the_window_both_show_is_new(counters, window
     assert tally.canary.pending == new
 
 
-def test_slow_requests_are_estimated_within_their_bucket_and_include_timeouts():
+@pytest.mark.parametrize(
+    ("buckets", "timeouts", "counters", "message"),
+    [
+        ({"250": 80, "500.0": 100, "+Inf": 100}, 0, Counters(100, 0), ""),
+        ({"250": 80, "500.0": 90, "+Inf": 100}, 5, Counters(105, 15), "0.49s is above 0.5s"),
+        ({"300": 80, "500": 100, "+Inf": 100}, 0, Counters(100, 20), "0.49s is above 0.3s"),
+    ],
+)
+def test_a_request_is_slow_only_if_its_bucket_proves_it(buckets, timeouts, counters, message):
     state = build_state(LATENCY.replace("2.5s", "300ms"))
-    buckets = {"250": 80, "500.0": 90, "+Inf": 100}
-    samples = [({"span": "ever", "count": "answered", "le": le}, n) for le, n in buckets.items()]
-    samples.append(({"span": "ever", "count": "bad"}, 5))
-    result = gate_checks.add_evidence(state.plan.gates[0], GateResult("failed"), state, samples)
-    assert result.measurement.canary.counters == Counters(105, 23)
+    samples = [
+        ({"span": span, **labels}, count)
+        for span in ("ever", "window")
+        for labels, count in (
+            *(({"le": le}, n) for le, n in buckets.items()),
+            ({"count": "bad"}, timeouts),
+        )
+    ]
+    (gate,) = state.plan.gates
+    result = gate_checks.add_evidence(gate, gate_checks.evaluate_gate(gate, [0.49]), state, samples)
+    assert (result.measurement.canary.counters, result.verdict) == (
+        counters,
+        "failed" if message else "passed",
+    )
+    assert result.message.removeprefix("gate p99 latency: ") == message
 
 
 @pytest.mark.parametrize(
     ("text", "values", "queries"),
-    [(ERRORS, [0], 0), (ERRORS, [], 0), (ERRORS, [1], 2), (QUERY, [2], 0)],
+    [(ERRORS, [0], 1), (ERRORS, [], 0), (ERRORS, [1], 2), (QUERY, [2], 0)],
 )
-def test_only_a_built_in_gate_over_its_limit_asks_for_counters(text, values, queries):
+def test_only_a_built_in_gate_over_its_limit_asks_for_both_versions_counters(text, values, queries):
     state = build_state(text)
     result = gate_checks.evaluate_gate(state.plan.gates[0], values)
     assert len(gate_checks.build_evidence_queries(0, result, state, START)) == queries
 
 
-@pytest.mark.parametrize(("text", "lack"), [(ERRORS, "requests"), (QUERY, "data")])
+@pytest.mark.parametrize(
+    ("text", "lack"), [(ERRORS + "inconclusiveLimit: 10", "requests"), (QUERY, "data")]
+)
 def test_a_rollout_without_data_does_not_blame_the_model(text, lack):
     state = build_state(text)
     result = gate_checks.evaluate_gate(state.plan.gates[0], [math.nan])
@@ -195,10 +217,69 @@ def test_failures_of_a_query_add_up_in_a_step_but_not_while_approval_is_awaited(
         pytest.param(SCENARIOS["slow_5"], 2, 100, 0, id="slowness"),
     ],
 )
-@pytest.mark.parametrize("scrape", [15, 60])
-def test_seeded_rollouts(scenario, rate, rolled_back, waiting, scrape):
-    odds = measure_odds(scenario, rate, 4, scrape)
+@pytest.mark.parametrize(
+    ("scrape", "source"), [(15, "prometheus"), (60, "prometheus"), (1, "pods")]
+)
+def test_seeded_rollouts(scenario, rate, rolled_back, waiting, scrape, source):
+    odds = measure_odds(scenario, rate, 4, scrape, source)
     assert (odds["rolled_back"], odds["waiting"]) == (rolled_back, waiting)
+
+
+@pytest.mark.parametrize(
+    ("name", "rate", "ending"),
+    [
+        ("quiet", 0, "waiting"),
+        ("quiet_tutorial", 0.05, "promoted"),
+        ("quiet_errors_30", 0.05, "rolled_back"),
+        ("p99_15s", 2, "promoted"),
+        ("both_p99_15s", 2, "promoted"),
+        ("burst_3_pods", 2, "promoted"),
+        ("errors_0.9", 2, "promoted"),
+    ],
+)
+@pytest.mark.parametrize("source", SOURCES)
+def test_seeded_rollouts_that_are_hard_to_judge(name, rate, ending, source):
+    row = HARD_ROWS[name]
+    assert measure_odds(row.scenario, rate, 4, row.scrape, source)[ending] == 100
+
+
+def test_an_earlier_outage_shields_no_canary_while_the_stable_version_has_requests():
+    scenario = HARD_ROWS["errors_30_after_outage"].scenario
+    odds = measure_odds(scenario, 5, 4, 30)
+    assert odds == measure_odds(scenario._replace(had_outage=False), 5, 4, 30)
+    assert odds["rolled_back"] == 100
+
+
+@pytest.mark.parametrize(("age", "failures"), [(29, [1, 2, 3]), (59, [1, 1, 2])])
+def test_a_second_check_fails_only_once_every_gateway_pod_has_been_scraped_again(age, failures):
+    def build_result(count):
+        counters = Counters(140 * count, 20 * count)
+        canary = Reading(counters, counters, age=timedelta(seconds=age))
+        stable = Reading(Counters(1260 * count), Counters(1260 * count))
+        return GateResult("failed", value=0.14, measurement=Measurement(canary, stable))
+
+    checks = count_checks(build_state(), map(build_result, (1, 2, 3)))
+    assert [item.progress.failures for item in checks] == failures
+
+
+def test_a_step_waits_for_enough_requests_and_says_how_many_it_has():
+    waiting = "waiting for requests; the gates have seen {} of the 20 requests they need"
+    problems = [item.problem for item in run([((0, 8), (0, 72))] * 3)]
+    assert problems == [waiting.format(8), waiting.format(16), ""]
+
+
+def test_a_success_names_its_requests_and_the_limit_that_was_checked():
+    rollout = Rollout(HARD_ROWS["p99_15s"].scenario, 1, seed=0, source="pods")
+    assert rollout.run().summary == (
+        f"all steps completed; the gates checked {len(rollout.pods[0].canary.requests)} requests; "
+        "gate p99 latency checks 30s, the next bound of the gateway's buckets"
+    )
+
+
+@pytest.mark.parametrize(("errors", "is_urgent"), [(70, False), (71, True)])
+def test_only_a_canary_that_fails_most_requests_is_urgent(errors, is_urgent):
+    last = run([((errors, 140), (0, 1260))] * 3)[-1]
+    assert (last.is_rejected, last.is_urgent) == (True, is_urgent)
 
 
 @pytest.mark.parametrize(("later_errors", "phase"), [(0.005, "Progressing"), (0.3, "RolledBack")])

@@ -367,8 +367,8 @@ def test_each_kind_of_gate_has_its_query(gate, query):
     [
         ("latency", [2], "2s is above 1s"),
         ("error-rate", [2], "2 is above 1"),
-        ("latency", [], "the gateway is scraped"),
-        ("latency", [math.nan], "no requests to the canary were found"),
+        ("latency", [], "no recent requests to the canary were found"),
+        ("latency", [math.nan], "no recent requests to the canary were found"),
         (None, [], "no data"),
         (None, [math.nan], "NaN or infinity"),
     ],
@@ -441,3 +441,57 @@ def test_a_canary_that_awaits_approval_is_rejected_only_by_lasting_failures(
 def test_the_gates_watch_a_canary_that_waits_for_more_pods(verdict, phase):
     wait = Wait(Reason.PODS, "pods")
     assert simulate(GATED, lambda _: verdict, range(600), wait=wait)[0] == phase
+
+
+@pytest.mark.parametrize(
+    ("verdict", "limit", "expected"),
+    [
+        ("quiet", "", ("Progressing", {10: 0})),
+        ("quiet", "inconclusiveLimit: 10", ("RolledBack", {10: 0, 0: 370})),
+        ("inconclusive", "", ("RolledBack", {10: 0, 0: 370})),
+    ],
+)
+def test_a_lack_of_requests_rolls_back_only_if_the_plan_sets_a_limit(verdict, limit, expected):
+    assert simulate(GATED + limit, lambda _: verdict) == expected
+
+
+def test_rare_failures_of_the_source_do_not_add_up_while_a_quiet_service_waits():
+    plan = GATED + "interval: 1s"
+    assert simulate(plan, lambda second: "quiet" if second % 5 else "inconclusive")[1] == {10: 0}
+
+
+def read_while_held(text, verdicts):
+    """Return the last progress, and the seconds at which the gates were read."""
+    state, seconds = build_state(text, HELD), []
+    for second in range(600):
+        decision = decide(state, None, at(second))
+        if decision.needs_check:
+            verdict = verdicts[min(len(seconds), len(verdicts) - 1)]
+            result = GateResult(verdict, "" if verdict == "passed" else "reason")
+            decision = decide(state, GateCheck(at(second), (result,)), at(second))
+            seconds.append(second)
+        state = replace(state, progress=decision.progress)
+        if not (state.progress.held and state.progress.is_open):
+            break
+    return state.progress, seconds
+
+
+@pytest.mark.parametrize(
+    ("text", "verdicts", "expected", "last"),
+    [
+        (GATED, ["passed"], ("Serving", 10, ""), 0),
+        (GATED, ["inconclusive", "quiet", "passed"], ("Serving", 10, ""), 60),
+        (GATED, ["inconclusive"], ("Held", 0, "reason"), 570),
+        (GATED, ["quiet"], ("Held", 0, "reason"), 570),
+        (GATED + "inconclusiveLimit: 2", ["quiet"], ("RolledBack", 0, ""), 150),
+    ],
+)
+def test_the_first_step_waits_until_the_gates_can_see(text, verdicts, expected, last):
+    progress, seconds = read_while_held(text, verdicts)
+    assert (progress.stage, progress.weight, progress.unreadable) == expected
+    assert seconds == list(range(0, last + 1, 30))
+
+
+def test_a_held_canary_that_never_starts_times_out_before_the_first_read():
+    state = build_state(GATED + "readyTimeout: 1m", {**HELD, "waiting_since": START}, wait=STARTING)
+    assert decide(state, None, at(60)).progress.phase == "RolledBack"

@@ -27,7 +27,7 @@ _LOST_PIN = (
 
 
 def check(obj: Raw, progress: Progress, reader: Reader) -> Iterator[Finding]:
-    """Report a stable model that is down, and a model that was rolled back."""
+    """Report a stable model that is down, gates that cannot see, and a rolled-back model."""
     scope = None if progress.is_accepted else scopes.build(obj, reader)
     if scope is None:
         return
@@ -42,6 +42,15 @@ def check(obj: Raw, progress: Progress, reader: Reader) -> Iterator[Finding]:
             canary=progress.canary,
             share=progress.share,
             remedy=progress.remedy,
+        )
+    if progress.held and progress.unreadable and (plan := rollouts.read_plan(obj)) and plan.gates:
+        yield Finding.of(
+            codes.GATE_WITHOUT_METRICS,
+            ref,
+            path=PLAN_PATH,
+            gate=", ".join(gate.title for gate in plan.gates),
+            problem=progress.unreadable,
+            remedy="the canary stays at 0%, and starts by itself once that is corrected",
         )
     if progress.phase != "RolledBack":
         return

@@ -23,16 +23,24 @@ from ingressctl.core.snapshot import Reader
 from ingressctl.extensions import backend_series
 from ingressctl.extensions.second_hop import envoy_hop
 from ingressctl.finding_codes import codes
+from ingressctl.rollouts import gate_checks
 from ingressctl.sources.kserve.common import deployment_modes
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
 from ingressctl.sources.kserve.inferenceservice.status import restored_revisions
 from ingressctl.sources.kserve.inferenceservice.workloads.grace_periods import DEFAULT_TIMEOUT
+from ingressctl.sources.kserve.rollouts import gateway_services
 
 _DEFAULT_CLIENT_ERRORS = 0.5
 _KNATIVE_TIMEOUT = 300
 """Knative's default `timeoutSeconds`."""
 
 _UNCOUNTED = Wait(Reason.GATEWAY, "a route whose metrics count the canary")
+
+_NEEDS_PROMETHEUS = Measurement(
+    problem="the controller has no --prometheus-url, and reads only the pods of Istio, Kourier and "
+    "the built-in gateway itself",
+    remedy="set the chart value prometheusUrl, or remove the gate",
+)
 
 _OWN_CLUSTER = re.compile(r"""envoy_cluster_name\s*=~?\s*["']\$\{namespace\}/\$\{canary\}""")
 """Selects a cluster by the name that only ingressctl's Envoy gives it."""
@@ -49,6 +57,13 @@ def mark_routes(outcome: Outcome, plan: Plan) -> Outcome:
 
 def _locate(scope: ServiceScope, plan: Plan, component: str, backend: str) -> Measurement:
     """Return the series of a Service, or in Knative mode of a component's revision."""
+    found = _find_series(scope, plan, component, backend)
+    if scope.reader.settings.lacks_prometheus and not all(item.proxy for item in found.series):
+        return _NEEDS_PROMETHEUS
+    return found
+
+
+def _find_series(scope: ServiceScope, plan: Plan, component: str, backend: str) -> Measurement:
     service, reader = scope.service, scope.reader
     if scope.is_standard:
         provider = deployment_modes.select_provider(scope.mode, scope.load_ingress(), reader)
@@ -94,15 +109,16 @@ def check(scope: ServiceScope, plan: Plan, component: str) -> tuple[tuple[Findin
     Return the findings, and the reason that blocks the rollout, or "" if there is none.
     The stable version stands for the canary, so that a plan is checked before it has one.
     """
-    if plan.gates and scope.reader.settings.lacks_prometheus:
+    if scope.reader.settings.lacks_prometheus and any(gate.query for gate in plan.gates):
         missing = backend_metrics.report_missing_prometheus(scope.service.ref, plan)
-        return tuple(missing), "set the chart value prometheusUrl, or remove the gates"
+        return tuple(missing), "set the chart value prometheusUrl, or use built-in gates"
     if not _depends_on_gateway(plan):
         return (), ""
     stable = _get_stable(scope, component)
     found = _locate(scope, plan, component, stable)
     obstacle = found.problem if plan.has_built_in_gates and found.is_certain else ""
-    return tuple(_check_gates(scope, plan, found, _list_own_series(scope, stable))), obstacle
+    findings = _check_gates(scope, plan, found, _list_own_series(scope, stable))
+    return (*findings, *_check_bounds(scope, plan, found.series)), obstacle
 
 
 def hold(plan: Plan, progress: Progress, obstacle: str) -> Progress:
@@ -134,8 +150,9 @@ def add_series(
 ) -> RolloutState:
     """Return the state with the canary's series. A step with traffic waits until there are some."""
     if obstacle and state.plan.gates and not state.progress.is_accepted:
-        subject = f"metrics of the canary ({codes.GATE_WITHOUT_METRICS}): {obstacle}"
-        return state.block(Wait(Reason.CONFIGURATION, subject))
+        return state.block(_wait_for_metrics(obstacle))
+    if state.progress.held and state.may_start and not state.progress.needs_comparison:
+        return _add_stable_series(scope, state)
     if (state.wait and not state.share) or not state.plan.has_built_in_gates:
         return state
     component = state.progress.canary
@@ -154,9 +171,27 @@ def add_series(
         plan=_add_default_gate(state.plan),
         series=series,
         stable_series=_locate(scope, state.plan, component, state.names["stable"]).series,
+        gateways=gateway_services.list_gateways(scope, series),
         request_timeout=min(timeout, MAX_DURATION.total_seconds()),
         wait=state.wait or (None if series else _UNCOUNTED),
     )
+
+
+def _wait_for_metrics(problem: str) -> Wait:
+    subject = f"metrics of the canary ({codes.GATE_WITHOUT_METRICS}): {problem}"
+    return Wait(Reason.CONFIGURATION, subject)
+
+
+def _add_stable_series(scope: ServiceScope, state: RolloutState) -> RolloutState:
+    """Before the first step, the stable version shows whether the gates can see anything."""
+    plan, progress, stable = state.plan, state.progress, state.names["stable"]
+    if plan.gates and progress.unreadable:
+        state = replace(state, wait=_wait_for_metrics(progress.unreadable))
+    if not plan.has_built_in_gates:
+        return state
+    series = _locate(scope, plan, progress.canary, stable).series
+    gateways = gateway_services.list_gateways(scope, series)
+    return replace(state, stable_series=series, gateways=gateways)
 
 
 def _add_default_gate(plan: Plan) -> Plan:
@@ -196,7 +231,9 @@ def _list_own_series(scope: ServiceScope, name: str) -> tuple[Series, ...]:
 def _check_gates(
     scope: ServiceScope, plan: Plan, found: Measurement, own: tuple[Series, ...]
 ) -> Iterator[Finding]:
-    is_elsewhere = not found.is_pending and set(own).isdisjoint(found.series)
+    is_elsewhere = not found.is_pending and not any(
+        first.requests == second.requests for first in own for second in found.series
+    )
     for gate in plan.gates:
         if gate.metric and found.problem:
             effect = "the rollout does not start" if found.is_certain else "it may find no data"
@@ -218,3 +255,20 @@ def _check_gates(
             remedy=remedy,
         )
         yield finding.lower_if(bool(gate.metric) and not found.is_certain)
+
+
+def _check_bounds(scope: ServiceScope, plan: Plan, series: tuple[Series, ...]) -> Iterator[Finding]:
+    bounds = series[0].bounds if series else ()
+    for gate in plan.gates:
+        if gate.metric != "latency" or (bound := gate_checks.find_bound(gate, bounds)) == gate.max:
+            continue
+        lower = [item for item in bounds if item < gate.max][-1:]
+        yield Finding.of(
+            codes.LATENCY_LIMIT_ROUNDED,
+            scope.service.ref,
+            path=PLAN_PATH,
+            gate=gate.title,
+            limit=f"{gate.max:g}s",
+            bound=f"{bound:g}s",
+            choices=" or ".join(f"{item:g}s" for item in (*lower, bound)),
+        )

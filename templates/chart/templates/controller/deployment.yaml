@@ -105,6 +105,9 @@ spec:
         {{- with .Values.prometheusCaFile }}
         - {{ printf "--prometheus-ca-file=%s" . | quote }}
         {{- end }}
+        {{- range .Values.rolloutGateways }}
+        - {{ printf "--rollout-gateway=%s" . | quote }}
+        {{- end }}
         {{- if eq .Values.mesh.mode "sidecar" }}
         - --mesh-proxy-port={{ include "ingressctl.mesh.proxyPort" . }}
         {{- end }}

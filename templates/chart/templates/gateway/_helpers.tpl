@@ -134,5 +134,7 @@ for gRPC. Its first has no protocol in its name, so that a sidecar passes on eit
 {{- if and .Values.gateway.enabled (or .Values.gateway.secondHop.enabled (has "kourier" .Values.knative.ingressClasses)) }}
 - --gateway-service={{ .Release.Namespace }}/{{ include "ingressctl.fullname" . }}-gateway
 - --gateway-internal-service={{ .Release.Namespace }}/{{ include "ingressctl.fullname" . }}-gateway-internal
+{{- else if .Values.gateway.enabled }}
+- --gateway-service={{ .Release.Namespace }}/{{ include "ingressctl.fullname" . }}-gateway
 {{- end }}
 {{- end -}}

@@ -35,6 +35,12 @@ spec:
     from:
       {{- toYaml . | nindent 4 }}
       {{- include "ingressctl.mesh.ambientProbeSources" . | nindent 4 }}
+    {{- if not $.Values.prometheusUrl }}
+    # The controller reads them for rollout gates.
+    - podSelector:
+        matchLabels:
+          {{- include "ingressctl.selector" (dict "root" $ "component" "controller") | nindent 10 }}
+    {{- end }}
     {{- end }}
   {{- if include "ingressctl.gateway.internalHost" . }}
   # Only pods may reach cluster-local hosts, even where pod IPs are routable from outside.

@@ -7,15 +7,17 @@ import math
 import shutil
 import subprocess
 from collections import defaultdict
+from datetime import timedelta
 from itertools import count, takewhile
 
 import pytest
 
-from benchmarks.gate_odds import SCENARIOS, START, STEPS, Outage, Rollout, Scenario
+from benchmarks.gate_odds import HARD_ROWS, SCENARIOS, START, STEPS, Outage, Rollout, Scenario
 from e2e.bed import ports
 from ingressctl.api.formats import request_metrics
 from ingressctl.api.records import replace
-from ingressctl.cluster.rollouts.driver import RolloutDriver
+from ingressctl.api.refs import Ref
+from ingressctl.cluster.rollouts.gate_reader import GateReader
 from ingressctl.rollouts import step_machine
 from tests.prometheus import serve_config
 
@@ -26,6 +28,7 @@ pytestmark = [
 
 CLIENT_ERRORS = STEPS + "gates: [{metric: client-error-rate, max: 0.05}]"
 LONG_WINDOW = STEPS + "gates: [{metric: error-rate, max: 0.001, window: 5m}]"
+BETWEEN = STEPS + "gates: [{metric: latency, max: 1500ms}]"
 BURST = Outage(1, 100, seconds=2, fraction=1, is_shared=False)
 CASES = {
     # The scenario, the requests per second, the scrape interval, and the end.
@@ -36,13 +39,15 @@ CASES = {
     "outage-at-100": (SCENARIOS["outage_at_100"], 2, 60, "Succeeded"),
     "burst": (Scenario(0, 0, BURST, LONG_WINDOW), 20, 60, "Succeeded"),
     "slow": (SCENARIOS["slow_30"], 2, 15, "RolledBack"),
+    "near-limit": (HARD_ROWS["both_p99_15s"].scenario._replace(plan=BETWEEN), 2, 30, "Succeeded"),
+    "quiet": (Scenario(0), 0.2, 30, "Succeeded"),
     "both-slow": (SCENARIOS["slow_outage"], 2, 30, "Succeeded"),
     "refusing": (Scenario(0.9, 0.1, plan=CLIENT_ERRORS), 2, 15, "RolledBack"),
     "both-refusing": (Scenario(0.1, 0.1, plan=CLIENT_ERRORS), 2, 30, "Succeeded"),
     "hanging": (SCENARIOS["errors_30"], 2, 15, "RolledBack"),
     "restart": (SCENARIOS["errors_30"], 2, 15, "RolledBack"),
 }
-RESTART_SECOND = 40
+RESTART_SECOND, UP_SECONDS = 40, 3600
 TARGET = 'job="gateway",instance="one"'
 SELECTORS = {
     "envoy": lambda name: request_metrics.select_kourier_service("ns", name),
@@ -79,7 +84,8 @@ def list_istio_counts(name, code, bad, total, slow):
 
 
 def list_buckets(metric, labels, total, slow):
-    bounds = {"1000": total - slow, "2500": total - slow, "5000": total, "+Inf": total}
+    fast = total - slow[0]
+    bounds = {"1000": fast - slow[1], "2500": fast, "5000": total, "+Inf": total}
     for bound, value in bounds.items() if total else ():
         yield metric, f'{labels},le="{bound}"', value
 
@@ -87,12 +93,13 @@ def list_buckets(metric, labels, total, slow):
 def list_samples(case, rollout):
     plan = rollout.scenario.plan
     code = 0 if case == "hanging" else 400 if plan == CLIENT_ERRORS else 503
-    scrapes = count(rollout.first_scrape, rollout.scrape)
+    (pod,) = rollout.pods
+    scrapes = count(pod.first_scrape, rollout.scrape)
     for second in takewhile(lambda second: second <= rollout.second, scrapes):
         since = RESTART_SECOND if case == "restart" and second > RESTART_SECOND else -math.inf
-        for side, version in (("canary", rollout.canary), ("stable", rollout.stable)):
-            bad, total = version.count(since, second)
-            counts = (0, total, bad) if "latency" in plan else (bad, total, 0)
+        for side, version in (("canary", pod.canary), ("stable", pod.stable)):
+            bad, total, near_limit = version.count(since, second)
+            counts = (0, total, (bad, near_limit)) if "latency" in plan else (bad, total, (0, 0))
             for list_counts in (list_envoy_counts, list_istio_counts):
                 for metric, labels, value in list_counts(f"{case}-{side}", code, *counts):
                     yield f"{metric}{{{labels}}}", second, value
@@ -110,7 +117,9 @@ def simulated():
 
 @pytest.fixture(scope="module")
 def url(simulated, tmp_path_factory):
-    series = defaultdict(list, {f"up{{{TARGET}}}": [(at, 1) for at in range(-3700, 2400, 60)]})
+    series = defaultdict(
+        list, {f"up{{{TARGET}}}": [(at, 1) for at in range(-3700, UP_SECONDS, 60)]}
+    )
     for case, (rollout, _) in simulated.items():
         for name, second, value in list_samples(case, rollout):
             series[name].append((second, value))
@@ -127,6 +136,12 @@ def url(simulated, tmp_path_factory):
         yield address
 
 
+async def check_at(url, state, now):
+    return await GateReader(f"{url}?time={now.timestamp()}").check(
+        Ref("", "", "ns", "a"), state, now
+    )
+
+
 async def replay(url, gateway, case, rollout):
     """Return the progress after each check, at the times of the simulated ones."""
     canary, stable = ((SELECTORS[gateway](f"{case}-{side}"),) for side in ("canary", "stable"))
@@ -134,8 +149,7 @@ async def replay(url, gateway, case, rollout):
     history = []
     for _, simulated_check in rollout.checks:
         now = simulated_check.time
-        driver = RolloutDriver(f"{url}?time={now.timestamp()}", lambda _: None)
-        check = await driver._check_gates("ns", state, now)
+        check = await check_at(url, state, now)
         # The simulation knows no open requests, and neither does Istio.
         history.append(step_machine.decide(state, check._replace(is_idle=False), now).progress)
         state = replace(state, progress=history[-1])
@@ -163,8 +177,9 @@ def summarize(progress):
 )
 async def test_the_message_has_the_exact_counts(url, simulated, gateway, case, bad):
     rollout, _ = simulated[case]
-    scraped = rollout.second - (rollout.second - rollout.first_scrape) % rollout.scrape
-    canary, stable = (item.count(0, scraped) for item in (rollout.canary, rollout.stable))
+    (pod,) = rollout.pods
+    scraped = rollout.second - (rollout.second - pod.first_scrape) % rollout.scrape
+    canary, stable = (item.count(0, scraped)[:2] for item in (pod.canary, pod.stable))
     evidence = "{} of {} requests {}; the stable version had {} of {} ("
     history = await replay(url, gateway, case, rollout)
     assert evidence.format(*canary, bad, *stable) in history[-1].message
@@ -174,3 +189,38 @@ async def test_the_message_has_the_exact_counts(url, simulated, gateway, case, b
 async def test_a_restart_of_the_gateway_costs_at_most_one_check(url, simulated, gateway):
     history = await replay(url, gateway, "restart", simulated["restart"][0])
     assert history[-1].failures >= 2
+
+
+@pytest.mark.parametrize("gateway", SELECTORS)
+@pytest.mark.parametrize(
+    ("stable", "second", "held", "verdict"),
+    [
+        pytest.param("failing-stable", 60, True, "passed", id="the stable version is scraped"),
+        pytest.param("other", 60, True, "quiet", id="it has never been"),
+        pytest.param("failing-stable", 60, False, "quiet", id="the canary has no requests"),
+        pytest.param("failing-stable", 3000, False, "quiet", id="the series ended with their pod"),
+        pytest.param("failing-stable", UP_SECONDS + 600, False, "inconclusive", id="no scrapes"),
+    ],
+)
+async def test_a_quiet_service_differs_from_a_gateway_that_is_not_scraped(
+    url, simulated, gateway, stable, second, held, verdict
+):
+    state = simulated["failing"][0].checks[0][0]
+    state = replace(
+        state,
+        progress=replace(state.progress, held=held),
+        names={"stable": stable},
+        series=(SELECTORS[gateway]("unused"),),
+        stable_series=(SELECTORS[gateway](stable),),
+    )
+    (result,) = (await check_at(url, state, START + timedelta(seconds=second))).results
+    assert result.verdict == verdict
+
+
+@pytest.mark.parametrize("gateway", SELECTORS)
+async def test_a_reading_has_the_age_of_its_scrape(url, simulated, gateway):
+    state, simulated_check = simulated["rarely-failing"][0].checks[-1]
+    state = replace(state, series=(SELECTORS[gateway]("rarely-failing-canary"),))
+    checks = (simulated_check, await check_at(url, state, simulated_check.time))
+    expected, age = (item.results[0].measurement.canary.age.total_seconds() for item in checks)
+    assert age == pytest.approx(expected, abs=0.01)

@@ -7,6 +7,7 @@ from ingressctl.api.kserve import rollouts
 from ingressctl.api.records import replace
 from ingressctl.cluster.rollouts import progress_writes, prometheus
 from ingressctl.cluster.rollouts.driver import RolloutDriver
+from ingressctl.cluster.rollouts.gate_reader import GateReader
 from ingressctl.cluster.telemetry.metrics import Metrics
 from ingressctl.reconcile.writes.write_plan import WritePlan
 from tests.unit.plan.simulate.gated_rollouts import BUILT_IN, reconcile, start
@@ -36,7 +37,9 @@ async def test_gate_values_last_until_the_rollout_is_forgotten(monkeypatch):
         asyncio.Event(),
     )
     result, obj = reconcile(cluster), cluster.snapshot.get(cluster.ref)
-    driver = RolloutDriver("http://prometheus", lambda _: checked.set(), metrics=metrics.rollouts)
+    driver = RolloutDriver(
+        GateReader("http://prometheus"), lambda _: checked.set(), metrics=metrics.rollouts
+    )
     serving = replace(result.outcome.rollout.progress, serving_since=NOW)
     advance(serving)
     assert (read("weight", phase="Progressing"), read("gate_value", gate="error-rate")) == (

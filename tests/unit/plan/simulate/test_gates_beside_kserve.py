@@ -19,7 +19,7 @@ QUERY = """{name: own, max: 1, query: 'up{revision="${canary}"}'}"""
 ENABLED = {"data": {"request-metrics-protocol": "prometheus"}}
 
 
-def build_reader(ingress_class, version="1.21.0", data=None, **settings):
+def build_reader(ingress_class, version="1.21.0", data=None, istio=None, **settings):
     def build_config(name, data):
         labels = {"app.kubernetes.io/version": version}
         metadata = {"namespace": "knative-serving", "name": name, "labels": labels}
@@ -27,6 +27,7 @@ def build_reader(ingress_class, version="1.21.0", data=None, **settings):
 
     network = {"ingress-class": f"{ingress_class}.ingress.networking.knative.dev"}
     configs = [build_config("config-network", network), build_config("config-observability", data)]
+    configs.append(build_config("config-istio", istio))
     settings = Settings(write=frozenset({"rollouts"}), beside_kserve=True, **settings)
     return Reader(Snapshot.of(configs), settings, providers={})
 
@@ -43,12 +44,17 @@ def list_warnings(obj, reader):
     return [findings.format_message(item) for item in decision.warnings if item.code == "IC7203"]
 
 
-def build_last_query(obj, reader):
+def add_series(obj, reader):
     plan = rollout_plans.parse(obj["metadata"]["annotations"]["ingressctl.dev/rollout"])
     names = {"namespace": "team-a", "name": "iris", "canary": "iris-2", "stable": "iris-1"}
     state = RolloutState(plan, start_step(plan, 1, "predictor", ""), names, True, None)
     state = gate_metrics.add_series(scopes.build(obj, reader), state, Outcome(), "")
     assert not state.wait
+    return plan, state
+
+
+def build_last_query(obj, reader):
+    plan, state = add_series(obj, reader)
     return gate_checks.build_query(plan.gates[-1], state, NOW)
 
 
@@ -83,8 +89,33 @@ def test_the_latency_of_the_queue_proxy_is_in_seconds(config, ending):
         (ENABLED, ERRORS, "show a hanging model only as a latency"),
         (ENABLED, "{metric: latency, max: 10s}", "a latency of up to 10s"),
         ({"lacks_prometheus": True}, QUERY, "no --prometheus-url"),
+        ({**ENABLED, "lacks_prometheus": True}, LATENCY, "no --prometheus-url"),
     ],
 )
 def test_admission_warns_of_a_gate_without_metrics(config, gate, problem):
     (warning,) = list_warnings(build_service(gate), build_reader("other", **config))
     assert problem in warning
+
+
+EDGE = {"gateway.edge.public": "proxy.edge.svc.cluster.local"}
+LOCAL = "istio-system/knative-local-gateway"
+KOURIER = ("kourier-system", "knative-serving-ingress", "knative-serving")
+
+
+@pytest.mark.parametrize(
+    ("ingress_class", "config", "gateways"),
+    [
+        ("istio", {}, ["istio-system/istio-ingressgateway", LOCAL]),
+        ("istio", {"istio": EDGE}, ["edge/proxy", LOCAL]),
+        ("istio", {"istio": {"gateway.a.b": "../secrets"}}, [LOCAL]),
+        ("istio", {"istio": EDGE, "rollout_gateways": ("a/b",)}, ["a/b"]),
+        ("kourier", {}, [f"{namespace}/kourier-internal" for namespace in KOURIER]),
+        ("istio", {"lacks_prometheus": False}, []),
+    ],
+)
+def test_only_the_installation_names_the_gateways_to_read(ingress_class, config, gateways):
+    obj = build_service(ERRORS)
+    reader = build_reader(ingress_class, **{"lacks_prometheus": True, **config})
+    _, state = add_series(obj, reader)
+    assert (list(map(str, state.gateways)), list_warnings(obj, reader)) == (gateways, [])
+    assert all(gateway.proxy == ingress_class for gateway in state.gateways)

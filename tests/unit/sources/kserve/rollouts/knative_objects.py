@@ -24,6 +24,7 @@ ROUTE, KNATIVE_SERVICE = ("Route", "iris-predictor"), ("Service", "iris-predicto
 DELETED = {"deletionTimestamp": "2026-01-01T00:00:00Z"}
 COMPARE = "compare: {configMap: requests}\n"
 GATE = "gates: [{metric: latency, max: 1s}]\n"
+QUERY_GATE = "gates: [{name: errors, query: up, max: 1}]\n"
 
 _AT_REST = {}
 """The initial states, which take several reconciles to build."""

@@ -4,11 +4,13 @@ from datetime import timedelta
 
 import pytest
 
-from ingressctl.api.kserve import rollout_plans
+from ingressctl.api.kserve import rollout_plans, rollouts
 from ingressctl.api.kserve.rollout_waits import Reason, Wait
 from ingressctl.api.kserve.rollouts import PLAN_ANNOTATION
 from ingressctl.api.records import replace
+from ingressctl.core import findings
 from ingressctl.core.results.outcome import Outcome
+from ingressctl.sources.kserve.checks import rollout_results
 from ingressctl.sources.kserve.rollouts import gate_metrics
 from tests.unit.sources.kserve.inferenceservice import builders
 from tests.unit.sources.kserve.rollouts.knative_objects import (
@@ -96,6 +98,10 @@ LATENCY = "{metric: latency, max: 9s}"
         ("", {"lacks_prometheus": True}, "", False),
         (QUERY, {"lacks_prometheus": True}, "--prometheus-url", True),
         (ERRORS, {"provider": "envoy"}, "", False),
+        (ERRORS, {"provider": "envoy", "lacks_prometheus": True}, "", False),
+        (ERRORS, {"provider": "istio", "lacks_prometheus": True}, "", False),
+        (ERRORS, {"provider": "contour", "lacks_prometheus": True}, "--prometheus-url", True),
+        (f"{ERRORS}, {QUERY}", {"provider": "envoy", "lacks_prometheus": True}, "-url", True),
         (f"{ERRORS}, {QUERY}", {"provider": "ingress"}, "does not start", True),
         (QUERY, {"provider": "ingress"}, "", False),
         (OWN_QUERY, {"provider": "envoy"}, "", False),
@@ -208,6 +214,7 @@ def test_a_request_to_a_revision_hangs_until_its_timeout(revision, spec, timeout
 def test_a_step_of_zero_checks_shadow_traffic_that_the_gateway_counts(provider, mirror, is_checked):
     service = ManagedService("Standard", predictor="v1")
     service.settings = builders.settings(provider=provider)
+    service.is_live = False  # so that the step begins without a first read
     service.annotate({PLAN_ANNOTATION: "steps: [{weight: 0}]\n", "ingressctl.dev/mirror": mirror})
     service.commit(GATE, canary="v2")
     assert (bool(service.state.plan.gates), service.reason) == (is_checked, None)
@@ -255,3 +262,40 @@ def test_the_ingress_class_is_that_of_the_knative_service_if_it_exists(exists):
         service.build_scope(), rollout_plans.parse(STEPS + GATE), "predictor"
     )
     assert bool(obstacle) == exists
+
+
+@pytest.mark.parametrize(
+    ("limit", "texts"),
+    [
+        ("20s", ["checks 30s instead of 20s", "set max to 10s or 30s"]),
+        ("300ms", ["checks 0.5s instead of 0.3s", "set max to 0.25s or 0.5s"]),
+        ("100ms", []),
+        ("2500ms", []),
+        ("2h", []),
+    ],
+)
+def test_a_limit_between_two_buckets_is_reported(limit, texts):
+    plan = rollout_plans.parse(f"{STEPS}gates: [{{metric: latency, max: {limit}}}]")
+    found, obstacle = gate_metrics.check(build_scope(build_service(), provider="istio"), plan, "")
+    output = "".join(findings.format_message(item) + findings.format_help(item) for item in found)
+    assert (len(found), obstacle) == (bool(texts), "")
+    assert all(text in output for text in texts)
+
+
+@pytest.mark.parametrize("mode", ["Standard", "Knative"])
+def test_a_new_model_is_held_until_the_gates_have_seen_the_stable_version(mode):
+    service = ManagedService(mode, predictor="v1")
+    service.settings = builders.settings(provider="istio", lacks_prometheus=True)
+    service.commit(GATE, **{"canary" if mode == "Standard" else "predictor": "v2"})
+    state = service.state
+    assert (state.progress.weight, state.progress.held, state.may_start) == (0, True, True)
+    assert state.names["stable"] in state.stable_series[0].backend
+    assert "istio-system/istio-ingressgateway" in map(str, state.gateways)
+
+    stored = replace(state.progress, unreadable="no route to the pod")
+    service.obj["status"] = rollouts.with_progress(service.obj["status"], stored)
+    service.reconcile()
+    subject = "metrics of the canary (IC7203): no route to the pod"
+    assert (service.state.wait, service.state.may_start) == (("Configuration", subject), True)
+    (finding,) = rollout_results.check(service.obj, stored, service.build_reader())
+    assert findings.format_message(finding).endswith("the canary: no route to the pod")

@@ -17,6 +17,7 @@ from tests.unit.sources.kserve.rollouts.knative_objects import (
     CRASHED,
     GATE,
     PLAN,
+    QUERY_GATE,
     READY,
     REJECTED,
 )
@@ -82,7 +83,7 @@ def test_a_stop_keeps_the_verdict_and_forgets_the_pods(service):
 
 
 @pytest.mark.parametrize(
-    ("plan", "stage", "warnings"), [(COMPARE, "Comparing", []), (GATE, "Held", ["IC7203"])]
+    ("plan", "stage", "warnings"), [(COMPARE, "Comparing", []), (QUERY_GATE, "Held", ["IC7203"])]
 )
 def test_a_model_that_cannot_be_judged_yet_returns_to_zero(service, plan, stage, warnings):
     service.settings = replace(service.settings, lacks_prometheus=True)

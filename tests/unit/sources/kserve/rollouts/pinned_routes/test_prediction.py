@@ -18,8 +18,8 @@ from tests.unit.sources.kserve.inferenceservice import builders
 from tests.unit.sources.kserve.inferenceservice.builders import NOW
 from tests.unit.sources.kserve.rollouts.knative_objects import (
     COMPARE,
-    GATE,
     PLAN,
+    QUERY_GATE,
     REJECTED,
     Service,
 )
@@ -116,7 +116,7 @@ def test_a_skip_accepts_nothing_without_a_record(service):
 
 @pytest.mark.parametrize(
     ("plan", "annotations", "warnings"),
-    [(GATE, {}, ["IC7203"]), ("", {DISABLE_AUTO_UPDATE: "true"}, [])],
+    [(QUERY_GATE, {}, ["IC7203"]), ("", {DISABLE_AUTO_UPDATE: "true"}, [])],
 )
 def test_a_plan_that_cannot_run_gives_no_share(service, plan, annotations, warnings):
     service.settings = replace(service.settings, lacks_prometheus=True)

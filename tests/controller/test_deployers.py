@@ -8,6 +8,7 @@ import pytest
 import yaml
 
 from ingressctl.api import deployer_metadata
+from ingressctl.api.kserve import rollouts
 from ingressctl.api.refs import ref_of
 from ingressctl.cli.canary import deployers
 from ingressctl.core.snapshot import Snapshot
@@ -142,3 +143,20 @@ def test_the_field_is_reported_again_while_the_command_owns_it(manager):
     )
     warnings = " ".join(deployers.list_warnings(before, after))
     assert ("never resets" in warnings) == (manager == "ingressctl-canary")
+
+
+async def test_an_abort_is_stored_even_if_the_controller_is_down(server, kubeconfig):
+    obj = yaml.safe_load(STANDARD)
+    obj["metadata"] |= {"namespace": "team-a", "labels": FLUX}
+    obj["metadata"]["annotations"][rollouts.PLAN_ANNOTATION] = "{canary: blue, steps: [weight: 30]}"
+    obj["spec"]["canary"] = obj["spec"]["canary"][:1]
+    running = rollouts.Progress("blue", "Progressing", 1, 1, 30, model="a.b")
+    obj["status"] = rollouts.with_progress({}, running)
+    server.put(obj, {**owner_chains.RUNTIME, "metadata": {"name": "sklearn"}})
+    flags = ("--kubeconfig", kubeconfig, "-n", "team-a", "--timeout", "0.1s")
+    result = await asyncio.to_thread(run, "canary", "iris", "abort", *flags)
+    stored = server.get(SERVICE, "iris")
+    assert rollouts.PLAN_ANNOTATION not in stored["metadata"]["annotations"]
+    assert rollouts.read_progress(stored).phase == "RolledBack"
+    assert "The aborted model then stays at 0%" in result.err
+    assert "flux suspend" not in result.err

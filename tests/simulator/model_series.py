@@ -14,7 +14,9 @@ from random import Random
 from ingressctl.api.kserve import rollouts
 from ingressctl.api.kserve.inferenceservices import MODE_ANNOTATION, STOP_ANNOTATION
 from ingressctl.core.snapshot import Reader
+from ingressctl.core.source.canary_edits import Request
 from ingressctl.reconcile.admission import decisions
+from ingressctl.sources.kserve.canary_edits import actions
 from tests.kingress.builders import build
 from tests.simulator import installations
 from tests.simulator.cluster import Cluster
@@ -46,6 +48,7 @@ class Team:
         self.container = {}
         """Further fields of the predictor's `model`."""
         self.models, self.load_seconds = ["v1"], lambda: 15
+        self.aborted = set()
         self._tickets = count(1)
         cluster.apply(*PREREQUISITES)
         cluster.run(1)
@@ -124,6 +127,28 @@ class Team:
         self.start_good()
         self.ship_wrong()
 
+    def remove_plan(self):
+        """Make the edit of `canary abort` in the cluster. The manifest stays as it is."""
+        installation, request = self.cluster.installation, Request("abort", (), "", "")
+        reader = Reader(self.cluster.snapshot, installation.settings, providers={})
+        self.cluster.apply(
+            actions.apply(self.stored, request, stored=self.stored, reader=reader).obj
+        )
+
+    def abort(self):
+        self.remove_plan()
+        self.expect_shares({self.serving: 100})
+        self.allowed = {self.serving}
+
+    def abort_and_sync(self):
+        """Abort a good model, and let a deployer restore the manifest with its plan."""
+        self.start_good()
+        self.abort()
+        self.aborted.add(self.canary or self.predictor)
+        self.cluster.run(self.cluster.timing.choice((3, 30, 200)))
+        self.commit()
+        self._expect_rollback()
+
     def forget_promotion(self):
         """Give the canary a wrong model, and then the accepted one again."""
         if self.canary != self.serving:
@@ -136,7 +161,8 @@ class Team:
 
     def revert(self):
         """Return to the previous model, or to the serving one after a rollback."""
-        is_rejected = WRONG in (self.canary or self.predictor)
+        latest = self.canary or self.predictor
+        is_rejected = WRONG in latest or latest in self.aborted
         version = self.serving if is_rejected else self.accepted[-2:][0]
         self.predictor, self.canary = version, ""
         warnings = self._expect_no_comparison(version, "a revert")
@@ -313,6 +339,7 @@ WEIGHTS = {
     Team.ship_different: 3,
     Team.revert: 4,
     Team.replace_midway: 2,
+    Team.abort_and_sync: 2,
     Team.forget_promotion: 1,
     Team.fix_urgently: 1,
     Team.overtake_fix: 1,

@@ -60,6 +60,8 @@ class ModelRecord(msgspec.Struct, frozen=True, omit_defaults=True, rename="camel
     """The same for the parts that 0.8.0 does not know."""
     accepted_spec: str = ""
     """The `Progress.own_spec` of the last rollout that was accepted."""
+    aborted: Progress | None = None
+    """While an abort has removed the plan, the rollout that it ended."""
 
     @property
     def models(self) -> tuple[str, ...]:

@@ -26,6 +26,7 @@ MODELS_ANNOTATION = "ingressctl.dev/rollout-models"
 STATE_ANNOTATIONS = (PROGRESS_ANNOTATION, MODELS_ANNOTATION)
 NO_ROLLOUT = "there is no new revision to roll out"
 """The message of a progress that only records which model serves."""
+ABORTED = "aborted with ingressctl canary abort"
 
 Phase = Literal["Progressing", "Succeeded", "RolledBack"]
 Stage = Literal[
@@ -274,6 +275,11 @@ class Progress(msgspec.Struct, frozen=True, omit_defaults=True, rename="camel"):
     def is_idle(self) -> bool:
         """Whether the model that serves has had no rollout."""
         return self.is_complete and self.message == NO_ROLLOUT
+
+    @property
+    def is_abortable(self) -> bool:
+        """Whether it is about a model whose abort removes the plan, unlike that of a pinned one."""
+        return bool(self.model) and not (self.is_idle or self.kserve)
 
     @property
     def is_legacy(self) -> bool:

@@ -9,7 +9,7 @@ from ingressctl.api.kserve.inferenceservices import InferenceService
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, annotations_of, kind_of, owner_of, ref_of, uid_of
 from ingressctl.cli import command_state, diagnostics, options
-from ingressctl.cli.canary import deployers, storage, validation
+from ingressctl.cli.canary import deployers, rollback, storage, validation
 from ingressctl.cli.canary.target import Target
 from ingressctl.cli.exit_status import CommandError, Problem
 from ingressctl.cli.output import preview_format
@@ -40,13 +40,22 @@ def prepare(target: Target, request: Request, printer: Printer, *, on_cluster: b
 
     warnings = [*edit.warnings, *_iter_predicted_warnings(target, request, edit, after)]
     if on_cluster:
-        warnings += deployers.list_warnings(target.obj, edit.obj)
+        is_kept = request.action == "abort" and _survives_sync(target, edit)
+        warnings += deployers.list_warnings(target.obj, edit.obj, is_kept_abort=is_kept)
     for warning in warnings:
         printer.warn(f"{printer.paint_stderr('yellow', 'warning:')} {warning}")
 
     if request.action == "promote":
         return edit
     return _summarize_rollout(edit, after)
+
+
+def _survives_sync(target: Target, edit: Edit) -> bool:
+    """Return whether an abort takes traffic only from a plan's canary, which stays rolled back."""
+    aborted = rollback.find_aborted(target.obj, edit.obj)
+    old, new = _get_weights(target.obj), _get_weights(edit.obj)
+    lowered = {name for name in old if new.get(name) != old[name]}
+    return aborted is not None and lowered <= {aborted.canary}
 
 
 def _iter_predicted_warnings(

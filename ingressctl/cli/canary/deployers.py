@@ -30,12 +30,17 @@ class Deployer(NamedTuple):
     caveat: str = ""
 
 
-def list_warnings(before: Raw, after: Raw) -> Iterator[str]:
-    """Yield the warnings for an edit of a stored service."""
+def list_warnings(before: Raw, after: Raw, *, is_kept_abort: bool = False) -> Iterator[str]:
+    """Yield the warnings for an edit of a stored service. A kept abort outlasts a sync."""
     deployer = _find_flux(before) or _find_argo(before)
     if deployer is None or after == before:
         return
-    if deployer.occasion:
+    if deployer.occasion and is_kept_abort:
+        yield (
+            f"{deployer.name} manages {ref_of(before)}, and restores the plan {deployer.occasion}. "
+            "The aborted model then stays at 0%; revert it in Git, or raise attempt to retry it"
+        )
+    elif deployer.occasion:
         yield (
             f"{deployer.name} manages {ref_of(before)}, and restores the values in Git "
             f"{deployer.occasion}. Make the same change in Git (this command edits a manifest with "

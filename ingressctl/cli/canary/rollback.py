@@ -1,4 +1,4 @@
-"""Wait until the routes show that an aborted rollout has lost its traffic."""
+"""Record the abort of a rollout, and wait until the routes show that it has lost its traffic."""
 
 from __future__ import annotations
 
@@ -6,9 +6,13 @@ from collections.abc import Iterator
 
 import typer
 
+from ingressctl.api.kserve import rollout_pins, rollouts
+from ingressctl.api.kserve.rollouts import PLAN_ANNOTATION, Progress
+from ingressctl.api.refs import Raw, annotations_of
 from ingressctl.cli import exit_status, options
+from ingressctl.cli.canary import storage
 from ingressctl.cli.canary.target import Target
-from ingressctl.cli.exit_status import Problem
+from ingressctl.cli.exit_status import CommandError, Problem
 from ingressctl.cli.inputs import cluster_watch
 from ingressctl.cli.output.console import Printer
 from ingressctl.core.snapshot import Snapshot
@@ -17,6 +21,33 @@ from ingressctl.plan.describe import rollout_state
 from ingressctl.sources import registry
 
 DEFAULT_TIMEOUT_SECONDS = 60.0
+
+
+def find_aborted(before: Raw, after: Raw) -> Progress | None:
+    """Return the rollout that an abort ends by removing its plan."""
+    progress = rollouts.read_progress(before)
+    is_removed = rollouts.read_plan(before) and PLAN_ANNOTATION not in annotations_of(after)
+    return progress if is_removed and progress and progress.is_abortable else None
+
+
+def record(target: Target, edit: Edit, cluster: options.BaselineFlags, printer: Printer) -> None:
+    """Mark the rollout as aborted, in case a sync restores the plan before the controller acts."""
+    aborted = find_aborted(target.obj, edit.obj)
+    if aborted is None:
+        return
+
+    def transform(live: Raw) -> Raw:
+        progress = rollouts.read_progress(live)
+        if progress is None or progress.phase == "RolledBack" or progress.model != aborted.model:
+            return live
+        progress = rollout_pins.abort(progress, rollouts.ABORTED)
+        return {**live, "status": rollouts.with_progress(live["status"], progress)}
+
+    try:
+        storage.save_to_cluster(target.ref, transform, cluster, is_status=True)
+    except CommandError as error:  # the edit is saved, and the controller records it too
+        cause = error.problems[0].cause
+        printer.info(f"notice: a sync undoes the abort until the controller has seen it: {cause}")
 
 
 def wait(

@@ -230,6 +230,7 @@ def _edit(
             file = service.context.overlay.origins[service.ref].file
             printer.info(f"notice: edited {file}; traffic changes once you apply it")
     if request.action == "abort" and cluster is not None and rollouts.read_progress(service.obj):
+        rollback.record(service, edit, cluster, printer)
         changes.check_effective(service, edit)
         rollback.wait(service, edit, cluster, printer, seconds or rollback.DEFAULT_TIMEOUT_SECONDS)
     changes.report(service, edit, flags.output_format, printer)

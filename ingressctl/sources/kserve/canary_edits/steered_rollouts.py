@@ -60,7 +60,7 @@ def apply(
         )
     aborted = replace(progress, kserve=replace(progress.kserve, is_skipping=False))
     if progress.phase != "RolledBack":
-        aborted = rollout_pins.abort(aborted, "aborted with ingressctl canary abort")
+        aborted = rollout_pins.abort(aborted, rollouts.ABORTED)
     if aborted != progress:  # an earlier, accepted model keeps its turn
         obj = _with_progress(obj, replace(aborted, next_stable=progress.next_stable))
     return Edit(

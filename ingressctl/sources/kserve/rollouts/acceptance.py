@@ -14,14 +14,15 @@ from ingressctl.core.status import workload_progress
 from ingressctl.finding_codes import codes
 from ingressctl.rollouts.verdicts import History
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
-from ingressctl.sources.kserve.rollouts import model_identity, storage
+from ingressctl.sources.kserve.rollouts import aborts, model_identity, storage
 
 
 def load_history(scope: ServiceScope, plan: Plan) -> History:
     """Read the stored history, and add the models that the manifest itself accepts."""
     progress, record = storage.read(scope)
     is_new, is_first = record is None, not (record and record.accepted)
-    record = (record or ModelRecord()).add_result(progress)
+    progress, record = aborts.restore(progress, record or ModelRecord())
+    record = record.add_result(progress)
     stable = model_identity.identify_component(scope, "predictor") if scope.is_standard else ""
     record = _add_suffixes(scope, plan, record, stable)
     if plan.skip and plan.skip not in record.skips:

@@ -20,6 +20,7 @@ from ingressctl.rollouts.sizing import Sizing
 from ingressctl.rollouts.verdicts import History
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
 from ingressctl.sources.kserve.rollouts import (
+    aborts,
     acceptance,
     comparison,
     decision,
@@ -102,14 +103,14 @@ def reconcile(scope: ServiceScope, build: Build) -> Outcome:
 
 
 def _release(scope: ServiceScope, build: Build) -> Outcome:
-    """Build a service whose plan was removed. The record of models goes at once."""
+    """Build a service whose plan was removed. Of the record of models, only an abort stays."""
     stored = None if scope.service.stopped else rollouts.read_progress(scope.service.raw)
     if scope.mode == "Knative":
         outcome, kept = wind_down.release_revisions(scope, build(scope), stored)
     else:
         kept = wind_down.size_predictor(scope, stored)
         outcome = build(scope)
-    return storage.write(scope, outcome, kept, None)
+    return storage.write(scope, outcome, kept, aborts.remember(scope))
 
 
 def _roll_out(

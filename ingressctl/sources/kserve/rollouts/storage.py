@@ -48,7 +48,7 @@ def write(
     )
     if record is None or first is None or not _is_kept(scope):
         return outcome
-    metadata = _annotate(first.body["metadata"], progress and _build_copy(progress), record)
+    metadata = _annotate(first.body["metadata"], progress and build_copy(progress), record)
     annotated = replace(first, body={**first.body, "metadata": metadata})
     children = tuple(annotated if child is first else child for child in outcome.children)
     return replace(outcome, children=children)
@@ -67,7 +67,7 @@ def _annotate(parent: Raw, progress: Progress | None, record: ModelRecord | None
     return route_status.annotate(parent, rollouts.MODELS_ANNOTATION, text)
 
 
-def _build_copy(progress: Progress) -> Progress:
+def build_copy(progress: Progress) -> Progress:
     """Keep the position and the verdict. A time, a count or an observation would cost a write."""
     is_running = progress.phase == "Progressing"
     is_comparing = is_running and progress.needs_comparison

@@ -31,6 +31,8 @@ class Fact(Generic[_T]):
 
 
 ASSUMED_GATEWAY = Fact[str]("gateway", codes.GATEWAY_NOT_IN_INPUT)
+ASSUMED_INGRESS_CLASS = Fact[str]("assumed_class", codes.INGRESS_GENERATED_FOR_ISTIO)
+"""The class, if it comes from KServe's defaults and no cluster shows whether it exists."""
 ADMISSION_REJECTION = Fact[str]("text", codes.REJECTED_AT_ADMISSION, codes.WRONG_FIELD_TYPE)
 """The API server's or a webhook's own words, which the built-in rules reproduce."""
 ASSUMED_RUNTIME = Fact[str]("runtime", codes.DEFAULT_RUNTIME_ASSUMED)
@@ -52,6 +54,8 @@ WRITE_REJECTION = Fact[str]("text", codes.WRITE_REJECTED)
 
 LOST_FEATURE = Fact[str]("what", codes.UNSUPPORTED_FEATURE)
 LOSS_EFFECTS = Fact[tuple[LossEffect, ...]]("effects", codes.UNSUPPORTED_FEATURE)
+IS_DEFAULT_FEATURE = Fact[bool]("is_default", codes.UNSUPPORTED_FEATURE)
+"""Whether neither the manifest nor the configuration asks for the feature."""
 LOSSY_PROVIDER = Fact[str]("provider", codes.UNSUPPORTED_FEATURE)
 CAPABLE_PROVIDERS = Fact[tuple[str, ...]]("capable", codes.UNSUPPORTED_FEATURE)
 """The providers that have the feature, if the remedy is to select one of them."""

@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Iterator, Sequence
+from itertools import filterfalse
 
 from ingressctl.core import finding_facts, findings, installed
 from ingressctl.core.finding_facts import LossEffect
@@ -17,6 +18,11 @@ def has_lost_split(finding: Finding) -> bool:
 def has_lost_rule(finding: Finding) -> bool:
     """Return whether a finding reports requests that the provider leaves without a route."""
     return "rule" in _get_effects(finding)
+
+
+def drop_defaults(found: Iterable[Finding]) -> Iterator[Finding]:
+    """Leave out the losses of features that the user did not ask for."""
+    return filterfalse(finding_facts.IS_DEFAULT_FEATURE.read, found)
 
 
 def merge(losses: Sequence[Finding]) -> Finding:
@@ -35,6 +41,7 @@ def merge(losses: Sequence[Finding]) -> Finding:
         effects=tuple(sorted({effect for loss in losses for effect in _get_effects(loss)})),
         remedy=_join((selection, *remedies)),
         capable=None if any(remedies) else common,
+        is_default=all(map(finding_facts.IS_DEFAULT_FEATURE.read, losses)),
     )
 
 

@@ -1,8 +1,8 @@
 """Remove the route features that a provider cannot express, and report them.
 
 An unsupported match is dropped, never widened. The weight of a dropped backend goes to the first
-backend. Each removal produces one finding per route and feature. It is only an info if the user did
-not ask for the feature and the route works without it.
+backend. Each removal produces one finding per route and feature. It is only an info if the route
+works without the feature. If the user did not ask for it either, the pipeline drops the finding.
 """
 
 from __future__ import annotations
@@ -38,7 +38,9 @@ _NOT_ROUTED = "so the requests that need it are not routed to"
 _SEE_CAPABILITIES = "if you need this, choose another --provider; see docs/gateways/index.md"
 """For minor losses. Most services have one, and naming providers would load all of them."""
 
-_Losses = dict[str, Literal["minor", "feature"] | LossEffect]
+_MINOR = ("default", "minor")
+
+_Losses = dict[str, Literal["default", "minor", "feature"] | LossEffect]
 """The descriptions of removed features, each with how much is lost."""
 
 
@@ -99,7 +101,8 @@ def lower(
     findings = dict.fromkeys(
         emitting.loss(route, limits.provider, what, remedy)
         .with_args(effects=(extent,) if extent in ("split", "rule") else (), capable=capable)
-        .lower_if(extent == "minor")
+        .with_args(is_default=extent == "default")
+        .lower_if(extent in _MINOR)
         for route, lost in losses
         for what, extent in lost.items()
     )
@@ -113,11 +116,13 @@ def _lower_route(route: Route, limits: Limits) -> tuple[Route, _Losses]:
         for group in route.groups
         if (kept := _lower_group(group, limits, lost)).rules and kept.hosts
     ]
+    if groups:  # only a private service has asked for its in-cluster hosts
+        lost = {what: "default" if extent == "minor" else extent for what, extent in lost.items()}
     return _lower_public_access(route.with_groups(tuple(groups)), limits, lost), lost
 
 
 def _is_serious(lost: _Losses) -> bool:
-    return any(extent != "minor" for extent in lost.values())
+    return any(extent not in _MINOR for extent in lost.values())
 
 
 def _list_capable_providers(routes: list[Route], current: str) -> tuple[str, ...]:
@@ -231,7 +236,7 @@ def _lower_headers(changes: SetHeaders, limits: Limits, lost: _Losses) -> SetHea
     if changes.headers and not limits.can("set-headers"):
         names = dict(changes.headers)
         what = f"setting the request headers {', '.join(names)} for the model server"
-        lost[what] = "minor" if _DEFAULT_HEADERS.issuperset(names) else "feature"
+        lost[what] = "default" if _DEFAULT_HEADERS.issuperset(names) else "feature"
         changes = replace(changes, headers=())
     if changes.remove and not limits.can("remove-headers"):
         lost[f"removing the request headers {', '.join(changes.remove)}"] = "feature"

@@ -185,7 +185,8 @@ INGRESS_GENERATED_FOR_ISTIO = define(
 )
 """Cause: In Standard mode, KServe's default configuration generates a Kubernetes Ingress of the
 class `istio`, not a VirtualService. No such IngressClass was found. With files, the level is
-`info`, since they need not include the cluster's classes.
+`info`, since they need not include the cluster's classes. If they also lack KServe's configuration,
+text output only names the class in the set-up line.
 
 Example: The service uses the defaults.
 

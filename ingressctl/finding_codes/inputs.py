@@ -336,8 +336,9 @@ DUPLICATE_OBJECT = define(
     "the object is also defined at {earlier}; the last definition is used",
     "remove one of the definitions, or with -R, name what you deploy with --root",
 )
-"""Cause: The input defines the same object twice. ingressctl uses the later definition, but your
-deployer may use the other one, or refuse both.
+"""Cause: The input has two definitions of a model, or of an object that is related to one.
+ingressctl uses the later definition, but your deployer may use the other one, or refuse both.
+`preview` reports only a new or changed duplicate.
 
 Example: A manifest was copied without changing its name.
 

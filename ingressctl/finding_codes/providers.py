@@ -12,9 +12,8 @@ UNSUPPORTED_FEATURE = define(
     "{remedy}",
 )
 """Cause: The service uses a feature that its provider or gateway cannot express, such as weights,
-header matches or mirroring. The route is generated without it. The level is lowered to `info` for
-losses that rarely matter, such as the `KServe-Isvc-*` headers or the in-cluster hosts of a public
-service.
+header matches or mirroring. The route is generated without it. Defaults that a service works
+without, such as the `KServe-Isvc-*` headers, are not reported.
 
 Example: An Ingress cannot match the tag header.
 

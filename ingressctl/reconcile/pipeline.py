@@ -20,6 +20,7 @@ from ingressctl.api.refs import (
     uid_of,
 )
 from ingressctl.api.schemas import shapes
+from ingressctl.core import losses
 from ingressctl.core.kinds import SERVICE
 from ingressctl.core.provider import Provider, ProviderOutput, empty_output
 from ingressctl.core.results.gateway_waits import GatewayWait
@@ -268,7 +269,7 @@ def _add_retained(
         owner=served.proxied[0].owner if served.proxied else output.owner,
         objects=(*output.objects, *edited),
         routes=served.proxied,
-        findings=(*output.findings, *served.findings),
+        findings=(*losses.drop_defaults(output.findings), *served.findings),
     )
 
 

@@ -3,6 +3,7 @@
 from pathlib import Path
 
 import pytest
+import yaml
 
 from tests.cli.cli_runner import run
 
@@ -25,9 +26,41 @@ def test_the_first_preview_prints_one_notice():
 
 
 def test_findings_about_defaults_remain_available():
-    assert "IC5007" in run("check", *MINIMAL).out
+    assert '"IC5007"' in run("check", *MINIMAL, "-o", "json").out
     assert "IC5007" in run("preview", *MINIMAL, "--show-all").err
     assert "IC5007" in run("preview", *MINIMAL, "--fail-on", "info").err
+
+
+@pytest.mark.parametrize("command", ["check", "preview"])
+def test_the_default_ingress_class_is_an_assumption(command):
+    done = run(command, *MINIMAL)
+    [line] = [line for line in (done.out + done.err).splitlines() if "IC5007" in line]
+    assert line.startswith("notice: set-up: ")
+
+
+def test_a_configured_ingress_class_is_a_finding():
+    setting = "inferenceservice-config.ingress.ingressDomain=example.org"
+    done = run("check", *MINIMAL, "--set", setting)
+    assert "info [IC5007]" in done.out
+    assert "IC5007" not in done.err
+
+
+@pytest.mark.parametrize(
+    ("name", "provider"), [("model.yaml", "ingress"), ("knative-model.yaml", "gateway_api")]
+)
+def test_a_feature_that_nothing_asks_for_is_not_reported(name, provider):
+    words = ("-f", EXAMPLES / name, "--against", "none", "--provider", provider, "--show-all")
+    for done in (run("check", *words), run("preview", *words)):
+        assert "cannot express setting" not in done.out + done.err
+        assert "in-cluster host" not in done.out + done.err
+
+
+def test_a_private_service_has_asked_for_its_in_cluster_host(tmp_path):
+    obj = yaml.safe_load((EXAMPLES / "knative-model.yaml").read_text())
+    obj["metadata"]["labels"] = {"networking.kserve.io/visibility": "cluster-local"}
+    (path := tmp_path / "iris.yaml").write_text(yaml.safe_dump(obj))
+    done = run("check", "-f", path, "--against", "none", "--provider", "gateway_api")
+    assert "cannot express in-cluster host iris.demo.svc" in done.out
 
 
 def test_explain_honors_ignore():

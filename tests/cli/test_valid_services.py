@@ -77,7 +77,7 @@ def test_only_services_that_cannot_be_served_get_a_warning(name, provider, write
         ("v1", "Secret", "token", False),
         ("apps/v1", "Deployment", "oak", False),
         ("v1", "ConfigMap", "config-domain", True),
-        ("v1", "Service", "oak", True),
+        ("v1", "Service", "oak", False),
     ],
 )
 def test_duplicates_are_reported_only_if_they_affect_routing(api_version, kind, name, is_reported):

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import sys
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from typing import Annotated, Literal
 
 import typer
@@ -14,13 +14,22 @@ from ingressctl.cli.gate import project_flags
 from ingressctl.cli.gate.project_flags import Flags
 from ingressctl.cli.inputs import command_context, pruning, server_dry_run
 from ingressctl.cli.inputs.command_context import CommandContext
-from ingressctl.cli.output import console, layout, markdown, preview_format, traffic_format, verdict
+from ingressctl.cli.output import (
+    console,
+    layout,
+    markdown,
+    preview_format,
+    setup_line,
+    traffic_format,
+    verdict,
+)
 from ingressctl.cli.output.finding_groups import merge_losses
 from ingressctl.cli.output.progress import Progress
 from ingressctl.core.findings import is_warning_or_error
 from ingressctl.core.results.outcome import Finding
 from ingressctl.finding_codes import codes
 from ingressctl.plan.checks import finding_report, mode_settings, runner
+from ingressctl.plan.coverage import duplicates
 from ingressctl.plan.describe import cluster_state
 from ingressctl.plan.preview import builder, redaction, standing_findings
 from ingressctl.plan.preview.builder import Preview
@@ -192,7 +201,7 @@ class _Run(Record):
         shown = {section.ref for section in result.sections}
         found = (
             *context.findings,
-            *context.overlay.duplicates,
+            *self._select_duplicates(context, result),
             *result.rejections,
             *result.findings,
             *mode_settings.find(result.overlay, simulation, settings),
@@ -212,8 +221,16 @@ class _Run(Record):
             finding
             for finding in diagnostics.prepare_findings(found, context, self.exit_flags)
             if self.show_all
-            or not _is_about_defaults(finding, context)
+            or not _is_about_defaults(finding, context, self.printer)
             or finding_report.has_level((finding,), self.exit_flags.fail_on)
+        )
+
+    def _select_duplicates(self, context: CommandContext, result: Preview) -> Iterable[Finding]:
+        if self.show_all:
+            return context.overlay.duplicates
+        before = context.base_files.documents if context.base_files else ()
+        return duplicates.select_changed(
+            context.overlay, context.files.documents, before, context.namespace, result.changed
         )
 
     def _print_for_reading(
@@ -292,16 +309,15 @@ def _load(flags: Flags, printer: console.Printer, *, use_all: bool) -> Iterator[
     )
 
 
-def _is_about_defaults(finding: Finding, context: CommandContext) -> bool:
+def _is_about_defaults(finding: Finding, context: CommandContext, printer: console.Printer) -> bool:
     """Return whether a finding concerns nothing that the user wrote. `check` still reports it."""
     match finding.code:
         case codes.DEFAULT_RUNTIME_ASSUMED:  # the assumed runtime's image only appears in workloads
             return "workloads" not in context.settings.write
         case codes.UNSUPPORTED_FEATURE if not context.settings.provider:
-            return finding.is_minor  # the headers that KServe always adds
+            return finding.is_minor
         case codes.INGRESS_GENERATED_FOR_ISTIO:
-            # The default ingress class, and no cluster to look it up in.
-            return context.uses_defaults
+            return setup_line.is_assumption(finding) and not printer.folds_assumptions
     return False
 
 

@@ -22,7 +22,7 @@ def print_notices(
         return
     related = _select_related(notices, loaded, changed)
     printer.print_notices(related)
-    printer.omitted_notices.update(notice.text for notice in set(notices).difference(related))
+    printer.omitted_notices.update(item.topic or item.text for item in set(notices) - set(related))
 
 
 def _select_related(

@@ -53,6 +53,7 @@ from ingressctl.core.provider import Provider
 from ingressctl.core.results.outcome import Finding, Origin
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Kind, Reader, Snapshot
+from ingressctl.plan.coverage import duplicates
 from ingressctl.plan.installation import controllers, declared, releases, setup_detection
 from ingressctl.plan.installation.declared import DeclaredControllers
 from ingressctl.plan.manifests import knative_operator, overlay, partial_config
@@ -505,7 +506,8 @@ class _Loader:
                 self.baseline, objects, self.base, self.settings, self.printer
             )
             self.settings = replace(self.settings, listed=self.baseline.listed)
-        return overlay.merge(self.baseline.snapshot, documents)
+        overlaid = overlay.merge(self.baseline.snapshot, documents)
+        return duplicates.drop_unrelated(overlaid, documents, self.settings)
 
     def _complete_base(self, overlaid: Overlay, *, whole: bool, compares: bool) -> Overlay:
         """Add the objects that files would generate, or mark what a cluster was not asked for."""

@@ -90,6 +90,7 @@ class Printer:
         self.paint = Colorizer(should_colorize(output_flags.color, sys.stdout))
         self.paint_stderr = Colorizer(should_colorize(output_flags.color, sys.stderr))
         self._printed: set[str] | None = None
+        self._printed_topics: set[str] = set()
         self._deferred: list[str] | None = None
         self.omitted_notices: set[str] | None = None
         """The texts of the notices that are only counted, or None if all are printed."""
@@ -227,6 +228,8 @@ class Printer:
         if self.is_brief and sum(note.is_routine for note in notes) > 1:
             self.setup_line.assume("no routes in the skipped input (see --show-all)")
             notes = tuple(note for note in notes if not note.is_routine)
+        notes = tuple(note for note in notes if note.topic not in self._printed_topics)
+        self._printed_topics.update(note.topic for note in notes if note.topic)
         for line in _group_notices(notes):
             self.info(f"{self.paint_stderr('cyan', 'notice:')} {line}")
 

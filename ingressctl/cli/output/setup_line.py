@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
+from itertools import filterfalse
 
 from ingressctl.api.formats.spelling import format_list
 from ingressctl.core import finding_facts
@@ -16,6 +17,11 @@ _ASSUMPTIONS = {
         "a listener for every host on",
         finding_facts.ASSUMED_GATEWAY,
     ),
+    codes.INGRESS_GENERATED_FOR_ISTIO: (
+        "an Ingress controller",
+        "IngressClass",
+        finding_facts.ASSUMED_INGRESS_CLASS,
+    ),
 }
 """The findings that only state an assumption: its short form, its wording and the names in it."""
 _MAX_NAMES = 2
@@ -23,7 +29,12 @@ _MAX_NAMES = 2
 
 def drop_assumptions(findings: Iterable[Finding]) -> tuple[Finding, ...]:
     """Return the findings that the set-up line cannot state."""
-    return tuple(finding for finding in findings if finding.code not in _ASSUMPTIONS)
+    return tuple(filterfalse(is_assumption, findings))
+
+
+def is_assumption(finding: Finding) -> bool:
+    """Return whether a finding only states an assumption."""
+    return any(fact.read(finding) for _, _, fact in _ASSUMPTIONS.values())
 
 
 class SetupLine:

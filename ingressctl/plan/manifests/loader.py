@@ -55,6 +55,8 @@ class Diagnostic(Record):
     is_routine: bool = False
     """Whether it only names skipped input, whose changes are reported anyway if they matter."""
     duplicate_key: str = ""
+    topic: str = ""
+    """Of several environments, only the first that has notices with this topic prints them."""
 
     def __str__(self) -> str:
         where = f"{self.origin}: {self.path}" if self.path else str(self.origin)

@@ -44,6 +44,7 @@ _DEPLOYERS = (FLUX_KUSTOMIZATION, ARGO_APPLICATION, ARGO_APPLICATION_SET)
 _POLICY_SUFFIXES = ("Filter", "Middleware", "Plugin", "Policy")
 _MAX_KIND_NOTICES = 3
 """More ignored kinds than this, as in a rendered chart, share one notice."""
+_IGNORED_KINDS = "ignored kinds"
 
 _INCIDENTAL_KINDS = frozenset(
     {"Deployment", "HorizontalPodAutoscaler", "Namespace", "OpenTelemetryCollector", "ScaledObject"}
@@ -263,17 +264,17 @@ def report_unknown_kinds(documents: Iterable[Document]) -> Iterable[Diagnostic]:
     for identity in [key for key in ignored if key[1].endswith(_POLICY_SUFFIXES)]:
         found = ignored.pop(identity)  # it may well affect requests
         text = f"{_summarize_names(found)}: kind {identity[1]} ({identity[0]}) is not evaluated"
-        yield Diagnostic(text, "", found[0].origin)
+        yield Diagnostic(text, "", found[0].origin, topic="/".join(identity))
     if len(ignored) > _MAX_KIND_NOTICES:
         found = [document for group in ignored.values() for document in group]
         names = ", ".join(kind for _, kind in ignored)
         text = f"{len(found)} objects are not used for routing and are ignored: {names}"
-        yield Diagnostic(text, "", found[0].origin, is_routine=True)
+        yield Diagnostic(text, "", found[0].origin, is_routine=True, topic=_IGNORED_KINDS)
         return
     for (group, kind), found in ignored.items():
         kind_name = f"{kind} ({group})" if group else kind
         text = f"{_summarize_names(found)}: kind {kind_name} is not used for routing and is ignored"
-        yield Diagnostic(text, "", found[0].origin, is_routine=True)
+        yield Diagnostic(text, "", found[0].origin, is_routine=True, topic=_IGNORED_KINDS)
 
 
 def _affects_routing(obj: Raw) -> bool:

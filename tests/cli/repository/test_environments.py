@@ -28,6 +28,19 @@ def environments(repository):
     commit()
 
 
+@pytest.mark.parametrize("command", ["check", "preview"])
+def test_a_notice_about_a_kind_is_printed_for_one_environment(environments, command):
+    for name in ("dev", "prod"):
+        objects = [
+            {"apiVersion": "example.org/v1", "kind": kind, "metadata": {"name": name}}
+            for kind in ("Widget", "RetryPolicy", f"{name.title()}Policy")
+        ]
+        write({f"infrastructure/{name}/other.yaml": tuple(objects)})
+    printed = run(command, *ALL, "--show-all").err
+    for text in ("kind Widget", "kind RetryPolicy", "kind DevPolicy", "kind ProdPolicy"):
+        assert printed.count(text) == 1, printed
+
+
 def test_commands_use_production_unless_told_otherwise(environments):
     assert list_hosts() == {"oak.lab.prod.test", "fir.lab.prod.test"}
     assert list_hosts(*ALL, "--environment", "dev") == {

@@ -13,6 +13,7 @@ from ingressctl.api.refs import INGRESS_CLASS_ANNOTATION, Ref, ref_of
 from ingressctl.api.switches import Switch
 from ingressctl.core import installed, remedies
 from ingressctl.core.kinds import (
+    CONFIG_MAP,
     GATEWAY,
     HTTP_ROUTE,
     INFERENCE_SERVICE,
@@ -86,16 +87,19 @@ def _check_istio_class(service: InferenceService, context: KServeContext) -> Ite
         return
     known = context.snapshot.list(INGRESS_CLASS)
     if context.snapshot.get(Ref(*INGRESS_CLASS, "", "istio")) is None and not known:
+        is_unlisted = INGRESS_CLASS not in context.settings.listed
+        config = Ref(*CONFIG_MAP, context.settings.config_namespace, configmaps.NAME)
         yield Finding.of(
             codes.INGRESS_GENERATED_FOR_ISTIO,
             service.ref,
             name="istio",
+            assumed_class="istio" if is_unlisted and not context.snapshot.get(config) else "",
             remedy=remedies.offer(
                 context.settings.controller,
                 *_list_other_route_apis(service, context),
                 otherwise="create the IngressClass, or set ingressClassName to an installed one",
             ),
-        ).lower_if(INGRESS_CLASS not in context.settings.listed)
+        ).lower_if(is_unlisted)
 
 
 def _list_other_route_apis(

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import contextlib
 import os
+import signal
 import sys
 
 MAX_OPEN_FILES = 1 << 20
@@ -14,9 +15,20 @@ _MACOS_OPEN_FILES = 10_240
 
 def prepare() -> None:
     """Prepare the process for a command."""
+    _exit_on_sigterm()
     _reopen_closed_streams()
     _drop_service_links()
     _raise_open_file_limit()
+
+
+def _exit_on_sigterm() -> None:
+    """End on SIGTERM until a server sets its own handler.
+
+    The kernel drops a signal that a container's first process does not handle. A pod that was
+    deleted while it started would therefore run until the end of its grace period.
+    """
+    if os.getpid() == 1:
+        signal.signal(signal.SIGTERM, lambda number, _frame: os._exit(128 + number))
 
 
 def _reopen_closed_streams() -> None:

@@ -92,3 +92,13 @@ def test_the_cluster_domain_flag_changes_every_internal_host():
     result = cli_runner.run("render", *files, "--cluster-domain=corp.internal")
     assert "knative-local-gateway.istio-system.svc.corp.internal" in result.out
     assert "cluster.local" not in result.out
+
+
+def test_the_first_process_of_a_container_ends_on_sigterm_while_it_starts():
+    """The kernel drops the signal of that process, as it does an ignored one."""
+    program = (
+        "import os, signal; from ingressctl.cli import main;"
+        "signal.signal(signal.SIGTERM, signal.SIG_IGN); os.getpid = lambda: 1;"
+        "main.load = lambda name: signal.raise_signal(signal.SIGTERM); main.main(['activator'])"
+    )
+    assert subprocess.run([sys.executable, "-c", program], check=False).returncode == 143

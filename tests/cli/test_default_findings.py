@@ -115,3 +115,14 @@ def test_examples_have_no_warnings(path):
     assert done.code == 0, done.out
     needs_gateway = path.stem in NEED_A_GATEWAY
     assert run(*args).code == int(needs_gateway)
+
+
+@pytest.mark.parametrize("is_ignored", [False, True])
+def test_up_reports_a_setting_that_has_no_effect(tmp_path, is_ignored):
+    obj = yaml.safe_load((EXAMPLES / "model.yaml").read_text())
+    obj["metadata"]["annotations"]["autoscaling.knative.dev/target"] = "5"
+    if is_ignored:
+        obj["metadata"]["annotations"]["ingressctl.dev/ignore"] = "IC1402"
+    (path := tmp_path / "iris.yaml").write_text(yaml.safe_dump(obj))
+    done = run("up", "-f", path, "--dump")
+    assert (done.code, done.err.count("[IC1402]")) == (0, not is_ignored)

@@ -172,9 +172,9 @@ def _serve(run: UpRunner, printer: Printer, *, dump: bool) -> None:
     gc.enable()  # a long-running process needs the collector
     try:
         if dump:
-            printer.print_json(
-                list(config_dump.dump_resources(run.build_resources(run.load_routes())))
-            )
+            served = run.load_routes()
+            printer.print_json(list(config_dump.dump_resources(run.build_resources(served))))
+            run.report_findings(served)
         else:
             asyncio.run(_run_until_signal(run))
     except InvalidInputError as refused:

@@ -56,6 +56,7 @@ class ServedRoutes(Record):
     findings: tuple[Finding, ...]
     errors: tuple[tuple[Ref, ReconcileFailure], ...]
     rejections: tuple[Finding, ...]
+    simulation: engine.Simulation | None = None
 
 
 def compute_routes(
@@ -97,6 +98,7 @@ def compute_routes(
         tuple(dict.fromkeys((*overlaid.duplicates, *findings))),
         tuple(errors),
         rejections,
+        simulation,
     )
 
 

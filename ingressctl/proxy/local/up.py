@@ -23,6 +23,7 @@ from ingressctl.core import findings
 from ingressctl.core.results.outcome import Finding, ReconcileFailure
 from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.finding_codes import codes
+from ingressctl.plan.checks import finding_report, ignored_settings
 from ingressctl.plan.describe import tag_routes
 from ingressctl.plan.manifests import folder_filter
 from ingressctl.plan.routing import proxy_routes, served_revisions
@@ -146,7 +147,7 @@ class UpRunner:
             raise InvalidInputError(
                 tuple(_describe_reconcile_failure(served, *failed) for failed in served.errors)
             )
-        return served
+        return replace(served, findings=_add_setting_findings(served, loaded))
 
     def _compute_routes(self, loaded: LoadedInput) -> ServedRoutes:
         return served_revisions.compute_routes(
@@ -296,7 +297,7 @@ class UpRunner:
         changes = self._update_resources(served, facts)
         self._gateway.server.publish({**changes, **self._build_local_resources()})
         self.backend_manager.retire_unused()
-        self._report_findings(served)
+        self.report_findings(served)
         if self._input_rejected:
             self.warn("the files are valid again")
             self._input_rejected = False
@@ -391,7 +392,7 @@ class UpRunner:
             self.info(f"more tags exist; for example, run {command} with the same input")
 
     def _announce(self, served: ServedRoutes) -> None:
-        self._report_findings(served)
+        self.report_findings(served)
         hosts = self._list_public_hosts()
         netloc = self._netloc
         # With --port 0 the user needs to learn the port, so print it even under --quiet.
@@ -439,7 +440,7 @@ class UpRunner:
             if key.listener == names.PUBLIC and not key.host.endswith(INNER_HOST_SUFFIX)
         )
 
-    def _report_findings(self, served: ServedRoutes) -> None:
+    def report_findings(self, served: ServedRoutes) -> None:
         """Print the failures and findings that are new since the previous reload."""
         failed = [
             ((f"not served: {_describe_reconcile_failure(served, *item)}",), True)
@@ -455,12 +456,26 @@ class UpRunner:
         formatted = [
             (tuple(self.format_finding(finding)), findings.is_warning_or_error(finding))
             for finding in (*served.findings, *conflicts)
-            if finding.code != codes.DEFAULT_RUNTIME_ASSUMED  # no runtime's image runs here
+            # No runtime's image runs here, and a canary without a stable revision is listed above.
+            if finding.code
+            not in (codes.DEFAULT_RUNTIME_ASSUMED, codes.CANARY_BEFORE_FIRST_ROLLOUT)
         ]
         for lines, is_warning in (*failed, *formatted):
             for line in () if lines in self._reported else lines:
                 (self.warn if is_warning else self.info)(line)
         self._reported = tuple(lines for lines, _ in (*failed, *formatted))
+
+
+def _add_setting_findings(served: ServedRoutes, loaded: LoadedInput) -> tuple[Finding, ...]:
+    """Add the broken and ignored settings that every command reports, unless they are ignored."""
+    manifests = loaded.manifests
+    found = ignored_settings.find(served.simulation, manifests, loaded.settings)
+    kept = finding_report.apply_suppressions(
+        dict.fromkeys((*served.findings, *found)),
+        list(finding_report.read_suppressions(manifests.snapshot)),
+        report_unused=False,
+    )
+    return tuple(finding_report.add_origins(kept, manifests.origins))
 
 
 def _describe_rejection(finding: Finding) -> InputProblem:

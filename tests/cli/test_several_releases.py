@@ -95,3 +95,29 @@ def test_check_reports_a_namespace_that_no_release_watches(api, cluster):
     found = list_findings(run("check", "-o", "json", *cluster), "IC5715")
     assert found
     assert all("watches namespace default" in finding["message"] for finding in found)
+
+
+def build_cluster_wide(name, *flags):
+    objects = build_release(name, "")
+    labels = controllers.build_labels("controller")
+    return [deployment(name, labels, "run", *flags, namespace=name), *objects[1:]]
+
+
+@pytest.mark.parametrize(("team", "domain"), [("team-a", "east"), ("team-b", "west")])
+def test_a_release_for_all_namespaces_has_those_that_no_other_lists(
+    api, cluster, tmp_path, team, domain
+):
+    api.manifests[:] = [*build_release("east", "team-a"), *build_cluster_wide("west")]
+    result = run("preview", *write_models(tmp_path, team), *cluster)
+    assert f"iris-{team}.{domain}.test" in result.out
+    assert "assuming that" not in result.err
+
+
+def test_of_two_possible_configurations_one_is_used_and_named(api, cluster, tmp_path):
+    api.manifests[:] = [*build_cluster_wide("east"), *build_cluster_wide("west")]
+    dump = tmp_path / "dump.yaml"
+    dump.write_text(yaml.safe_dump_all(obj for obj in api.manifests if obj["kind"] == "ConfigMap"))
+    for base in (cluster, ("--against", dump)):
+        result = run("preview", *write_models(tmp_path, "team-a"), *base)
+        assert "iris-team-a.east.test" in result.out
+        assert "reads namespace east (inferenceservice-config is also in west" in result.err

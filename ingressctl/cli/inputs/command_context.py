@@ -373,8 +373,10 @@ class _Loader:
         has_config = config_location.has_config(self.sources.documents)
         has_config = has_config and not self._find_kserve_namespace()
         if not (self.reconcile_flags.config_namespace or has_config):
+            inputs = overlay.default_namespaces(self.sources.documents, self.namespace)
+            watched = {ref_of(item.obj).namespace for item in inputs} or {self.namespace}
             self.baseline, self.settings = installation_reader.use_controller_config(
-                self.baseline, self.settings, self.base, self.printer
+                self.baseline, self.settings, self.base, self.printer, watched
             )
 
     def _find_kserve_namespace(self) -> str:
@@ -397,6 +399,13 @@ class _Loader:
                 f"that the controller reads namespace {located.config_namespace} "
                 f"(the baseline has {former}; see --config-namespace)"
             )
+        elif not (namespace or self.reconcile_flags.config_namespace):
+            objects = (
+                *self.baseline.snapshot.list(CONFIG_MAP),
+                *(item.obj for item in self.sources.documents),
+            )
+            candidates = config_location.list_candidates(objects)
+            config_location.report_choice(located.config_namespace, candidates, self.printer)
         return located
 
     def _detect_serving(self, *, reconciles_base: bool) -> None:

@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Collection, Iterable
 
 from ingressctl.api.kserve import kserve_controller
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, kind_of, ref_of
+from ingressctl.cli.output.console import Printer
 from ingressctl.core.kinds import DEPLOYMENT
 from ingressctl.core.settings import Settings
 from ingressctl.plan.manifests.loader import Document
@@ -27,19 +28,31 @@ def default_namespace(documents: Iterable[Document], namespace: str) -> list[Doc
 
 
 def select(settings: Settings, objects: Iterable[Raw], *, flag: str) -> Settings:
-    """Use the only ConfigMap among `objects`, unless --config-namespace (`flag`) is set.
+    """Use a ConfigMap among `objects`, unless --config-namespace (`flag`) is set."""
+    namespaces = list_candidates(objects)
+    if flag or not namespaces or settings.config_namespace in namespaces:
+        return settings
+    return replace(settings, config_namespace=min(namespaces))
 
-    Of several, KServe reads the one in the namespace of its Deployment.
-    """
+
+def list_candidates(objects: Iterable[Raw]) -> set[str]:
+    """Return the namespaces of the ConfigMaps. Of several, KServe reads the one beside it."""
     objects = tuple(objects)
     namespaces = {ref_of(obj).namespace for obj in objects if _is_config(obj)}
-    if len(namespaces) > 1:
-        deployments = (obj for obj in objects if kind_of(obj) == DEPLOYMENT)
-        running = filter(kserve_controller.is_running, deployments)
-        namespaces &= {ref_of(obj).namespace for obj in running}
-    if flag or len(namespaces) != 1:
-        return settings
-    return replace(settings, config_namespace=namespaces.pop())
+    if len(namespaces) < 2:
+        return namespaces
+    deployments = (obj for obj in objects if kind_of(obj) == DEPLOYMENT)
+    running = {ref_of(obj).namespace for obj in filter(kserve_controller.is_running, deployments)}
+    return namespaces & running if running else namespaces
+
+
+def report_choice(chosen: str, candidates: Collection[str], printer: Printer) -> None:
+    """Add to the set-up line that another ConfigMap may be the one in use."""
+    if chosen in candidates and (others := sorted({*candidates} - {chosen})):
+        printer.setup_line.assume(
+            f"that the controller reads namespace {chosen} "
+            f"({CONFIG_MAP} is also in {', '.join(others)}; see --config-namespace)"
+        )
 
 
 def has_config(documents: Iterable[Document]) -> bool:

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, ref_of
 from ingressctl.cli import options
-from ingressctl.cli.inputs import cluster_reader, denials
+from ingressctl.cli.inputs import cluster_reader, config_location, denials
 from ingressctl.cli.inputs.cluster_reader import BaseSnapshot
 from ingressctl.cli.output.console import Printer
 from ingressctl.core.kinds import CONFIG_MAP, DEPLOYMENT, ENDPOINT_SLICE, Resource
@@ -25,7 +25,7 @@ from ingressctl.plan.installation import access, controllers, setup_detection
 from ingressctl.reconcile.resources import kinds
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable
+    from collections.abc import Collection, Iterable
 
     from ingressctl.cluster.client.lister import ListResult
     from ingressctl.core.provider import Provider
@@ -38,18 +38,29 @@ WEBHOOK_CONFIGURATIONS = tuple(
 
 
 def use_controller_config(
-    baseline: BaseSnapshot, settings: Settings, base: options.BaselineFlags, printer: Printer
+    baseline: BaseSnapshot,
+    settings: Settings,
+    base: options.BaselineFlags,
+    printer: Printer,
+    watched: Collection[str] = (),
 ) -> tuple[BaseSnapshot, Settings]:
-    """Switch to the ConfigMaps that the installed controller reads. Raises CommandError."""
+    """Switch to the ConfigMaps of the controller for the `watched` namespaces.
+
+    Raises CommandError.
+    """
     # A controller that leaves the services' routes to KServe does not configure them.
     installed = () if settings.kserve_alone else controllers.find(baseline.snapshot)
-    namespaces = {item.config_namespace for item in installed}
+    namespaces = {item.config_namespace for item in controllers.select(installed, watched)}
     if not namespaces and (kserve := setup_detection.find_kserve(baseline.snapshot)):
         namespaces = {ref_of(kserve).namespace}  # KServe reads its own namespace
-    if len(namespaces) != 1 or settings.config_namespace in namespaces:
+    namespace = settings.config_namespace
+    if namespaces and namespace not in namespaces:
+        namespace = min(namespaces)
+    config_location.report_choice(namespace, namespaces, printer)
+    if namespace == settings.config_namespace:
         return baseline, settings
-    (namespace,) = namespaces
-    printer.setup_line.add(f"using the configuration in namespace {namespace}")
+    if len(namespaces) == 1:
+        printer.setup_line.add(f"using the configuration in namespace {namespace}")
     result = _list((kinds.BY_IDENTITY[CONFIG_MAP],), base, namespace)
     denials.report(result.refused, printer)
     unused = map(ref_of, baseline.snapshot.list(CONFIG_MAP, settings.config_namespace))

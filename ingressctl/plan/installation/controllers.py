@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Iterator
+from collections.abc import Collection, Iterable, Iterator, Sequence
 from typing import get_args
 
 from ingressctl.api.formats.mappings import get_list, get_mapping
@@ -15,7 +15,7 @@ from ingressctl.core.kinds import DEPLOYMENT
 from ingressctl.core.settings import Part, Settings
 from ingressctl.core.snapshot import Snapshot
 from ingressctl.core.source.installation import InstalledController
-from ingressctl.core.source.permissions import Feature
+from ingressctl.core.source.permissions import OBJECTS, Feature
 from ingressctl.reconcile.resources import rbac
 
 SECRET_NAMESPACES = "ingressctl.dev/secret-namespaces"
@@ -74,6 +74,15 @@ def find(snapshot: Snapshot) -> tuple[InstalledController, ...]:
     """Return the controllers that the chart installed."""
     deployments = snapshot.list(DEPLOYMENT, None, build_labels("controller"))
     return tuple(parse(obj) for obj in deployments)
+
+
+def select(
+    found: Sequence[InstalledController], namespaces: Collection[str]
+) -> Sequence[InstalledController]:
+    """Return the controllers that are the likeliest to write the routes of these namespaces."""
+    writers = [item for item in found if OBJECTS in item.features] or found
+    named = [item for item in writers if not {*namespaces}.isdisjoint(item.namespaces)]
+    return named or [item for item in writers if not item.namespaces] or writers
 
 
 def adopt_gateway(settings: Settings, controller: InstalledController) -> Settings:

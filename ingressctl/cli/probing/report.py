@@ -70,6 +70,11 @@ def _summarize_gaps(results: Sequence[Result]) -> Iterator[str]:
     if protected:
         count = console.pluralize(len(protected), "protected URL")
         yield f"{count} refused the anonymous request as expected, so no model was asked."
+    answered = (item for item in published if item.observed.outcome is Outcome.ANSWERED)
+    split = (item for item in answered if item.probe.expected.smallest_share < 1)
+    if unnamed := {item.probe.url for item in split if not item.observed.variant_counts}:
+        count = console.pluralize(len(unnamed), "URL")
+        yield f"The split of {count} was not checked, because the responses name no variant."
     if recovered := sum(map(_has_recovered, results)):
         yield f"{console.pluralize(recovered, 'probe')} passed only when repeated."
     if capped := {item.probe.url for item in published if item.probe.sample_size > MAX_SAMPLES}:

@@ -3,13 +3,14 @@
 from __future__ import annotations
 
 import re
+from collections import defaultdict
 from collections.abc import Collection, Iterator
 
-from ingressctl.api.formats.mappings import get_mapping, list_items
+from ingressctl.api.formats.mappings import get_mapping, get_text, list_items
 from ingressctl.api.kserve import inferenceservices, rollouts
 from ingressctl.api.kserve.inferenceservices import OPTIONAL_COMPONENTS
 from ingressctl.api.records import Record, replace
-from ingressctl.api.refs import Raw, Ref, annotations_of, ref_of
+from ingressctl.api.refs import Raw, Ref, annotations_of, owner_of, ref_of, uid_of
 from ingressctl.core.access import policy
 from ingressctl.core.kinds import AUTHORIZATION_POLICY
 from ingressctl.core.model import Service, Target
@@ -50,7 +51,13 @@ class Expectation(Record):
     smallest_share: float = 1
     """The fraction of the requests that the least used backend gets."""
     variants: tuple[tuple[str, float], ...] = ()
-    """The fraction that each variant gets, if the URL leads to a predictor with canaries."""
+    """The fraction that each variant gets, if the URL leads to canaries or tagged revisions."""
+    tags: tuple[tuple[str, str], ...] = ()
+    """In Knative mode, where a variant is a revision, each tag with its revision."""
+
+    def resolve(self, name: str) -> str:
+        """Return the variant that a tag selects, or any other name as it is."""
+        return dict(self.tags).get(name, name)
 
     def __str__(self) -> str:
         if not self.is_served:
@@ -96,14 +103,32 @@ class Predictor:
             redirects = isinstance(step.answer, Hop) and bool(step.answer.location)
             expected = Expectation(step.request.entry, True, redirects)
         guard, needs_credentials = self._find_guard(url, step)
+        variants, tagged = ((), ()) if url.is_standard else self._share_by_revision(service, shares)
+        variants = variants or _share_by_variant(service, shares)
         return replace(
             expected,
+            tags=tagged,
             guard=guard,
             needs_credentials=needs_credentials,
             server=server,
             smallest_share=_find_smallest_share(url, service, shares),
-            variants=_share_by_variant(service, shares) if self._knows_weights(service) else (),
+            variants=variants if self._knows_weights(service) else (),
         )
+
+    def _share_by_revision(
+        self, service: Raw, shares: list[tuple[Target, float]]
+    ) -> tuple[tuple[tuple[str, float], ...], tuple[tuple[str, str], ...]]:
+        """Return the shares and the tags of a component's revisions. Files do not name those."""
+        reached: dict[str, float] = defaultdict(float)
+        for target, share in shares:
+            reached[target.name if isinstance(target, Service) else ""] += share
+        for obj in (service, *self._reader.owned(owner_of(service))) if uid_of(service) else ():
+            targets = list_items(obj.get("status"), "traffic")
+            named = [(get_text(item, "tag"), get_text(item, "revisionName")) for item in targets]
+            found = dict.fromkeys((revision for _, revision in named if revision), 0.0)
+            if reached and reached.keys() <= found.keys():
+                return tuple((found | reached).items()), tuple(pair for pair in named if all(pair))
+        return (), ()
 
     def _knows_weights(self, service: Raw) -> bool:
         """Files do not show the step that a rollout plan has reached."""

@@ -185,9 +185,10 @@ def identify(probe: Probe, response: Response, observed: Observation) -> Observa
         observed = replace(observed, outcome=Outcome.ANSWERED, is_generic=False)
     if observed.outcome is not Outcome.ANSWERED:
         return observed
-    if url.tag and observed.variant not in ("", url.tag):
+    observed = replace(observed, variant=probe.expected.resolve(observed.variant))
+    if url.tag and observed.variant not in ("", probe.expected.resolve(url.tag)):
         return replace(observed, mismatch=f"from the variant {observed.variant}")
-    if url.tag_header and not observed.variant:  # the rule for a tag always names its variant
+    if url.tag_header and url.is_standard and not observed.variant:  # a tag's rule names it
         return replace(observed, mismatch="that names no variant")
     if server is None or observed.is_from_knative:
         return observed

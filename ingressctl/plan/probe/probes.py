@@ -152,24 +152,27 @@ class Planner:
         """Return a probe for each tag that a header selects, at each URL that reads the header.
 
         `variants` has the variant that answered each probe. Where a service names none, no
-        response could show what the header selected.
+        response could show what the header selected. Knative's routes never name one, so there
+        the request only has to be answered.
         """
         named = {(probe.url.service, probe.address) for probe in compress(probes, variants)}
         return [
             tagged
             for probe in probes
             if probe.is_sampled and not (probe.url.tag or probe.expected.guard)
-            if (probe.url.service, probe.address) in named
+            if probe.expected.tags or (probe.url.service, probe.address) in named
             for tagged in self._iter_tag_headers(probe)
         ]
 
     def _iter_tag_headers(self, probe: Probe) -> Iterator[Probe]:
         annotations = annotations_of(self._reader.get(probe.url.service) or {})
         header = annotations.get(keys.TAG_HEADER) or DEFAULT_TAG_HEADER
-        for tag, share in probe.expected.variants:
+        shares = dict(probe.expected.variants)
+        for tag in dict(probe.expected.tags) or shares:
+            variant = probe.expected.resolve(tag)
             url = replace(probe.url, tag=tag, tag_header=header)
             expected = self._predictor.expect(url, probe.scheme, probe.address)
-            if share < 1 and (tag, 1) in expected.variants:
+            if shares.get(variant, 1) < 1 and (variant, 1) in expected.variants:
                 yield replace(probe, url=url, expected=expected)
 
     def _list_urls(self, selected: Collection[Ref]) -> tuple[list[Url], list[Finding]]:

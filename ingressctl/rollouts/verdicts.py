@@ -204,7 +204,7 @@ def _continue(candidate: Candidate, first: Progress, stored: Progress | None) ->
     current = replace(
         stored, revision=first.revision, model=model, attempt=first.attempt, own_spec=first.own_spec
     )
-    return _follow_plan(current, candidate)
+    return follow_plan(current, candidate)
 
 
 def _is_retry(stored: Progress, attempt: int) -> bool:
@@ -263,7 +263,7 @@ def _leave_unchecked(first: Progress, message: str) -> Progress:
     return replace(_complete(first, message), shortcut="Unchecked")
 
 
-def _follow_plan(stored: Progress, candidate: Candidate) -> Progress:
+def follow_plan(stored: Progress, candidate: Candidate) -> Progress:
     """Adjust the stored progress to a plan that may have been edited."""
     plan = select_plan(candidate.plan, stored, is_standard=candidate.is_standard)
     weights = [step.weight for step in plan.steps]

@@ -166,6 +166,17 @@ def test_a_preview_continues_the_stored_rollout(tmp_path, state, version, expect
     assert unexpected not in text
 
 
+def test_a_preview_of_an_approval_shows_the_next_step(tmp_path):
+    with start() as team:
+        team.plan = {"steps": [{"weight": 30}]}
+        team.start_good()
+        team.reach("AwaitingApproval")
+        team.cluster.settle()
+    team.plan["steps"].append({"weight": 60})
+    text = preview(tmp_path, team.cluster.api.objects.values(), team.build())
+    assert "00001 70% -> 40%" in text
+
+
 @pytest.mark.parametrize("state", ["step", "rest"])
 def test_a_runtime_edit_starts_a_rollout(tmp_path, state):
     runtime = copy.deepcopy(PREREQUISITES[1])

@@ -1,7 +1,7 @@
 """Predict a rollout plan that steers KServe's revisions in Knative mode.
 
 The controller decides from Revisions, which a simulation does not have. So the prediction keeps a
-stored progress unless the service or its model changes, and otherwise makes the controller's
+stored progress, fitted to the plan, unless the model changes, and otherwise makes the controller's
 decision for the template that KServe would write. It ends where the plan's first check begins:
 
     a new model                          the first step, or 0% until its comparison has passed
@@ -30,6 +30,7 @@ from ingressctl.core.results.outcome import Child, Finding, Outcome
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.interface import Reconcile
 from ingressctl.finding_codes import codes
+from ingressctl.rollouts import verdicts
 from ingressctl.rollouts.verdicts import History
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
 from ingressctl.sources.kserve.inferenceservice.status import restored_revisions
@@ -186,8 +187,11 @@ def _decide(
     if stored and stored.kserve and (not source or stored.kserve.source in ("", source)):
         spec = model_identity.hash_spec(scope, plan.component)
         is_corrected = bool(source) and stored.unstarted_spec not in ("", spec)
-        if stored.is_accepted or not (is_skipped or is_corrected or plan.attempt != stored.attempt):
+        if stored.is_accepted:
             return stored, record
+        if not (is_skipped or is_corrected or plan.attempt != stored.attempt):
+            candidate = decision.describe(scope, plan, plan.component, model)
+            return verdicts.follow_plan(stored, candidate), record
         model = stored.model or model
     model = record.assume_digest(model, stored)
     if is_skipped or stored is None:

@@ -188,6 +188,23 @@ def test_a_runtime_that_interrupts_a_rollout_gives_it_one_more_try(team):
     assert (team.progress.stage, team.shares) == ("RolledBack", {"v1": 100})
 
 
+@in_knative_mode
+def test_the_remedy_after_an_interrupted_rollout_starts_the_accepted_model(team):
+    pause_at(team, 50)
+    team.cluster.on_change = lambda: None  # the versions get the runtime's suffix
+    team.models.append("v2-broken")
+    team.edit_runtime("-broken")
+    team.expect_shares({"v1": 50, "v2-broken": 50})
+    abort(team)
+    team.reach("RolledBack")
+    assert "and any unaccepted edit of the model, which starts" in team.progress.remedy
+    team.edit_runtime("")
+    team.predictor = "v1"
+    team.commit()
+    team.run_until(lambda: team.progress.is_complete, "the accepted model does not start")
+    team.expect_shares({"v1": 100})
+
+
 @pytest.mark.parametrize("setup", tiers.sample(SETUPS))
 def test_a_canary_that_awaits_approval_is_rolled_back_for_its_crashes(team):
     team.plan = {"steps": [{"weight": 30}], "failureLimit": 2}

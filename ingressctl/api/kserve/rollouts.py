@@ -246,7 +246,9 @@ class Progress(msgspec.Struct, frozen=True, omit_defaults=True, rename="camel"):
     def remedy(self) -> str:
         """How to end that outage. A rejected model is never the way out."""
         if self.phase == "RolledBack":
-            return f"{self.revert_advice}, which starts the accepted model again"
+            # Reverting only the runtime retries a model whose rollout it has interrupted.
+            also = " and any unaccepted edit of the model" if self.changed_runtime else ""
+            return f"{self.revert_advice}{also}, which starts the accepted model again"
         if self.is_stable_lost:
             return (
                 "revert the model, or wait until the new one is ready, which then serves unchecked"

@@ -330,14 +330,10 @@ def test_a_first_canary_suggests_a_baseline(tmp_path):
     assert "--against git:HEAD or --against cluster" in out
 
 
-@pytest.mark.parametrize(
-    ("predictor", "lost"),
-    [({}, "headers KServe-Isvc-Name, KServe-Isvc-Namespace"), ({"timeout": 30}, "the timeout 30s")],
-)
-def test_what_an_ingress_loses_is_named_without_rules_and_with_a_fix(tmp_path, predictor, lost):
-    lines = run_offline(tmp_path, in_mode("Standard", service(**predictor)), "check").splitlines()
+def test_what_an_ingress_loses_is_named_without_rules_and_with_a_fix(tmp_path):
+    lines = run_offline(tmp_path, in_mode("Standard", service(timeout=30)), "check").splitlines()
     losses = {line: after for line, after in pairwise(lines) if "[IC4001]" in line}
-    assert any(lost in line for line in losses)
+    assert any("the timeout 30s" in line for line in losses)
     assert not any("rule" in line.partition("cannot express")[2] for line in losses)
     assert all("--provider" in fix for fix in losses.values())
 

@@ -227,6 +227,7 @@ def test_a_dump_without_its_configuration_warns_if_the_defaults_do_not_fit(get):
 
 
 RUNTIME = "runtime kserve-sklearnserver (IC1203)"
+CLASS = "IngressClass istio (IC5007)"
 LISTENERS = (
     "a listener for every host on knative-serving/knative-ingress-gateway, "
     "knative-serving/knative-local-gateway (IC5002)"
@@ -236,12 +237,12 @@ LISTENERS = (
 @pytest.mark.parametrize(
     ("command", "assumptions"),
     [
-        ("preview", " and ready workloads"),
+        ("preview", f", ready workloads and {CLASS}"),
         ("preview -o yaml", " and ready workloads"),
         ("get routes", " and ready workloads"),
         ("canary iris status", " and ready workloads"),
         ("describe iris", f", ready workloads and {RUNTIME}"),
-        ("check", f", ready workloads, {RUNTIME} and {LISTENERS}"),
+        ("check", f", ready workloads, {RUNTIME}, {LISTENERS} and {CLASS}"),
     ],
 )
 def test_every_command_states_its_setup_in_a_single_line(tmp_path, command, assumptions):

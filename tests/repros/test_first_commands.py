@@ -26,6 +26,12 @@ TAGGER = "explain --setup kserve http://tagger-predictor.nlp.svc.cluster.local"
 TWO_PORTS = {"8000}]": "8000, name: http}, {containerPort: 8080, name: admin}]"}
 ONLY_V2 = {"[v1]": "[v2]", "autoSelect: false": "autoSelect: true", "      runtime: own-llm\n": ""}
 STOPPED = {"spec:": "  annotations: {serving.kserve.io/stop: 'true'}\nspec:"}
+BROKEN_ROUTE = """
+apiVersion: networking.istio.io/v1
+kind: VirtualService
+metadata: {name: shop, namespace: default}
+spec: {hosts: [shop.test], http: [{rout: []}]}
+"""
 CASES = [
     (PORTS, {}, f"explain 10.0.0.1:31380 {HOST}", "iris-predictor-00001", "refused"),
     (PORTS, {}, f"explain http://[::1]:8081/ {HOST}", "gateway's port 80", "404"),
@@ -111,17 +117,19 @@ def test_the_namespace_external_is_no_host(target):
     ("folder", "flags", "expected"),
     [
         ("vendor", (), ["IC1503"]),
-        ("vendor", ("--show-all",), ["IC1502"]),
+        ("vendor", ("--show-all",), []),
         ("vendor", ("--root", "model.yaml"), []),
-        ("apps", (), ["IC1502"]),
+        ("apps", (), []),
         ("apps", ("--root", "model.yaml"), []),
     ],
 )
-def test_copies_of_unused_objects_are_one_finding(folder, flags, expected, tmp_path, monkeypatch):
+def test_unused_samples_are_counted_and_their_copies_are_not(
+    folder, flags, expected, tmp_path, monkeypatch
+):
     monkeypatch.chdir(tmp_path)
     text = read("unrelated-duplicates-flood", "repo/third_party/mesh/samples/step-1.yaml")
     write({f"{folder}/{n}.yaml": text.replace("bookshop", f"shop{n % 2}") for n in range(6)})
-    write({"model.yaml": read(KNATIVE)})
+    write({"model.yaml": read(KNATIVE), f"{folder}/route.yaml": BROKEN_ROUTE})
     output = cli_runner.run("check", "-f", ".", "-R", "--against", "none", *flags).out
     assert [word.strip("[]") for word in output.split() if word.startswith("[IC15")] == expected
     assert ("--root" in output) == bool(expected)
@@ -151,7 +159,7 @@ def test_a_namespace_narrows_only_a_check_without_files(flags, expected, tmp_pat
 
 
 def test_a_help_line_names_the_command_that_prints_its_page():
-    command = run(STANDARD, {}, "check --show-all").out.split("`")[1].split()
+    command = run(KNATIVE, PRIVATE, "check --provider gateway_api").out.split("`")[1].split()
     assert command == ["ingressctl", "explain", "docs/gateways/index.md"]
     assert cli_runner.run(*command[1:]).out.startswith("# ")
 

@@ -69,15 +69,13 @@ def test_a_canary_gets_no_traffic_and_comes_first_in_the_only_finding():
     )
 
 
-def test_the_loss_of_headers_that_no_user_asked_for_is_minor():
-    [finding] = deploy().result.output.findings
-    assert (finding.code, finding.is_minor) == ("IC4001", True)
+def test_the_loss_of_headers_that_no_user_asked_for_is_not_reported():
+    assert deploy().result.output.findings == ()
 
 
 def test_a_path_that_needs_a_rewrite_is_not_routed():
     cluster = deploy(**PATH_TEMPLATE)
     assert cluster.send("http://example.com/demo/iris/v1") is None
-    assert "IC4001" in cluster.codes
 
 
 def test_the_metadata_comes_from_the_first_route():

@@ -70,6 +70,7 @@ def test_a_result_enters_the_record(service, result, counts):
 
 def test_the_state_is_deleted_with_the_plan(service):
     service.annotate({PLAN_ANNOTATION: None})
+    service.patch(spec={"canary": None})  # at 0%, the edit would be an abort
     service.reconcile()
     assert (service.state, service.progress, service.record) == (None, None, None)
 

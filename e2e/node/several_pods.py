@@ -1,9 +1,9 @@
-"""Roll out a model of several slow pods, in a namespace whose quota has one pod to spare."""
+"""Roll out a model of several slow pods, with one pod to spare in its quota or on the node."""
 
 from __future__ import annotations
 
 import json
-from typing import Any
+from typing import Any, Literal
 
 from e2e.addons import manifests
 from e2e.bed import poll
@@ -17,21 +17,23 @@ from ingressctl.api.kserve.inferenceservices import MODE_ANNOTATION
 from ingressctl.core.status import workload_progress
 
 PODS = 3
-PLAN = {rollouts.PLAN_ANNOTATION: "steps: [{weight: 10, pause: 5s}, {weight: 100}]"}
+STEPS = "steps: [{weight: 10, pause: 5s}, {weight: 100}]"
 SECONDS = 600
 
 
 class Rollout:
     """A service under load, whose canary can grow only as the stable version shrinks."""
 
-    def __init__(self, node: Node, mode: str) -> None:
-        self._node, self._mode, self._namespace = node, mode, f"several-{mode.lower()}"
+    def __init__(self, node: Node, mode: str, limit: Literal["quota", "node"]) -> None:
+        self._node, self._mode, self._limit = node, mode, limit
+        self._namespace = f"{limit}-{mode.lower()}"
+        self._resource = f"example.com/gpu-{self._namespace}"
         self._shares: list[int] = []
 
     def check(self) -> None:
         """Require that the share follows the pods, no request fails, and nothing stays raised."""
         self._node.kubectl("create", "namespace", self._namespace)
-        self._kubectl("create", "quota", "pods", f"--hard=pods={PODS + 1}")
+        self._limit_room()
         self._deploy("")
         workloads.wait_until_ready(self._node, "isvc", "iris", self._namespace)
         # The service is ready with its first pod, and an HPA adds the others at its next sync.
@@ -56,16 +58,35 @@ class Rollout:
     def _kubectl(self, *arguments: str) -> str:
         return self._node.kubectl(*arguments, "-n", self._namespace)
 
+    def _limit_room(self) -> None:
+        """The scheduler counts an extended resource as it does GPUs."""
+        if self._limit == "quota":
+            self._kubectl("create", "quota", "pods", f"--hard=pods={PODS + 1}")
+            return
+        amount, node = (
+            {self._resource: str(PODS + 1)},
+            self._node.kubectl("get", "nodes", "-o=name"),
+        )
+        patch = json.dumps({"status": {"capacity": amount, "allocatable": amount}})
+        self._node.kubectl(
+            "patch", node.strip(), "--subresource=status", "--type=merge", "-p", patch
+        )
+
     def _deploy(self, version: str) -> None:
         stable, canary = (
             workloads.build_model(VERSION=name, READY_AFTER="5") for name in ("v1", "v2")
         )
+        plan = STEPS
+        if self._limit == "node":
+            plan += "\nmaxSurge: 1"
+            for model in (stable, canary):
+                model["model"]["resources"] = {"limits": {self._resource: "1"}}
         spec: dict[str, Any] = {"predictor": {**stable, "minReplicas": PODS}}
         if version and self._mode == "Knative":
             spec["predictor"] |= canary
         elif version:
             spec["canary"] = [{"trafficPercent": 0, "predictor": {"name": "next", **canary}}]
-        annotations = {MODE_ANNOTATION: self._mode, **PLAN}
+        annotations = {MODE_ANNOTATION: self._mode, rollouts.PLAN_ANNOTATION: plan}
         service = workloads.build_service(
             "iris", spec, namespace=self._namespace, annotations=annotations
         )
@@ -85,5 +106,4 @@ class Rollout:
 
     def _is_restored(self) -> bool:
         revisions = json.loads(self._kubectl("get", "revisions", "-o=json"))["items"]
-        replaced = map(revision_overrides.read_originals, revisions)
-        return not any(revision_overrides.MIN_SCALE in originals for originals in replaced)
+        return not any(map(revision_overrides.build_restore_patch, revisions))

@@ -520,6 +520,54 @@ Fix: Set the canary's `minReplicas` to 10 and the predictor's to 20, so that eac
 the predictor's again in the commit that promotes or removes the canary.
 """
 
+ROLLOUT_LACKS_PODS = define(
+    "IC7223",
+    "warning",
+    "rollout waits for pods",
+    "the rollout of {canary} has had {share}% of the traffic since {since}: {problem}",
+    "remove that cause, and the rollout continues; the Events of the pods and ReplicaSets have "
+    "the details",
+)
+"""Cause: A rollout or its rollback has waited for pods for over 15 minutes, with no move of
+traffic. ingressctl never takes a service below the pods that it needs, so the wait has no end.
+
+Example: The stable version has given up a pod, and another team's pod has taken the node.
+
+Fix: Do what the message names, such as raising the quota or adding a node. To give up instead,
+revert the model.
+"""
+
+MAX_SURGE_IGNORED = define(
+    "IC7224",
+    "warning",
+    "maxSurge has no effect",
+    "the plan's maxSurge has no effect, because {sizer} sizes the pods of this service",
+    "remove maxSurge; it works in Knative mode, and where ingressctl sizes the Deployments",
+)
+"""Cause: In Standard mode, ingressctl can size neither version if KServe manages the workloads,
+or if the autoscaler class is `external`.
+
+Example: A Standard-mode service beside KServe has a plan with `maxSurge: 1`.
+
+Fix: Remove the field, and size the two versions in the manifest.
+"""
+
+EDIT_OVERLOADS_STABLE = define(
+    "IC7225",
+    "warning",
+    "edit overloads the stable version",
+    "this change moves the canary's {share}% of the traffic at once, but {problem}",
+    "first change the plan to steps: [{{weight: 0}}], which returns the traffic as those pods "
+    "become ready",
+)
+"""Cause: The stable version has given up pods during a rollout, and the change ends that rollout in
+one move. It removes the plan, or in Standard mode it removes the canary or replaces its model.
+
+Example: Under a full quota, the canary has three of four pods, and a commit replaces its model.
+
+Fix: Lower the plan's steps to 0, wait until the canary has no traffic, and then apply the change.
+"""
+
 ABANDONED_REVISION_GAINS_TRAFFIC = define(
     "IC7290",
     "warning",

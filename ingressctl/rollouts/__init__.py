@@ -1,7 +1,7 @@
 """The engine of rollout plans: pure decisions on plain values, with no Kubernetes object.
 
     verdicts       which state the manifest's model is in: new, accepted or rejected
-    sizing         how many pods each version gets, and which share they can carry
+    sizing         each version's pods and share, from its `pools`, the `need` and the `exchange`
     step_machine   whether a rollout waits, checks its gates, advances or rolls back
     gate_checks    what a gate asks for, and how a check counts toward the plan's limits
     gate_evidence  whether the requests behind a failed gate are more than chance
@@ -14,6 +14,7 @@ The stored formats are in `api.kserve`: the plan, the progress and the record of
     stable    the version that serves when no rollout runs; the *canary* is the one under test
     weight    the percentage that a step asks for; the *share* is the one that is served
     need      the number of pods that all of a service's traffic takes
+    exchange  giving up stable pods one by one, to make room for the canary's
     held      kept at 0% before the first step
     accepted  a model that has passed the plan or skipped it, so that a return takes no steps
     follower  a transformer or explainer, which is released together with the model

@@ -31,6 +31,8 @@ from ingressctl.api.traffic import FULL_PERCENT
 from ingressctl.rollouts import gate_checks
 from ingressctl.rollouts.gate_checks import GateCheck, had_traffic
 
+_ERROR_METRICS, _MOST = ("error-rate", "client-error-rate"), 0.5
+
 
 class Decision(NamedTuple):
     """The progress to store, when to decide again, and whether to query or compare now."""
@@ -78,6 +80,14 @@ def _start(state: RolloutState, check: GateCheck | None, now: datetime) -> Decis
     return waiting._replace(needs_check=True)
 
 
+def _reject(plan: Plan, progress: Progress, problem: str, check: GateCheck) -> Progress:
+    """Even an overloaded stable version is better than a canary that fails most requests."""
+    results = zip(plan.gates, check.results, strict=True)
+    rates = (result.value or 0 for gate, result in results if gate.metric in _ERROR_METRICS)
+    rejected = _roll_back(progress, problem)
+    return replace(rejected, is_gradual=False) if max(rates, default=0) > _MOST else rejected
+
+
 def _record_pods(state: RolloutState, now: datetime) -> Progress:
     """Count each new crash as a failed check. Those before the rollout began do not count."""
     progress, limit = state.progress, state.plan.failure_limit
@@ -123,7 +133,7 @@ def _watch(
         is_failed = counted.progress.failures > progress.failures
         progress = replace(counted.progress, checked_at=check.time)
         if counted.is_rejected:
-            return Decision(_roll_back(progress, counted.problem))
+            return Decision(_reject(state.plan, progress, counted.problem, check))
         return Decision(replace(progress, message=counted.problem) if is_failed else progress)
     due = max(since, progress.checked_at or since) + plan.interval
     if now >= due:
@@ -235,7 +245,7 @@ def _apply_check(state: RolloutState, check: GateCheck, end: datetime) -> Progre
     counted = gate_checks.count_check(state, check, is_final=is_final)
     progress = replace(counted.progress, checked_at=check.time)
     if counted.is_rejected:
-        return _roll_back(progress, counted.problem)
+        return _reject(state.plan, progress, counted.problem, check)
     if counted.problem:
         return replace(progress, message=counted.problem)
     if is_final:
@@ -285,6 +295,5 @@ def _succeed(plan: Plan, progress: Progress) -> Progress:
 
 
 def _roll_back(progress: Progress, message: str, unstarted_spec: str = "") -> Progress:
-    return replace(
-        progress, phase="RolledBack", weight=0, message=message, unstarted_spec=unstarted_spec
-    )
+    rejected = replace(progress, phase="RolledBack", weight=0, message=message)
+    return replace(rejected, unstarted_spec=unstarted_spec, is_gradual=progress.size is not None)

@@ -248,6 +248,25 @@ def raise_minimum(cluster, api_version="serving.knative.dev/v1", kind="Revision"
     cluster.server.put({"apiVersion": api_version, "kind": kind, "metadata": metadata})
 
 
+async def test_a_parked_revision_of_an_hpa_gets_a_pod(cluster):
+    cluster.store("Succeeded", predictor=2)
+    own = {"metadata": {"annotations": {revision_overrides.CLASS: "hpa.autoscaling.knative.dev"}}}
+    parked = {revision_overrides.CLASS: revision_overrides.PARKED}
+    metadata = {
+        "name": "m-predictor-0",
+        "namespace": "team-a",
+        "labels": {route_labels.SERVICE_LABEL: "m"},
+        "annotations": revision_overrides.diff_overrides(own, parked),
+    }
+    server, name = cluster.server, "m-predictor-0-deployment"
+    server.put({"apiVersion": "serving.knative.dev/v1", "kind": "Revision", "metadata": metadata})
+    deployment = {"metadata": {"name": name, "namespace": "team-a"}, "spec": {"replicas": 0}}
+    server.put({"apiVersion": "apps/v1", "kind": "Deployment", **deployment})
+    await cluster.release()
+    assert server.get("Deployment", name)["spec"]["replicas"] == 1
+    assert not revision_overrides.is_parked(server.get("Revision", "m-predictor-0"))
+
+
 async def test_a_refused_patch_does_not_keep_the_other_minima(cluster):
     cluster.store("Succeeded", predictor=2)
     raise_minimum(cluster)

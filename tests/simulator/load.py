@@ -1,8 +1,10 @@
-"""Traffic that takes several pods, the autoscalers that measure it, and two invariants.
+"""Traffic that takes several pods, the autoscalers that measure it, and the invariants of sizing.
 
-- Pods come before traffic: a new version gets no larger share than its ready pods can carry.
-- A rollback has somewhere to go: while there is room, the stable version keeps its size. Once the
-  traffic has moved, the version that serves keeps the pods that it needs.
+- Pods come before traffic: no version gets a larger share than its ready pods can carry, in a step
+  or in a rollback. Only an abort may overload the stable version.
+- The service keeps its size: the ready pods of all versions never fall below the load.
+- The stable version keeps its size, unless an exchange is due or a pause has expired.
+- What a rollout sets expires: no cap stays long, and nothing is left at the end.
 
 An autoscaler here sees only the average of the last minute, so it is late in both directions.
 """
@@ -12,7 +14,7 @@ from collections import defaultdict, deque
 
 from ingressctl.api.kinds import KNATIVE_INGRESS
 from ingressctl.api.knative import keys, revision_overrides
-from ingressctl.api.refs import Ref, labels_of, ref_of
+from ingressctl.api.refs import Ref, annotations_of, labels_of, ref_of
 from ingressctl.core.kinds import DEPLOYMENT, KNATIVE_REVISION
 from ingressctl.extensions.serving.resources import POD_AUTOSCALER
 from tests.simulator.invariants import ViolationError
@@ -20,13 +22,21 @@ from tests.simulator.invariants import ViolationError
 TICK_SECONDS, WINDOW_TICKS = 2, 29
 GRACE_TICKS = 6
 """How long the routes may take to follow a pod that was lost."""
+EXPIRY_SECONDS, MAX_CAP_SECONDS = 900, 180
+NODE_SCAN_SECONDS, NODE_PENDING_SECONDS = 10, 30
+"""The Cluster Autoscaler orders a GPU node only for a pod that has been Pending that long."""
 
 
 class Load:
     """Sends a team's service the load of `pods` pods."""
 
     def __init__(self, team, pods):
-        self.pods, self.has_room, self.is_checked = pods, True, False
+        self.pods, self.is_checked, self.is_aborted = pods, False, False
+        self.may_shrink_at = math.inf
+        """When an exchange is due."""
+        self.keeps_a_pod = False
+        """Whether the autoscalers want one pod more than the load, as an HPA's tolerance can."""
+        self.most_pods, self._capped_since, self._has_lost_pod = 0, {}, False
         self._team, self._cluster = team, team.cluster
         self._seen = defaultdict(lambda: deque([0] * WINDOW_TICKS, WINDOW_TICKS))
         self._grace, self._read_at, self._shares = 0, None, {}
@@ -43,24 +53,50 @@ class Load:
         self.is_checked = True
 
     def limit_room(self, kind, spare):
-        self.has_room = False
+        """Call this just before the commit."""
+        self.may_shrink_at = self._cluster.loop.time() + (0 if kind == "quota" else EXPIRY_SECONDS)
         self._cluster.pods.limit(**{kind: self.pods + spare})
+
+    def set_max_surge(self, pods):
+        self._team.plan["maxSurge"] = pods
+        self.may_shrink_at = 0
+
+    def change(self, pods):
+        """Change the load, which no controller can foresee, and let the autoscalers follow."""
+        self.is_checked, self.pods = False, pods
+        self._cluster.run(4 * TICK_SECONDS * WINDOW_TICKS)
+
+    def add_node_autoscaler(self, seconds):
+        """Add a node for each pod that stays Pending, `seconds` after it was ordered."""
+        cluster, seen, ordered = self._cluster, {}, set()
+
+        def scan():
+            for pods in cluster.pods.list_unschedulable():
+                age = cluster.loop.time() - seen.setdefault(pods, cluster.loop.time())
+                if age >= NODE_PENDING_SECONDS and pods not in ordered:
+                    ordered.add(pods)
+                    cluster.loop.call_later(seconds, cluster.pods.add_nodes, 1)
+            cluster.loop.call_later(NODE_SCAN_SECONDS, scan)
+
+        scan()
+        return ordered
 
     def excuse(self):
         """Allow for a fault that no controller can foresee."""
-        self._grace = GRACE_TICKS
+        self._grace, self._has_lost_pod = GRACE_TICKS, True
 
     def list_leftovers(self):
         """Return the objects that still have a scale from a rollout.
 
         Knative copies annotations to the other children once, and reads no scale from them.
         """
+        progress = self._team.progress
+        is_over = not self._team.plan or (progress and progress.is_complete)
         return [
             ref_of(obj)
-            for kind in (KNATIVE_REVISION, POD_AUTOSCALER.identity)
-            for obj in self._cluster.api.list_kind(kind)
+            for obj in self._list_scaled()
             if revision_overrides.MIN_SCALE in revision_overrides.read_originals(obj)
-            or (not self._team.plan and revision_overrides.build_restore_patch(obj))
+            or (is_over and revision_overrides.build_restore_patch(obj))
         ]
 
     def _tick(self):
@@ -77,14 +113,20 @@ class Load:
                     obj, shares[cluster.pods.get_revision_program(obj).version] * is_routed
                 )
         self._grace = max(self._grace - 1, 0)
+        since = self._team.progress and self._team.progress.serving_since
+        if since and (cluster.api.now() - since).total_seconds() >= EXPIRY_SECONDS:
+            self.may_shrink_at = 0
         if self.is_checked and not self._grace:
             self._check(shares)
+            self._check_caps()
         cluster.loop.call_later(TICK_SECONDS, self._tick)
 
     def _measure(self, deployment, share):
         ref, revision = ref_of(deployment), labels_of(deployment).get(keys.REVISION)
         self._seen[ref].append(share)
         count = math.ceil(self.pods * sum(self._seen[ref]) / WINDOW_TICKS / 100)
+        if self.keeps_a_pod and count:
+            count = min(count + 1, self.pods)
         if not revision:
             self._cluster.pods.set_demand(ref, count)
             return
@@ -94,18 +136,40 @@ class Load:
     def _check(self, shares):
         team, progress = self._team, self._team.progress
         ready = {version: self.count_ready(version) for version in team.models}
+        total = sum(ready.values())
+        self.most_pods = max(self.most_pods, len(self._cluster.pods.list_all()))
         for version in team.models:
             is_short = shares[version] > ready[version] * 100 / self.pods + 1
-            is_refilling = version == team.serving and not self.has_room
-            if is_short and not is_refilling and sum(ready.values()) >= self.pods:
+            if (
+                is_short
+                and total >= self.pods
+                and not (self.is_aborted and version == team.serving)
+            ):
                 self._fail("pods before traffic", shares, ready)
-        is_split = (
-            progress and progress.is_open and not progress.is_accepted and shares[team.serving]
-        )
-        if self.has_room and is_split and ready[team.serving] < self.pods:
-            self._fail("the stable version keeps its size", shares, ready)
-        if self.has_room and sum(ready.values()) < self.pods:
+        if total < self.pods and not self.is_aborted and not self._is_replacing_a_pod():
             self._fail("the service keeps its size", shares, ready)
+        may_shrink = self._cluster.loop.time() >= self.may_shrink_at
+        is_split = progress and progress.is_open and not progress.is_accepted
+        if is_split and shares[team.serving] and ready[team.serving] < self.pods and not may_shrink:
+            self._fail("the stable version keeps its size", shares, ready)
+
+    def _is_replacing_a_pod(self):
+        return self._has_lost_pod and self._cluster.pods.starting
+
+    def _check_caps(self):
+        now, since = self._cluster.loop.time(), self._capped_since
+        caps = (
+            (ref_of(obj), annotations_of(obj)[revision_overrides.MAX_SCALE])
+            for obj in self._list_scaled()
+            if revision_overrides.MAX_SCALE in revision_overrides.read_originals(obj)
+        )
+        self._capped_since = {cap: since.get(cap, now) for cap in caps}
+        if now - min(self._capped_since.values(), default=now) > MAX_CAP_SECONDS:
+            raise ViolationError("a cap expires", f"{since}: {self._team.progress}")
+
+    def _list_scaled(self):
+        kinds = (KNATIVE_REVISION, POD_AUTOSCALER.identity)
+        return [obj for kind in kinds for obj in self._cluster.api.list_kind(kind)]
 
     def _fail(self, invariant, shares, ready):
         problem = f"shares {dict(shares)}, ready pods {ready} of {self.pods}"

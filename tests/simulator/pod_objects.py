@@ -7,6 +7,9 @@ from ingressctl.api.refs import labels_of
 from tests.kingress.builders import build
 
 NO_NODE = "0/1 nodes are available: 1 Insufficient nvidia.com/gpu."
+OVER_QUOTA = 'pods "m-1" is forbidden: exceeded quota: team, requested: pods=1'
+DENIED = 'admission webhook "policy.example.com" denied the request: the image is not signed'
+GATED = "Scheduling is blocked due to non-empty scheduling gates"
 _KILLED = {"terminated": {"exitCode": 137, "reason": "OOMKilled"}}
 
 
@@ -19,6 +22,8 @@ def build_pod(pods, **meta):
 def build_status(pods):
     if pods.lacks:
         refusal = {"status": "False", "reason": "Unschedulable", "message": NO_NODE}
+        if pods.is_gated:
+            refusal |= {"reason": "SchedulingGated", "message": GATED}
         return {"phase": "Pending", "conditions": [{"type": "PodScheduled", **refusal}]}
     container = {
         "name": pods.template["spec"]["containers"][0]["name"],

@@ -45,7 +45,11 @@ class Pod:
     is_loading: bool = False
     is_evicted: bool = False
     lacks: str = "quota"
-    """What the pod needs before it can run: "quota" to be created, then a "node", then nothing."""
+    """What the pod needs before it can run: "quota" to be created, then a "node", then nothing.
+
+    A webhook can keep it at the first stage, and a scheduling gate at the second.
+    """
+    is_gated: bool = False
     restarts: int = 0
     started_at: str = ""
     changed_at: str = ""
@@ -80,6 +84,10 @@ class Pods:
         """What an image adds to the version of the pods that run it."""
         self.demand = {}
         """The pods that each Deployment's load takes, as its HPA sees it."""
+        self.refused, self.gated, self.without_nodes = set(), set(), set()
+        """The versions whose new pods a webhook refuses, a queue holds, or no node type fits."""
+        self.has_neighbor = False
+        """Whether another team takes all room that is freed."""
         self._quota = self._nodes = math.inf
         self._cluster, self._api, self._loop = cluster, cluster.api, cluster.loop
         self._sets, self._numbers = {}, count(1)
@@ -108,9 +116,15 @@ class Pods:
         self._quota, self._nodes = quota, nodes
         self._share_room()
 
-    def crash(self, version):
+    def add_nodes(self, count):
+        self.limit(quota=self._quota, nodes=self._nodes + count)
+
+    def list_unschedulable(self):
+        return [pods for pods in self.list_all() if pods.lacks == "node" and not pods.is_gated]
+
+    def crash(self, version, limit=None):
         """Kill a version's containers. The kubelet restarts them."""
-        for pods in self.list_all(version):
+        for pods in self.list_all(version)[:limit]:
             if not (pods.lacks or pods.is_crashed):
                 self._kill(pods, BACKOFF_SECONDS, self._restart)
 
@@ -241,13 +255,15 @@ class Pods:
 
     def _place(self, pods):
         """Take a pod as far as there is room for it, and return whether that changed anything."""
-        before = pods.lacks
-        if pods.lacks == "quota" and not self.is_quota_full:
+        before, version = (pods.lacks, pods.is_gated), pods.program.version
+        if pods.lacks == "quota" and not (self.is_quota_full or version in self.refused):
             pods.lacks = "node"
-        if pods.lacks == "node" and self._has_free_node():
+        pods.is_gated = pods.lacks == "node" and version in self.gated
+        can_run = not (pods.is_gated or version in self.without_nodes)
+        if pods.lacks == "node" and can_run and self._has_free_node():
             pods.lacks, pods.changed_at = "", format_timestamp(self._api.now())
             self._load(pods)
-        return pods.lacks != before
+        return (pods.lacks, pods.is_gated) != before
 
     def _share_room(self):
         for pods in filter(self._place, self.list_all()):
@@ -317,6 +333,8 @@ class Pods:
 
     def _stop(self, pods):
         self._cancel(pods)
+        if self.has_neighbor and not pods.lacks:
+            self._quota, self._nodes = self._quota - 1, self._nodes - 1
         if pods.is_ready and self.stop_seconds and keys.REVISION not in labels_of(pods.template):
             self._terminate_slowly(pods)
         else:
@@ -363,11 +381,9 @@ class Pods:
             ],
         }
         if is_refused:
-            failure = {
-                "status": "True",
-                "reason": "FailedCreate",
-                "message": "exceeded quota: team",
-            }
+            is_denied = current[0].program.version in self.refused
+            message = pod_objects.DENIED if is_denied else pod_objects.OVER_QUOTA
+            failure = {"status": "True", "reason": "FailedCreate", "message": message}
             status["conditions"].append({"type": "ReplicaFailure", **failure})
         self._api.set_status(deployment, status, MANAGER)
         revision = labels_of(deployment).get(keys.REVISION, "")

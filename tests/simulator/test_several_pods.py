@@ -1,5 +1,6 @@
 """Rollouts of a service whose load takes several pods, which start slowly."""
 
+import math
 from random import Random
 
 import pytest
@@ -65,29 +66,6 @@ def test_a_rollback_finds_the_stable_version_at_its_size(team):
     assert load.count_ready("v2") <= 1
 
 
-@pytest.mark.parametrize("setup", tiers.sample(SIZED_SETUPS, 2))
-@pytest.mark.parametrize("fields", tiers.sample([BY_MINIMUM, BY_LOAD]))
-@pytest.mark.parametrize("kind", tiers.sample(["quota", "nodes"]))
-@pytest.mark.parametrize("spare", tiers.sample([1, 2]))
-def test_room_for_a_few_more_pods_is_enough(team, fields, kind, spare):
-    load = add_load(team, fields=fields)
-    load.limit_room(kind, spare)
-    team.propose()
-    finish(team, load, "v2")
-
-
-@in_a_sample_of_setups
-@pytest.mark.parametrize("fields", tiers.sample([BY_MINIMUM, BY_LOAD]))
-def test_without_room_a_rollback_moves_the_traffic_at_once(team, fields):
-    load = add_load(team, fields=fields)
-    load.limit_room("quota", 1)
-    pause_at(team, 75)
-    abort(team)
-    team.cluster.run(12)
-    assert (team.shares, team.progress.stage) == ({"v1": 100}, "RolledBack")
-    finish(team, load, "v1")
-
-
 @pytest.mark.slow
 @in_each_setup
 def test_the_need_follows_a_rising_load(team):
@@ -148,7 +126,7 @@ def test_an_abort_that_removes_the_plan_leaves_the_stable_version_its_pods(team,
         load.limit_room("quota", spare)
     pause_at(team, 75)
     team.cluster.run(100)
-    team.plan = {}
+    team.plan, load.is_aborted = {}, bool(spare)
     if team.mode == "Knative":
         team.fields["canaryTrafficPercent"] = 0
     team.commit()
@@ -178,8 +156,9 @@ def _evict_a_canary_pod(team, load):
     team.cluster.pods.evict("v2", 1)
 
 
-def _abort(team, _):
+def _abort(team, load):
     if not team.progress.is_accepted and team.progress.share < 100:
+        load.is_aborted = load.may_shrink_at < math.inf
         abort(team)
 
 
@@ -194,7 +173,9 @@ def test_a_history_with_several_pods(seed):
         pods = random.randint(3, 7)
         load = add_load(team, pods, random.choice([BY_LOAD, {"minReplicas": pods}]))
         if kind := random.choice(["", "quota", "nodes"]):
-            load.limit_room(kind, random.randint(1, 2))
+            load.limit_room(kind, spare := random.randint(1, 2))
+            if kind == "nodes":
+                load.set_max_surge(spare)
         team.start_good()
         for fault in random.sample([_evict_a_canary_pod, _abort, _restart], 2):
             team.cluster.run(random.uniform(20, 90))

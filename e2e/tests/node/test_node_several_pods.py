@@ -1,4 +1,4 @@
-"""A rollout of several pods on a real node, with the real quota and Deployment controllers."""
+"""A rollout of several pods on a real node, with its scheduler, quota and controllers."""
 
 import pytest
 
@@ -15,6 +15,7 @@ def installed(node):
     return node
 
 
+@pytest.mark.parametrize("limit", ["quota", "node"])
 @pytest.mark.parametrize("mode", ["Knative", "Standard"])
-def test_a_canary_grows_as_the_stable_version_makes_room(installed, mode):
-    several_pods.Rollout(installed, mode).check()
+def test_a_canary_grows_as_the_stable_version_makes_room(installed, mode, limit):
+    several_pods.Rollout(installed, mode, limit).check()

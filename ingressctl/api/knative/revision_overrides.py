@@ -12,17 +12,21 @@ import msgspec
 
 from ingressctl.api.formats.merge_patch import apply_merge_patch
 from ingressctl.api.knative import keys
-from ingressctl.api.knative.autoscaler_config import KPA
+from ingressctl.api.knative.autoscaler_config import HPA, KPA
 from ingressctl.api.knative.autoscaling import PREFIX
 from ingressctl.api.refs import Raw, annotations_of
 
-MIN_SCALE, CLASS = f"{PREFIX}min-scale", f"{PREFIX}class"
+MIN_SCALE, MAX_SCALE, CLASS = f"{PREFIX}min-scale", f"{PREFIX}max-scale", f"{PREFIX}class"
 ORIGINALS = f"{PREFIX}ingressctl-originals"
 """Knative would copy an annotation with any other prefix to the pod template."""
 PARKED = "parked.ingressctl.dev"
 """A class that no autoscaler serves, so the revision's Deployment stays at zero replicas."""
 PROTECTED = "truE"
 """A rollout's value of `no-gc`. Knative ignores the case, which tells it from a user's value."""
+_PROTECTED_FALSE = "trUE"
+"""The same, where the user has set the value "false"."""
+_WITNESS = "ingressctl.dev/sized"
+"""Marks a PodAutoscaler with overrides. From 1.21, Knative removes those, but not this key."""
 
 
 def read_originals(obj: Raw) -> dict[str, str | None]:
@@ -42,10 +46,26 @@ def is_parked(obj: Raw) -> bool:
 
 def is_protected(revision: Raw) -> bool:
     """Return whether a rollout keeps Knative's garbage collector from deleting the Revision."""
-    return annotations_of(revision).get(keys.NO_GC) == PROTECTED
+    return annotations_of(revision).get(keys.NO_GC) in (PROTECTED, _PROTECTED_FALSE)
 
 
-def diff_overrides(obj: Raw, overrides: Mapping[str, str]) -> dict[str, str | None]:
+def needs_first_pod(obj: Raw) -> bool:
+    """Return whether a parked revision may have an HPA, which never scales up from zero."""
+    return is_parked(obj) and read_originals(obj).get(CLASS) == HPA
+
+
+def is_reverted(autoscaler: Raw) -> bool:
+    """Return whether Knative has removed a PodAutoscaler's overrides."""
+    return _WITNESS in annotations_of(autoscaler) and ORIGINALS not in annotations_of(autoscaler)
+
+
+def diff_witness(autoscaler: Raw, *, is_needed: bool) -> dict[str, str | None]:
+    """Return the change that adds or removes the mark for `is_reverted`."""
+    has_witness = _WITNESS in annotations_of(autoscaler)
+    return {} if has_witness == is_needed else {_WITNESS: "true" if is_needed else None}
+
+
+def diff_overrides(obj: Raw, overrides: Mapping[str, str | None]) -> dict[str, str | None]:
     """Return the changes of the annotations after which exactly these overrides apply."""
     current, replaced = annotations_of(obj), read_originals(obj)
     own = {**current, **replaced}
@@ -59,14 +79,19 @@ def diff_overrides(obj: Raw, overrides: Mapping[str, str]) -> dict[str, str | No
 
 def diff_protection(revision: Raw, *, is_needed: bool) -> dict[str, str | None]:
     """Return the change that protects a Revision or ends that. A user's protection stays."""
+    value = annotations_of(revision).get(keys.NO_GC)
     if not is_needed:
-        return {keys.NO_GC: None} if is_protected(revision) else {}
-    return {} if keys.NO_GC in annotations_of(revision) else {keys.NO_GC: PROTECTED}
+        original = None if value == PROTECTED else "false"
+        return {keys.NO_GC: original} if is_protected(revision) else {}
+    if value is None:
+        return {keys.NO_GC: PROTECTED}
+    return {} if value.lower() == "true" else {keys.NO_GC: _PROTECTED_FALSE}
 
 
 def build_restore_patch(obj: Raw) -> Raw:
     """Return the merge patch that removes all that a rollout has set, or {} if there is nothing."""
     changes = {**diff_overrides(obj, {}), **diff_protection(obj, is_needed=False)}
+    changes |= diff_witness(obj, is_needed=False)
     return {"metadata": {"annotations": changes}} if changes else {}
 
 

@@ -80,7 +80,13 @@ def is_releasable(obj: Raw, component: str) -> bool:
 def abort(progress: Progress, reason: str) -> Progress:
     """Return the progress that makes the controller roll the canary back."""
     aborted = replace(progress, phase="RolledBack", weight=0, served=progress.share or None)
-    return replace(aborted, message=reason, shortcut="", next_stable="")
+    return replace(hasten(aborted), message=reason, shortcut="", next_stable="")
+
+
+def hasten(progress: Progress) -> Progress:
+    """Return the progress in which the traffic that is leaving a canary goes at once."""
+    size = progress.size and replace(progress.size, leaving="")
+    return replace(progress, is_gradual=False, size=size)
 
 
 def promote(progress: Progress) -> Progress:
@@ -97,5 +103,6 @@ def promote(progress: Progress) -> Progress:
         comparison=comparison,
         served=progress.share,
         unstarted_spec="",
+        is_gradual=False,
     )
     return replace(accepted, phase="Progressing", step=1, steps=1, weight=FULL_PERCENT, message="")

@@ -39,6 +39,16 @@ class Duration(timedelta):
     """A timedelta that is written in Go syntax, such as ``1m30s``."""
 
 
+class Surge(str):
+    """A number of pods, or a percentage of the need such as ``25%``."""
+
+    __slots__ = ()
+
+    def count_pods(self, needed: int) -> int:
+        """Return the number of pods. A percentage is rounded up, as in a Deployment."""
+        return math.ceil(needed * int(self[:-1]) / 100) if self.endswith("%") else int(self)
+
+
 class _Section(msgspec.Struct, frozen=True, forbid_unknown_fields=True, rename="camel"):
     pass
 
@@ -101,6 +111,7 @@ class Plan(_Section, frozen=True):
     attempt: _Limit = 1
     compare: Compare | None = None
     skip: Annotated[str, msgspec.Meta(max_length=100)] = ""
+    max_surge: Surge | None = None
 
     @property
     def component(self) -> str:
@@ -131,6 +142,7 @@ _REMEDIES = {
     "tolerance": "write a value or a list, such as [0.001, price=1%]",
     "ignoreFields": "list field names or paths, such as [trace_id]",
     "skip": "give a reason of up to 100 characters, such as a ticket number",
+    "maxSurge": "use a whole number such as 1, or 100% to keep the stable version at its size",
     "statusOnly": "use true or false",
     "path": "use a path without a query, such as /v1/completions",
     "concurrency": f"use a whole number from 1 to {MAX_COMPARISON_CONCURRENCY}",
@@ -171,7 +183,7 @@ def parse(text: str) -> Plan:
     """Parse the value of the plan annotation. Raises PlanError."""
     try:
         document = _convert_latencies(_load_yaml(text))
-        plan = msgspec.convert(document, Plan, strict=False, dec_hook=_decode_duration)
+        plan = msgspec.convert(document, Plan, strict=False, dec_hook=_decode)
     except msgspec.ValidationError as error:
         field, problem = msgspec_errors.split(error)
         key = re.sub(r"\[\d+\]", "", field).rpartition(".")[2]
@@ -205,7 +217,7 @@ def _convert_latencies(document: dict[str, Any]) -> dict[str, Any]:
     for index, gate in enumerate(gates if isinstance(gates, list) else ()):
         if isinstance(gate, dict) and gate.get("metric") == "latency" and "max" in gate:
             try:
-                seconds = _decode_duration(Duration, gate["max"]).total_seconds()
+                seconds = _decode_duration(gate["max"]).total_seconds()
             except (TypeError, ValueError, OverflowError) as error:
                 remedy = "use a duration such as 500ms or 2.5s"
                 raise PlanError(f"gates[{index}].max", str(error), remedy) from None
@@ -213,7 +225,15 @@ def _convert_latencies(document: dict[str, Any]) -> dict[str, Any]:
     return document
 
 
-def _decode_duration(_type: type, value: object) -> Duration:
+def _decode(kind: type, value: object) -> Duration | Surge:
+    if kind is Duration:
+        return _decode_duration(value)
+    if not (isinstance(value, str) and re.fullmatch(r"[1-9][0-9]{0,5}%?", value)):
+        raise ValueError("expected at least one pod, or a percentage above 0")
+    return Surge(value)
+
+
+def _decode_duration(value: object) -> Duration:
     if not isinstance(value, str):
         raise TypeError("expected a duration")
     nanoseconds = durations.parse_nanoseconds(value)

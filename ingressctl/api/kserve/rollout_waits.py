@@ -2,11 +2,14 @@
 
 from __future__ import annotations
 
-from enum import StrEnum
+from datetime import timedelta
+from enum import Enum, StrEnum
 from typing import NamedTuple
 
 STABLE_DOWN = "the stable model is down"
 STABLE_LOST = "the stable revision was lost, so no model serves"
+PATIENCE = timedelta(minutes=15)
+"""How long a wait or a pause counts as brief. The Cluster Autoscaler gives a new node that long."""
 
 
 class Reason(StrEnum):
@@ -19,7 +22,7 @@ class Reason(StrEnum):
     CAPACITY = "Capacity"
     """No node or quota has room for the canary's first pod."""
     PODS = "Pods"
-    """The canary has too few ready pods for its weight, and gets the share that they can carry."""
+    """A version has too few ready pods for its traffic, and gets the share that they can carry."""
     DRAINING = "Draining"
     """Pods of an earlier model have yet to terminate."""
     CRASHED = "Crashed"
@@ -37,7 +40,27 @@ class Reason(StrEnum):
     """The plan cannot run until the user changes it or the installation."""
 
 
+POD_WAITS = (Reason.CAPACITY, Reason.PODS, Reason.DRAINING, Reason.UNAVAILABLE, Reason.COMPONENT)
 _STARTS = (Reason.STARTING, Reason.IDLE, Reason.CAPACITY)
+
+
+class Lack(Enum):
+    """What keeps a pod from being created or scheduled. The value is the remedy."""
+
+    QUOTA = "raise that ResourceQuota"
+    NODE = "add a node that fits"
+    GATE = "ask the queue that set the scheduling gate to admit the pod"
+    ADMISSION = "correct the pod, or the webhook or policy that refuses it"
+
+
+class Shortage(NamedTuple):
+    """Why a pod is missing, in the words of the scheduler or the API server."""
+
+    lack: Lack
+    message: str
+
+    def __str__(self) -> str:
+        return f"{self.message}; {self.lack.value}"
 
 
 class Wait(NamedTuple):

@@ -14,6 +14,7 @@ from ingressctl.api.formats.request_metrics import Series
 from ingressctl.api.kserve import rollout_plans
 from ingressctl.api.kserve.gate_tallies import Counters, Tally
 from ingressctl.api.kserve.rollout_plans import Compare, Plan, PlanError
+from ingressctl.api.kserve.rollout_sizes import Size, Time
 from ingressctl.api.kserve.rollout_waits import STABLE_DOWN, STABLE_LOST, Reason, Wait
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, annotations_of, ref_of
@@ -44,7 +45,6 @@ _AWAITING_APPROVAL = (
     "the canary awaits approval, and crashes or failed gates still roll it back; to approve it, "
     "add a step to the plan"
 )
-_Time = Annotated[datetime, msgspec.Meta(tz=True)]
 
 
 class Comparison(msgspec.Struct, frozen=True, omit_defaults=True):
@@ -98,23 +98,6 @@ class Observed(msgspec.Struct, frozen=True, omit_defaults=True, rename="camel"):
         return not self.edit
 
 
-class Size(msgspec.Struct, frozen=True, omit_defaults=True, rename="camel"):
-    """The pods of a service that needs several, during a rollout and briefly afterwards."""
-
-    needed: int
-    """The pods that all traffic takes."""
-    measured: int = 0
-    """The same as far as an autoscaler has shown it, or 0 if the user's minimum covers the load."""
-    ready: int = 0
-    wanted: int = 0
-    """The canary's ready pods, and those that its weight takes."""
-    room: int = 0
-    full_at: _Time | None = None
-    """How many pods are known to fit, and when a further one did not."""
-    release_at: _Time | None = None
-    """When the serving version returns to its own minimum."""
-
-
 class Progress(msgspec.Struct, frozen=True, omit_defaults=True, rename="camel"):
     """The state of a rollout. `step` starts at 1. In Knative mode, `canary` is a component."""
 
@@ -129,13 +112,13 @@ class Progress(msgspec.Struct, frozen=True, omit_defaults=True, rename="camel"):
     held: bool = False
     """Whether the weight stays at 0 until the pods of a rolled-back model are replaced, the
     gates can read their metrics, and the comparison has passed."""
-    waiting_since: _Time | None = None
+    waiting_since: Time | None = None
     """The start of `readyTimeout`. A wait that has no timeout does not count toward a later one."""
-    serving_since: _Time | None = None
+    serving_since: Time | None = None
     """The start of the pause; None until the canary is ready and its weight is routed."""
-    watched_since: _Time | None = None
+    watched_since: Time | None = None
     """Since when the canary has had a share before its pause, which the gates may read back to."""
-    checked_at: _Time | None = None
+    checked_at: Time | None = None
     """The time of this step's latest gate check."""
     failures: int = 0
     """The number of this step's checks in which a gate failed, and of its crashes."""
@@ -176,9 +159,9 @@ class Progress(msgspec.Struct, frozen=True, omit_defaults=True, rename="camel"):
     """The number of crashes in all steps."""
     pod_crashes: Mapping[str, int] | None = None
     """The crashes of each pod that are accounted for. None until the pods have been seen."""
-    recovered_at: _Time | None = None
+    recovered_at: Time | None = None
     """Since when the canary has served again after this step's latest crash."""
-    suspended_since: _Time | None = None
+    suspended_since: Time | None = None
     suspended_seconds: float = 0
     """The time after `serving_since` that does not count toward the pause."""
     waited_seconds: float = 0
@@ -186,6 +169,10 @@ class Progress(msgspec.Struct, frozen=True, omit_defaults=True, rename="camel"):
     unstarted_spec: str = ""
     """After the rollback of a model that never started, a hash of the spec that it had."""
     size: Size | None = None
+    short_since: Time | None = None
+    """Since when the rollout has waited for pods, without a change of its share."""
+    is_gradual: bool = False
+    """Whether a rollback moves only the traffic that the stable version's ready pods can carry."""
     is_stable_lost: bool = False
     """Whether the stable model is down because its Revision no longer exists."""
     promote_command: str = ""
@@ -230,6 +217,8 @@ class Progress(msgspec.Struct, frozen=True, omit_defaults=True, rename="camel"):
             parts.append(_AWAITING_APPROVAL)
         if self.size and self.size.needed > 1 and self.is_open and self.wait != Reason.PODS:
             parts.append(_describe_pods(self.size))
+        elif self.size and self.size.waiting_for not in self.message:
+            parts.append(f"waiting for {self.size.waiting_for}")
         for gate, bound in self.latency_bounds.items():
             parts.append(f"gate {gate} checks {bound:g}s, the next bound of the gateway's buckets")
         # Earlier releases stored the outage as part of the message.
@@ -297,6 +286,16 @@ class Progress(msgspec.Struct, frozen=True, omit_defaults=True, rename="camel"):
     def is_accepted(self) -> bool:
         """Whether no check can keep the model from its final weight any more."""
         return bool(self.shortcut) or self.is_complete or self.is_next_stable
+
+    def describe_overload(self) -> str:
+        """Return why the stable version cannot take all traffic at once, or ""."""
+        size = self.size
+        if self.is_complete or not (size and size.missing and (self.share or size.leaving)):
+            return ""
+        return (
+            f"the stable version has {size.needed - size.missing} of the {size.needed} ready pods "
+            "that all traffic takes, so requests can fail until it has grown back"
+        )
 
     def has_started(self, backend: str) -> bool:
         """Return whether a backend has had a ready pod. Up to 0.8.0, only a pause showed that."""
@@ -381,6 +380,8 @@ class RolloutState(msgspec.Struct, frozen=True):
     """Whether the service's own routes have the share, instead of Knative's."""
     spec_hash: str = ""
     """Identifies the canary's whole spec, with its resources and its scheduling."""
+    has_shortage: bool = False
+    """Whether a pod finds no room, which can make the service unready although it serves."""
     is_blocked: bool = False
     """Whether `wait` also keeps a held canary from its first step."""
 

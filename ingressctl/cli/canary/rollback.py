@@ -38,9 +38,12 @@ def record(target: Target, edit: Edit, cluster: options.BaselineFlags, printer: 
 
     def transform(live: Raw) -> Raw:
         progress = rollouts.read_progress(live)
-        if progress is None or progress.phase == "RolledBack" or progress.model != aborted.model:
+        if progress is None or progress.model != aborted.model:
             return live
-        progress = rollout_pins.abort(progress, rollouts.ABORTED)
+        if progress.phase == "RolledBack":
+            progress = rollout_pins.hasten(progress)
+        else:
+            progress = rollout_pins.abort(progress, rollouts.ABORTED)
         return {**live, "status": rollouts.with_progress(live["status"], progress)}
 
     try:

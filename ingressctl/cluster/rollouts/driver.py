@@ -85,9 +85,9 @@ class RolloutDriver(PerOwnerTask[_PendingCheck | _PendingComparison | _PendingWa
             decision = self._decide_by_gates(ref, state, check, now)
         remaining = (decision.due - now).total_seconds() if decision.due else None
         requeue_after = waits.select_earliest(plan.requeue_after, delay, remaining)
-        progress = progress_writes.add_observations(
-            state, decision.progress, rollouts.read_progress(obj)
-        )
+        stored = rollouts.read_progress(obj)
+        progress = progress_writes.add_observations(state, decision.progress, stored)
+        progress = progress_writes.time_shortage(progress, stored, now)
         self._metrics.record(ref, progress, _list_values(state, check))
         self._metrics.record_bypass(ref, is_bypassed)
         plan = progress_writes.add_progress(plan, obj, progress)

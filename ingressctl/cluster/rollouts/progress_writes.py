@@ -3,11 +3,12 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from datetime import datetime
 from typing import Literal
 
 from ingressctl.api.kinds import INFERENCE_SERVICE
 from ingressctl.api.kserve import rollouts
-from ingressctl.api.kserve.rollout_waits import Reason, Wait
+from ingressctl.api.kserve.rollout_waits import POD_WAITS, Reason, Wait
 from ingressctl.api.kserve.rollouts import Progress, RolloutState
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, ref_of
@@ -34,7 +35,7 @@ def wait_for_routes(state: RolloutState, result: ReconcileResult, delay: float) 
         state = replace(state, is_share_final=is_written and not delay)
     is_ready = conditions.get_status(result.status or {}, result.outcome.ready_condition) == "True"
     is_paused = state.progress.serving_since and not state.progress.suspended_since
-    if state.wait or (is_written and is_ready and (is_paused or not delay)):
+    if state.wait or (is_written and (is_ready or state.has_shortage) and (is_paused or not delay)):
         return state
     return replace(state, wait=Wait(Reason.GATEWAY, "the weight to reach the gateway"))
 
@@ -45,11 +46,22 @@ def add_observations(state: RolloutState, progress: Progress, stored: Progress |
     if not state.is_share_final and stored and stored.has_same_model(progress):
         share = max(share, stored.share)
     progress = replace(progress, served=None if share == progress.weight else share)
+    if progress.size and progress.size.wanted and not progress.size.leaving:
+        settled = share if state.is_share_final else progress.size.settled_share
+        progress = replace(progress, size=replace(progress.size, settled_share=settled))
     is_open = progress.is_open or progress.stage == "RollingBack"
     progress = replace(progress, wait=state.wait.reason.value if state.wait and is_open else "")
     service = Ref(*INFERENCE_SERVICE, state.names["namespace"], state.names["name"])
     is_down = state.is_stable_down and not progress.is_accepted
     return rollouts.add_outage(progress, service, is_down=is_down, is_lost=state.is_stable_lost)
+
+
+def time_shortage(progress: Progress, stored: Progress | None, now: datetime) -> Progress:
+    """Record since when the rollout has waited for pods. Any change of its share is progress."""
+    if progress.wait not in POD_WAITS:
+        return replace(progress, short_since=None)
+    is_same = stored and stored.has_same_model(progress) and stored.share == progress.share
+    return replace(progress, short_since=(stored and is_same and stored.short_since) or now)
 
 
 def add_progress(plan: WritePlan, obj: Raw, progress: Progress) -> WritePlan:
@@ -70,6 +82,9 @@ def _build_events(old: Progress | None, new: Progress) -> Iterator[Event]:
     """The reconciler reports a bypass, which in Standard mode need not have a progress."""
     if new.is_stable_down and not (old and old.is_stable_down):
         yield _build_event("Warning", "RolloutStableDown", new, new.outage)
+    if new.size and new.size.exchange_at and not (old and old.size and old.size.exchange_at):
+        text = f"the stable version now gives up pods to the canary: {new.size.exchange.cause}"
+        yield _build_event("Normal", "RolloutExchangeStarted", new, text)
     if old is not None and old.has_same_model(new) and _get_position(old) == _get_position(new):
         yield from _report_check(old, new)
     elif new.stage == "RollingBack":

@@ -14,6 +14,7 @@ from functools import partial
 from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.formats.selectors import Selector
 from ingressctl.api.knative import revision_overrides
+from ingressctl.api.knative.names import build_child_name
 from ingressctl.api.kserve import (
     inferenceservices,
     pin_handover,
@@ -34,7 +35,7 @@ from ingressctl.cluster.client.rest import MERGE_PATCH, RestClient, get_if_exist
 from ingressctl.cluster.telemetry.events import EventRecorder
 from ingressctl.cluster.webhook import pin_configurations
 from ingressctl.cluster.webhook.pin_configurations import PinConfiguration
-from ingressctl.core.kinds import KNATIVE_REVISION, KNATIVE_ROUTE, KNATIVE_SERVICE
+from ingressctl.core.kinds import DEPLOYMENT, KNATIVE_REVISION, KNATIVE_ROUTE, KNATIVE_SERVICE
 from ingressctl.core.results.outcome import Event
 from ingressctl.extensions.serving.resources import POD_AUTOSCALER
 from ingressctl.reconcile.resources import kinds
@@ -106,6 +107,8 @@ async def restore_revisions(
             patch = revision_overrides.build_restore_patch(obj)
             if patch and route_labels.find_owner(obj) in owners:
                 try:
+                    if revision_overrides.needs_first_pod(obj):
+                        await _start_pod(client, ref_of(obj))
                     await _merge(client, obj, patch)
                     restored.append(ref_of(obj))
                 except ApiStatusError as error:
@@ -243,6 +246,14 @@ async def _merge(client: RestClient, obj: Raw, body: Raw) -> None:
     if obj:
         path, query = _get_path(ref_of(obj)), {"fieldManager": MANAGER}
         await retries.send(partial(client.send, "PATCH", path, query, body, MERGE_PATCH))
+
+
+async def _start_pod(client: RestClient, revision: Ref) -> None:
+    ref = Ref(*DEPLOYMENT, revision.namespace, build_child_name(revision.name, "-deployment"))
+    path, body = f"{_get_path(ref)}/scale", {"spec": {"replicas": 1}}
+    await retries.send(
+        partial(client.send, "PATCH", path, {"fieldManager": MANAGER}, body, MERGE_PATCH)
+    )
 
 
 def _describe_holds(components: Collection[str]) -> str:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from ingressctl.api.kserve import configmaps
+from ingressctl.api.kserve import configmaps, rollouts
 from ingressctl.api.kserve.inferenceservices import InferenceService
 from ingressctl.api.kserve.releases import Feature
 from ingressctl.api.records import replace
@@ -16,7 +16,15 @@ from ingressctl.sources.kserve.common import configuration, deployment_modes, re
 
 def apply(obj: Raw, request: Request, *, stored: Raw, reader: Reader) -> Edit:
     """Return an edited copy of an InferenceService. Raises CanaryError."""
-    service = InferenceService(stored)
+    edit, progress = (
+        _edit(obj, request, InferenceService(stored), reader),
+        rollouts.read_progress(stored),
+    )
+    overload = progress.describe_overload() if progress and request.action == "abort" else ""
+    return replace(edit, warnings=(overload, *edit.warnings)) if overload else edit
+
+
+def _edit(obj: Raw, request: Request, service: InferenceService, reader: Reader) -> Edit:
     controller = reader.settings.controller
     if service.canaries and controller.has(Feature.CANARY_FIELDS):
         edit = standard_mode.apply(obj, service, request, reader)

@@ -53,12 +53,17 @@ def apply(
     if request.action == "promote":
         return _promote(obj, progress, progress.kserve.revision, reader)
     stable = rollout_pins.get_stable(obj, component)
+    if progress.is_accepted and progress.size and progress.size.leaving:
+        hastened = _with_progress(obj, rollout_pins.hasten(progress))
+        return Edit(hastened, f"{progress.size.leaving} 0% ({component})")
     if progress.is_accepted or stable in ("", progress.kserve.revision):
         raise CanaryError(
             f"there is no rollout to abort: the {component}'s model is already accepted",
             f"to go back, {_REVERT}",
         )
-    aborted = replace(progress, kserve=replace(progress.kserve, is_skipping=False))
+    aborted = replace(
+        rollout_pins.hasten(progress), kserve=replace(progress.kserve, is_skipping=False)
+    )
     if progress.phase != "RolledBack":
         aborted = rollout_pins.abort(aborted, rollouts.ABORTED)
     if aborted != progress:  # an earlier, accepted model keeps its turn

@@ -1,22 +1,50 @@
-"""Report a plan whose two versions KServe sizes too small. This concerns Standard mode.
+"""Report a rollout whose versions lack pods, or that ingressctl cannot size.
 
-KServe gives a canary a fixed size, and subtracts that from the predictor's `minReplicas`. A plan
-needs both at the size of the service, which takes a `minReplicas` of their sum.
+In Standard mode, KServe gives a canary a fixed size, and subtracts that from the predictor's
+`minReplicas`. A plan needs both at the size of the service, so that field must be their sum.
 """
 
 from __future__ import annotations
 
 from collections.abc import Iterator
+from datetime import datetime
 
+from ingressctl.api.formats.timestamps import format_timestamp
 from ingressctl.api.kserve import rollouts
-from ingressctl.api.kserve.rollouts import Progress
-from ingressctl.api.refs import Raw
+from ingressctl.api.kserve.rollout_waits import PATIENCE
+from ingressctl.api.kserve.rollouts import PLAN_PATH, Progress
+from ingressctl.api.refs import Raw, ref_of
 from ingressctl.api.traffic import FULL_PERCENT
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader
 from ingressctl.finding_codes import codes
-from ingressctl.rollouts.sizing import divide_up
+from ingressctl.rollouts.pools import divide_up
 from ingressctl.sources.kserve.rollouts import scopes
+from ingressctl.sources.kserve.rollouts.deployments import sizes
+
+
+def check_wait(obj: Raw, now: datetime | None) -> Iterator[Finding]:
+    """Report a long wait for pods. Only the controller's own progress can show one."""
+    progress = rollouts.read_progress(obj)
+    if progress and progress.short_since and now and now > progress.short_since + PATIENCE:
+        yield Finding.of(
+            codes.ROLLOUT_LACKS_PODS,
+            ref_of(obj),
+            path=PLAN_PATH,
+            canary=progress.canary,
+            share=progress.share,
+            since=format_timestamp(progress.short_since),
+            problem=progress.summary,
+        )
+
+
+def check_surge(obj: Raw, reader: Reader) -> Iterator[Finding]:
+    """Report a `maxSurge` for Deployments that another controller sizes."""
+    plan = rollouts.read_plan(obj)
+    scope = scopes.build(obj, reader) if plan and plan.max_surge else None
+    if scope and scope.is_standard and not sizes.can_scale(scope):
+        sizer = "an external autoscaler" if reader.settings.manages_workloads else "KServe"
+        yield Finding.of(codes.MAX_SURGE_IGNORED, scope.service.ref, path=PLAN_PATH, sizer=sizer)
 
 
 def check(obj: Raw, progress: Progress, reader: Reader) -> Iterator[Finding]:
@@ -27,15 +55,15 @@ def check(obj: Raw, progress: Progress, reader: Reader) -> Iterator[Finding]:
         return
     service, bounds = scope.service, scope.service.spec.predictor
     minimum = 1 if bounds.minReplicas is None else bounds.minReplicas
-    sizes = {
+    canaries = {
         canary.predictor.name: divide_up(minimum * canary.trafficPercent, FULL_PERCENT)
         if canary.predictor.minReplicas is None
         else canary.predictor.minReplicas
         for canary in service.canaries
     }
-    if progress.canary not in sizes:
+    if progress.canary not in canaries:
         return
-    canary, stable = max(sizes[progress.canary], 1), max(minimum - sum(sizes.values()), 1)
+    canary, stable = max(canaries[progress.canary], 1), max(minimum - sum(canaries.values()), 1)
     needed, final = max(stable, progress.size.needed if progress.size else 0), plan.steps[-1].weight
     if stable < canary and needed < canary:
         problem = (
@@ -48,7 +76,7 @@ def check(obj: Raw, progress: Progress, reader: Reader) -> Iterator[Finding]:
         return
     size = needed if needed > stable else minimum
     pods = divide_up(size * final, FULL_PERCENT)
-    total = size + pods + sum(sizes.values()) - sizes[progress.canary]
+    total = size + pods + sum(canaries.values()) - canaries[progress.canary]
     yield Finding.of(
         codes.CANARY_NOT_SIZED,
         service.ref,

@@ -63,6 +63,7 @@ def check(obj: Raw, old: Raw, reader: Reader) -> Iterator[Finding]:
         yield from _check_removal(before, after)
     if progress := rollouts.read_progress(old):
         yield from _check_canary(before, after, plan, progress)
+        yield from _check_overload(before, after, progress)
     elif after.is_standard:
         yield from _check_fixed_weights(before, after)
 
@@ -86,6 +87,28 @@ def _check_canary(
         yield from _check_rejected(before, after, plan, progress)
     else:
         yield from _check_release(after, progress)
+
+
+def _check_overload(
+    before: ServiceScope, after: ServiceScope, progress: Progress
+) -> Iterator[Finding]:
+    """Report an edit that returns the canary's traffic faster than the stable version can grow."""
+    problem = progress.describe_overload()
+    if not problem:
+        return
+    progress = replace(progress, model=_identify_in_spec(before, progress))
+    has_plan, has_model = bool(rollouts.read_plan(after.service.raw)), _has_model(after, progress)
+    if after.is_standard:
+        is_promoted = model_identity.identify_component(after, "predictor") == progress.model
+        is_kept = is_promoted or (has_model and has_plan)
+    else:
+        percent = revisions.get_percent(after.service.raw, progress.canary)
+        is_kept = has_plan or (has_model and percent >= progress.share)
+    if not is_kept:
+        ref, share = after.service.ref, progress.share
+        yield Finding.of(
+            codes.EDIT_OVERLOADS_STABLE, ref, path=PLAN_PATH, share=share, problem=problem
+        )
 
 
 def check_auto_update(obj: Raw, reader: Reader) -> Iterator[Finding]:

@@ -9,6 +9,7 @@ from urllib.parse import urlsplit, urlunsplit
 
 from ingressctl.api.kserve.configmaps import IngressConfig
 from ingressctl.api.kserve.inferenceservices import Canary, InferenceService
+from ingressctl.api.kserve.rollout_sizes import Scale
 from ingressctl.api.records import replace
 from ingressctl.api.switches import Switch
 from ingressctl.core import naming
@@ -41,9 +42,9 @@ class StatusDraft:
     former: str = ""
     weight_limits: Mapping[str, int] = field(default_factory=dict)
     """The weights that replace canaries' percentages until an update or a promotion has ended."""
-    stable_replicas: int | None = None
-    canary_replicas: Mapping[str, int] = field(default_factory=dict)
-    """The minimum sizes that a rollout gives to the predictor, and to its canary by name."""
+    stable_scale: Scale | None = None
+    canary_scales: Mapping[str, Scale] = field(default_factory=dict)
+    """The sizes that a rollout gives to the predictor, and to its canary by name."""
     is_alias_used: bool = False
     """Whether a caller still needs the alias of an in-cluster split that was removed."""
     gateway_wait: GatewayWait | None = None

@@ -5,6 +5,7 @@ A Deployment's or Revision's conditions lag behind its pods, and do not show an 
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterable, Mapping, Sequence
 from datetime import datetime
 
@@ -13,6 +14,7 @@ from ingressctl.api.formats.merge_patch import apply_merge_patch
 from ingressctl.api.formats.timestamps import parse_timestamp
 from ingressctl.api.knative import keys
 from ingressctl.api.knative.revision_overrides import MIN_SCALE
+from ingressctl.api.kserve.rollout_waits import Lack, Shortage
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, annotations_of, is_terminating, labels_of, ref_of
 from ingressctl.core.snapshot import Reader
@@ -26,6 +28,9 @@ REPORT_SECONDS = 5
 HANG_SECONDS = 20
 """Before Kubernetes 1.35, a kubelet that restarts marks its pods unready until their next probe."""
 
+_REFUSED_POD = re.compile(r'^pods "[^"]*" is forbidden: ')
+_OVER_QUOTA = "exceeded quota"
+_MAX_MESSAGE_LENGTH = 400
 _METADATA = "name namespace uid resourceVersion creationTimestamp deletionTimestamp".split()
 _LABELS = (names.SERVICE_LABEL, keys.SERVICE, keys.REVISION, "app", TEMPLATE_LABEL)
 _CONDITIONS = ("Ready", "PodScheduled", "DisruptionTarget")
@@ -42,8 +47,8 @@ class Health(Value, frozen=True):
     """The count of each pod that has crashed."""
     interrupted: frozenset[str]
     """The pods whose count last rose because their node restarted, which is no fault of theirs."""
-    unschedulable: str
-    """The scheduler's message for a pod that fits no node, or ""."""
+    unschedulable: Shortage | None
+    """Why a pod has no node."""
     hanging: Mapping[str, datetime] = {}
     """Since when each pod has been unready without an exit. `crashes` includes that."""
 
@@ -75,7 +80,7 @@ def count_crashes(
 
 def observe(pods: Iterable[Raw], probe_seconds: float = 0) -> Health:
     """Summarize some pods. A sidecar's probe takes `probe_seconds` to notice a model's restart."""
-    ready, crashes, interrupted, unschedulable, hanging = set(), {}, set(), "", {}
+    ready, crashes, interrupted, unschedulable, hanging = set(), {}, set(), None, {}
     for pod in filter(is_active, pods):
         name, status = ref_of(pod).name, get_mapping(pod, "status")
         if conditions.get_status(status, "Ready") == "True":
@@ -90,9 +95,36 @@ def observe(pods: Iterable[Raw], probe_seconds: float = 0) -> Health:
         if reasons and reasons <= _NODE_FAILURES and name not in hanging:
             interrupted.add(name)
         scheduled = conditions.get_condition(status, "PodScheduled")
-        if scheduled.get("status") == "False":
-            unschedulable = scheduled.get("message") or "Unschedulable"
+        if scheduled.get("reason") == "Unschedulable":
+            unschedulable = _build_shortage(Lack.NODE, scheduled.get("message") or "Unschedulable")
+        elif scheduled.get("status") == "False" and unschedulable is None:
+            unschedulable = _build_shortage(Lack.GATE, scheduled.get("message") or "not scheduled")
     return Health(frozenset(ready), crashes, frozenset(interrupted), unschedulable, hanging)
+
+
+def find_shortage(health: Health, refusal: str) -> Shortage | None:
+    """Return why a pod is missing. `refusal` is the message of a `FailedCreate` condition."""
+    if not refusal:
+        return health.unschedulable
+    cause = _REFUSED_POD.sub("", refusal, count=1)
+    return _build_shortage(Lack.QUOTA if cause.startswith(_OVER_QUOTA) else Lack.ADMISSION, cause)
+
+
+def _build_shortage(lack: Lack, message: str) -> Shortage:
+    return Shortage(lack, message[:_MAX_MESSAGE_LENGTH].rstrip("."))
+
+
+def count_placed(pods: Iterable[Raw]) -> int:
+    """Count the pods that take up room, including those that start or terminate."""
+    statuses = (get_mapping(pod, "status") for pod in pods)
+    running = (status for status in statuses if status.get("phase") not in ("Failed", "Succeeded"))
+    return sum(map(_is_scheduled, running))
+
+
+def _is_scheduled(status: Raw) -> bool:
+    """A new pod has no condition until the scheduler has tried it."""
+    scheduled = conditions.get_status(status, "PodScheduled")
+    return scheduled == "True" or (not scheduled and status.get("phase") != "Pending")
 
 
 def is_active(pod: Raw) -> bool:

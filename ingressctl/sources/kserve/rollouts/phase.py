@@ -52,7 +52,9 @@ class Adapter(Protocol):
     def size(self, progress: Progress, stored: Progress | None) -> tuple[Progress, Sizing]:
         """Observe the pods, and return the sizes and the share that they can carry."""
 
-    def route(self, plan: Plan, progress: Progress) -> tuple[Outcome, RolloutState]:
+    def route(
+        self, plan: Plan, progress: Progress, sizing: Sizing, /
+    ) -> tuple[Outcome, RolloutState]:
         """Build the service with the weight of `progress`, and observe whether that is served."""
 
     def complete(self, outcome: Outcome, state: RolloutState, sizing: Sizing, /) -> Outcome:
@@ -125,7 +127,7 @@ def _roll_out(
 
     progress, sizing = adapter.size(progress, stored)
     plan = verdicts.select_plan(plan, progress, is_standard=scope.is_standard)
-    outcome, state = adapter.route(plan, replace(progress, weight=sizing.share))
+    outcome, state = adapter.route(plan, replace(progress, weight=sizing.share), sizing)
     if outcome.errors and is_new:
         return outcome  # a spec that cannot be built starts no rollout
     outcome = adapter.complete(outcome, pod_pools.add_size(state, progress, sizing), sizing)

@@ -11,7 +11,7 @@ from ingressctl.api.formats.mappings import get_mapping, get_text, list_items
 from ingressctl.api.kserve import rollout_plans
 from ingressctl.api.kserve.inferenceservices import InferenceService
 from ingressctl.api.kserve.rollout_plans import Plan, PlanError
-from ingressctl.api.kserve.rollout_waits import Reason, Wait
+from ingressctl.api.kserve.rollout_waits import Reason, Shortage, Wait
 from ingressctl.api.kserve.rollouts import PLAN_ANNOTATION, PLAN_PATH, Progress, read_progress
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw
@@ -73,9 +73,10 @@ def list_followers(service: InferenceService, canary: str) -> list[str]:
     return [name for name, _ in service.components[1:]] if canary == "predictor" else []
 
 
-def wait_for_follower(name: str) -> Wait:
+def wait_for_follower(name: str, shortage: Shortage | None = None) -> Wait:
     """Return the wait for one of those components."""
-    return Wait(Reason.COMPONENT, f"the new {name}, which is released together with the model")
+    subject = f"the new {name}, which is released together with the model"
+    return Wait(Reason.COMPONENT, f"{subject}: {shortage}" if shortage else subject)
 
 
 def get_spec(service: InferenceService, mode: str, canary: str) -> Raw:

@@ -28,7 +28,7 @@ def size_predictor(scope: ServiceScope, stored: Progress | None) -> Progress | N
         return None
     idle = _build_idle(stored)
     sizing = sizes.decide(scope, idle, stored)
-    scope.draft.stable_replicas = sizing.stable
+    sizes.apply(scope, idle.canary, sizing)
     return replace(idle, size=sizing.size) if sizing.size else None
 
 

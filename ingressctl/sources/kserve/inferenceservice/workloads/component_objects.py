@@ -7,6 +7,7 @@ component with its own stop annotation has no objects.
 from __future__ import annotations
 
 from ingressctl.api.kserve.inferenceservices import STOP_ANNOTATION, Canary
+from ingressctl.api.kserve.rollout_sizes import Scale
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, ref_of
 from ingressctl.api.switches import Switch
@@ -138,16 +139,18 @@ def add_canary(
     selected = canaries.select_runtime(raw, stable, service, reader=reader)
     storage_uris.check(scope, result, "predictor", selected.written)
     pod = predictor_pod.build_pod(selected, service, reader=reader)
+    scale = scope.draft.canary_scales.get(str(canary_spec.predictor.name)) or Scale(
+        canaries.compute_canary_replicas(canary_spec, service, reader=reader)
+    )
     work = workloads.build_workload(
         service,
         "predictor",
-        selected.written,
+        scale.apply_cap(selected.written),
         pod,
         name=name,
         added_labels={**result.labels, **selected.labels},
         config=scope.config,
-        replicas=scope.draft.canary_replicas.get(str(canary_spec.predictor.name))
-        or canaries.compute_canary_replicas(canary_spec, service, reader=reader),
+        replicas=scale.pods,
     )
     if reader.is_enabled(Switch.MOUNT_CANARY_STORAGE_URIS):
         work = model_mounts.add_storage_uris(scope, work)

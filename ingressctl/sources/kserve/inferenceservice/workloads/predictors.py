@@ -45,12 +45,15 @@ def add(scope: ServiceScope, result: ComponentsResult, now: datetime) -> None:
     pod = predictor_pod.build_pod(selected, scope.service, reader=scope.reader)
 
     serving = _add_canaries(scope, result, selected, now) if scope.is_standard else ()
-    replicas = scope.draft.stable_replicas or canaries.compute_stable_replicas(
-        scope.service, serving, reader=scope.reader
-    )
+    replicas: int | None
+    if scale := scope.draft.stable_scale:
+        replicas, raw = scale.pods, scale.apply_cap(selected.written)
+    else:
+        replicas = canaries.compute_stable_replicas(scope.service, serving, reader=scope.reader)
+        raw = selected.written
     runtime = selected.choice.serves.spec if selected.choice else None
     component_objects.add_component(
-        scope, result, "predictor", pod, selected.written, replicas=replicas, runtime=runtime
+        scope, result, "predictor", pod, raw, replicas=replicas, runtime=runtime
     )
     _keep_former_predictor(scope, result, now)
 

@@ -34,12 +34,13 @@ class DeploymentAdapter:
 
     def size(self, progress: Progress, stored: Progress | None) -> tuple[Progress, Sizing]:
         """The Deployments take their sizes from the draft."""
-        sizing, draft = sizes.decide(self._scope, progress, stored), self._scope.draft
-        draft.stable_replicas = sizing.stable
-        draft.canary_replicas = {progress.canary: sizing.canary} if sizing.canary else {}
+        sizing = sizes.decide(self._scope, progress, stored)
+        sizes.apply(self._scope, progress.canary, sizing)
         return progress, sizing
 
-    def route(self, plan: Plan, progress: Progress) -> tuple[Outcome, RolloutState]:
+    def route(
+        self, plan: Plan, progress: Progress, _sizing: Sizing
+    ) -> tuple[Outcome, RolloutState]:
         """The share replaces the canary's `trafficPercent`."""
         scope = target.apply_weight(self._scope, progress)
         outcome = self._build(scope)

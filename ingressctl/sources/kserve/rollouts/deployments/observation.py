@@ -93,11 +93,12 @@ def _select_newest(pods: Iterable[Raw], has_old_pods: bool) -> list[Raw] | None:
 def _explain(subject: str, status: Raw, health: Health, *, has_started: bool) -> Wait:
     if health.is_crashed:
         return Wait(Reason.CRASHED, f"{subject} after a crash")
+    refusal = conditions.get_condition(status, "ReplicaFailure").get("message") or ""
+    shortage = pod_health.find_shortage(health, refusal)
     if has_started:
-        return Wait(Reason.UNAVAILABLE, subject)
-    refusal = conditions.get_condition(status, "ReplicaFailure").get("message")
-    if shortage := health.unschedulable or refusal:
-        return Wait(Reason.CAPACITY, f"{subject} ({shortage}); add capacity for the canary")
+        return Wait(Reason.UNAVAILABLE, f"{subject}: {shortage}" if shortage else subject)
+    if shortage:
+        return Wait(Reason.CAPACITY, f"{subject}: {shortage}")
     return Wait(Reason.STARTING, subject)
 
 

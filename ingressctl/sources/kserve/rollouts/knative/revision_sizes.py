@@ -6,22 +6,28 @@ traffic at once, so its new revision is scaled to the size of the stable one bef
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Collection, Iterator, Sequence
 
 from ingressctl.api.formats.mappings import get_text
 from ingressctl.api.kserve import route_pins
+from ingressctl.api.kserve.rollout_sizes import Scale
 from ingressctl.api.kserve.rollout_waits import Reason, Wait
 from ingressctl.api.kserve.rollouts import Progress
+from ingressctl.api.kserve.route_pins import Target
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw
+from ingressctl.api.traffic import FULL_PERCENT
 from ingressctl.core.results.outcome import Patch
+from ingressctl.core.status import conditions
 from ingressctl.core.values import Value
 from ingressctl.rollouts import verdicts
 from ingressctl.rollouts.sizing import Sizing
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
+from ingressctl.sources.kserve.inferenceservice.status import restored_revisions
 from ingressctl.sources.kserve.rollouts.knative import (
     frozen_routes,
     revision_pools,
+    revision_state,
     revision_traffic,
     revision_upkeep,
 )
@@ -55,21 +61,62 @@ def decide(
     followers: Sequence[Versions],
 ) -> Sizing:
     """Return the canary's share for now, and the sizes of the planned component."""
+    if stored and (draining := _drain(scope, stored, canary)):
+        return draining
     serving = (item.latest if item.has_new_model else item.stable for item in followers)
-    is_scaled = any(revision_upkeep.get_minimum(scope, item.name) for item in serving)
-    sizing = revision_pools.size_revisions(
-        scope, progress, stored, (canary.stable, canary.latest), has_scaled_followers=is_scaled
+    return revision_pools.size_revisions(
+        scope,
+        progress,
+        stored,
+        (canary.stable, canary.latest),
+        has_scaled_followers=any(revision_upkeep.get_minimum(scope, item.name) for item in serving),
+        is_atomic=bool(progress.shortcut) and any(item.has_new_model for item in followers),
     )
-    if not (progress.shortcut and sizing.wait and any(item.has_new_model for item in followers)):
-        return sizing
-    # An accepted pair must switch at one moment, even if there is no room for all of its pods.
-    if sizing.size and sizing.size.full_at:
-        return replace(sizing, share=progress.weight, wait=None)
-    return replace(sizing, share=0)
+
+
+def _drain(scope: ServiceScope, stored: Progress, canary: Versions) -> Sizing | None:
+    """Let a replaced canary keep the traffic that the stable revision cannot carry yet.
+
+    Any edit of the service can replace its revision, even a revert or an approval.
+    """
+    if not (stored.size and scope.reader.snapshot.is_live):
+        return None
+    stable = revision_state.read(scope, restored_revisions.get_stable(scope, canary.name))
+    name = stored.size.leaving
+    if not name and stored.size.missing and (stored.is_open or stored.is_gradual):
+        name = stored.started
+    leaving = revision_state.read(scope, "" if name in (stable.name, canary.latest.name) else name)
+    if not (stable.raw and leaving.has_ready_pod):
+        return None
+    served = route_pins.sum_share(canary.route, name)
+    if revision_traffic.is_final(scope, canary.route):
+        stored = replace(stored, size=replace(stored.size, settled_share=served))
+    sizing = revision_pools.size_leaving(scope, stored, stable, leaving, served)
+    if not (sizing.share and sizing.size and sizing.wait):
+        return None
+    subject = f"the {served}% of revision {name} to return, which waits for {sizing.wait.subject}"
+    return replace(
+        sizing,
+        share=0,
+        size=replace(sizing.size, ready=0, leaving=name, waiting_for=subject),
+        wait=Wait(Reason.DRAINING, subject),
+        leaving_share=sizing.share,
+    )
+
+
+def route_leaving(sizing: Sizing, stable: str, tags: Collection[str]) -> list[Target]:
+    """Return the targets while a replaced canary has traffic, or []. It keeps no tag."""
+    if not (sizing.size and sizing.leaving_share):
+        return []
+    share = sizing.leaving_share
+    kept = route_pins.build_targets(stable, FULL_PERCENT - share, tags)
+    return [*route_pins.build_targets(sizing.size.leaving, share), *kept]
 
 
 def is_late(scope: ServiceScope, follower: Versions, progress: Progress) -> bool:
     """Return whether the model must wait for a changed transformer or explainer."""
+    if progress.phase == "RolledBack":
+        return False
     if not (follower.has_new_model and follower.latest.is_available):
         return follower.has_new_model
     if progress.started and not progress.held and not progress.is_accepted:
@@ -92,14 +139,22 @@ def build_patches(
     if not is_rejected:
         needed += (item.latest for item in versions)
     is_draining = wait is not None and wait.reason == Reason.DRAINING
-    needs_room = is_quota_full or is_draining or any(revision.shortage for revision in needed)
+    is_short = any(revision.shortage for revision in needed) or bool(
+        sizing.size and sizing.size.exchange_at
+    )
+    needs_room = is_quota_full or is_draining or is_short
+    is_ready = conditions.get_status(scope.service.status, "Ready") == "True"
+    is_over = progress.is_complete and is_ready and not (sizing.size or needs_room)
     for item in versions:
-        upkeep = _describe_use(item, progress, needs_room=needs_room)
+        upkeep = _describe_use(scope, item, progress, needs_room=needs_room)
+        upkeep = replace(upkeep, keeps_parked=not is_over)
         if item.name == progress.canary:
-            upkeep = replace(upkeep, minima=_list_minima(scope, item, progress, sizing))
+            upkeep = replace(upkeep, scales=_list_scales(scope, item, progress, sizing))
+            if sizing.leaving_share and is_short:  # the new canary would take the freed room
+                upkeep = replace(upkeep, used={*(upkeep.used or ())} - {item.latest.name})
         elif item.has_new_model and not is_rejected:
             pods = _size_follower(scope, item)
-            upkeep = replace(upkeep, minima={item.latest.name: pods} if pods else {})
+            upkeep = replace(upkeep, scales={item.latest.name: Scale(pods)} if pods else {})
         elif sizing.size and upkeep.unchanged is not None and not item.has_new_model:
             upkeep = replace(upkeep, unchanged=(item.stable.name,))
         yield from revision_upkeep.build_patches(scope, item.name, upkeep)
@@ -107,7 +162,9 @@ def build_patches(
             yield from frozen_routes.lower_shares(scope, item.route, item.stable.name)
 
 
-def _describe_use(versions: Versions, progress: Progress, *, needs_room: bool) -> Upkeep:
+def _describe_use(
+    scope: ServiceScope, versions: Versions, progress: Progress, *, needs_room: bool
+) -> Upkeep:
     """Return which revisions must survive, and which may have pods."""
     stable, route = versions.stable.name, versions.route
     latest_ready = get_text(route, "status", "latestReadyRevisionName")
@@ -122,7 +179,7 @@ def _describe_use(versions: Versions, progress: Progress, *, needs_room: bool) -
     is_finished = stable in ("", versions.created)
     is_overtaken = progress.next_stable not in (stable, versions.latest.name)
     overtaken = (progress.next_stable,) if is_overtaken else ()
-    is_settled = revision_traffic.is_settled(route)  # until then, any revision may have traffic
+    is_settled = revision_traffic.is_final(scope, route)  # until then, any may have traffic
     return Upkeep(
         unchanged=overtaken if is_settled else None,
         protected=() if is_finished else (stable, versions.created, progress.next_stable),
@@ -131,22 +188,29 @@ def _describe_use(versions: Versions, progress: Progress, *, needs_room: bool) -
     )
 
 
-def _list_minima(
+def _list_scales(
     scope: ServiceScope, canary: Versions, progress: Progress, sizing: Sizing
-) -> dict[str, int]:
-    """Return the minima that differ from the user's."""
-    if progress.is_complete or canary.latest.name == canary.stable.name:
+) -> dict[str, Scale]:
+    """Return the sizes that differ from the user's."""
+    if sizing.size and sizing.leaving_share:
+        leaving = revision_state.read(scope, sizing.size.leaving)
+        sizes = [
+            (canary.stable, sizing.stable),
+            (leaving, sizing.canary),
+            (canary.latest, Scale(1)),
+        ]
+    elif progress.is_complete or canary.latest.name == canary.stable.name:
         sizes = [(canary.latest if canary.latest.raw else canary.stable, sizing.stable)]
     else:
         sizes = [(canary.stable, sizing.stable), (canary.latest, sizing.canary)]
     if progress.stage == "RolledBack" and _has_tag(canary.route, canary.latest.name):
         # The tag is for debugging, and the stable revision may need the room.
         own = revision_pools.read_revision(scope, canary.latest).minimum
-        sizes.append((canary.latest, min(own, 1)))
+        sizes.append((canary.latest, Scale(min(own, 1))))
     return {
-        revision.name: pods
-        for revision, pods in sizes
-        if pods is not None and pods != revision_pools.read_revision(scope, revision).minimum
+        revision.name: scale
+        for revision, scale in sizes
+        if scale and scale != Scale(revision_pools.read_revision(scope, revision).minimum)
     }
 
 
@@ -156,12 +220,10 @@ def _has_tag(route: Raw, revision: str) -> bool:
 
 
 def _size_follower(scope: ServiceScope, follower: Versions) -> int | None:
-    """Return the minimum of a follower's new revision. Once it is set, it can only fall."""
+    """Return the minimum of a follower's new revision. Once it is set, it stays."""
     stable, latest = (
         revision_pools.read_revision(scope, item) for item in (follower.stable, follower.latest)
     )
     current = revision_upkeep.get_minimum(scope, follower.latest.name)
-    if latest.shortage and (current or latest.minimum) > 1:
-        return max(latest.placed, 1)
     pods = min(stable.desired, latest.maximum or stable.desired)
     return current or (pods if pods > max(latest.minimum, 1) else None)

@@ -6,7 +6,7 @@ from collections.abc import Iterable
 
 from ingressctl.api.formats.mappings import get_mapping, list_items
 from ingressctl.api.knative import keys, revision_overrides
-from ingressctl.api.kserve.rollout_waits import Reason, Wait
+from ingressctl.api.kserve.rollout_waits import Lack, Reason, Shortage, Wait
 from ingressctl.api.kserve.rollouts import Progress, RolloutState
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, annotations_of, is_terminating, labels_of, ref_of
@@ -34,13 +34,18 @@ class Revision(Value, frozen=True):
     name: str
     raw: Raw
     pods: Health
-    has_ready_pod: bool
+    ready_pods: int
     may_be_loading: bool = False
     """Whether each ready pod has restarted too recently for its readiness to be true."""
     has_placed_pod: bool = False
     """Whether one of its pods has room, even if others have none."""
     may_freeze: bool = True
     """Whether a frozen Route would be harmless. It is not while a host has yet to be closed."""
+
+    @property
+    def has_ready_pod(self) -> bool:
+        """Whether a request would find a pod."""
+        return self.ready_pods > 0
 
     @property
     def model(self) -> str:
@@ -68,13 +73,14 @@ class Revision(Value, frozen=True):
         return bool(self.name) and not self.raw
 
     @property
-    def shortage(self) -> str:
-        """Why one of its pods is refused or fits no node, or ""."""
-        if self.ready_condition.get("reason") not in ("FailedCreate", "Unschedulable"):
-            return self.pods.unschedulable
-        return (
-            self.pods.unschedulable or self.ready_condition.get("message") or "no pod was created"
-        )
+    def shortage(self) -> Shortage | None:
+        """Why one of its pods is refused or has no node."""
+        available = conditions.get_condition(get_mapping(self.raw, "status"), "ResourcesAvailable")
+        condition = available or self.ready_condition
+        reason, message = condition.get("reason"), condition.get("message") or "no pod was created"
+        if reason == "Unschedulable":  # Knative may have removed the pod since
+            return self.pods.unschedulable or Shortage(Lack.NODE, message)
+        return pod_health.find_shortage(self.pods, message if reason == "FailedCreate" else "")
 
     @property
     def is_resolved(self) -> bool:
@@ -121,27 +127,22 @@ def read(scope: ServiceScope, name: str) -> Revision:
     """Return the state of a revision, which need not exist or have a name."""
     raw = scope.reader.get(scope.build_ref(KNATIVE_REVISION, name)) if name else None
     if raw is None or is_terminating(raw):
-        return Revision(name, {}, pod_health.observe(()), has_ready_pod=False)
+        return Revision(name, {}, pod_health.observe(()), ready_pods=0)
     pods = scope.reader.list(POD, scope.service.namespace, {keys.REVISION: name})
     health = pod_health.observe(pods, _get_probe_delay(raw))
-    # A command may not have read the pods.
-    ready = health.ready if pods else get_mapping(raw, "status").get("actualReplicas")
+    ready = len(health.ready)
+    # A command may not have read the pods. Knative stops counting those of a parked revision.
+    if not (pods or scope.reader.snapshot.is_live or revision_overrides.is_parked(raw)):
+        ready = int(get_mapping(raw, "status").get("actualReplicas") or 0)
     ready_pods = (pod for pod in pods if ref_of(pod).name in health.ready)
     is_loading = _may_be_loading(scope, raw, ready_pods)
-    is_placed = count_placed(filter(pod_health.is_active, pods)) > 0
+    is_placed = pod_health.count_placed(filter(pod_health.is_active, pods)) > 0
     own = revision_overrides.restore(raw)
-    revision = Revision(name, own, health, bool(ready), is_loading, is_placed)
+    revision = Revision(name, own, health, ready, is_loading, is_placed)
     if revision.shortage and visibility.has_local_workloads(scope.service, scope.reader):
         route = labels_of(raw).get(keys.SERVICE, "")
         return replace(revision, may_freeze=not frozen_routes.has_public_hosts(scope, route))
     return revision
-
-
-def count_placed(pods: Iterable[Raw]) -> int:
-    """Count the pods that take up room, including those that start or terminate."""
-    statuses = (get_mapping(pod, "status") for pod in pods)
-    running = (status for status in statuses if status.get("phase") not in ("Failed", "Succeeded"))
-    return sum(conditions.get_status(status, "PodScheduled") != "False" for status in running)
 
 
 def _may_be_loading(scope: ServiceScope, revision: Raw, pods: Iterable[Raw]) -> bool:
@@ -209,9 +210,11 @@ def _explain(scope: ServiceScope, stable: Revision, canary: Revision, *, has_sta
     service = labels_of(canary.raw).get(keys.SERVICE, "")
     if retired := find_retired(scope, service, stable.name, canary.name):
         return Wait(Reason.DRAINING, f"the pods of revision {retired} to make room")
+    if shortage.lack not in (Lack.QUOTA, Lack.NODE):
+        return Wait(Reason.CAPACITY, f"a pod of {canary.name}: {shortage}")
     return Wait(
         Reason.CAPACITY,
-        f"room for a pod of {canary.name} ({shortage}); add capacity for a second model, or add "
+        f"room for a pod of {canary.name}: {shortage}, or add "
         f"skip: REASON to the plan and delete Revision {stable.name}, which interrupts the service",
     )
 

@@ -12,6 +12,7 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Collection, Iterable
 
+from ingressctl.api.knative import ingresses
 from ingressctl.api.kserve import route_pins
 from ingressctl.api.kserve.rollout_waits import Reason, Wait
 from ingressctl.api.kserve.rollouts import RolloutState
@@ -72,7 +73,13 @@ def add_share(scope: ServiceScope, state: RolloutState, route: Raw, model: str) 
         if name == state.names["canary"]
         or (model and revision_state.read(scope, name).model == model)
     )
-    return replace(state, share=share, is_share_final=is_settled(route))
+    return replace(state, share=share, is_share_final=is_final(scope, route))
+
+
+def is_final(scope: ServiceScope, route: Raw) -> bool:
+    """Like `is_settled`, but a Route may have frozen while its KIngress was still being loaded."""
+    ingress = frozen_routes.read_ingress(scope, route)
+    return is_settled(route) and (not ingress or ingresses.is_ready(ingress))
 
 
 def is_settled(route: Raw) -> bool:

@@ -1,10 +1,10 @@
 """Scale, protect and park the Revisions of a component that a rollout plan routes by name.
 
-- A minimum size overrides the revision's `min-scale`.
+- A size overrides the revision's `min-scale`, and if it is capped, its `max-scale` too.
 - Knative's garbage collector may delete any revision that no Route names, and recreates the latest
   one with its pods. So the revisions of an unfinished rollout are *protected*.
 - With the HPA class, or without scale to zero, a revision keeps a pod after its traffic has gone.
-  If another revision lacks room, such a revision is *parked* at zero replicas.
+  If another revision lacks room, it is *parked* at zero replicas until the rollout has ended.
 
 Each call describes the whole desired state, so whatever it does not ask for is restored.
 """
@@ -12,13 +12,18 @@ Each call describes the whole desired state, so whatever it does not ask for is 
 from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Iterator, Mapping
+from contextlib import suppress
 
-from ingressctl.api.knative import keys, revision_overrides
+from ingressctl.api.formats.mappings import get_mapping
+from ingressctl.api.knative import autoscaler_config, keys, revision_overrides
+from ingressctl.api.knative.autoscaler_config import AutoscalerConfig
 from ingressctl.api.knative.autoscaling import Annotations
 from ingressctl.api.knative.names import build_child_name
-from ingressctl.api.knative.revision_overrides import CLASS, MIN_SCALE, ORIGINALS, PARKED
-from ingressctl.api.refs import Raw, annotations_of, is_terminating, labels_of, ref_of
-from ingressctl.core.kinds import DEPLOYMENT, KNATIVE_REVISION, POD
+from ingressctl.api.knative.revision_overrides import CLASS, MAX_SCALE, MIN_SCALE, ORIGINALS, PARKED
+from ingressctl.api.kserve.configmaps import ConfigError
+from ingressctl.api.kserve.rollout_sizes import Scale
+from ingressctl.api.refs import Raw, Ref, annotations_of, is_terminating, labels_of, ref_of
+from ingressctl.core.kinds import CONFIG_MAP, DEPLOYMENT, KNATIVE_REVISION, POD
 from ingressctl.core.results.outcome import Patch
 from ingressctl.core.values import Value
 from ingressctl.extensions.serving.resources import POD_AUTOSCALER
@@ -29,13 +34,14 @@ from ingressctl.sources.kserve.pods import names, pod_health
 class Upkeep(Value, frozen=True):
     """What a rollout needs of a component's revisions. The default needs nothing."""
 
-    minima: Mapping[str, int] = {}
+    scales: Mapping[str, Scale] = {}
     unchanged: Collection[str] | None = ()
     """The other revisions that keep their current overrides. None stands for all."""
     protected: Collection[str] = ()
     used: Collection[str] | None = None
     """The revisions that have traffic or are meant to get some. None stands for all."""
     needs_room: bool = False
+    keeps_parked: bool = False
 
 
 def build_patches(scope: ServiceScope, component: str, upkeep: Upkeep) -> Iterator[Patch]:
@@ -69,6 +75,15 @@ def get_minimum(scope: ServiceScope, name: str) -> int:
     return 0
 
 
+def load_config(scope: ServiceScope) -> AutoscalerConfig:
+    """Return the autoscaler's settings. Knative's webhook refuses invalid ones."""
+    namespace = scope.reader.settings.knative_namespace
+    stored = scope.reader.get(Ref(*CONFIG_MAP, namespace, autoscaler_config.NAME))
+    with suppress(ConfigError):
+        return autoscaler_config.parse(get_mapping(stored, "data"))
+    return AutoscalerConfig()
+
+
 def is_parked(scope: ServiceScope, name: str) -> bool:
     """Return whether a revision's autoscaler has let go of it."""
     return bool(name) and revision_overrides.is_parked(_get_autoscaler(scope, name))
@@ -81,26 +96,37 @@ def _patch_revision(
     carrier = _select_carrier(scope, revision, pods)
     has_pods = any(labels_of(pod).get(keys.REVISION) == name for pod in pods)
     was_parked = revision_overrides.is_parked(carrier)
-    must_park = _is_unused(revision, upkeep) and (was_parked or (upkeep.needs_room and has_pods))
-    overrides = {CLASS: PARKED} if must_park else _build_minimum(carrier, upkeep.minima.get(name))
+    must_park = _is_unused(revision, upkeep) and (
+        upkeep.keeps_parked if was_parked else upkeep.needs_room and has_pods
+    )
+    overrides = (
+        {CLASS: PARKED} if must_park else _build_scale(scope, carrier, upkeep.scales.get(name))
+    )
+    is_wanted = name in (upkeep.used or ()) or revision_overrides.needs_first_pod(carrier)
+    if was_parked and is_wanted and not (must_park or has_pods):
+        yield _scale(scope, name, 1)  # first, because only the class shows that this is needed
 
     changes = {
         ref_of(revision): revision_overrides.diff_protection(
             revision, is_needed=name in upkeep.protected
         )
     }
-    is_kept = name not in upkeep.minima and (upkeep.unchanged is None or name in upkeep.unchanged)
+    is_kept = name not in upkeep.scales and (upkeep.unchanged is None or name in upkeep.unchanged)
     if carrier and (was_parked or must_park or not is_kept):
         scaling = revision_overrides.diff_overrides(carrier, overrides)
         changes.setdefault(ref_of(carrier), {}).update(scaling)
+    if autoscaler := _get_autoscaler(scope, name):
+        is_sized = ref_of(carrier) == ref_of(autoscaler) and bool(
+            overrides or (is_kept and ORIGINALS in annotations_of(carrier))
+        )
+        marks = revision_overrides.diff_witness(autoscaler, is_needed=is_sized)
+        changes.setdefault(ref_of(autoscaler), {}).update(marks)
     for ref, changed in changes.items():
         if changed:
             yield Patch(ref, {"metadata": {"annotations": changed}})
     # Until the PodAutoscaler has its new class, Knative would scale the Deployment up again.
     if must_park and has_pods and is_parked(scope, name):
         yield _scale(scope, name, 0)
-    elif was_parked and not has_pods and name in (upkeep.used or ()):
-        yield _scale(scope, name, 1)  # an HPA leaves a Deployment without replicas alone
 
 
 def _is_unused(revision: Raw, upkeep: Upkeep) -> bool:
@@ -116,16 +142,18 @@ def _scale(scope: ServiceScope, revision: str, replicas: int) -> Patch:
     return Patch(deployment, {"spec": {"replicas": replicas}}, "scale")
 
 
-def _build_minimum(carrier: Raw, pods: int | None) -> dict[str, str]:
-    """Return the overrides for a minimum size, with those that Knative needs beside it."""
-    if pods is None:
+def _build_scale(scope: ServiceScope, carrier: Raw, scale: Scale | None) -> dict[str, str | None]:
+    """Return the overrides for a size, with those that Knative needs beside it."""
+    if scale is None:
         return {}
-    own = Annotations(annotations_of(revision_overrides.restore(carrier)))
-    overrides = {MIN_SCALE: str(pods)}
-    if own.get_int("activation-scale", pods) < pods:  # Knative would refuse the minimum
-        overrides[own.get_key("activation-scale")] = str(pods)
-    if own.get_int("initial-scale", pods) > pods:  # the revision would wait for pods that don't fit
-        overrides[own.get_key("initial-scale")] = str(pods)
+    own, pods = Annotations(annotations_of(revision_overrides.restore(carrier))), scale.pods
+    overrides: dict[str, str | None] = {MIN_SCALE: str(pods)}
+    if scale.is_capped:
+        overrides[MAX_SCALE] = str(pods)
+    if own.get("activation-scale"):  # it is a second minimum, which Knative compares with both
+        overrides[own.get_key("activation-scale")] = None
+    if own.get_int("initial-scale", load_config(scope).initial_scale) > pods > 0:
+        overrides[own.get_key("initial-scale")] = str(pods)  # the others may not fit
     return overrides
 
 
@@ -138,6 +166,8 @@ def _select_carrier(scope: ServiceScope, revision: Raw, pods: list[Raw]) -> Raw:
     if ORIGINALS in annotations_of(revision) or scope.reader.settings.replaces_serving:
         return revision
     autoscaler = _get_autoscaler(scope, ref_of(revision).name)
+    if revision_overrides.is_reverted(autoscaler):  # Knative was upgraded, and the pods are older
+        return revision
     is_copied_to_pods = any(MIN_SCALE in annotations_of(pod) for pod in pods)
     is_evident = bool(pods) and MIN_SCALE in annotations_of(revision) and not is_copied_to_pods
     return revision if is_evident and ORIGINALS not in annotations_of(autoscaler) else autoscaler

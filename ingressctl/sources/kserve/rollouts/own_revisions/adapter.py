@@ -60,10 +60,10 @@ class RevisionAdapter:
             progress = canary.replace_lost_stable(progress)
         return progress, revision_sizes.decide(scope, progress, stored, canary, followers)
 
-    def route(self, plan: Plan, progress: Progress) -> tuple[Outcome, RolloutState]:
+    def route(self, plan: Plan, progress: Progress, sizing: Sizing) -> tuple[Outcome, RolloutState]:
         """The share replaces `canaryTrafficPercent`, unless `steering` names the revisions."""
         weighted = target.apply_weight(self._scope, progress)
-        self._steering = steering.steer(weighted, plan, progress, self._components)
+        self._steering = steering.steer(weighted, plan, progress, self._components, sizing)
         outcome = self._build(self._steering.scope)
         return outcome, observation.observe(self._steering.scope, plan, progress, outcome)
 

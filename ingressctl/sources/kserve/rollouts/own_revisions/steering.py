@@ -24,6 +24,7 @@ from ingressctl.api.traffic import FULL_PERCENT
 from ingressctl.core.kinds import KNATIVE_SERVICE
 from ingressctl.core.results.outcome import Child
 from ingressctl.core.values import Value
+from ingressctl.rollouts.sizing import Sizing
 from ingressctl.sources.kserve.common import visibility
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
 from ingressctl.sources.kserve.inferenceservice.status import (
@@ -79,7 +80,11 @@ def observe(scope: ServiceScope, progress: Progress, children: Sequence[Child]) 
 
 
 def steer(
-    scope: ServiceScope, plan: Plan, progress: Progress, components: Sequence[Component]
+    scope: ServiceScope,
+    plan: Plan,
+    progress: Progress,
+    components: Sequence[Component],
+    sizing: Sizing,
 ) -> Steering:
     """`scope` and `progress` have the share that the canary can get for now."""
     if progress.is_complete:
@@ -92,14 +97,19 @@ def steer(
     changed = [item for item in followers if item.has_new_model]
     traffic, wait = {}, None
     if scope.reader.snapshot.is_live:
-        late = (item.name for item in changed if revision_sizes.is_late(scope, item, progress))
-        wait = next(map(target.wait_for_follower, late), None)
+        late = next(
+            (item for item in changed if revision_sizes.is_late(scope, item, progress)), None
+        )
+        wait = target.wait_for_follower(late.name, late.latest.shortage) if late else None
         is_ready = canary.latest.can_serve(progress) and not wait
         is_released = progress.is_accepted and is_ready and progress.weight == FULL_PERCENT
         # A lone accepted model takes over once it is ready, even if the controller is down then.
         is_automatic = progress.is_accepted and not changed and _is_latest_harmless(canary)
         is_new = canary.latest.name != canary.stable.name
-        if canary.stable.raw and not (is_ready or is_automatic):
+        tags = route_pins.list_tags(canary.route)
+        if leaving := revision_sizes.route_leaving(sizing, canary.stable.name, tags):
+            traffic[canary.name] = leaving
+        elif canary.stable.raw and not (is_ready or is_automatic):
             traffic[canary.name] = _withhold_canary(scope, canary, progress)
         elif is_ready and is_new and _is_checked_with_all_traffic(plan, progress):
             traffic[canary.name] = _give_all(canary)

@@ -20,6 +20,7 @@ from ingressctl.core.results.outcome import Event, Finding, Outcome
 from ingressctl.core.snapshot import Reader
 from ingressctl.finding_codes import codes
 from ingressctl.rollouts import verdicts
+from ingressctl.rollouts.sizing import Sizing
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
 from ingressctl.sources.kserve.inferenceservice.status import restored_revisions
 from ingressctl.sources.kserve.rollouts import (
@@ -85,7 +86,7 @@ def _roll_out(scope: ServiceScope, plan: Plan, outcome: Outcome, now: datetime) 
 
     sizing = revision_sizes.decide(scope, progress, past.progress, canary, followers)
     limited = replace(progress, weight=sizing.share)
-    traffic = _select_traffic(scope, limited, canary, followers, has_pods=not sizing.wait)
+    traffic = _select_traffic(scope, limited, canary, followers, sizing)
     state = _observe(scope, plan, limited, canary, followers, traffic)
     state = pod_pools.add_size(state, progress, sizing)
     if not progress.is_accepted and any(
@@ -170,17 +171,19 @@ def _select_traffic(
     progress: Progress,
     canary: Component,
     followers: Sequence[Component],
-    *,
-    has_pods: bool,
+    sizing: Sizing,
 ) -> dict[str, Traffic]:
     """Promote an accepted model together with its followers, once all of them can serve."""
     are_ready = _find_late(scope, progress, followers) is None
     stable = revision_state.read(scope, restored_revisions.get_stable(scope, canary.name))
     is_due = progress.is_next_stable or (stable.is_lost and progress.is_complete)
-    if is_due and are_ready and has_pods and canary.latest.is_available:
+    if is_due and are_ready and not sizing.wait and canary.latest.is_available:
         stable = canary.latest
     is_released = are_ready and stable.name in ("", canary.latest.name)
     traffic = {canary.name: pinning.route_canary(scope, canary, progress, stable)}
+    tags = route_pins.list_tags(canary.route)
+    if targets := revision_sizes.route_leaving(sizing, stable.name, tags):
+        traffic[canary.name] = Traffic(stable.name, targets)
     for item in followers:
         traffic[item.name] = pinning.route_follower(scope, item, progress, is_released=is_released)
     return traffic
@@ -217,7 +220,7 @@ def _observe(
     if late := _find_late(scope, progress, followers):
         is_created = bool(late.latest.name)
         state = state.block(
-            target.wait_for_follower(late.name)
+            target.wait_for_follower(late.name, late.latest.shortage)
             if is_created
             else halts.wait_for_revision(scope, late)
         )

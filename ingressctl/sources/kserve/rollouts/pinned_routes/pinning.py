@@ -38,7 +38,7 @@ def split(progress: Progress, stable: str, canary: str, requested: Collection[st
     has_tags = LATEST in requested
     has_prev = has_tags or bool(progress.kserve and progress.kserve.keeps_prev)
     tags = [PREVIOUS_TAG] * has_prev + [LATEST] * has_tags
-    if progress.phase == "RolledBack" and not has_tags:
+    if progress.phase == "RolledBack" and not (has_tags or progress.weight):
         canary = ""  # Knative then scales it to zero, which makes room for the next model
     is_promoted = progress.shortcut and progress.weight == FULL_PERCENT
     return revision_traffic.split(stable, canary, 0 if is_promoted else progress.weight, tags)

@@ -6,6 +6,7 @@ from types import SimpleNamespace
 import pytest
 
 from ingressctl.api.formats.timestamps import format_timestamp, parse_timestamp
+from ingressctl.api.kserve.rollout_waits import Lack
 from ingressctl.sources.kserve.pods import names, pod_health
 
 EARLY, LATE = "2030-01-01T00:00:00Z", "2030-01-01T00:01:00Z"
@@ -141,17 +142,30 @@ def test_a_pod_that_is_briefly_unready_has_not_crashed(seconds, stored, counts, 
 
 
 @pytest.mark.parametrize(
-    ("condition", "text"),
+    ("condition", "shortage"),
     [
-        ({"status": "True"}, ""),
-        ({"status": "False"}, "Unschedulable"),
-        ({"status": "False", "message": "no GPU"}, "no GPU"),
+        ({"status": "True"}, None),
+        ({"status": "False", "reason": "SchedulingGated"}, (Lack.GATE, "not scheduled")),
+        ({"status": "False", "reason": "Unschedulable", "message": "GPU."}, (Lack.NODE, "GPU")),
     ],
 )
-def test_the_schedulers_refusal_is_kept(condition, text):
+def test_the_schedulers_refusal_is_kept(condition, shortage):
     pod = build_pod({})
     pod["status"]["conditions"].append({"type": "PodScheduled", **condition})
-    assert observe(pod).unschedulable == text
+    assert observe(pod).unschedulable == shortage
+
+
+@pytest.mark.parametrize(
+    ("refusal", "lack"),
+    [
+        ('pods "a-1" is forbidden: exceeded quota: gpus, requested: pods=1', Lack.QUOTA),
+        ('pods "a-1" is forbidden: failed quota: gpus: must specify limits.cpu', Lack.ADMISSION),
+        ('admission webhook "x" denied the request: exceeded quota of images', Lack.ADMISSION),
+    ],
+)
+def test_only_a_full_resource_quota_counts_as_one(refusal, lack):
+    shortage = pod_health.find_shortage(pod_health.observe(()), refusal)
+    assert (shortage.lack, "a-1" in shortage.message) == (lack, False)
 
 
 def test_a_failed_download_is_cached_but_is_no_crash():

@@ -18,7 +18,11 @@ PLAN = "steps: [{weight: 50, pause: 1m}, {weight: 100, pause: 1m}]\n"
 API = "serving.knative.dev/v1"
 READY = {"conditions": [{"type": "Ready", "status": "True"}]}
 CRASHED = {"containerStatuses": [{"state": {"terminated": {"exitCode": 1}}}]}
-UNSCHEDULABLE = {"conditions": [{"type": "PodScheduled", "status": "False", "message": "no GPU"}]}
+UNSCHEDULABLE = {
+    "conditions": [
+        {"type": "PodScheduled", "status": "False", "reason": "Unschedulable", "message": "no GPU"}
+    ]
+}
 REJECTED = {"phase": "RolledBack", "weight": 0}
 ROUTE, KNATIVE_SERVICE = ("Route", "iris-predictor"), ("Service", "iris-predictor")
 DELETED = {"deletionTimestamp": "2026-01-01T00:00:00Z"}

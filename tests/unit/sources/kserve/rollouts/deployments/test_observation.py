@@ -26,7 +26,9 @@ from tests.unit.sources.kserve.rollouts.standard_objects import (
     build_service,
 )
 
-OVER_QUOTA = {"conditions": [{"type": "ReplicaFailure", "status": "True", "message": "no quota"}]}
+OVER_QUOTA = {
+    "conditions": [{"type": "ReplicaFailure", "status": "True", "message": "exceeded quota: gpus"}]
+}
 
 
 def build_pod(deployment, number, status):
@@ -55,13 +57,13 @@ def observe(deployment, status, pods=(), **changes):
     ("status", "pods", "started", "reason", "text"),
     [
         (UNAVAILABLE, [{}], "", "Starting", "an available pod"),
-        (UNAVAILABLE, [UNSCHEDULABLE], "", "Capacity", "(no GPU)"),
-        (OVER_QUOTA, [], "", "Capacity", "(no quota)"),
+        (UNAVAILABLE, [UNSCHEDULABLE], "", "Capacity", "no GPU; add a node"),
+        (OVER_QUOTA, [], "", "Capacity", "exceeded quota: gpus; raise"),
         (UNAVAILABLE, [CRASHED], "", "Crashed", "after a crash"),
         (UNAVAILABLE, [CRASHED], CANARY, "Crashed", "after a crash"),
         (UNAVAILABLE, [UNSCHEDULABLE], CANARY, "Unavailable", "an available pod"),
         (UPDATING, [READY, {}], CANARY, "Starting", "to finish updating"),
-        (UPDATING, [READY, UNSCHEDULABLE], CANARY, "Capacity", "(no GPU)"),
+        (UPDATING, [READY, UNSCHEDULABLE], CANARY, "Capacity", "no GPU; add a node"),
     ],
 )
 def test_the_wait_names_what_keeps_the_canary_from_serving(status, pods, started, reason, text):

@@ -9,6 +9,7 @@ from ingressctl.api.kserve.route_pins import build_targets
 from ingressctl.api.records import replace
 from ingressctl.api.refs import ref_of
 from ingressctl.core.results.outcome import Child
+from ingressctl.rollouts.sizing import Sizing
 from ingressctl.sources.kserve.inferenceservice.workloads import knative_traffic
 from ingressctl.sources.kserve.rollouts import scopes
 from ingressctl.sources.kserve.rollouts.own_revisions import steering
@@ -30,7 +31,8 @@ UNPAUSED = "steps: [{weight: 50, pause: 1m}, {weight: 100}]\n"
 
 
 def steer_children(scope, plan, progress, children):
-    return steering.steer(scope, plan, progress, steering.observe(scope, progress, children))
+    components = steering.observe(scope, progress, children)
+    return steering.steer(scope, plan, progress, components, Sizing(progress.weight))
 
 
 def build_scope(service):

@@ -315,7 +315,7 @@ def _name_host(changes: Sequence[TrafficChange], traffic: TrafficReport) -> str:
     """Return the host of equal changes, with the scheme or port if they leave out another one."""
     first, host = changes[0], changes[0].host
     if first.selector and host == "*":
-        return llm_selectors.format_location(first)
+        return " and ".join(dict.fromkeys(map(llm_selectors.format_location, changes)))
     requests = filter(None, (change.request for change in changes))
     listeners = sorted({(request.scheme, request.port) for request in requests})
     if listeners == [_HTTP, _HTTPS]:

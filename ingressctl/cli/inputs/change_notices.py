@@ -41,7 +41,9 @@ def _select_related(
     touched = replace(
         loaded,
         skipped=list(filter(changed.has, loaded.skipped)),
-        unlisted=[name for name in loaded.unlisted if changed.trace(Origin(name))],
+        unlisted={
+            name: rank for name, rank in loaded.unlisted.items() if changed.trace(Origin(name))
+        },
     )
     documents = [document for document in loaded.documents if changed.has(document.origin.file)]
     return [*related, *touched.report_skipped(), *overlay.report_unknown_kinds(documents)]

@@ -88,8 +88,8 @@ class LoadedManifests:
     texts: dict[str, bytes] = field(default_factory=dict)
     skipped: list[str] = field(default_factory=list)
     """The files in folders that are not manifests."""
-    unlisted: list[str] = field(default_factory=list)
-    """The manifests below a kustomization that none lists."""
+    unlisted: dict[str, int] = field(default_factory=dict)
+    """The manifests below a kustomization that none lists, each with its rank in the notice."""
     warnings: list[Diagnostic] = field(default_factory=list)
     """The ways in which the objects may differ from those that are deployed."""
     findings: list[Finding] = field(default_factory=list)
@@ -182,7 +182,7 @@ class LoadedManifests:
         self.findings += other.findings
         self.texts |= other.texts
         self.skipped += other.skipped
-        self.unlisted += other.unlisted
+        self.unlisted |= other.unlisted
         self.warnings += other.warnings
         self.units.update(other.units)
         self.unrendered += other.unrendered
@@ -200,7 +200,8 @@ class LoadedManifests:
             text = f"skipped {count}: {format_list(names, limit=3)}"
             yield Diagnostic(text, remedy, Origin("inputs"), is_routine=not remedy)
         if self.unlisted:
-            text = f"skipped what no kustomization lists: {format_list(self.unlisted, limit=3)}"
+            names = sorted(self.unlisted, key=self.unlisted.__getitem__)
+            text = f"skipped what no kustomization lists: {format_list(names, limit=3)}"
             yield Diagnostic(text, "add it to resources, or pass it with -f", Origin("inputs"))
 
 

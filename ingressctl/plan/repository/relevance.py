@@ -39,6 +39,7 @@ _GATEWAY_NAME = re.compile(
 )
 _SERVING = re.compile(rb"kserve\.io/v1|knative\.dev/v1|inferenceservice-config|config-domain")
 _MODEL = re.compile(rb"serving\.(?:kserve\.io|knative\.dev)/|inference\.networking\.|isvc\.")
+_MODEL_KIND = re.compile(rb"kind[\"']?: *[\"']?(?:LLM)?Inference(?:Service|Graph)\b")
 _RENAMING = re.compile(r'/metadata/name|"(?:namePrefix|nameSuffix|replacements|transformers)"')
 _WORD = re.compile(r"[a-z0-9][a-z0-9-]{0,62}")
 
@@ -67,6 +68,13 @@ def has_models(build: Build) -> bool:
 def mentions_models(contents: Iterable[bytes]) -> bool:
     """Return whether one of the texts mentions KServe's or Knative's objects."""
     return any(map(_SERVING.search, contents))
+
+
+def rank_file(data: bytes) -> int:
+    """Return a sort key that puts the files with models first, and then those with routing."""
+    if _MODEL_KIND.search(data):
+        return 0
+    return 1 if folder_filter.mentions_routing(data) else 2
 
 
 def list_model_files(build: Build) -> list[bytes]:

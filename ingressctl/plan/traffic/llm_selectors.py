@@ -10,13 +10,14 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Iterator
 from contextlib import suppress
+from itertools import chain
 from typing import NamedTuple
 
 from ingressctl.api.formats import re2
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Ref
 from ingressctl.core.kinds import LLM_INFERENCE_SERVICE
-from ingressctl.core.table import Request, TableMatch, header_matches
+from ingressctl.core.table import Request, TableMatch, VirtualHost, header_matches
 from ingressctl.plan.describe import route_rows
 from ingressctl.plan.traffic.model import ChangeKind, Destination, TrafficChange
 from ingressctl.plan.traffic.routing_state import RoutingState
@@ -44,10 +45,11 @@ def annotate(
     """Set the `selector` of each change that stands for a whole model or service path."""
     for change in changes:
         selector = _find_selector(change)
-        if selector is None or _is_partial(change, selector, before, after):
-            yield change
+        others = list(_iter_other_hosts(change, selector, before, after)) if selector else []
+        if selector is None or any(_is_same_listener(change, item) for item in others):
+            yield change  # the rule is only one of the ways to select its model
         else:
-            yield replace(change, selector=selector.label)
+            yield replace(change, selector=selector.label, is_one_listener=bool(others))
 
 
 def _find_selector(change: TrafficChange) -> _Selector | None:
@@ -96,26 +98,24 @@ def _get_path_key(match: TableMatch) -> str:
     return _API_PATH.sub("", path.value, count=1).removeprefix("/") if path else ""
 
 
-def _is_partial(
+def _iter_other_hosts(
     change: TrafficChange, selector: _Selector, before: RoutingState, after: RoutingState
-) -> bool:
-    """Return whether a lost or new rule is only one of the ways to select its model."""
-    if change.kind == "lost" and change.before:
-        return _has_rule(after, change.host, change.before.gateway, selector)
-    if change.kind == "new" and change.after:
-        return _has_rule(before, change.host, change.after.gateway, selector)
-    return False
+) -> Iterator[VirtualHost]:
+    """Yield where a gateway still has the selector of a lost rule, or had that of a new one."""
+    state, destination = (after, change.before) if change.kind == "lost" else (before, change.after)
+    if change.kind not in ("lost", "new") or destination is None:
+        return
+    every_host = chain.from_iterable(state.hosts.values())
+    for item in every_host if change.host == "*" else state.find_virtual_hosts(change.host):
+        matches = (match for rule in item.rules for match in rule.matches)
+        is_at_gateway = destination.gateway in (item.entries or ("",))
+        if is_at_gateway and any(_is_selected_by(match, selector) for match in matches):
+            yield item
 
 
-def _has_rule(state: RoutingState, host: str, gateway: str, selector: _Selector) -> bool:
-    """Return whether any rule of a host at a gateway tests for the selector."""
-    return any(
-        _is_selected_by(match, selector)
-        for virtual_host in state.find_virtual_hosts(host)
-        if gateway in (virtual_host.entries or ("",))
-        for rule in virtual_host.rules
-        for match in rule.matches
-    )
+def _is_same_listener(change: TrafficChange, virtual_host: VirtualHost) -> bool:
+    port = change.request.port if change.request else 0
+    return not (port and virtual_host.ports) or port in virtual_host.ports
 
 
 def _is_selected_by(match: TableMatch, selector: _Selector) -> bool:
@@ -134,5 +134,9 @@ def format_location(change: TrafficChange) -> str:
     """Name the host of a change, or its gateway if the routes match any host."""
     destination = change.after or change.before
     if change.host == "*" and destination and destination.gateway:
-        return f"gateway {destination.gateway}"
-    return change.host
+        location = f"gateway {destination.gateway}"
+    else:
+        location = change.host
+    if change.is_one_listener and (request := change.request):
+        return f"{location} ({request.scheme.upper()}, port {request.port})"
+    return location

@@ -96,6 +96,8 @@ class TrafficChange(Value, frozen=True):
     """The gateways that stop answering a URL which others still answer."""
     via: str = ""
     """The transformer or explainer that the URL leads to, if the backends are those it calls."""
+    is_one_listener: bool = False
+    """Whether the gateway serves the `selector` at another listener, which does not change."""
 
 
 def format_shares(shares: Shares) -> str:

@@ -83,11 +83,21 @@ def review(
         kserve = settings.with_setup("kserve")
         if upstream := rules[ref.group_kind](obj, old=old, snapshot=snapshot, settings=kserve):
             stored, refusals = upstream.stored, refusals or upstream.refusals
+    if is_prediction:
+        refusals = tuple(map(_explain_panic, refusals))
     return ReviewResult(
         stored,
         to_findings(codes.REJECTED_AT_ADMISSION, ref, refusals) or _check_field_types(obj, ref),
         to_findings(admitted.warning_code, ref, admitted.warnings),
     )
+
+
+def _explain_panic(refusal: FieldError) -> FieldError:
+    """Say whose answer a Go panic is, since it reads as if the command had crashed."""
+    if not refusal.message.startswith("panic: "):
+        return refusal
+    text = f'the predictor has no model or container; KServe\'s webhook answers "{refusal.message}"'
+    return FieldError(text, refusal.path, refusal.remedy, refusal.difference)
 
 
 def check_limits(obj: Raw) -> tuple[Finding, ...]:

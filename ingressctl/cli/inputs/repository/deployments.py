@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+import re
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from functools import cached_property
@@ -278,7 +279,8 @@ class Deployments:
                 finding = Finding.of(
                     codes.DEPLOYED_PATH_MISSING, ref_of(document.obj), directory=deployer.path
                 )
-                self.render(parent).findings.append(replace(finding, origin=document.origin))
+                origin = self._find_path_origin(deployer, parent, document)
+                self.render(parent).findings.append(replace(finding, origin=origin))
             if deployer.helm_release is None:
                 yield from self._follow_patches(deployer, path, parent, document)
             return
@@ -320,6 +322,14 @@ class Deployments:
         yield Unit(
             path, found.build, location, deployer, cluster, substitution, frozenset(excluded)
         )
+
+    def _find_path_origin(self, deployer: Deployer, parent: Unit, document: Document) -> Origin:
+        """Return the deployer's own manifest, or else the overlay that changes its path."""
+        written = self.render(parent).texts.get(document.origin.file, b"").decode(errors="replace")
+        overlay = parent.build.directory
+        if parent.is_single_file or re.search(rf"{re.escape(deployer.path)}(?![\w/.-])", written):
+            return document.origin
+        return Origin(self.renderer.tree.format_path(overlay))
 
     def _report_jsonnet(
         self, deployer: Deployer, directory: str, parent: Unit, origin: Origin

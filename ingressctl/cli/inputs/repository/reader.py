@@ -100,7 +100,8 @@ class Repository:
         for path in (name for name in self._layout.tool_files if name not in self._used):
             result[files[path]].skipped.append(tree.format_path(path))
         for path in (name for name in self._layout.unlisted if name not in self._used):
-            result[files[path]].unlisted.append(tree.format_path(path))
+            rank = relevance.rank_file(tree.read(path) or b"")
+            result[files[path]].unlisted[tree.format_path(path)] = rank
         for folder, loaded in result.items():
             self._add_other_files(folder, loaded)
             loaded.units.update(self.index)

@@ -58,8 +58,9 @@ class InvalidObjectError(ComponentError):
 class KServePanicError(ComponentError):
     """KServe panics on this input and writes no status."""
 
-    def __init__(self) -> None:
-        super().__init__("runtime error: invalid memory address or nil pointer dereference")
+    def __init__(self, cause: str) -> None:
+        panic = "runtime error: invalid memory address or nil pointer dereference"
+        super().__init__(f'{cause}; without that, KServe\'s controller fails with "{panic}"')
 
 
 def build_invalid_predictor_error(text: str, *, message: str = "") -> ModelError:

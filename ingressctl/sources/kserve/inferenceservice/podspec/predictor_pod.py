@@ -116,7 +116,7 @@ def select_runtime(
 
 def _build_worker_spec_error(reader: Reader) -> ComponentError:
     if not reader.is_enabled(Switch.REQUIRE_WORKER_RUNTIME):
-        return KServePanicError()
+        return KServePanicError("workerSpec needs a runtime with workerSpec")
     text = "workerSpec needs a runtime with workerSpec, but the selected runtime has none"
     return ModelError(text, "InvalidWorkerSpecNotSet", text)
 
@@ -155,10 +155,10 @@ def _arrange_containers(containers: tuple[Raw, ...], reader: Reader) -> tuple[Ra
     main = pods.find_container(containers, MAIN)
     if main is None and len(containers) == 1:
         return ({**containers[0], "name": MAIN},)
-    if main is None and reader.is_enabled(Switch.REQUIRE_KSERVE_CONTAINER):
-        raise ComponentError(f"one of the predictor's containers must be named {MAIN}")
     if main is None:
-        raise KServePanicError
+        text = f"one of the predictor's containers must be named {MAIN}"
+        is_reported = reader.is_enabled(Switch.REQUIRE_KSERVE_CONTAINER)
+        raise ComponentError(text) if is_reported else KServePanicError(text)
     if main is containers[0] or reader.is_enabled(Switch.KEEP_CONTAINER_ORDER):
         return containers
     return (main, *containers[1:])

@@ -76,8 +76,7 @@ LOCAL_GATEWAY_IS_PUBLIC = define(
     "warning",
     "cluster-local gateway is public",
     "{reason}, so its cluster-local hosts are exposed to clients outside the cluster",
-    "give the local gateway its own pods, or a port that no load balancer forwards to, such as "
-    "8081",
+    "{remedy}",
 )
 """Cause: The gateway for cluster-local hosts can be reached from outside. It is also configured as
 a public gateway, shares pods and a port with one, or has a load balancer in front of it. Anyone can
@@ -86,8 +85,8 @@ then call a private model by setting the Host header.
 Example: `knative-local-gateway` and `knative-ingress-gateway` both select `istio: ingressgateway`,
 and both have a server on port 80.
 
-Fix: Give the local gateway its own pods, or a port to which no load balancer forwards, such as
-8081.
+Fix: Use a separate local gateway, with its own pods or a port to which no load balancer forwards,
+such as 8081.
 """
 
 GATEWAY_SELECTS_NO_PODS = define(

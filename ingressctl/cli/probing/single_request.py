@@ -25,7 +25,7 @@ from ingressctl.plan.explain.hints import tags
 from ingressctl.plan.explain.model import Attempt, Explanation, Leaf, iter_leaves
 from ingressctl.plan.probe import addresses, observations, verdicts
 from ingressctl.plan.probe.addresses import Address, Gateway, GivenOrigin
-from ingressctl.plan.probe.discovery import Discovery, is_public
+from ingressctl.plan.probe.discovery import Discovery
 from ingressctl.plan.probe.observations import Observation, Outcome
 from ingressctl.plan.probe.probes import KNATIVE_HEADERS
 from ingressctl.plan.routing.effective_state import EffectiveState
@@ -155,7 +155,7 @@ def _choose_address(
     """Return one address, since a request may have an effect. A given one goes first."""
     traced = {gateway for item in explanation.attempts for gateway in _list_gateways(item)}
     # A local gateway may share its pods, but not its port, with a public one.
-    public = [gateway for gateway in traced if is_public(gateway.name, routing)]
+    public = [gateway for gateway in traced if routing.is_public(gateway.name)]
     discovered = discovery.find(public) if traced else discovery.find_configured()
     gateway_state.check_names(given, discovered)
     candidates = addresses.override(discovered, given, request.scheme)

@@ -52,7 +52,7 @@ def find_remedy(
         return "add a route for the host at that gateway" if is_known else ""
     if knative_services.is_placeholder(ref, reader.snapshot):
         return _suggest_local_gateway(set(entries), topology, is_generated=is_generated)
-    if request.entry not in topology.private:
+    if request.entry not in topology.local:
         return "forward cluster-local hosts to the local gateway"
     if reader.exists(ref):
         return f"route directly to {ref}, which is not a Knative Service"
@@ -69,7 +69,7 @@ def _suggest_local_gateway(
 ) -> str:
     """A public gateway lists a cluster-local host too, but has no rule for it."""
     services = dict(topology.knative_local)
-    entry = min(serving & services.keys() or serving & topology.private or serving, default="")
+    entry = min(serving & services.keys() or serving & topology.local or serving, default="")
     if is_generated and services.get(entry):
         has_own_key = topology.reader.settings.controller.has(Feature.KNATIVE_GATEWAY_SERVICE)
         setting = "knativeLocalGatewayService" if has_own_key else "localGatewayService"

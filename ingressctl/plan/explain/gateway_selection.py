@@ -35,7 +35,7 @@ def select_gateways(
     topology: GatewayTopology,
     is_related: IsRelated | None = None,
 ) -> tuple[list[TableGateway], bool]:
-    """Return the gateways to trace, and whether the request is only served in-cluster.
+    """Return the gateways to trace, and whether the request is meant for the local ones.
 
     Public gateways that serve the host are preferred unless only a private gateway has a matching
     rule. The port is ignored here so that a wrong port does not make a host look private. A host
@@ -57,8 +57,9 @@ def select_gateways(
         if not _is_bystander(gateway, request, is_related)
         or (is_local and topology.is_addressed(gateway[1], request.bare_host))
     ]
-    public = [gateway for gateway in gateways if gateway[1] not in topology.private]
-    private = [gateway for gateway in gateways if gateway[1] in topology.private]
+    private = [item for item in gateways if topology.is_called_inside(item[1], request.bare_host)]
+    local_names = {entry for _, entry in private}
+    public = [gateway for gateway in gateways if gateway[1] not in local_names]
     private_matches = [
         gateway
         for gateway in private
@@ -179,6 +180,6 @@ def address_to_gateway(request: Request, entry: str, topology: GatewayTopology) 
 
     The port is ignored for a private gateway whose Service port may differ from the listener's.
     """
-    if topology.ignores_ports(entry):
+    if topology.ignores_ports(entry, request.bare_host):
         return replace(request, entry=entry, port=0)
     return replace(request, entry=entry, port=request.port or DEFAULT_PORTS[request.scheme])

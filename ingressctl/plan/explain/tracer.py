@@ -101,6 +101,7 @@ class Tracer:
         selected, private = gateway_selection.select_gateways(
             request, via, tables, topology, is_related
         )
+        private = private and topology.shared.isdisjoint(entry for _, entry in selected)
         attempts = []
         for (table, first), also in gateway_selection.group_equivalent(selected, request, topology):
             sent = gateway_selection.address_to_gateway(request, first, topology)

@@ -160,7 +160,7 @@ class Walker:
             if entry and share and not (hop.location or refusal):
                 visit = _Visit(entry, sent.port, host, hop.path)
                 is_loop = visit in seen or len(seen) >= MAX_HOPS
-                is_inside = entry in self._topology.private and request.entry in table.entries
+                is_inside = entry in self._topology.local and request.entry in table.entries
                 if not is_loop:
                     only = self._find_only_table(table, split, sent)
                     then = self._visit(sent, only, (*seen, visit), authenticate, is_inside)

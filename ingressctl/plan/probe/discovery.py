@@ -19,11 +19,6 @@ from ingressctl.plan.traffic.routing_state import RoutingState
 from ingressctl.providers.istio import gateways as istio_gateways
 
 
-def is_public(name: str, state: RoutingState) -> bool:
-    """Return whether outside clients reach a gateway, even if it is also the local one."""
-    return state.is_public(name) or name in state.topology.public
-
-
 class Discovery:
     """Finds addresses in `stored`, the cluster's own objects. Anyone can write one into a file."""
 
@@ -43,7 +38,7 @@ class Discovery:
     def find_configured(self) -> list[Address]:
         """Return the addresses of the public gateways that exist, even without routes."""
         topology = self._state.topology
-        names = (name for name in topology.configured if is_public(name, self._state))
+        names = filter(self._state.is_public, topology.configured)
         found = self.find(Gateway(name, topology.find_provider(name)) for name in names)
         return [item for item in found if item.host or item.service]
 

@@ -29,7 +29,7 @@ from ingressctl.core.table import Hop, Request, VirtualHost
 from ingressctl.plan.describe import ready_state
 from ingressctl.plan.explain.gateway_selection import DEFAULT_PORTS
 from ingressctl.plan.explain.hints import tag_selectors
-from ingressctl.plan.probe import discovery, risks
+from ingressctl.plan.probe import risks
 from ingressctl.plan.probe.addresses import Gateway
 from ingressctl.plan.routing.gateway_topology import Scheme
 from ingressctl.plan.simulate.engine import Simulation
@@ -118,7 +118,7 @@ class UrlFinder:
 
     def _add(self, virtual_host: VirtualHost, provider: str) -> None:
         state = self._state
-        names = (name for name in virtual_host.entries or ("",) if discovery.is_public(name, state))
+        names = filter(state.is_public, virtual_host.entries or ("",))
         gateways = [
             Gateway(name, provider) for name in names if not state.topology.is_second_hop(name)
         ]

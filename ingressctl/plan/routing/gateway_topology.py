@@ -16,6 +16,7 @@ from ingressctl.api.model_host import lists_models
 from ingressctl.api.records import Record
 from ingressctl.api.refs import Raw, Ref, is_alias, labels_of, owner_of, ref_of
 from ingressctl.core.kinds import (
+    CONFIG_MAP,
     GATEWAY,
     HTTP_PROXY,
     HTTP_ROUTE,
@@ -25,7 +26,7 @@ from ingressctl.core.kinds import (
     SERVICE,
 )
 from ingressctl.core.model import External, Service, Target
-from ingressctl.core.naming import internal_host
+from ingressctl.core.naming import internal_host, is_in_cluster
 from ingressctl.core.routing import gateway_services
 from ingressctl.core.routing.gateway_services import GatewayService
 from ingressctl.core.snapshot import Reader
@@ -65,10 +66,30 @@ class GatewayTopology(Record):
     """The second hop's public and local listeners, which clients reach through another gateway."""
     service_ports: Mapping[str, Mapping[int, Scheme]] = {}
     """The listeners of the gateways whose Service is known to have the same ports."""
+    shared: frozenset[str] = frozenset()
+    """The public gateways that also serve cluster-local hosts. None of them is `private`."""
 
-    def ignores_ports(self, entry: str) -> bool:
-        """Return whether a gateway is only reached through a Service that may map its ports."""
-        return entry in self.private and entry != MESH and entry not in self.service_ports
+    @property
+    def local(self) -> frozenset[str]:
+        """The gateways that serve cluster-local hosts, whether or not they are public too."""
+        return self.private | self.shared
+
+    def is_called_inside(self, entry: str, host: str) -> bool:
+        """Return whether the intended clients of a host at a gateway are in the cluster."""
+        return entry in self.private or self.exposes_local_host(entry, host)
+
+    def exposes_local_host(self, entry: str, host: str) -> bool:
+        """Return whether a host is a cluster-local one, at a gateway that has both roles."""
+        if entry not in self.shared:
+            return False
+        domain = self.reader.settings.cluster_domain
+        ref = cluster_dns.parse_service_host(host, domain)
+        return is_in_cluster(host, domain) or bool(ref and self.reader.exists(ref))
+
+    def ignores_ports(self, entry: str, host: str = "") -> bool:
+        """Return whether clients reach a gateway through a Service that may map its ports."""
+        has_service = entry != MESH and entry not in self.service_ports
+        return has_service and self.is_called_inside(entry, host)
 
     def is_second_hop(self, entry: str) -> bool:
         """Return whether a gateway is a listener of the second hop, which no client addresses."""
@@ -127,6 +148,14 @@ class GatewayTopology(Record):
         is_declared = self.reader.exists(Ref(*GATEWAY, namespace, name))
         return "gateway_api" if is_declared or _uses_only("gateway-api", self.reader) else "istio"
 
+    def find_definition(self, entry: str) -> Ref:
+        """Return a gateway's object, or the ConfigMap that names it if it is a class of Contour."""
+        provider = self.find_provider(entry)
+        if provider == "contour":
+            return Ref(*CONFIG_MAP, self.reader.settings.knative_namespace, "config-contour")
+        namespace, _, name = entry.rpartition("/")
+        return Ref(*(GATEWAY if provider == "gateway_api" else ISTIO_GATEWAY), namespace, name)
+
     def _find_behind_placeholder(self, host: str) -> str:
         """Return the local gateway if the host is that of a Knative Service."""
         domain = self.reader.settings.cluster_domain
@@ -143,17 +172,17 @@ class GatewayTopology(Record):
 def discover(reader: Reader) -> GatewayTopology:
     """Discover the gateways in the snapshot."""
     knative, contour = gateways.find_in_use(reader), find_contour_classes(reader)
-    local = (*knative.local, *contour.local)
+    istio_public, istio_local = _list_istio_gateways(reader)
     by_host = _match_by_selector(reader)
-    private = {MESH, *(name for name, _ in local), *_list_local_istio_gateways(reader)}
+    local = {MESH, *(name for name, _ in (*knative.local, *contour.local)), *istio_local}
     by_host |= {service: name for name, service in (*knative.public, *knative.local) if service}
     ingress = config.load_ingress_or_default(reader)
     if ingress.localGateway:
         name = _normalize(ingress.localGateway)
-        private.add(name)
+        local.add(name)
         is_qualified = "/" in name
         if not is_qualified:  # Istio looks for it in the namespace of each route
-            private.update(
+            local.update(
                 f"{ref_of(obj).namespace}/{name}" for obj in reader.list(INFERENCE_SERVICE)
             )
         own, of_knative = ingress.localGatewayService, ingress.knativeLocalGatewayService
@@ -171,33 +200,34 @@ def discover(reader: Reader) -> GatewayTopology:
     by_host = _map_kourier_services(reader) | by_host
     if reader.has_any(ingresses.KIND):
         envoy = envoy_gateways.get_local(reader.settings)
-        private.add(envoy.entry.name)
+        local.add(envoy.entry.name)
         by_host.setdefault(envoy.host, envoy.entry.name)
     if hop := envoy_hop.load(reader):
-        private.add(hop.local_entry.name)
+        local.add(hop.local_entry.name)
         for ref, entry in zip(hop.services, (hop.public_entry, hop.local_entry), strict=True):
             by_host[get_dns_name(Service(ref.namespace, ref.name), reader)] = entry.name
-    configured = {
-        *private,
-        *(name for name, _ in knative.public),
+    public = {
+        *(name for name, _ in (*knative.public, *contour.public)),
+        *istio_public,
         *map(_normalize, ingress.gateways),
         *filter(None, (ingress.kserveIngressGateway, ingress.ingressClassName)),
     }
+    configured = local | public
     llm_gateways = dict(_iter_llm_gateways(reader))
     for name, found in llm_gateways.items():
         by_host.setdefault(get_dns_name(Service(*found.ref[2:]), reader), name)
-        private.update([name] if found.is_private and name not in configured else [])
-    public = frozenset((*(name for name, _ in knative.public), *map(_normalize, ingress.gateways)))
+        local.update([name] if found.is_private and name not in configured else [])
     first = contour.local if _uses_only("contour", reader) else ()
     return GatewayTopology(
-        frozenset(private),
+        frozenset(local - public),
         frozenset(configured),
         by_host,
         reader,
         (*first, *knative.local),
-        public,
+        frozenset(public),
         (hop.public_entry.name, hop.local_entry.name) if hop else (),
         {name: _map_listeners(name, reader) for name in llm_gateways if name not in configured},
+        frozenset(local & public),
     )
 
 
@@ -249,19 +279,19 @@ def is_in_use(ingress_class: str, reader: Reader) -> bool:
     return is_default or gateways.is_class_in_use(ingress_class, reader)
 
 
-def _list_local_istio_gateways(reader: Reader) -> set[str]:
-    """Return the local gateways of config-istio, including those with a label selector."""
+def _list_istio_gateways(reader: Reader) -> tuple[set[str], set[str]]:
+    """Return the public and the local gateways of config-istio, also those with a selector."""
     if not gateways.is_class_in_use("istio", reader):
-        return set()
+        return set(), set()
     try:
         found = istio_config.load(reader)
     except configmaps.ConfigError:
-        return set()
-    return {item.name for item in found.local} - {item.name for item in found.external}
+        return set(), set()
+    return {item.name for item in found.external}, {item.name for item in found.local}
 
 
 def find_contour_classes(reader: Reader) -> gateways.KnativeGateways:
-    """Return the classes in config-contour. A class that serves both visibilities is public."""
+    """Return the classes in config-contour, each with the DNS name of its Service."""
     is_used = reader.has_any(HTTP_PROXY) or is_in_use("contour", reader)
     try:
         found = contour_config.load(reader) if is_used else None
@@ -274,7 +304,7 @@ def find_contour_classes(reader: Reader) -> gateways.KnativeGateways:
         (item.ingress_class, internal_host(item.service.name, item.service.namespace, domain))
         for item in (found.public, found.local)
     )
-    return gateways.KnativeGateways((public,), () if local[0] == public[0] else (local,))
+    return gateways.KnativeGateways((public,), (local,))
 
 
 def _normalize(gateway: str) -> str:

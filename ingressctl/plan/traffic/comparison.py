@@ -226,7 +226,8 @@ class _Comparison:
                 still_served.update(destination.match for destination in before.values())
             for effect, old, new in self._compare_answers(request, before, after, gateways):
                 key = _identify(effect, request, old, new)
-                if key not in found:
+                is_repeated = gateways.is_public and self._is_local_effect(effect, host, old, new)
+                if key not in found and not is_repeated:
                     found[key] = TrafficChange(
                         kind=effect.kind,
                         owner=key.owner,
@@ -244,6 +245,16 @@ class _Comparison:
         for key, change in found.items():
             is_partial = change.kind == "lost" and key.old_match in still_served
             yield replace(change, detail="some requests only") if is_partial else change
+
+    def _is_local_effect(
+        self, effect: Effect, host: str, old: Destination | None, new: Destination | None
+    ) -> bool:
+        """Return whether an effect at a gateway with both roles belongs to its local role."""
+        return effect.kind != "public" and all(
+            state.topology.exposes_local_host(destination.gateway, host)
+            for state, destination in ((self.before, old), (self.after, new))
+            if destination
+        )
 
     def _compare_answers(
         self, request: Request, before: Answers, after: Answers, gateways: _Gateways
@@ -291,7 +302,7 @@ class _Comparison:
     def _resolve(self, state: RoutingState, request: Request, gateways: list[str]) -> Answers:
         answers = {}
         for gateway in gateways:
-            port = 0 if state.topology.ignores_ports(gateway) else request.port
+            port = 0 if state.topology.ignores_ports(gateway, request.host) else request.port
             sent = Request(
                 request.method,
                 request.host,

@@ -8,17 +8,27 @@ are walked to their backends, and on through whatever those call.
 from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Iterator
+from functools import partial
+from itertools import chain
 
 from ingressctl.api.formats.mappings import get_mapping, get_text
 from ingressctl.api.kserve import inferencegraphs, inferenceservices, route_labels
 from ingressctl.api.records import Record, replace
 from ingressctl.api.refs import Kind, Raw, Ref, group_of, kind_of, owner_of, ref_of
 from ingressctl.core.access import policy
-from ingressctl.core.kinds import DOMAIN_MAPPING, KNATIVE_SERVICE, LLM_INFERENCE_SERVICE, SERVICE
+from ingressctl.core.kinds import (
+    DOMAIN_MAPPING,
+    GATEWAY,
+    KNATIVE_SERVICE,
+    LLM_INFERENCE_SERVICE,
+    SERVICE,
+)
 from ingressctl.core.model import Access, Service
 from ingressctl.core.provider import list_route_kinds
+from ingressctl.core.routing import envoy_proxies
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.table import Hop, Request, Table, VirtualHost, host_matches
+from ingressctl.plan.explain.checks import gateway_checks
 from ingressctl.plan.manifests import ownership
 from ingressctl.plan.routing import knative_ingresses, predicted_routes
 from ingressctl.plan.routing.host_tables import HostTables
@@ -26,6 +36,7 @@ from ingressctl.plan.simulate import openshift_ai, serving_storage
 from ingressctl.plan.traffic import backend_owners, probes
 from ingressctl.plan.traffic.arrivals import Arrival, Arrivals
 from ingressctl.plan.traffic.routing_state import RoutingState
+from ingressctl.providers.gateway_api.envoy_gateway import behavior
 
 KINDS = (*route_labels.BY_KIND, KNATIVE_SERVICE, LLM_INFERENCE_SERVICE)
 """The kinds that have entry points."""
@@ -77,20 +88,21 @@ def find(
 ) -> Survey:
     """Return the entry points of services. `carried` holds the tables of ingressctl's proxies.
 
-    Without `with_own`, the hosts that InferenceServices publish themselves are left out.
+    Without `with_own`, the hosts that InferenceServices publish themselves may be left out.
     `forbidden` has the kinds that the user may not list.
     """
     tables = HostTables(_add_missing_routes(_omit_other_services(services, reader)), carried)
     state = RoutingState(tables.build_all(), tables.reader)
-    finder = _Finder(state, services, with_own=with_own)
-    # Many requests take the same way. The first one is the simplest.
+    finder = _Finder(state, services, with_own=with_own or bool(state.topology.shared))
+    # Many requests take the same way. Keep the one that a client is most likely to send.
     points: dict[tuple[object, ...], EntryPoint] = {}
-    for point in finder.iter_points():
+    for point in sorted(finder.iter_points(), key=partial(_rank_request, reader=reader)):
         points.setdefault(_identify(point), point)
     unknown = {
         *_iter_unknown_routes(state, tables),
         *_iter_unread_kinds(forbidden, reader),
         *_iter_bare_exports(services, reader),
+        *finder.iter_exposed_gateways(),
     }
     return Survey(tuple(sorted(points.values(), key=_get_sort_key)), tuple(sorted(unknown)))
 
@@ -114,9 +126,21 @@ def _iter_unread_kinds(forbidden: Collection[Kind], reader: Reader) -> Iterator[
 def _iter_bare_exports(services: Collection[Ref], reader: Reader) -> Iterator[str]:
     """Report the services that a dump has with a URL, but without any of their objects."""
     for obj in filter(None, map(reader.get, services)):
-        is_kserve = kind_of(obj) in route_labels.BY_KIND
-        if is_kserve and get_text(obj, "status", "url") and not reader.owned(owner_of(obj)):
+        if (
+            kind_of(obj) != KNATIVE_SERVICE
+            and get_text(obj, "status", "url")
+            and not reader.owned(owner_of(obj))
+        ):
             yield f"{ref_of(obj)}: the input has none of its routes or workloads"
+
+
+def _rank_request(point: EntryPoint, reader: Reader) -> tuple[int, bool, bool]:
+    """Prefer a request without headers, below the service's own URL, whose path a rule names."""
+    request = point.request or Request("", "", "/")
+    url = get_text(reader.get(point.service), "status", "url")
+    own_path = "/" + url.partition("://")[2].partition("/")[2]
+    is_own = request.path.startswith(own_path)
+    return len(request.headers), not is_own, request.path.endswith(probes.OTHER)
 
 
 def _identify(point: EntryPoint) -> tuple[object, ...]:
@@ -181,6 +205,23 @@ class _Finder:
             if ref_of(mapping).name not in self._state.hosts:
                 yield from self._iter_mapped(mapping)
 
+    def iter_exposed_gateways(self) -> Iterator[str]:
+        """Report the local gateways of the services that a load balancer may make reachable."""
+        entries = {
+            entry
+            for item in chain.from_iterable(self._state.hosts.values())
+            if any(self._arrivals.find_root(rule.source) in self._services for rule in item.rules)
+            for entry in self._state.list_gateways(item, is_public=False)
+        }
+        for entry in entries:
+            gateway = self._reader.get(Ref(*GATEWAY, *entry.rpartition("/")[::2]))
+            is_envoy = behavior.is_serving(entry, self._reader)
+            proxy = gateway and is_envoy and envoy_proxies.read_exposure(gateway, self._reader)
+            if proxy and proxy.service_type != "ClusterIP":
+                yield f"cluster-local hosts: {entry} has a Service of type {proxy.service_type}"
+            elif reason := gateway_checks.find_exposure(entry, self._state.topology):
+                yield f"cluster-local hosts: {reason}"
+
     def _may_publish(self, route: Ref) -> bool:
         root = self._arrivals.find_root(route)
         if root.group_kind != inferenceservices.KIND:
@@ -224,10 +265,12 @@ class _Finder:
             is_hop = self._state.topology.is_public_hop(later.request.entry)
             if is_hop and isinstance(later.answer, Hop):
                 source = later.answer.rule.source
+        publisher, topology = self._arrivals.find_root(source), self._state.topology
+        is_generated = publisher.group_kind in KINDS
+        if is_generated and topology.exposes_local_host(request.entry, request.host):
+            publisher = topology.find_definition(request.entry)  # no label closes this host
         for arrival in self._select_arrivals(self._arrivals.iter_direct(step)):
-            point = self._build_point(
-                arrival, self._arrivals.find_root(source), _format_url(request)
-            )
+            point = self._build_point(arrival, publisher, _format_url(request))
             guard = self._state.find_guard(request, rule) or point.guard
             yield replace(point, request=request, guard=guard)
 

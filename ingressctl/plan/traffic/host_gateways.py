@@ -7,6 +7,7 @@ whose clients never connect to its gateway. Its changes are reported once, under
 from __future__ import annotations
 
 from collections.abc import Iterator
+from functools import partial
 from typing import NamedTuple
 
 from ingressctl.api.refs import Ref
@@ -34,12 +35,20 @@ class HostGateways:
     def group(
         self, state: RoutingState, host: str, is_public: bool
     ) -> dict[str, list[VirtualHost]]:
-        """Return the virtual hosts that match a host, by public or by private gateway."""
+        """Return the virtual hosts that match a host, by public or by private gateway.
+
+        For a cluster-local host, a gateway that has both roles is in both groups.
+        """
         if host not in self._unrelated:
             self._unrelated[host] = self._find_unrelated(host)
         found: dict[str, list[VirtualHost]] = {}
         for item in state.find_virtual_hosts(host):
-            for gateway in state.list_gateways(item, is_public=is_public):
+            gateways = state.list_gateways(item, is_public=is_public)
+            if not is_public:
+                gateways += filter(
+                    partial(state.topology.exposes_local_host, host=host), item.entries
+                )
+            for gateway in gateways:
                 if gateway not in self._unrelated[host]:
                     found.setdefault(gateway, []).append(item)
         return found

@@ -33,6 +33,8 @@ def check(attempt: Attempt, topology: GatewayTopology) -> Iterator[Finding]:
     if find_traits(attempt.provider, topology.reader).route_api == "VirtualService":
         for entry in _list_gateways(attempt, topology):
             yield from gateway_checks.check(entry, topology)
+    for entry in (attempt.entry, *attempt.also):
+        yield from gateway_checks.check_shared(entry, attempt.request.bare_host, topology)
     if isinstance(attempt.answer, Hop):
         for branch in _list_forwarding_branches(attempt):
             yield from _check_branch(attempt, attempt.answer.rule.source, branch, topology)
@@ -67,7 +69,7 @@ def _list_gateways(attempt: Attempt, topology: GatewayTopology) -> Iterator[str]
     """A cluster-local host that answers at a public gateway is a fault of the local one."""
     yield from (entry for entry in (attempt.entry, *attempt.also) if entry != MESH)
     host, domain = attempt.request.bare_host, topology.reader.settings.cluster_domain
-    if attempt.entry not in topology.private and naming.is_in_cluster(host, domain):
+    if attempt.entry not in topology.local and naming.is_in_cluster(host, domain):
         yield from sorted(topology.private - {MESH})
 
 

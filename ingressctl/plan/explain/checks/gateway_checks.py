@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from itertools import product
 
-from ingressctl.api.refs import Raw, Ref, controller_of, ref_of
+from ingressctl.api.refs import Raw, controller_of, ref_of
 from ingressctl.core import presence
 from ingressctl.core.kinds import DEPLOYMENT, GATEWAY, ISTIO_GATEWAY, SERVICE
 from ingressctl.core.results.outcome import Finding
@@ -23,6 +23,7 @@ from ingressctl.plan.routing.pod_templates import get_selector
 from ingressctl.providers.istio import gateways
 from ingressctl.providers.istio.gateways import GatewayServer
 
+SEPARATE_GATEWAY = "configure a separate local gateway, without a load balancer"
 _MODES = {"http": "TLS termination", "tls": "TLS passthrough", "tcp": "TCP"}
 
 
@@ -30,6 +31,17 @@ def check(entry: str, topology: GatewayTopology) -> tuple[Finding, ...]:
     """Report a Gateway without pods, with conflicting servers, or that should not be public."""
     key = ("gateway findings", entry)
     return topology.reader.derived(key, lambda _: tuple(_check(entry, topology)))
+
+
+def check_shared(entry: str, host: str, topology: GatewayTopology) -> Iterator[Finding]:
+    """Report a gateway of any provider that serves a cluster-local host although it is public."""
+    if topology.exposes_local_host(entry, host):
+        yield Finding.of(
+            codes.LOCAL_GATEWAY_IS_PUBLIC,
+            topology.find_definition(entry),
+            reason=f"{entry} is configured both as a public and as the local gateway",
+            remedy=SEPARATE_GATEWAY,
+        )
 
 
 def check_service_port(entry: str, service: Raw, port: int, reader: Reader) -> Iterator[Finding]:
@@ -56,24 +68,19 @@ def check_service_port(entry: str, service: Raw, port: int, reader: Reader) -> I
 
 def _check(entry: str, topology: GatewayTopology) -> Iterator[Finding]:
     reader, gateway = topology.reader, gateways.find(entry, topology.reader)
-    if entry in topology.private and entry in topology.public:
-        reason = f"{entry} is configured both as a public and as the local gateway"
-        ref = Ref(*ISTIO_GATEWAY, *entry.rpartition("/")[::2])
-        yield Finding.of(codes.LOCAL_GATEWAY_IS_PUBLIC, ref, reason=reason)
     if gateway is None:
         return
     yield from _check_selector(gateway, topology)
-    others = [
-        obj
-        for obj in reader.list(ISTIO_GATEWAY)
-        if not controller_of(obj) and has_same_pods(obj, gateway, reader)
-    ]
-    for other in others:
+    for other in _list_peers(gateway, reader):
         yield from _check_conflicts(*sorted((gateway, other), key=ref_of))
-    if entry not in topology.private:
-        return
-    if entry not in topology.public and (reason := _find_exposure(gateway, others, topology)):
-        yield Finding.of(codes.LOCAL_GATEWAY_IS_PUBLIC, ref_of(gateway), reason=reason)
+    if reason := find_exposure(entry, topology):
+        remedy = (
+            "give the local gateway its own pods, or a port that no load balancer forwards to, "
+            "such as 8081"
+        )
+        yield Finding.of(
+            codes.LOCAL_GATEWAY_IS_PUBLIC, ref_of(gateway), reason=reason, remedy=remedy
+        )
     for host in (host for name, host in topology.knative_local if name == entry):
         name = cluster_dns.parse_service_host(host, reader.settings.cluster_domain)
         if service := name and reader.get(name):
@@ -151,10 +158,20 @@ def _describe_mode(server: GatewayServer) -> str:
     return "mutual TLS" if server.needs_client_certificate else _MODES[server.section]
 
 
-def _find_exposure(local: Raw, others: list[Raw], topology: GatewayTopology) -> str:
-    """Return how clients outside the cluster reach a local Gateway's port, or ""."""
-    name, ports = _get_name(local), _list_ports(local)
-    for other in others:
+def _list_peers(gateway: Raw, reader: Reader) -> Iterator[Raw]:
+    """Yield the user-written Gateways that select a Gateway's pods, including itself."""
+    for obj in reader.list(ISTIO_GATEWAY):
+        if not controller_of(obj) and has_same_pods(obj, gateway, reader):
+            yield obj
+
+
+def find_exposure(name: str, topology: GatewayTopology) -> str:
+    """Return how clients outside the cluster reach a Gateway that should be private, or ""."""
+    local = gateways.find(name, topology.reader) if name in topology.private else None
+    if local is None:
+        return ""
+    ports = _list_ports(local)
+    for other in _list_peers(local, topology.reader):
         if _get_name(other) in topology.public and (shared := ports & _list_ports(other)):
             return f"{name} shares its pods and port {min(shared)} with {_get_name(other)}"
     for service in filter(_is_external, _list_services(local, topology.reader)):

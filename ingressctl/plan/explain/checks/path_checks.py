@@ -30,6 +30,8 @@ from ingressctl.plan.routing import cluster_dns
 from ingressctl.plan.routing.gateway_topology import GatewayTopology
 from ingressctl.providers.istio import gateways, workloads
 
+_COMPONENT_LABELS = {"component", "serving.kserve.io/inferenceservice"}
+
 
 def check_match(table: Table, entry: str, result: Hop | NoRoute) -> Iterator[Finding]:
     """Yield the table's findings about this gateway and the routes that were evaluated."""
@@ -63,13 +65,14 @@ def check_path(attempt: Attempt, topology: GatewayTopology) -> Iterator[Finding]
 def _check_gateway_policies(
     hop: Attempt, topology: GatewayTopology, *, forwarded: bool
 ) -> Iterator[Finding]:
-    reader, is_private = topology.reader, hop.entry in topology.private
+    reader = topology.reader
     if not _has_mesh_policies(reader):
         return
     # The pod labels of a private Gateway that is not in the input would only be a guess.
-    if not is_private or gateways.find(hop.entry, reader):
+    if hop.entry not in topology.private or gateways.find(hop.entry, reader):
+        is_inside = topology.is_called_inside(hop.entry, hop.request.bare_host)
         yield from authorization.check_gateway(
-            hop.entry, hop.request, reader=reader, forwarded=forwarded or is_private
+            hop.entry, hop.request, reader=reader, forwarded=forwarded or is_inside
         )
         pods = authorization.find_gateway_pods(hop.entry, reader)
         yield from proxy_extensions.check(pods, hop.request, reader, hop.entry)
@@ -160,4 +163,13 @@ def _find_backend_pods(service: Ref, reader: Reader) -> workloads.Workload:
             "serving.knative.dev/service": ref_of(owner).name,
             "serving.knative.dev/revision": service.name,
         }
-    return workloads.find(selector, reader, service.namespace)
+    pods, stored = workloads.find(selector, reader, service.namespace), reader.get(service) or {}
+    if pods.has_all_labels or not controller_of(stored):
+        return pods
+    # In Standard mode, KServe gives these labels to both a component's Service and its pods.
+    shared = {key: value for key, value in labels_of(stored).items() if key in _COMPONENT_LABELS}
+    return (
+        replace(pods, labels={**shared, **pods.labels})
+        if shared.keys() == _COMPONENT_LABELS
+        else pods
+    )

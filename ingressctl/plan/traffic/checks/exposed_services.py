@@ -24,6 +24,7 @@ from ingressctl.core.table import Table
 from ingressctl.extensions import enforceability
 from ingressctl.extensions.second_hop import envoy_hop
 from ingressctl.finding_codes import codes
+from ingressctl.plan.explain.checks.gateway_checks import SEPARATE_GATEWAY
 from ingressctl.plan.explain.tracer import Tracer
 from ingressctl.plan.traffic import backend_owners, entry_points, main_url
 from ingressctl.plan.traffic.entry_points import EntryPoint
@@ -223,6 +224,8 @@ def _suggest_fix(publisher: Ref, reader: Reader) -> str:
         protections = [remedies.REQUIRE_CREDENTIALS] if _can_protect(publisher, reader) else []
         controller = reader.settings.controller
         return remedies.offer(controller, "label the graph cluster-local", *protections)
+    if publisher.kind in ("Gateway", "ConfigMap"):  # it configures a gateway with both roles
+        return SEPARATE_GATEWAY
     if publisher.kind == "DomainMapping":
         return "delete the DomainMapping, which is always public"
     if publisher.kind == "Service":

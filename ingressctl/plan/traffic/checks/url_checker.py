@@ -107,12 +107,11 @@ class UrlChecker:
     def _select_attempts(self, url: TracedUrl, attempts: Sequence[Attempt]) -> Sequence[Attempt]:
         """Return the attempts at the gateways that a URL's clients reach."""
         # For an in-cluster URL, explain also shows why the public gateways do not serve it.
-        private_gateways = self._tracer.topology.private
-        private = [attempt for attempt in attempts if attempt.entry in private_gateways]
+        topology, host = self._tracer.topology, url.request.bare_host
+        private = [item for item in attempts if topology.is_called_inside(item.entry, host)]
         if private:
             return private
         # A model's host resolves to a Service or to a gateway that names it, not to a catch-all.
-        host = url.request.bare_host
         is_named = any(attempt.answer.virtual_host == host for attempt in attempts)
         is_in_cluster = host.endswith(f".svc.{self._context.reader.settings.cluster_domain}")
         if url.is_published and (is_named or is_in_cluster):

@@ -181,6 +181,17 @@ def check(tmp_path):
     return check
 
 
+def llm(**router):
+    spec = {"model": {"uri": "hf://m/1"}, "router": {"route": {}, **router}}
+    kind = {"apiVersion": "serving.kserve.io/v1alpha2", "kind": "LLMInferenceService"}
+    return {**kind, "metadata": {"name": "chat", "namespace": "a"}, "spec": spec}
+
+
+STEPS = [
+    {"serviceUrl": "http://m.org"},
+    {"serviceUrl": "http://n.org", "mapPredictionsToInstances": True},
+]
+MAPPING = graph(nodes={"root": {"routerType": "Sequence", "steps": STEPS}})
 USES = [
     (Feature.CANARY_WEIGHTS, [GATEWAY_API, service("Standard", canary=CANARY)]),
     (Feature.CANARY_FIELDS, [service("Standard", canary=CANARY)]),
@@ -200,6 +211,15 @@ USES = [
     ),
     (Feature.ROUTER_TIMEOUTS, [graph(routerTimeouts={"serverRead": 7})]),
     (Feature.KNATIVE_STOP, [service("Serverless", STOP)]),
+    (Feature.ROUTER_POD_FIELDS, [graph(serviceAccountName="router")]),
+    (Feature.PREDICTION_MAPPING, [MAPPING]),
+    (Feature.AUTO_SCALING, [service(predictor={"model": MODEL, "autoScaling": {"metrics": []}})]),
+    (
+        Feature.STORAGE_CONTAINER_NAME,
+        [service(predictor={"model": MODEL, "storageContainerName": "s"})],
+    ),
+    (Feature.LISTENER_NAMES, [llm(gateway={"refs": [{"name": "edge", "sectionName": "tls"}]})]),
+    (Feature.TRAFFIC_GROUPS, [llm(route={"group": "chat", "weight": 0})]),
     (Feature.GATEWAY_API, [GATEWAY_API, service()]),
     (Feature.METADATA_LISTS, [LISTS, service()]),
     (Feature.HEADLESS_SERVICES, [HEADLESS, service()]),

@@ -36,8 +36,20 @@ LATER_FIELDS: Mapping[tuple[str, ...], Feature] = {
     ("spec", "canary"): Feature.CANARY_FIELDS,
     ("spec", "predictor", "name"): Feature.CANARY_FIELDS,
     ("spec", "routerTimeouts"): Feature.ROUTER_TIMEOUTS,
+    ("spec", "predictor", "workerSpec"): Feature.MULTI_NODE,
+    ("spec", "predictor", "storageContainerName"): Feature.STORAGE_CONTAINER_NAME,
+    ("spec", "*", "autoScaling"): Feature.AUTO_SCALING,
+    ("spec", "*", "storageUris"): Feature.STORAGE_URIS,
+    ("spec", "nodeName"): Feature.ROUTER_POD_FIELDS,
+    ("spec", "nodeSelector"): Feature.ROUTER_POD_FIELDS,
+    ("spec", "serviceAccountName"): Feature.ROUTER_POD_FIELDS,
+    ("spec", "tolerations"): Feature.ROUTER_POD_FIELDS,
+    ("spec", "nodes", "*", "steps", "*", "mapPredictionsToInstances"): Feature.PREDICTION_MAPPING,
+    ("spec", "router", "gateway", "refs", "*", "sectionName"): Feature.LISTENER_NAMES,
+    ("spec", "router", "route", "group"): Feature.TRAFFIC_GROUPS,
+    ("spec", "router", "route", "weight"): Feature.TRAFFIC_GROUPS,
 }
-"""The fields of a service or graph that earlier releases lack."""
+"""The fields of KServe's kinds that earlier releases lack. "*" stands for any key or index."""
 LATER_KEYS: Mapping[tuple[str, str], Feature] = {
     ("ingress", "disableHTTPRouteTimeout"): Feature.OPTIONAL_ROUTE_TIMEOUT,
     ("ingress", "enableGatewayApi"): Feature.GATEWAY_API,

@@ -19,6 +19,7 @@ DEVELOPMENT = "master"
 
 _VERSION = re.compile(r"v?(\d{1,4})\.(\d{1,4})(?:\.(?:(\d{1,4})|[x*]))?(?:[-+][\w.+-]{1,64})?")
 _LAST_PATCH = 10_000
+_NO_FIELD = "the field is rejected or ignored"
 
 
 class Feature(Enum):
@@ -48,11 +49,9 @@ class Feature(Enum):
         "removing additional rules and backends from an HTTPRoute",
         "they stay; releases before 0.16 also removed them",
     )
-    CANARY_FIELDS = (
-        "workloads",
-        "`spec.canary` or `spec.predictor.name`",
-        "the field is rejected or ignored",
-    )
+    CANARY_FIELDS = "workloads", "`spec.canary` or `spec.predictor.name`", _NO_FIELD
+    TRAFFIC_GROUPS = "workloads", "`router.route.group` or `weight`", _NO_FIELD
+    STORAGE_CONTAINER_NAME = "workloads", "`storageContainerName`", _NO_FIELD
     VLLM_RUNTIME = "workloads", "the runtime `kserve-vllmserver`", "vLLM has no default runtime"
     NORMALIZED_MODE = (
         "workloads",
@@ -75,6 +74,7 @@ class Feature(Enum):
         "plain HTTP in a Standard-mode `status.address`",
         "the address has the scheme `urlScheme`",
     )
+    LISTENER_NAMES = "workloads", "`sectionName` in `router.gateway.refs`", _NO_FIELD
     BLOCKED_ENV = "workloads", "rejecting the variable `PYTHONPATH`", "the variable is accepted"
     HEADLESS_PORT = "routes", "a port in a headless address", "the address has no port"
     FORMAT_ANNOTATION = "workloads", "the annotation `modelFormat`", "the webhook does not add it"
@@ -114,7 +114,9 @@ class Feature(Enum):
         "dropping the suffix `-default`",
         "an existing `NAME-predictor-default` and its host stay in use",
     )
-    ROUTER_TIMEOUTS = "workloads", "`spec.routerTimeouts`", "the field is rejected or ignored"
+    ROUTER_TIMEOUTS = "workloads", "`spec.routerTimeouts`", _NO_FIELD
+    PREDICTION_MAPPING = "workloads", "`mapPredictionsToInstances`", _NO_FIELD
+    STORAGE_URIS = "workloads", "`storageUris`", _NO_FIELD
     MODEL_NAME_CHECK = "workloads", "rejecting `spec.predictor.model.name`", "the field is accepted"
     KNATIVE_STOP = (
         "workloads",
@@ -133,6 +135,10 @@ class Feature(Enum):
         "only the built-in lists apply",
     )
     HEADLESS_SERVICES = "workloads", "`serviceClusterIPNone`", "every Service has a cluster IP"
+    AUTO_SCALING = "workloads", "`autoScaling`", _NO_FIELD
+    ROUTER_POD_FIELDS = "workloads", "a router's service account or node selection", _NO_FIELD
+    GRAPH_KIND_LABEL = "workloads", "the label `serving.kserve.io/kind`", "routers lack it"
+    MULTI_NODE = "workloads", "`workerSpec`", _NO_FIELD
     PATH_EXPLAIN = (
         "routes",
         "reaching the explainer under `pathTemplate` in Knative mode",
@@ -179,8 +185,16 @@ _ADDED_FEATURES: dict[str, set[Feature]] = {
         Feature.SERVICE_HEADERS,
         Feature.OPTIONAL_INGRESS_SERVICE,
         Feature.TOKEN_AUTOMOUNT,
+        Feature.MULTI_NODE,
     },
-    "0.15.0": {Feature.GATEWAY_API, Feature.METADATA_LISTS, Feature.HEADLESS_SERVICES},
+    "0.15.0": {
+        Feature.GATEWAY_API,
+        Feature.METADATA_LISTS,
+        Feature.HEADLESS_SERVICES,
+        Feature.AUTO_SCALING,
+        Feature.ROUTER_POD_FIELDS,
+        Feature.GRAPH_KIND_LABEL,
+    },
     "0.15.1": {Feature.KNATIVE_STOP, Feature.RECORDED_MODE},
     "0.16": {
         Feature.NEW_MODE_NAMES,
@@ -190,6 +204,8 @@ _ADDED_FEATURES: dict[str, set[Feature]] = {
         Feature.OPTIONAL_AUTO_UPDATE,
         Feature.PLAIN_NAMES,
         Feature.ROUTER_TIMEOUTS,
+        Feature.PREDICTION_MAPPING,
+        Feature.STORAGE_URIS,
         Feature.MODEL_NAME_CHECK,
     },
     "0.17": {
@@ -203,9 +219,15 @@ _ADDED_FEATURES: dict[str, set[Feature]] = {
         Feature.OPTIONAL_ROUTE_TIMEOUT,
         Feature.HTTP_ADDRESS,
         Feature.BLOCKED_ENV,
+        Feature.LISTENER_NAMES,
     },
     "0.19": {Feature.NORMALIZED_MODE, Feature.COMPLETE_SPLITTER},
-    "0.20": {Feature.CANARY_FIELDS, Feature.VLLM_RUNTIME},
+    "0.20": {
+        Feature.CANARY_FIELDS,
+        Feature.VLLM_RUNTIME,
+        Feature.TRAFFIC_GROUPS,
+        Feature.STORAGE_CONTAINER_NAME,
+    },
     DEVELOPMENT: {
         Feature.CANARY_WEIGHTS,
         Feature.READY_CANARY_REPLICAS,

@@ -140,8 +140,8 @@ def _to_review(item: InputObject, verdict: Verdict, controller: Controller) -> R
 
 def _suggest_fix(message: str, controller: Controller) -> str:
     for path, feature in known_settings.LATER_FIELDS.items():
-        field = ".".join(path)
-        if f'unknown field "{field}"' in message or f".{field}: field not declared" in message:
+        field = r"\.".join(path).replace(r"\.*", r"[.\[][^.\s]+")
+        if re.search(rf'unknown field "{field}"|\.{field}: field not declared', message):
             if not controller.workloads.varies_by_release:
                 return UPDATE_CRDS
             return f"remove the field, which needs KServe {feature.since}"

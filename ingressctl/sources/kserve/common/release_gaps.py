@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from copy import copy
+from typing import Any
 
 from ingressctl.api.formats.mappings import get_mapping, list_items
 from ingressctl.api.kserve import configmaps, inferenceservices, releases
@@ -15,6 +17,8 @@ from ingressctl.core.results.outcome import Finding, Outcome
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source.cluster_local import is_marked_private
 from ingressctl.finding_codes import codes
+
+_Path = tuple[str | int, ...]
 
 STOP_PATH = format_annotation_path(STOP_ANNOTATION)
 CANARY_PATH = "spec.canary"
@@ -49,24 +53,47 @@ def name_releases(feature: Feature, reader: Reader) -> dict[str, str]:
 
 def drop_unknown_fields(obj: Raw, reader: Reader) -> Raw:
     """Return an object without the fields that the release lacks, or else the object itself."""
-    for path in _list_unknown_fields(obj, reader):
+    for path, _ in _list_unknown_fields(obj, reader):
         obj = _drop_field(obj, path)
     return obj
 
 
-def _list_unknown_fields(obj: Raw, reader: Reader) -> list[tuple[str, ...]]:
+def report_unknown_fields(obj: Raw, reader: Reader) -> Iterator[Finding]:
+    """Report each field of an object that the release lacks."""
+    for path, feature in _list_unknown_fields(obj, reader):
+        field = "".join(f"[{key}]" if isinstance(key, int) else f".{key}" for key in path)[1:]
+        names = name_releases(feature, reader)
+        yield Finding.of(codes.RELEASE_LACKS_FIELD, ref_of(obj), path=field, field=field, **names)
+
+
+def _list_unknown_fields(obj: Raw, reader: Reader) -> list[tuple[_Path, Feature]]:
     controller = reader.settings.controller
     return [
-        path
-        for path, feature in LATER_FIELDS.items()
-        if not controller.has(feature) and get_mapping(obj, *path[:-1]).get(path[-1])
+        (path, feature)
+        for pattern, feature in LATER_FIELDS.items()
+        if not controller.has(feature)
+        for path in _iter_paths(obj, pattern)
     ]
 
 
-def _drop_field(obj: Raw, path: tuple[str, ...]) -> Raw:
+def _iter_paths(value: Any, pattern: tuple[str, ...]) -> Iterator[_Path]:
+    """Yield the paths that match a pattern and have a value."""
+    if not pattern:
+        yield from [()] if value else []
+        return
+    children = dict(enumerate(value)) if isinstance(value, list) else get_mapping(value)
+    for key, child in children.items():
+        if pattern[0] in ("*", key):
+            yield from ((key, *rest) for rest in _iter_paths(child, pattern[1:]))
+
+
+def _drop_field(value: Any, path: _Path) -> Any:
+    edited = copy(value)
     if path[1:]:
-        return {**obj, path[0]: _drop_field(obj[path[0]], path[1:])}
-    return {key: value for key, value in obj.items() if key != path[0]}
+        edited[path[0]] = _drop_field(value[path[0]], path[1:])
+    else:
+        del edited[path[0]]
+    return edited
 
 
 def select_stop_feature(obj: Raw, mode: str) -> Feature:
@@ -84,10 +111,7 @@ def add_findings(outcome: Outcome, obj: Raw, mode: str, reader: Reader) -> Outco
 
 def _find(obj: Raw, mode: str, reader: Reader) -> Iterator[Finding]:
     ref, controller = ref_of(obj), reader.settings.controller
-    for path in _list_unknown_fields(obj, reader):
-        field = ".".join(path)
-        names = name_releases(LATER_FIELDS[path], reader)
-        yield Finding.of(codes.RELEASE_LACKS_FIELD, ref, path=field, field=field, **names)
+    yield from report_unknown_fields(obj, reader)
     annotations = annotations_of(obj)
     name = annotations.get(MODE_ANNOTATION, "")
     if name in configmaps.OLD_MODE_NAMES and not controller.has(Feature.NEW_MODE_NAMES):

@@ -7,6 +7,7 @@ from typing import Any
 from ingressctl.api.formats.mappings import omit_keys
 from ingressctl.api.kserve.configmaps import ConfigError
 from ingressctl.api.kserve.inferenceservices import CLUSTER_LOCAL, KNATIVE_VISIBILITY
+from ingressctl.api.kserve.releases import Feature
 from ingressctl.api.refs import Raw
 from ingressctl.api.switches import Switch
 from ingressctl.core.kinds import KNATIVE_SERVICE
@@ -81,7 +82,10 @@ def _build_service_labels(scope: GraphScope) -> dict[str, str]:
 
 def _build_template_labels(scope: GraphScope) -> dict[str, str]:
     labels = omit_keys(scope.graph.labels, KNATIVE_VISIBILITY)
-    return {**labels, GRAPH_LABEL: scope.graph.name, KIND_LABEL: scope.graph.ref.kind}
+    labels[GRAPH_LABEL] = scope.graph.name
+    if scope.reader.settings.controller.has(Feature.GRAPH_KIND_LABEL):
+        labels[KIND_LABEL] = scope.graph.ref.kind
+    return labels
 
 
 def _build_template_annotations(scope: GraphScope) -> dict[str, str]:

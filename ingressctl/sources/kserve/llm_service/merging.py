@@ -14,6 +14,7 @@ from ingressctl.core import presence
 from ingressctl.core.kinds import LLM_CONFIG
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.values import Value
+from ingressctl.sources.kserve.common import release_gaps
 from ingressctl.sources.kserve.llm_service import presets, spec
 from ingressctl.sources.kserve.llm_service.errors import PredictionError
 from ingressctl.sources.kserve.llm_service.templates import Expander
@@ -60,14 +61,15 @@ class MergedService(Value, frozen=True):
 
 def merge(obj: Raw, reader: Reader) -> MergedService:
     """Return the service as KServe sees it. Raises PredictionError."""
-    ref, own = ref_of(obj), _read(obj)
+    ref, own = ref_of(obj), _read(obj, reader)
     bases = [_load_base(base["name"], ref, reader) for base in own.get("baseRefs", ())]
     # This first merge only selects the presets and the model's name, and the baseRefs win it.
     requested = reduce(_merge_values, bases, own)
     model = get_mapping(requested, "model").get("name") or ref.name
     found = {name: _find_preset(name, obj, reader) for name in presets.select(requested)}
     layers = (
-        _read(config) if config else presets.get_default(name) for name, config in found.items()
+        _read(config, reader) if config else presets.get_default(name)
+        for name, config in found.items()
     )
     merged = reduce(_merge_values, (*layers, *bases, own, {"model": {"name": model}}))
     ingress = _load_ingress(reader)
@@ -76,8 +78,8 @@ def merge(obj: Raw, reader: Reader) -> MergedService:
     return MergedService(ref, _expand(merged, expander), ingress, assumed)
 
 
-def _read(obj: Raw) -> Raw:
-    fields, errors = spec.read(obj)
+def _read(obj: Raw, reader: Reader) -> Raw:
+    fields, errors = spec.read(release_gaps.drop_unknown_fields(obj, reader))
     if errors:
         text, remedy = f"{ref_of(obj)} is invalid: {errors[0].message}", errors[0].remedy
         raise PredictionError(text, remedy, condition=_CONDITION, reason="CombineBaseError")
@@ -93,7 +95,7 @@ def _find_config(name: str, service: Ref, reader: Reader) -> Raw | None:
 
 def _load_base(name: str, service: Ref, reader: Reader) -> Raw:
     if config := _find_config(name, service, reader):
-        return _read(config)
+        return _read(config, reader)
     system, what = reader.settings.config_namespace, f"{LLM_CONFIG[1]} {name}"
     refs = [Ref(*LLM_CONFIG, namespace, name) for namespace in (service.namespace, system)]
     if presence.is_complete(LLM_CONFIG, system, reader) or reader.settings.pruned & set(refs):

@@ -13,6 +13,7 @@ from ingressctl.core.results.outcome import Finding
 from ingressctl.core.routing import gateway_services
 from ingressctl.core.snapshot import Reader
 from ingressctl.finding_codes import codes
+from ingressctl.sources.kserve.common import release_gaps
 from ingressctl.sources.kserve.llm_service import (
     addresses,
     backends,
@@ -53,8 +54,10 @@ def predict(obj: Raw, reader: Reader) -> Prediction:
     if groups.is_stopped(obj):
         return Prediction(failing=(_ROUTES_READY, "Stopped", "Service is stopped"))
     result = Prediction()
+    result.findings += release_gaps.report_unknown_fields(obj, reader)
+    group = groups.get_group(release_gaps.drop_unknown_fields(obj, reader))
     try:
-        _run_steps(merging.merge(obj, reader), groups.get_group(obj), result, reader)
+        _run_steps(merging.merge(obj, reader), group, result, reader)
     except PredictionError as error:
         result.error = error
         result.findings.append(error.to_finding(ref_of(obj)))

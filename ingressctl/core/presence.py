@@ -6,9 +6,11 @@ related object is evidence that the files were meant to define the one that they
 
 from __future__ import annotations
 
+from collections.abc import Collection
+
 from ingressctl.api.formats import spelling
 from ingressctl.api.formats.mappings import get_mapping
-from ingressctl.api.refs import Kind, Raw, Ref, controller_of, ref_of, uid_of
+from ingressctl.api.refs import Kind, Raw, Ref, controller_of, owner_of, ref_of, uid_of
 from ingressctl.core.kinds import (
     ARGO_APPLICATION,
     ARGO_APPLICATION_SET,
@@ -71,6 +73,25 @@ def is_missing(ref: Ref, reader: Reader, *, port: int = 0) -> bool:
         return True
     # Most Services and Secrets have nothing to do with routing, such as those of a database.
     return any(_may_be_meant(obj, ref, port) for obj in reader.snapshot.list(kind, ref.namespace))
+
+
+def has_proof(ref: Ref, kinds: Collection[Kind], reader: Reader) -> bool:
+    """Return whether an exported object's status may stand in for objects of these kinds.
+
+    It may not if the change deletes one. Nor can a stand-in be compared with the workloads that
+    ingressctl has already written.
+    """
+    settings = reader.settings
+    obj = reader.get(ref) if ref in settings.exported else None
+    if obj is None or any(deleted.group_kind in kinds for deleted in settings.pruned):
+        return False
+    return "workloads" not in settings.write or not any(map(uid_of, reader.owned(owner_of(obj))))
+
+
+def is_bare_export(ref: Ref, reader: Reader) -> bool:
+    """Return whether files have a service or graph with its status, but none of its objects."""
+    obj = reader.get(ref) if ref in reader.settings.exported else None
+    return obj is not None and not reader.owned(owner_of(obj))
 
 
 def may_be_installed(namespace: str, snapshot: Snapshot) -> bool:

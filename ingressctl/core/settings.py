@@ -22,8 +22,8 @@ class Settings(Record, dict=True):
     """The options that affect reconciliation. Hashable, so usable as a cache key.
 
     `provider` overrides the configured provider in both deployment modes. `absent` lists the
-    (group, kind) pairs whose CRD is not installed. `fresh` lists objects that exist only in files
-    and have no status; they and their children are assumed ready regardless of `assume`. `selector`
+    (group, kind) pairs whose CRD is not installed. `fresh` lists objects whose children no cluster
+    has reported on; they and their children are assumed ready regardless of `assume`. `selector`
     limits which owners the controller reconciles.
     """
 
@@ -75,6 +75,8 @@ class Settings(Record, dict=True):
     """Whether this process is a controller that has no server to query for rollout gates."""
     rollout_gateways: tuple[str, ...] = ()
     """The Services (``namespace/name``) of Istio's or Kourier's gateways, if not the usual ones."""
+    exported: frozenset[Ref] = frozenset()
+    """The services and graphs that files have with a status, which a cluster has written."""
 
     @property
     def setup(self) -> Setup:

@@ -170,7 +170,7 @@ POLICY_DENIES_REQUEST = define(
     "warning",
     "policy denies the request",
     "{policy} {why}; the request fails with 403 (RBAC: access denied)",
-    "send the credentials that the policy expects, or change the policy",
+    "{remedy}",
 )
 """Cause: An Istio AuthorizationPolicy denies the request: a DENY rule matches it, or ALLOW policies
 select the pods and none matches. The client gets 403 with `RBAC: access denied`. In `check`, this

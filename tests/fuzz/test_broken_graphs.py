@@ -18,6 +18,7 @@ from hypothesis import strategies as st
 from ingressctl.api import admission
 from ingressctl.api.admission import graphs
 from ingressctl.api.kserve import inferencegraphs
+from ingressctl.api.refs import Ref
 from ingressctl.api.schemas import unknown_fields
 from ingressctl.core.compat.differences import BETTER, KSERVE, Compat
 from ingressctl.core.settings import Settings
@@ -143,7 +144,7 @@ def test_a_router_starts_with_what_admission_accepts(obj: dict[str, Any]) -> Non
         return
     spec = inferencegraphs.parse_spec(obj["spec"])
     reads = Reader(WORLD, Settings(), providers={})
-    resolved = targets.resolve("team-a", spec, reads)
+    resolved = targets.resolve(Ref(*inferencegraphs.KIND, "team-a", "graph"), spec, reads)
     if resolved.problems:  # the controller starts no router until every target exists
         return
     text = graph_json.serialize(resolved.spec, None)

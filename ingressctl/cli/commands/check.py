@@ -34,7 +34,7 @@ from ingressctl.plan.describe import cluster_state
 from ingressctl.plan.manifests import overlay
 from ingressctl.plan.manifests.overlay import Overlay
 from ingressctl.plan.preview import builder, standing_findings
-from ingressctl.plan.simulate import dry_run, engine, prediction
+from ingressctl.plan.simulate import dry_run, engine, exports, prediction
 from ingressctl.plan.traffic import report
 from ingressctl.plan.traffic.checks import harms, url_traces
 from ingressctl.reconcile.resources import kinds
@@ -245,9 +245,11 @@ def _check_base(context: CommandContext, installed: Installation | None) -> tupl
 
 
 def _predict(overlaid: Overlay, context: CommandContext) -> prediction.Prediction:
-    return prediction.predict(
+    predicted = prediction.predict(
         overlaid, context.settings, now=context.now, providers=context.providers, whole=True
     )
+    proven = exports.keep_proven(predicted.simulation, predicted.overlay, context.settings)
+    return replace(predicted, simulation=proven)
 
 
 def _check_overlay(

@@ -457,7 +457,8 @@ class _Loader:
         change_notices.print_notices(notices, self.sources, changed_files, self.printer)
         is_assumed = not self.reconcile_flags.assume
         completes_rollouts = self.reconcile_flags.assume != "observed"
-        settings = replace(self.settings, completes_rollouts=completes_rollouts)
+        exported = frozenset() if self.on_cluster else overlaid.exported
+        settings = replace(self.settings, completes_rollouts=completes_rollouts, exported=exported)
         has_no_config = self.baseline.is_empty and not self.reconcile_flags.config_namespace
         base_documents = overlay.default_namespaces(base.documents, namespace=self.namespace)
         old_duplicates = overlay.find_old_duplicates(overlaid, base_documents)

@@ -140,6 +140,7 @@ def run(
     *,
     compat: Compat,
     resolve_target: BackendResolver,
+    guard: simulator.CallGuard,
 ) -> SimulationResult:
     """Run a request through the graph with the router's engine."""
     method, path = request.method.encode(), request.path.encode()
@@ -154,6 +155,7 @@ def run(
         compat=compat,
         chance=random.Random(graph_input.seed).random,
         resolve_backend=resolve_target,
+        guard=guard,
     )
 
 

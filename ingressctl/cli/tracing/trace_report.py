@@ -49,7 +49,9 @@ def answer(
     traced = trace(question.request, body, question.via, state, context)
 
     # Follow it through the graphs among them.
-    failing_steps = reached_graphs.check_steps(traced.explanation, state, context)
+    failing_steps = reached_graphs.check_steps(
+        traced.explanation, state, context, has_body=bool(graph_input)
+    )
     found = (*traced.explanation.findings, *failing_steps)
     found = printer.fold_assumptions(diagnostics.drop_ignored(found, context, exit_flags))
     explanation = replace(traced.explanation, findings=found)
@@ -58,7 +60,9 @@ def answer(
     graph_runs: dict[str, SimulationResult] = {}
     if graph_input:
         down = set(filter(None, map(finding_facts.FAILING_STEP_URL.read, failing_steps)))
-        graph_runs = reached_graphs.run(explanation, state.snapshot, context, graph_input, down)
+        graph_runs, met = reached_graphs.run(explanation, state, context, graph_input, down)
+        found = (*found, *diagnostics.drop_ignored(met, context, exit_flags))
+        explanation = replace(explanation, findings=tuple(dict.fromkeys(found)))
 
     # Report the problems of the inputs before the trace, which they may explain.
     input_findings = (*diagnostics.check_inputs(context), *state.rejections, *state.failures)

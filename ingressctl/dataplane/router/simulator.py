@@ -83,6 +83,9 @@ class SimulatedGraph(Record):
 BackendResolver = Callable[[Target], SimulatedGraph | Stub | None]
 """Returns the graph or stub that serves a target, or None if it is unknown."""
 
+CallGuard = Callable[[str, StepEvent], Stub | None]
+"""Returns the response with which a policy refuses a call of the named graph, if one does."""
+
 
 class SimulationResult(Record):
     """The recorded events and final response. Status 0 means a dropped connection."""
@@ -100,11 +103,12 @@ def simulate(
     compat: Compat,
     chance: Callable[[], float],
     resolve_backend: BackendResolver,
+    guard: CallGuard | None = None,
 ) -> SimulationResult:
     """Simulate a request. `stubs` is keyed by the names from `list_step_aliases`."""
     return asyncio.run(
         _simulate_graph(
-            graph, request, _SimulationOptions(stubs, compat, chance, resolve_backend), ()
+            graph, request, _SimulationOptions(stubs, compat, chance, resolve_backend, guard), ()
         )
     )
 
@@ -199,6 +203,7 @@ class _SimulationOptions(Record):
     compat: Compat
     chance: Callable[[], float]
     resolve_backend: BackendResolver
+    guard: CallGuard | None
     calls: Iterator[int] = msgspec.field(default_factory=itertools.count)
 
 
@@ -259,7 +264,8 @@ class _Recorder(DecisionListener):
         stubs = self.options.stubs
         aliases = list_step_aliases(self.graph, event.node, event.step, target)
         configured = (stubs[name] for name in aliases if name in stubs)
-        backend = next(configured, None) or self.options.resolve_backend(target)
+        refusal = self.options.guard(self.graph, event) if self.options.guard else None
+        backend = next(configured, None) or refusal or self.options.resolve_backend(target)
         if isinstance(backend, SimulatedGraph):
             return await self._simulate_nested(event, backend, request)
         stub = backend or Stub()

@@ -76,4 +76,7 @@ def _has_assumed_runtime(service: Ref, reader: Reader) -> bool:
     """Return whether the service's runtime is not in the input, so that its image is unknown."""
     status = get_mapping(reader.get(service) or {}, "status")
     runtime = inferenceservices.get_recorded_runtime(status, service.namespace)
-    return runtime is not None and not reader.exists(runtime)
+    if runtime is None:  # older releases record none
+        has_model = get_mapping(reader.get(service), "spec", "predictor", "model")
+        return bool(has_model) and service in reader.settings.exported
+    return not reader.exists(runtime)

@@ -27,7 +27,7 @@ from ingressctl.api.refs import (
     uid_of,
 )
 from ingressctl.core import findings as table
-from ingressctl.core import naming
+from ingressctl.core import naming, presence
 from ingressctl.core.control_annotations import PAUSED
 from ingressctl.core.kinds import DEPLOYMENT, GATEWAY, INGRESS_CLASS, ISTIO_GATEWAY
 from ingressctl.core.provider import Provider
@@ -349,6 +349,8 @@ def _should_verify_urls(state: _RootState, forbidden: frozenset[Kind]) -> bool:
     routes = state.reader.settings.controller.routes
     is_own_status = bool(uid_of(state.root)) and routes.reports_only_routed_urls
     if is_own_status and not is_marked_private(state.root):
+        return False
+    if presence.is_bare_export(ref_of(state.root), state.reader):
         return False
     return forbidden.isdisjoint(registry.list_routing_kinds(state.reader.providers))
 

@@ -25,6 +25,10 @@ from ingressctl.sources.kserve.common import configuration
 from ingressctl.sources.kserve.inferencegraph import router_pod, targets, view
 
 _REVISION = re.compile(r"-\d{5}(-private)?$")
+_KSERVE_STEP_FIELDS = (
+    "name nodeName serviceName serviceUrl data mapPredictionsToInstances weight "
+    "condition dependency"
+).split()
 
 UrlMapper = Callable[[str], str]
 """Maps a step's URL to the URL to call instead."""
@@ -83,13 +87,30 @@ def resolve(
     """
     reader = Reader(snapshot, settings, providers=providers)
     graph = view.read(obj, reader)
-    resolved = targets.resolve(graph.namespace, graph.spec, reader).spec
+    is_kserve = not settings.controller.workloads.obeys_flags
+    written = _drop_extensions(graph.spec) if is_kserve else graph.spec
+    resolved = targets.resolve(graph.ref, written, reader).spec
     spec = _map_spec(resolved, lambda step: _get_url_or_default(step, graph.namespace, settings))
     try:
         propagate = router_pod.format_propagated_headers(configuration.load_router(reader), reader)
     except configmaps.ConfigError:
         propagate = None
     return ResolvedGraph(graph.ref, spec, propagate, graph.stopped)
+
+
+def _drop_extensions(spec: Spec) -> Spec:
+    """Return a graph without the settings that only ingressctl's router has."""
+
+    def drop(step: Step) -> Step:
+        return Step(**{name: getattr(step, name) for name in _KSERVE_STEP_FIELDS})
+
+    nodes = {
+        name: replace(node, steps=list(map(drop, node.steps or ())))
+        for name, node in spec.nodes.items()
+    }
+    return replace(
+        spec, nodes=nodes, requestHeaders=None, responseHeaders=None, maxRequestBytes=None
+    )
 
 
 def resolve_owners(

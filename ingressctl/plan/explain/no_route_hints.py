@@ -7,15 +7,17 @@ reconciles all services in the input, and the stored ones that the host resemble
 from __future__ import annotations
 
 import difflib
+import re
 from collections.abc import Iterator, Mapping, Set
 from datetime import datetime
 from typing import NamedTuple
 
+from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.kserve import inferenceservices
 from ingressctl.api.kserve.inferencegraphs import KIND as GRAPH
 from ingressctl.api.kserve.inferenceservices import KIND, STOP_ANNOTATION
 from ingressctl.api.refs import Kind, Raw, Ref, owner_of, ref_of
-from ingressctl.core import finding_facts, findings, losses
+from ingressctl.core import finding_facts, findings, losses, presence
 from ingressctl.core.kinds import SERVICE
 from ingressctl.core.provider import Provider
 from ingressctl.core.results.outcome import Finding, Origin
@@ -99,7 +101,20 @@ def diagnose(
     is_served = request.bare_host in hosts
     if not is_served and (domain := addresses.explain_assumed_domain(request, hosts, reader)):
         return Diagnosis(hints, domain)
-    return Diagnosis(hints)
+    return Diagnosis(hints, _find_exported_host(request, overlaid, settings))
+
+
+def _find_exported_host(request: Request, overlaid: Overlay, settings: Settings) -> Hint | None:
+    """Return a hint if the status of an export has the host, and the input lacks its routes."""
+    reader = Reader(overlaid.snapshot, settings, providers={})
+    url = re.compile(rf"://{re.escape(request.bare_host)}(?![\w.-])")
+    for ref in sorted(settings.exported):
+        if presence.is_bare_export(ref, reader) and url.search(
+            str(get_mapping(reader.get(ref), "status"))
+        ):
+            cause = f"the status of {ref} has it, and the input has none of its routes"
+            return Hint(cause, "run the command against the cluster, or add its objects with -f")
+    return None
 
 
 def _suggest_hosts(host: str, served_hosts: Set[str]) -> Iterator[str]:

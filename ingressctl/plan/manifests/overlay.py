@@ -12,11 +12,11 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from datetime import datetime
 from typing import Any
 
-from ingressctl.api.formats.mappings import omit_keys
+from ingressctl.api.formats.mappings import list_items, omit_keys
 from ingressctl.api.knative import config_mistakes
-from ingressctl.api.kserve import configmaps
+from ingressctl.api.kserve import configmaps, route_labels
 from ingressctl.api.records import Record, replace
-from ingressctl.api.refs import Raw, Ref, ref_of
+from ingressctl.api.refs import Raw, Ref, kind_of, owner_of, ref_of
 from ingressctl.api.schemas import statuses
 from ingressctl.core.kinds import (
     ARGO_APPLICATION,
@@ -24,6 +24,7 @@ from ingressctl.core.kinds import (
     CONFIG_MAP,
     FLUX_KUSTOMIZATION,
     KNATIVE_SERVING,
+    LLM_INFERENCE_SERVICE,
     SECRET,
 )
 from ingressctl.core.results.outcome import Finding, Origin
@@ -80,7 +81,11 @@ class BaseSimulation(Record):
         """Return whether it ran with these settings, apart from those that describe the change."""
         own = self.settings
         return own == replace(
-            settings, fresh=own.fresh, pruned=own.pruned, completes_rollouts=own.completes_rollouts
+            settings,
+            fresh=own.fresh,
+            exported=own.exported,
+            pruned=own.pruned,
+            completes_rollouts=own.completes_rollouts,
         )
 
 
@@ -157,8 +162,32 @@ class Overlay(Record):
 
     @property
     def fresh(self) -> frozenset[Ref]:
-        """The objects that exist only in manifests, having neither a UID nor a status."""
-        return self.simulated.union(ref_of(obj) for obj in self.snapshot if not is_live(obj))
+        """The objects whose workloads are assumed to be ready.
+
+        They exist only in manifests, or are Ready exports without any of their objects.
+        """
+        created = (item.obj for item in self.inputs if item.before is None)
+        ready = (obj for obj in created if _is_model(obj) and get_readiness(obj) == "True")
+        return self.simulated.union(
+            (ref_of(obj) for obj in self.snapshot if not is_live(obj)),
+            (ref_of(obj) for obj in ready if not self.snapshot.owned(owner_of(obj))),
+        )
+
+    @property
+    def exported(self) -> frozenset[Ref]:
+        """The services and graphs whose status a cluster has written."""
+        models = (obj for obj in self.snapshot if _is_model(obj) and obj.get("status"))
+        return frozenset(map(ref_of, models)) - self.simulated
+
+
+def _is_model(obj: Raw) -> bool:
+    return kind_of(obj) in (*route_labels.BY_KIND, LLM_INFERENCE_SERVICE)
+
+
+def get_readiness(obj: Raw) -> str:
+    """Return the status of an object's Ready condition, or "" if it has none."""
+    conditions = list_items(obj.get("status"), "conditions")
+    return next((str(item.get("status")) for item in conditions if item.get("type") == "Ready"), "")
 
 
 def is_live(obj: Raw) -> bool:

@@ -19,7 +19,7 @@ from ingressctl.core.table import Table
 from ingressctl.plan.checks import finding_report, knative_rejections
 from ingressctl.plan.manifests.overlay import Overlay
 from ingressctl.plan.routing import proxy_routes
-from ingressctl.plan.simulate import engine, kserve_routes, prediction
+from ingressctl.plan.simulate import engine, exports, kserve_routes, prediction
 
 
 class EffectiveState(Record):
@@ -55,7 +55,8 @@ def compute(
     settings = replace(settings, completes_rollouts=after_rollout and settings.completes_rollouts)
     predicted = prediction.predict(overlaid, settings, now=now, providers=providers)
     inputs = {item.ref for item in predicted.overlay.inputs}
-    simulation = _add_base_results(predicted.simulation, predicted.overlay)
+    simulation = exports.keep_proven(predicted.simulation, predicted.overlay, settings)
+    simulation = _add_base_results(simulation, predicted.overlay)
     own = prediction.list_own_steps(simulation, inputs)
     reader = Reader(simulation.snapshot, settings, providers=providers)
     if unready := list(knative_rejections.mark_unready((step.ref for step in own), reader)):

@@ -10,6 +10,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import Any
 
+from ingressctl.api.formats.mappings import get_list, list_items
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, annotations_of, labels_of, ref_of
 from ingressctl.core.kinds import AUTHORIZATION_POLICY, GATEWAY
@@ -268,9 +269,19 @@ def _check_probes(policies: Attached, knative: str, is_ambient: bool) -> Iterato
 
 
 def _describe_denial(policy: Raw, call: RequestAttributes) -> str:
-    with_token = replace(call, headers={**call.headers, "authorization": "Bearer TOKEN"})
-    is_login = not match_policy(policy, with_token)
-    return "denies requests without a valid token" if is_login else "denies this request"
+    """Name a missing credential only if the policy may admit the request once it has that."""
+    conditions = (item for rule in policy["spec"]["rules"] for item in list_items(rule, "when"))
+    additions = [("authorization", "Bearer TOKEN", "a valid token")]
+    for condition in conditions:
+        if header := HEADER_KEY.fullmatch(str(condition.get("key"))):
+            name, admitted = header["name"], get_list(condition, "notValues")
+            additions += ((name.lower(), str(value), f"the header {name}") for value in admitted)
+    for name, value, credential in additions:
+        sent = replace(call, headers={**call.headers, name: value}, may_copy_claims=False)
+        is_missing = name == "authorization" or name not in call.headers
+        if is_missing and not match_policy(policy, sent):
+            return f"denies requests without {credential}"
+    return "denies this request"
 
 
 def _check_denial(policies: Attached, call: RequestAttributes) -> Iterator[Finding]:
@@ -289,7 +300,10 @@ def _check_denial(policies: Attached, call: RequestAttributes) -> Iterator[Findi
     for ref, why in denials:
         note = ", as ztunnel cannot match HTTP fields without a waypoint" if ref in beyond else ""
         reason = f"denies this request{note}" if note else why
-        yield Finding.of(codes.POLICY_DENIES_REQUEST, ref, policy=str(ref), why=reason)
+        remedy = "send the credentials that the policy expects, or change the policy"
+        yield Finding.of(
+            codes.POLICY_DENIES_REQUEST, ref, policy=str(ref), why=reason, remedy=remedy
+        )
     if denials:
         return
     for policy, applies in policies:

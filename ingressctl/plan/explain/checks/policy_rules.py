@@ -54,6 +54,8 @@ class RequestAttributes(Record):
     is_any_prediction: bool = False
     port: int = 0
     is_ambient: bool = False
+    may_copy_claims: bool = True
+    """Whether Istio may have copied a token's claims into headers."""
 
     @staticmethod
     def from_request(request: Request) -> RequestAttributes:
@@ -190,12 +192,8 @@ def _match_header_or_token(name: str, pattern: str, call: RequestAttributes) -> 
         )
         if value is not None:
             return _match_string(pattern, value)
-        # Istio can copy a token's claims into headers.
-        return (
-            None
-            if has_token or call.after_login or header["name"].startswith(_ADDED_HEADERS)
-            else False
-        )
+        may_be_added = call.after_login or (has_token and call.may_copy_claims)
+        return None if may_be_added or header["name"].startswith(_ADDED_HEADERS) else False
     if name != "requestprincipals" and not name.startswith("request.auth."):
         return None
     if has_token:

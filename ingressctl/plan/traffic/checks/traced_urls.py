@@ -11,6 +11,7 @@ from ingressctl.api.formats import re2
 from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.records import Record, replace
 from ingressctl.api.refs import Raw, Ref, controller_of, kind_of, labels_of, ref_of
+from ingressctl.core import presence
 from ingressctl.core.kinds import KNATIVE_SERVICE
 from ingressctl.core.provider import list_route_kinds
 from ingressctl.core.snapshot import Reader
@@ -54,7 +55,11 @@ def list_published(context: CheckContext, include: Filter) -> Iterator[TracedUrl
     """Yield an inference request for each URL in the status of the objects that users wrote."""
     for kind, source in registry.BY_KIND.items():
         for ref, obj in context.list_objects(kind):
-            if controller_of(obj) or not include(ref):
+            if (
+                controller_of(obj)
+                or not include(ref)
+                or presence.is_bare_export(ref, context.reader)
+            ):
                 continue
             if not (urls := dict.fromkeys(filter(None, iter_urls(obj, context.reader)))):
                 continue

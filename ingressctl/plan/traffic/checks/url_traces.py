@@ -32,6 +32,7 @@ from ingressctl.plan.traffic.checks import (
     partial_protection,
     probed_services,
     replaced_labels,
+    step_policies,
     traced_urls,
 )
 from ingressctl.plan.traffic.checks.traced_urls import TracedUrl
@@ -127,6 +128,7 @@ def find_failures(
             found.append(finding)
     for graph in filter(None, map(context.snapshot.get, graphs)):
         found += graph_steps.check(graph, tracer)
+        found += dict.fromkeys(step_policies.check_graph(graph, tracer))
     for subject, finding in _check_urls(urls, tracer, context, (*known, *found)):
         if only is None or any(ref in only for ref in (subject, *finding.refs)):
             found.append(finding)

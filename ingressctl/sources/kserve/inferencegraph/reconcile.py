@@ -108,7 +108,7 @@ def _load_router_config(reader: Reader) -> configmaps.RouterConfig:
         if not text.startswith("unable to parse") or reader.is_enabled(Switch.GRAPH_CONDITIONS):
             raise
         panic = f"panic: Unable to unmarshall agent json string due to {text} [recovered]"
-        raise configmaps.ConfigError(panic) from None
+        raise configmaps.ConfigError(f'KServe\'s controller fails with "{panic}"') from None
 
 
 def _reconcile_running(scope: GraphScope) -> Outcome:
@@ -117,7 +117,7 @@ def _reconcile_running(scope: GraphScope) -> Outcome:
     violations = validation.validate(graph, scope.mode, reader)
     if violations and limits.find_violation(graph.raw):
         return _reconcile_blocked(scope, violations, ())
-    resolved = targets.resolve(graph.namespace, graph.spec, reader)
+    resolved = targets.resolve(graph.ref, graph.spec, reader)
     if violations or resolved.problems:
         return _reconcile_blocked(scope, violations, resolved.problems)
     conflict = deployment_modes.find_conflict(graph, scope.mode, scope.config, reader)

@@ -8,12 +8,13 @@ from __future__ import annotations
 from typing import TypeVar
 
 from ingressctl.api.admission.graphs import locations, steps
+from ingressctl.api.formats.mappings import get_text
 from ingressctl.api.kserve import inferencegraphs, inferenceservices
 from ingressctl.api.kserve.inferencegraphs import Fallback, Node, Spec, Step
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Ref
 from ingressctl.api.switches import Switch
-from ingressctl.core import naming, waits
+from ingressctl.core import naming, presence, waits
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.values import Value
 from ingressctl.sources.kserve.common import configuration
@@ -43,9 +44,9 @@ class ResolvedGraph(Value, frozen=True):
     problems: tuple[UnresolvedTarget, ...] = ()
 
 
-def resolve(namespace: str, spec: Spec, reader: Reader) -> ResolvedGraph:
+def resolve(graph: Ref, spec: Spec, reader: Reader) -> ResolvedGraph:
     """Resolve all steps and fallbacks, leaving an explicit serviceUrl unchanged."""
-    resolver = _Resolver(namespace, reader)
+    resolver = _Resolver(graph, reader)
     nodes = {name: resolver.resolve_node(name, node) for name, node in sorted(spec.nodes.items())}
     return ResolvedGraph(replace(spec, nodes=nodes), tuple(resolver.problems))
 
@@ -53,8 +54,8 @@ def resolve(namespace: str, spec: Spec, reader: Reader) -> ResolvedGraph:
 class _Resolver:
     """Resolves the targets of one graph, and collects the problems."""
 
-    def __init__(self, namespace: str, reader: Reader) -> None:
-        self._namespace, self._reader = namespace, reader
+    def __init__(self, graph: Ref, reader: Reader) -> None:
+        self._graph, self._namespace, self._reader = graph, graph.namespace, reader
         self.problems: list[UnresolvedTarget] = []
 
     def resolve_node(self, name: str, node: Node) -> Node:
@@ -79,7 +80,7 @@ class _Resolver:
         field = f"{field_path}.{'serviceName' if target.serviceName else 'graphName'}"
         resolve_url = service_urls.resolve_url if target.serviceName else _resolve_graph_url
         try:
-            url = resolve_url(self._namespace, name, path, reader)
+            url = self._assume_url(target, path) or resolve_url(self._namespace, name, path, reader)
         except TargetError as error:
             is_starting = error.reason in _UNREADY and self._is_starting(target)
             problem = UnresolvedTarget(field, error.reason, str(error), error.waits, is_starting)
@@ -91,6 +92,20 @@ class _Resolver:
             self.problems.append(UnresolvedTarget(field, "AddressUnusable", text, waits=True))
             return target
         return replace(target, serviceUrl=url)
+
+    def _assume_url(self, target: Step | Fallback, path: str) -> str:
+        """Return the usual URL of a target that an exported graph found, but the input lacks."""
+        reader, name = self._reader, target.serviceName or target.graphName
+        kind = inferenceservices.KIND if target.serviceName else inferencegraphs.KIND
+        if not presence.has_proof(self._graph, (kind,), reader):
+            return ""
+        is_found = get_text(reader.get(self._graph), "status", "url")
+        is_known = target.serviceName and presence.is_complete(kind, self._namespace, reader)
+        if not is_found or is_known or reader.exists(Ref(*kind, self._namespace, name)):
+            return ""
+        host = naming.internal_host(name, self._namespace, reader.settings.cluster_domain)
+        usual = inferenceservices.format_inference_paths(name)["v1"] if target.serviceName else "/"
+        return f"http://{host}{path or usual}"
 
     def _is_starting(self, target: Step | Fallback) -> bool:
         kind = inferenceservices.KIND if target.serviceName else inferencegraphs.KIND

@@ -16,6 +16,7 @@ from typing import Any, NamedTuple
 
 from ingressctl.api import limits
 from ingressctl.api.formats import spelling
+from ingressctl.api.formats.mappings import get_mapping, get_text
 from ingressctl.api.kserve import inferenceservices
 from ingressctl.api.kserve.releases import Feature
 from ingressctl.api.records import replace
@@ -111,7 +112,8 @@ def choose(
     `serving` is the runtime in the status. A compatibility switch keeps it while it is still a
     candidate.
     """
-    if runtime := _assume_from_chart(requirements, name, service, reader):
+    runtime = _assume_from_status(requirements, name, service, reader)
+    if runtime := runtime or _assume_from_chart(requirements, name, service, reader):
         return RuntimeChoice(runtime, runtime)
     if name is not None:
         runtime = get_runtime(name, service, reader)
@@ -282,7 +284,40 @@ def _assume_from_chart(
             else list_candidates(requirements, service, reader)
         ):
             return None
-    metadata = {"name": name or requirements.format}
+    return _build_placeholder(name or requirements.format)
+
+
+def _assume_from_status(
+    requirements: RuntimeRequirements, name: str | None, service: Ref, reader: Reader
+) -> ServingRuntime | None:
+    """Return a stand-in for the runtime that an exported service has found, but the input lacks."""
+    if not presence.has_proof(service, (CLUSTER, NAMESPACED), reader):
+        return None
+    status = get_mapping(reader.get(service), "status")
+    recorded = inferenceservices.get_recorded_runtime(status, service.namespace)
+    written = list(chain(*_list_by_scope(service.namespace, reader, assumed=False)))
+    if recorded and name in (None, recorded.name):
+        name = recorded.name
+        is_known = presence.is_complete(recorded.group_kind, recorded.namespace, reader)
+    else:  # an edit names another runtime, or the release records none
+        is_known = bool(recorded) or presence.is_complete(CLUSTER, "", reader)
+    is_refused = get_text(status, "modelStatus", "transitionStatus") == "InvalidSpec"
+    is_found = (recorded or get_mapping(status, "components")) and not is_refused
+
+    def is_meant(runtime: ServingRuntime) -> bool:
+        if name:
+            return runtime.ref.name == name
+        return any(entry.name == requirements.format for entry in runtime.formats)
+
+    if is_known or not is_found or any(map(is_meant, written)):
+        return None
+    defaults = filter(is_meant, _load_default_runtimes())
+    ranked = _rank_candidates(defaults, requirements, exact=False)
+    return next(iter(ranked), None) or _build_placeholder(name or requirements.format)
+
+
+def _build_placeholder(name: str) -> ServingRuntime:
+    metadata = {"name": name}
     obj = {"apiVersion": f"{GROUP}/v1alpha1", "kind": CLUSTER[1], "metadata": metadata}
     spec = {"containers": [{"name": "kserve-container"}]}
     return replace(parse({**obj, "spec": spec}), assumed=True)

@@ -44,7 +44,7 @@ def release_revisions(
     stable, before = canary.stable, replace(stored, weight=0, served=None)
     sizing = revision_pools.size_revisions(scope, ended, before, (stable, canary.latest))
     desired = route_pins.sum_share(canary.desired, stable.name, "spec")
-    is_moving = route_pins.sum_share(canary.route, stable.name) < desired
+    is_moving = route_pins.sum_share(canary.routing, stable.name) < desired
     is_regrowing = bool(stable.shortage) and revision_upkeep.is_parked(scope, canary.latest.name)
     if sizing.size or is_moving or is_regrowing:
         patches = tuple(revision_sizes.build_patches(scope, ended, None, sizing, [canary]))

@@ -1,7 +1,8 @@
 """Size the revisions of a rollout in Knative mode, whoever writes their Knative Services.
 
-The planned component is sized by `sizing`. A transformer or explainer that changes with it gets all
-traffic at once, so its new revision is scaled to the size of the stable one before the steps begin.
+The component with the plan is sized by `sizing`. The service's other components, such as its
+transformer, are *followers*. A follower that changes with the model gets all traffic at once, so
+its new revision is scaled to the size of its stable one before the steps begin.
 """
 
 from __future__ import annotations
@@ -39,8 +40,8 @@ class Versions(Value, frozen=True):
     """A component's stable revision and that of its current spec."""
 
     name: str
-    route: Raw
-    """Its Route, or the Knative Service whose traffic ingressctl writes."""
+    routing: Raw
+    """The object with its traffic targets: the Route beside KServe, else the Knative Service."""
     created: str
     """The name of the revision that Knative has created last, whichever spec it has."""
     stable: Revision
@@ -88,8 +89,8 @@ def _drain(scope: ServiceScope, stored: Progress, canary: Versions) -> Sizing | 
     leaving = revision_state.read(scope, "" if name in (stable.name, canary.latest.name) else name)
     if not (stable.raw and leaving.has_ready_pod):
         return None
-    served = route_pins.sum_share(canary.route, name)
-    if revision_traffic.is_final(scope, canary.route):
+    served = route_pins.sum_share(canary.routing, name)
+    if revision_traffic.is_final(scope, canary.routing):
         stored = replace(stored, size=replace(stored.size, settled_share=served))
     sizing = revision_pools.size_leaving(scope, stored, stable, leaving, served)
     if not (sizing.share and sizing.size and sizing.wait):
@@ -139,59 +140,68 @@ def build_patches(
     if not is_rejected:
         needed += (item.latest for item in versions)
     is_draining = wait is not None and wait.reason == Reason.DRAINING
-    is_short = any(revision.shortage for revision in needed) or bool(
-        sizing.size and sizing.size.exchange_at
-    )
+    is_exchanging = bool(sizing.size and sizing.size.exchange_at)
+    is_short = is_exchanging or any(revision.shortage for revision in needed)
     needs_room = is_quota_full or is_draining or is_short
     is_ready = conditions.get_status(scope.service.status, "Ready") == "True"
     is_over = progress.is_complete and is_ready and not (sizing.size or needs_room)
     for item in versions:
-        upkeep = _describe_use(scope, item, progress, needs_room=needs_room)
-        upkeep = replace(upkeep, keeps_parked=not is_over)
+        # Until the gateways have the latest split, any revision may still get traffic.
+        is_settled = revision_traffic.is_final(scope, item.routing)
+        upkeep = Upkeep(
+            unchanged=_list_overtaken(item, progress),
+            keeps_all_sizes=not is_settled,
+            protected=_list_protected(item, progress),
+            used=_list_used(item, progress),
+            needs_room=needs_room and is_settled,
+            keeps_parked=not is_over,
+        )
         if item.name == progress.canary:
             upkeep = replace(upkeep, scales=_list_scales(scope, item, progress, sizing))
             if sizing.leaving_share and is_short:  # the new canary would take the freed room
-                upkeep = replace(upkeep, used={*(upkeep.used or ())} - {item.latest.name})
+                upkeep = replace(upkeep, used={*upkeep.used} - {item.latest.name})
         elif item.has_new_model and not is_rejected:
             pods = _size_follower(scope, item)
             upkeep = replace(upkeep, scales={item.latest.name: Scale(pods)} if pods else {})
-        elif sizing.size and upkeep.unchanged is not None and not item.has_new_model:
+        elif sizing.size and not item.has_new_model:
             upkeep = replace(upkeep, unchanged=(item.stable.name,))
         yield from revision_upkeep.build_patches(scope, item.name, upkeep)
         if item.stable.has_ready_pod and scope.reader.snapshot.is_live:
-            yield from frozen_routes.lower_shares(scope, item.route, item.stable.name)
+            yield from frozen_routes.lower_shares(scope, item.routing, item.stable.name)
 
 
-def _describe_use(
-    scope: ServiceScope, versions: Versions, progress: Progress, *, needs_room: bool
-) -> Upkeep:
-    """Return which revisions must survive, and which may have pods."""
-    stable, route = versions.stable.name, versions.route
-    latest_ready = get_text(route, "status", "latestReadyRevisionName")
+def _list_used(versions: Versions, progress: Progress) -> set[str]:
+    """Return the revisions that have traffic or a tag, or that are about to get traffic."""
+    routing = versions.routing
+    latest_ready = get_text(routing, "status", "latestReadyRevisionName")
     desired = (
-        item for item in route_pins.list_targets(route) if item.get("percent") or item.get("tag")
+        item for item in route_pins.list_targets(routing) if item.get("percent") or item.get("tag")
     )
-    served = (item for item in route_pins.list_targets(route, "status") if item.get("percent"))
+    served = (item for item in route_pins.list_targets(routing, "status") if item.get("percent"))
     used = {item.get("revisionName") or latest_ready for item in (*desired, *served)}
-    used |= {stable, progress.next_stable}
+    used |= {versions.stable.name, progress.next_stable}
     if progress.phase != "RolledBack":
         used.add(versions.latest.name)
+    return used
+
+
+def _list_protected(versions: Versions, progress: Progress) -> tuple[str, ...]:
+    """Return the revisions that Knative must not delete until the newest one is stable."""
+    stable = versions.stable.name
     is_finished = stable in ("", versions.created)
-    is_overtaken = progress.next_stable not in (stable, versions.latest.name)
-    overtaken = (progress.next_stable,) if is_overtaken else ()
-    is_settled = revision_traffic.is_final(scope, route)  # until then, any may have traffic
-    return Upkeep(
-        unchanged=overtaken if is_settled else None,
-        protected=() if is_finished else (stable, versions.created, progress.next_stable),
-        used=used,
-        needs_room=needs_room and is_settled,
-    )
+    return () if is_finished else (stable, versions.created, progress.next_stable)
+
+
+def _list_overtaken(versions: Versions, progress: Progress) -> tuple[str, ...]:
+    """Return the revision of an accepted model that a later edit replaced before it was stable."""
+    is_overtaken = progress.next_stable not in (versions.stable.name, versions.latest.name)
+    return (progress.next_stable,) if is_overtaken else ()
 
 
 def _list_scales(
     scope: ServiceScope, canary: Versions, progress: Progress, sizing: Sizing
 ) -> dict[str, Scale]:
-    """Return the sizes that differ from the user's."""
+    """Return the size of each revision that needs another one than the user has set."""
     if sizing.size and sizing.leaving_share:
         leaving = revision_state.read(scope, sizing.size.leaving)
         sizes = [
@@ -203,7 +213,7 @@ def _list_scales(
         sizes = [(canary.latest if canary.latest.raw else canary.stable, sizing.stable)]
     else:
         sizes = [(canary.stable, sizing.stable), (canary.latest, sizing.canary)]
-    if progress.stage == "RolledBack" and _has_tag(canary.route, canary.latest.name):
+    if progress.stage == "RolledBack" and _has_tag(canary.routing, canary.latest.name):
         # The tag is for debugging, and the stable revision may need the room.
         own = revision_pools.read_revision(scope, canary.latest).minimum
         sizes.append((canary.latest, Scale(min(own, 1))))

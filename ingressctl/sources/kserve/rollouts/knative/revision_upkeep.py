@@ -35,13 +35,19 @@ class Upkeep(Value, frozen=True):
     """What a rollout needs of a component's revisions. The default needs nothing."""
 
     scales: Mapping[str, Scale] = {}
-    unchanged: Collection[str] | None = ()
-    """The other revisions that keep their current overrides. None stands for all."""
+    """The size of each revision that needs one. Other revisions return to the user's size."""
+    unchanged: Collection[str] = ()
+    """The revisions that keep their current size instead, unless `scales` has one."""
+    keeps_all_sizes: bool = False
+    """Whether every revision counts as `unchanged`."""
     protected: Collection[str] = ()
-    used: Collection[str] | None = None
-    """The revisions that have traffic or are meant to get some. None stands for all."""
+    """The revisions that the garbage collector must not delete."""
+    used: Collection[str] = ()
+    """The revisions that have traffic or are meant to get some. They are never parked."""
     needs_room: bool = False
+    """Whether to park the unused revisions that still have pods."""
     keeps_parked: bool = False
+    """Whether the unused revisions that are already parked stay so."""
 
 
 def build_patches(scope: ServiceScope, component: str, upkeep: Upkeep) -> Iterator[Patch]:
@@ -85,24 +91,24 @@ def load_config(scope: ServiceScope) -> AutoscalerConfig:
 
 
 def is_parked(scope: ServiceScope, name: str) -> bool:
-    """Return whether a revision's autoscaler has let go of it."""
+    """Return whether a revision's PodAutoscaler has the class that no autoscaler serves."""
     return bool(name) and revision_overrides.is_parked(_get_autoscaler(scope, name))
 
 
 def _patch_revision(
     scope: ServiceScope, revision: Raw, pods: list[Raw], upkeep: Upkeep
 ) -> Iterator[Patch]:
+    """Yield the patches of one Revision, its PodAutoscaler and its Deployment."""
     name = ref_of(revision).name
-    carrier = _select_carrier(scope, revision, pods)
+    scaled = _select_scaled_object(scope, revision, pods)
     has_pods = any(labels_of(pod).get(keys.REVISION) == name for pod in pods)
-    was_parked = revision_overrides.is_parked(carrier)
-    must_park = _is_unused(revision, upkeep) and (
-        upkeep.keeps_parked if was_parked else upkeep.needs_room and has_pods
-    )
+    was_parked = revision_overrides.is_parked(scaled)
+    may_park = upkeep.keeps_parked if was_parked else (upkeep.needs_room and has_pods)
+    must_park = may_park and _is_unused(revision, upkeep)
     overrides = (
-        {CLASS: PARKED} if must_park else _build_scale(scope, carrier, upkeep.scales.get(name))
+        {CLASS: PARKED} if must_park else _build_scale(scope, scaled, upkeep.scales.get(name))
     )
-    is_wanted = name in (upkeep.used or ()) or revision_overrides.needs_first_pod(carrier)
+    is_wanted = name in upkeep.used or revision_overrides.needs_first_pod(scaled)
     if was_parked and is_wanted and not (must_park or has_pods):
         yield _scale(scope, name, 1)  # first, because only the class shows that this is needed
 
@@ -111,13 +117,13 @@ def _patch_revision(
             revision, is_needed=name in upkeep.protected
         )
     }
-    is_kept = name not in upkeep.scales and (upkeep.unchanged is None or name in upkeep.unchanged)
-    if carrier and (was_parked or must_park or not is_kept):
-        scaling = revision_overrides.diff_overrides(carrier, overrides)
-        changes.setdefault(ref_of(carrier), {}).update(scaling)
+    is_kept = name not in upkeep.scales and (upkeep.keeps_all_sizes or name in upkeep.unchanged)
+    if scaled and (was_parked or must_park or not is_kept):
+        scaling = revision_overrides.diff_overrides(scaled, overrides)
+        changes.setdefault(ref_of(scaled), {}).update(scaling)
     if autoscaler := _get_autoscaler(scope, name):
-        is_sized = ref_of(carrier) == ref_of(autoscaler) and bool(
-            overrides or (is_kept and ORIGINALS in annotations_of(carrier))
+        is_sized = ref_of(scaled) == ref_of(autoscaler) and bool(
+            overrides or (is_kept and ORIGINALS in annotations_of(scaled))
         )
         marks = revision_overrides.diff_witness(autoscaler, is_needed=is_sized)
         changes.setdefault(ref_of(autoscaler), {}).update(marks)
@@ -130,9 +136,9 @@ def _patch_revision(
 
 
 def _is_unused(revision: Raw, upkeep: Upkeep) -> bool:
-    """A user's own Route can name any revision."""
+    """Return whether neither the rollout nor a Route of the user's own needs a revision."""
     routes = set(filter(None, annotations_of(revision).get(keys.ROUTES, "").split(",")))
-    if upkeep.used is None or routes - {labels_of(revision).get(keys.SERVICE)}:
+    if routes - {labels_of(revision).get(keys.SERVICE)}:
         return False
     return ref_of(revision).name not in upkeep.used
 
@@ -142,11 +148,11 @@ def _scale(scope: ServiceScope, revision: str, replicas: int) -> Patch:
     return Patch(deployment, {"spec": {"replicas": replicas}}, "scale")
 
 
-def _build_scale(scope: ServiceScope, carrier: Raw, scale: Scale | None) -> dict[str, str | None]:
+def _build_scale(scope: ServiceScope, scaled: Raw, scale: Scale | None) -> dict[str, str | None]:
     """Return the overrides for a size, with those that Knative needs beside it."""
     if scale is None:
         return {}
-    own, pods = Annotations(annotations_of(revision_overrides.restore(carrier))), scale.pods
+    own, pods = Annotations(annotations_of(revision_overrides.restore(scaled))), scale.pods
     overrides: dict[str, str | None] = {MIN_SCALE: str(pods)}
     if scale.is_capped:
         overrides[MAX_SCALE] = str(pods)
@@ -157,7 +163,7 @@ def _build_scale(scope: ServiceScope, carrier: Raw, scale: Scale | None) -> dict
     return overrides
 
 
-def _select_carrier(scope: ServiceScope, revision: Raw, pods: list[Raw]) -> Raw:
+def _select_scaled_object(scope: ServiceScope, revision: Raw, pods: list[Raw]) -> Raw:
     """Return the object whose annotations scale a revision, or {} if it does not exist yet.
 
     From 1.21, Knative copies the Revision's to the PodAutoscaler. Earlier releases copy them to the

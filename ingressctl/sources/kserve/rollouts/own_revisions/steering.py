@@ -54,7 +54,7 @@ class Steering(Value, frozen=True):
 
 
 class Component(Versions, frozen=True):
-    """A component whose `route` is its stored Knative Service."""
+    """A component whose `routing` is its stored Knative Service."""
 
     desired: Raw
 
@@ -106,7 +106,7 @@ def steer(
         # A lone accepted model takes over once it is ready, even if the controller is down then.
         is_automatic = progress.is_accepted and not changed and _is_latest_harmless(canary)
         is_new = canary.latest.name != canary.stable.name
-        tags = route_pins.list_tags(canary.route)
+        tags = route_pins.list_tags(canary.routing)
         if leaving := revision_sizes.route_leaving(sizing, canary.stable.name, tags):
             traffic[canary.name] = leaving
         elif canary.stable.raw and not (is_ready or is_automatic):
@@ -115,7 +115,7 @@ def steer(
             traffic[canary.name] = _give_all(canary)
     else:  # a preview shows the end of a start, but keeps what the controller has withheld
         is_released = progress.is_accepted
-        stored = [dict(item) for item in route_pins.list_targets(canary.route)]
+        stored = [dict(item) for item in route_pins.list_targets(canary.routing)]
         is_withheld = progress.served == 0 or not any(item.get("latestRevision") for item in stored)
         if stored and is_withheld and canary.latest.name:
             traffic[canary.name] = stored
@@ -149,7 +149,7 @@ def _observe(scope: ServiceScope, name: str, children: Sequence[Child]) -> Compo
     template = get_mapping(desired, "spec", "template")
     return Component(
         name=name,
-        route=frozen_routes.with_served_shares(scope, stored or {}),
+        routing=frozen_routes.with_served_shares(scope, stored or {}),
         created=get_text(stored, "status", "latestCreatedRevisionName"),
         stable=stable,
         latest=latest,
@@ -160,7 +160,7 @@ def _observe(scope: ServiceScope, name: str, children: Sequence[Child]) -> Compo
 
 def _is_latest_harmless(component: Component) -> bool:
     """Return whether `latestRevision` neither freezes the Route nor keeps a retired revision."""
-    ready = get_text(component.route, "status", "latestReadyRevisionName")
+    ready = get_text(component.routing, "status", "latestReadyRevisionName")
     if ready == component.latest.name:
         return component.latest.is_available
     return ready == component.stable.name
@@ -204,5 +204,5 @@ def _withhold(
     ):
         return targets
     return revision_traffic.add_standby(
-        component.route, targets, component.stable, [component.latest]
+        component.routing, targets, component.stable, [component.latest]
     )

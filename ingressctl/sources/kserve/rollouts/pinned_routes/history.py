@@ -48,7 +48,7 @@ def load(scope: ServiceScope, plan: Plan, canary: Component) -> tuple[History, O
 
 def _update(scope: ServiceScope, before: Observed, canary: Component) -> Observed:
     """Storing the `source` of an edited runtime also makes KServe before 0.16 apply that edit."""
-    obj, served = scope.service.raw, route_pins.list_tags(canary.route, "status")
+    obj, served = scope.service.raw, route_pins.list_tags(canary.routing, "status")
     had_prev = before.is_legacy and PREVIOUS_TAG in served and LATEST not in served
     return Observed(
         revision=canary.latest.name,

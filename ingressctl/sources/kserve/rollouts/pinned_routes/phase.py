@@ -181,7 +181,7 @@ def _select_traffic(
         stable = canary.latest
     is_released = are_ready and stable.name in ("", canary.latest.name)
     traffic = {canary.name: pinning.route_canary(scope, canary, progress, stable)}
-    tags = route_pins.list_tags(canary.route)
+    tags = route_pins.list_tags(canary.routing)
     if targets := revision_sizes.route_leaving(sizing, stable.name, tags):
         traffic[canary.name] = Traffic(stable.name, targets)
     for item in followers:
@@ -207,11 +207,11 @@ def _observe(
     if progress.is_complete:
         return state
     state = replace(state, spec_hash=model_identity.hash_spec(scope, canary.name))
-    state = revision_traffic.add_share(scope, state, canary.route, progress.model)
+    state = revision_traffic.add_share(scope, state, canary.routing, progress.model)
     switched = [item for item in followers if progress.is_next_stable and item.latest.is_available]
     for item in (*switched, canary):
-        if not revision_traffic.is_routed(item.route, traffic[item.name].targets):
-            wait = revision_traffic.describe_wait(item.route, item.latest.name, progress.weight)
+        if not revision_traffic.is_routed(item.routing, traffic[item.name].targets):
+            wait = revision_traffic.describe_wait(item.routing, item.latest.name, progress.weight)
             state = replace(state, wait=wait)
     if progress.phase == "RolledBack":
         return replace(
@@ -272,9 +272,9 @@ def _warn_of_lost_skip(stored: Progress | None, observed: Observed) -> Iterator[
 
 
 def _warn_of_lost_pin(canary: Component) -> Iterator[Event]:
-    if route_pins.get_stable(canary.route) and not route_pins.is_pinned(canary.route):
+    if route_pins.get_stable(canary.routing) and not route_pins.is_pinned(canary.routing):
         message = (
-            f"another writer has replaced the traffic of {ref_of(canary.route)}, so the latest "
+            f"another writer has replaced the traffic of {ref_of(canary.routing)}, so the latest "
             "revision can get requests; restore ingressctl's webhook for Routes with helm upgrade"
         )
         yield Event("Warning", "RolloutPinLost", message)

@@ -58,7 +58,7 @@ def route_canary(
     if progress.phase != "RolledBack":
         starting.append(_find_starting(scope, component))
     return Traffic(
-        stable.name, revision_traffic.add_standby(component.route, targets, stable, starting)
+        stable.name, revision_traffic.add_standby(component.routing, targets, stable, starting)
     )
 
 
@@ -79,7 +79,7 @@ def route_follower(
     return Traffic(
         stable.name,
         revision_traffic.add_standby(
-            component.route, targets, stable, [_find_starting(scope, component)]
+            component.routing, targets, stable, [_find_starting(scope, component)]
         ),
     )
 
@@ -106,7 +106,7 @@ def pin(component: Component, traffic: Traffic, record: str | None = None) -> It
 
     Its patch comes second, so that no failure of it delays a rollback.
     """
-    route = component.route
+    route = component.routing
     if not (route and traffic.stable):
         return
     if (

@@ -55,7 +55,7 @@ def observe(scope: ServiceScope, name: str, stored: Pin, now: datetime) -> Compo
     latest = _find_latest(scope, service if is_written else {})
     return Component(
         name=name,
-        route=route,
+        routing=route,
         created=get_text(service, "status", "latestCreatedRevisionName"),
         stable=stable,
         latest=latest,

@@ -283,11 +283,11 @@ def test_a_step_of_100_keeps_the_stable_revision_for_a_rollback(service, canary,
 
 @pytest.mark.parametrize(
     ("changes", "stable", "kinds"),
-    [({}, "v1", ["Service"]), ({}, "v2", ["Route"]), ({}, "", []), ({"route": {}}, "v1", [])],
+    [({}, "v1", ["Service"]), ({}, "v2", ["Route"]), ({}, "", []), ({"routing": {}}, "v1", [])],
 )
 def test_a_pin_is_written_to_the_route_first_and_needs_a_revision(service, changes, stable, kinds):
     component = revisions.observe(service.build_scope(), "predictor", Pin(), NOW)
-    traffic = pinning.Traffic(stable, route_pins.list_targets(component.route))
+    traffic = pinning.Traffic(stable, route_pins.list_targets(component.routing))
     assert [
         patch.ref.kind for patch in pinning.pin(replace(component, **changes), traffic)
     ] == kinds

@@ -58,7 +58,7 @@ def test_foreign_and_terminating_objects_count_as_missing(service, key, meta, fo
     service.put(API, *KNATIVE_SERVICE, meta={"uid": "own"})
     service.put(API, *key, meta=meta)
     component = observe(service)
-    assert (bool(component.service), bool(component.route)) == found
+    assert (bool(component.service), bool(component.routing)) == found
 
 
 @pytest.mark.parametrize(

@@ -568,6 +568,25 @@ Example: Under a full quota, the canary has three of four pods, and a commit rep
 Fix: Lower the plan's steps to 0, wait until the canary has no traffic, and then apply the change.
 """
 
+PROMOTION_LACKS_ROOM = define(
+    "IC7226",
+    "warning",
+    "promotion needs room",
+    "the predictor needs new pods for the model of canary {canary}, which has taken its room; the "
+    "canary keeps the traffic until those pods are ready",
+    "add room for them; or, if the storageUri changes, also set spec.predictor.name to {canary}, "
+    "which adopts the canary's pods but renames the predictor's Service",
+)
+"""Cause: In Standard mode, the stable version has given up pods to a canary, and the change copies
+that canary's model to the predictor. Without more room, the predictor never gets enough pods.
+
+Example: A rollout has succeeded under a full quota, and a commit moves its `storageUri` to
+`spec.predictor`.
+
+Fix: Add room until the promotion has ended. Or let that change give the predictor the canary's name
+too, if no pod calls the predictor's Service by its old name. The next canary needs another name.
+"""
+
 ABANDONED_REVISION_GAINS_TRAFFIC = define(
     "IC7290",
     "warning",

@@ -67,7 +67,7 @@ def decide(split: Split, stored: Size | None, now: datetime) -> Sizing:
     if split.is_returning:
         result = _return(split, size, now)
     else:
-        result = _advance(split, size, _limit_share(split, size, has_expired=has_expired), now)
+        result = _advance(split, size, now, has_expired=has_expired)
     if not split.can_scale:
         result = Sizing(result.share, result.size, wait=result.wait)
     elif has_expired:
@@ -91,21 +91,22 @@ def _release(split: Split, known: Size, now: datetime) -> Sizing | None:
     return Sizing(0, size, stable, Scale(1) if split.is_open else None, due=release_at)
 
 
-def _limit_share(split: Split, size: Size, *, has_expired: bool) -> int:
+def _limit_share(split: Split, size: Size) -> int:
     """Return the part of its weight that the canary's ready pods can carry."""
-    canary, carriers = split.canary, _count_carriers(split, size)
-    is_free = has_expired and split.served == split.weight and split.has_canary_autoscaler
-    if not carriers or (is_free and canary.ready >= canary.desired):
-        return split.weight
-    # An exchange frees a pod only once a whole pod's traffic has left the stable version.
-    divide = divide_up if size.exchange_at else floordiv
-    share = min(split.weight, divide(canary.ready * FULL_PERCENT, carriers))
+    share = split.weight
+    if carriers := _count_carriers(split, size):
+        # An exchange frees a pod only once a whole pod's traffic has left the stable version.
+        divide = divide_up if size.exchange_at else floordiv
+        share = min(share, divide(split.canary.ready * FULL_PERCENT, carriers))
     return 0 if split.is_atomic and share < split.weight else share
 
 
-def _advance(split: Split, size: Size, share: int, now: datetime) -> Sizing:
+def _advance(split: Split, size: Size, now: datetime, *, has_expired: bool) -> Sizing:
     """Grow the canary to its step's size. Only an exchange shrinks the stable version."""
     stable, canary, needed = split.stable, split.canary, size.needed
+    is_free = has_expired and split.served == split.weight and split.has_canary_autoscaler
+    is_content = is_free and canary.ready >= canary.desired
+    share = split.weight if is_content else _limit_share(split, size)
     taken_over = min(canary.ready, _count_part(needed, split.moved))
     kept, capped_until = max(needed - taken_over, min(needed, stable.desired), stable.minimum), None
     if size.exchange_at:
@@ -115,14 +116,26 @@ def _advance(split: Split, size: Size, share: int, now: datetime) -> Sizing:
     asked = exchange.limit_growth(
         split, size, size.wanted, canary, exchange.count_held(size, stable)
     )
-    scales = [Scale(kept, bool(capped_until)) if size.wanted else None, Scale(asked)]
+    stable_scale = Scale(kept, bool(capped_until)) if size.wanted else None
+    result = _unblock(split, Sizing(share, size, stable_scale, Scale(asked), due=capped_until))
+    # Beside a stable version that is down, too few pods get the whole weight. That is no success.
+    is_short = canary.ready < _count_part(needed, split.weight) and split.can_scale
+    if result.share < split.weight or (is_short and not (is_content or split.is_promoting)):
+        return replace(result, wait=_explain(split, size))
+    return result
 
-    is_moving = share > split.served or (split.is_promoting and share == split.weight)
-    for index, pool in enumerate((stable, canary)):
-        if is_moving and pool.is_blocking:
-            share, scales[index] = min(share, split.served), Scale(pool.placed, is_capped=True)
-    wait = _explain(split, size) if share < split.weight else None
-    return Sizing(share, size, scales[0], scales[1], wait, capped_until)
+
+def _unblock(split: Split, result: Sizing) -> Sizing:
+    """Before a share rises, withdraw the requests for pods that keep Knative from routing it."""
+    is_promoted = split.is_promoting and result.share == split.weight
+    if result.share <= split.served and not is_promoted:
+        return result
+    kept = min(result.share, split.served)
+    if split.stable.is_blocking:
+        result = replace(result, share=kept, stable=Scale(split.stable.placed, is_capped=True))
+    if split.canary.is_blocking:
+        result = replace(result, share=kept, canary=Scale(split.canary.placed, is_capped=True))
+    return result
 
 
 def _return(split: Split, size: Size, now: datetime) -> Sizing:

@@ -9,7 +9,7 @@ from ingressctl.api.kserve import rollouts
 from ingressctl.api.refs import annotations_of
 from ingressctl.sources.kserve.checks import canary_sizes
 from tests import tiers
-from tests.simulator import failures, pod_objects
+from tests.simulator import failures, model_series, pod_objects
 from tests.simulator.failures import KNATIVE_SETUPS, abort
 from tests.simulator.load import EXPIRY_SECONDS
 from tests.simulator.test_several_pods import (
@@ -198,6 +198,29 @@ def test_an_edit_that_cannot_be_spread_draws_a_warning_whose_remedy_works(team):
     team.canary = ""
     assert "IC7225" not in team.commit()
     finish(team, load, "v1")
+
+
+@pytest.mark.parametrize("setup", ["alone-Standard"])
+@pytest.mark.parametrize("is_by_name", tiers.sample([True, False]))
+def test_after_an_exchange_a_promotion_waits_for_room_or_adopts_the_pods(
+    team, monkeypatch, is_by_name
+):
+    def build_with_uri(version, build=model_series._build_predictor):
+        return {"model": {**build(version)["model"], "storageUri": f"gs://models/{version}"}}
+
+    monkeypatch.setattr(model_series, "_build_predictor", build_with_uri)  # a rename needs one
+    load = add_load(team, fields=BY_MINIMUM)
+    load.limit_room("quota", 1)
+    team.propose()
+    finish(team, load, "v2")
+    team.predictor, team.canary = "v2", ""
+    team.fields |= {"name": "next"} if is_by_name else {}
+    assert ("IC7226" in team.commit()) != is_by_name
+    if not is_by_name:
+        team.cluster.run(EXPIRY_SECONDS)
+        team.cluster.pods.limit(quota=9)
+    finish(team, load, "v2")
+    assert len(team.cluster.pods.list_all()) == 4
 
 
 @in_a_sample_of_setups

@@ -287,6 +287,11 @@ class Progress(msgspec.Struct, frozen=True, omit_defaults=True, rename="camel"):
         """Whether no check can keep the model from its final weight any more."""
         return bool(self.shortcut) or self.is_complete or self.is_next_stable
 
+    @property
+    def has_exchanged(self) -> bool:
+        """Whether the canary runs in room that the stable version has given up."""
+        return bool(self.size and self.size.exchange_at and self.size.missing)
+
     def describe_overload(self) -> str:
         """Return why the stable version cannot take all traffic at once, or ""."""
         size = self.size

@@ -58,7 +58,8 @@ def test_a_canary_starts_at_its_steps_size_and_not_at_the_services_minimum():
 
 @pytest.mark.parametrize(("stable", "share"), [(0, 50), (1, 50), (3, 25)])
 def test_no_traffic_returns_to_a_stable_version_that_is_shorter_of_pods(stable, share):
-    assert decide(running(6, ready=stable), running(1), 50, 10, SIX).share == share
+    result = decide(running(6, ready=stable), running(1), 50, 10, SIX)
+    assert (result.share, result.wait.reason) == (share, "Pods")
 
 
 @pytest.mark.parametrize(

@@ -14,6 +14,7 @@ from ingressctl.core.snapshot import Reader
 from ingressctl.core.source import canary_weights
 from ingressctl.core.source.canary_edits import CanaryError, Edit, Request, format_split
 from ingressctl.core.status import stored_routes
+from ingressctl.finding_codes import codes
 from ingressctl.sources.kserve.canary_edits import overrides
 from ingressctl.sources.kserve.inferenceservice.podspec import predictor_pod
 from ingressctl.sources.kserve.pods import strategic_merge
@@ -136,6 +137,9 @@ def _list_risks(service: InferenceService, name: str) -> Iterator[str]:
     progress = rollouts.read_progress(service.raw)
     if progress and progress.canary == name and (risk := overrides.describe_risk(progress)):
         yield f"canary {name} {risk}"
+    if progress and progress.canary == name and progress.has_exchanged:
+        code = codes.PROMOTION_LACKS_ROOM
+        yield f"canary {name} has the room that the predictor needs for its new pods ({code})"
     for status in service.status.get("canaryStatuses") or ():
         if status.get("name") == name and not status.get("ready"):
             yield f"canary {name} is not ready"

@@ -64,6 +64,7 @@ def check(obj: Raw, old: Raw, reader: Reader) -> Iterator[Finding]:
     if progress := rollouts.read_progress(old):
         yield from _check_canary(before, after, plan, progress)
         yield from _check_overload(before, after, progress)
+        yield from _check_promotion(before, after, progress)
     elif after.is_standard:
         yield from _check_fixed_weights(before, after)
 
@@ -109,6 +110,19 @@ def _check_overload(
         yield Finding.of(
             codes.EDIT_OVERLOADS_STABLE, ref, path=PLAN_PATH, share=share, problem=problem
         )
+
+
+def _check_promotion(
+    before: ServiceScope, after: ServiceScope, progress: Progress
+) -> Iterator[Finding]:
+    """Report a promotion that needs a second set of pods, where the first one barely fit."""
+    if not (after.is_standard and progress.has_exchanged):
+        return
+    old, new = (model_identity.identify_component(scope, "predictor") for scope in (before, after))
+    is_promoted = old != new == _identify_in_spec(before, progress)
+    if is_promoted and after.service.spec.predictor.name != progress.canary:
+        ref, canary = after.service.ref, progress.canary
+        yield Finding.of(codes.PROMOTION_LACKS_ROOM, ref, path="spec.predictor", canary=canary)
 
 
 def check_auto_update(obj: Raw, reader: Reader) -> Iterator[Finding]:

@@ -15,6 +15,7 @@ from collections.abc import Iterable, Iterator
 from datetime import datetime
 
 from ingressctl.api.kserve.inferenceservices import Canary, Component
+from ingressctl.api.kserve.rollouts import PLAN_ANNOTATION
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, kind_of, labels_of, owner_of, ref_of
 from ingressctl.api.switches import Switch
@@ -257,8 +258,8 @@ def _can_take_over(scope: ServiceScope, result: ComponentsResult, now: datetime)
 def _has_enough_pods(scope: ServiceScope, result: ComponentsResult, now: datetime) -> bool:
     """Return whether the predictor can take the removed canaries' traffic.
 
-    It needs three quarters of its pods, or one after the timeout. There is no wait for a predictor
-    that is stopped or scaled to zero.
+    It needs three quarters of its pods, or one after the timeout, unless a plan promises more.
+    There is no wait for a predictor that is stopped or scaled to zero.
     """
     name = scope.service.object_name("predictor")
     is_stopped = scope.build_ref(DEPLOYMENT, name) in result.stopped
@@ -266,7 +267,8 @@ def _has_enough_pods(scope: ServiceScope, result: ComponentsResult, now: datetim
         return True
 
     usual = _compute_min_available(_get_target_replicas(scope, result))
-    needed = 1 if used_backends.has_timed_out(scope, now) else usual
+    has_plan = PLAN_ANNOTATION in scope.service.annotations
+    needed = 1 if not has_plan and used_backends.has_timed_out(scope, now) else usual
     return _count_updated_pods(scope, result, now) >= needed
 
 

@@ -44,7 +44,9 @@ def decide(scope: ServiceScope, progress: Progress, stored: Progress | None) -> 
     result = pod_pools.decide(scope, split, progress, stored)
     if canary and progress.is_complete:
         # A canary has no autoscaler, so it keeps the measured size until it is promoted.
-        size = result.size if result.size and result.size.measured else None
+        # The record of an exchange stays too, because the promotion must not need room either.
+        is_kept = result.size and (result.size.measured or result.size.exchange_at)
+        size = result.size if is_kept else None
         scale = Scale(max(size.needed, own)) if size and is_scaled else None
         return Sizing(progress.weight, size, canary=scale)
     is_making_room = split.is_returning or (result.size and result.size.exchange_at)

@@ -326,14 +326,23 @@ def measure_odds(
 
 
 def measure(runs: int = 400, scrape: int = 15) -> dict[str, float]:
-    """Return the figures of each scenario at each rate of requests, for both sources."""
+    """Return the figures of each scenario at each rate of requests, for both sources.
+
+    Rollouts above the guide's rates take long to simulate, so a quarter as many of them run.
+    """
     rows = {name: Row(scenario, RATES, scrape) for name, scenario in SCENARIOS.items()} | HARD_ROWS
     return {
         f"{source}_{name}_at_{rate:g}_{key}": value
         for source in SOURCES
         for name, row in rows.items()
         for rate in row.rates
-        for key, value in measure_odds(row.scenario, rate, runs, row.scrape, source).items()
+        for key, value in measure_odds(
+            row.scenario,
+            rate,
+            math.ceil(runs / 4) if rate > max(RATES) else runs,
+            row.scrape,
+            source,
+        ).items()
     }
 
 

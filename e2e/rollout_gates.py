@@ -1,10 +1,10 @@
-"""Built-in rollout gates on an installed release, for any gateway that Prometheus scrapes."""
+"""Built-in rollout gates on an installed release, for any gateway and source."""
 
 from __future__ import annotations
 
 import contextlib
 import json
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from typing import Any
 
 import pytest
@@ -40,7 +40,7 @@ class Rollout:
         self.bed, self.shell, self.name, self.mode = bed, shell, name, mode
         self.annotations = {rollouts.PLAN_ANNOTATION: yaml.safe_dump(PLAN)}
         host = f"{name}-default.example.com"
-        versions = ("v1", "good", "slow", "hanging")
+        versions = ("v1", "good", "slow", "hanging", "failing")
         self.traffic = Traffic(
             manifests.LOAD_BALANCER, host, versions, rate=20, backend_host=ANY_HOST
         )
@@ -57,8 +57,10 @@ class Rollout:
                 loop.run(self.traffic.stop())
         self.bed.kubectl("delete", "isvc", self.name)
 
-    def run(self, version: str, **env: str) -> rollouts.Progress:
-        """Roll out a model with these environment variables, and return the result."""
+    def run(
+        self, version: str, *, midway: Callable[[], None] | None = None, **env: str
+    ) -> rollouts.Progress:
+        """Roll out a model with these variables. `midway` is called once its first pause runs."""
         model = build_model(version, env=[{"name": k, "value": v} for k, v in env.items()])
         before = self._read_progress()
         if self.mode == "Knative":
@@ -68,8 +70,12 @@ class Rollout:
             self._deploy(predictor={"model": build_model("v1")}, canary=[canary])
 
         def get_result() -> rollouts.Progress | None:
+            nonlocal midway
             now = self._read_progress()
             is_new = now and (before is None or now.revision != before.revision)
+            if midway and now and is_new and now.serving_since:
+                midway()
+                midway = None
             return now if now and is_new and now.stage in ("Succeeded", "RolledBack") else None
 
         try:
@@ -77,6 +83,7 @@ class Rollout:
         except poll.WaitTimeoutError:
             pytest.fail(f"the rollout did not end: {self._read_progress()}")
         assert result
+        assert midway is None
         return result
 
     def read_status(self, window: str = "8s") -> list[dict[str, Any]]:

@@ -50,6 +50,15 @@ def install(bed: Bed) -> str:
     return manifests.expose(bed, NAMESPACE, PUBLIC_SERVICE)
 
 
+def add_counters(bed: Bed) -> None:
+    """Replace the gateway's pod by one that has a stand-in for Istio's request counters."""
+    container = {"name": "counters", "image": "istio-counters"}
+    patch = json.dumps({"spec": {"template": {"spec": {"containers": [container]}}}})
+    deployment = ("-n", NAMESPACE, f"deployment/{PUBLIC_SERVICE}")
+    bed.kubectl("patch", *deployment, "-p", patch)
+    bed.kubectl("rollout", "status", *deployment, "--timeout=3m")
+
+
 def _build_services() -> Iterator[Object]:
     yield _build_service(PUBLIC_SERVICE, "LoadBalancer", {"http2": 8080, "https": 8443})
     yield _build_service(LOCAL_SERVICE, "ClusterIP", {"http2": 8081, "https": 8444})

@@ -37,11 +37,15 @@ kubectl rollout status {CONTROLLER} --timeout=5m
 
 
 class Team:
-    """Edits one service. A version whose name starts with "bad" gives other answers."""
+    """Edits one service. A version whose name starts with "bad" gives other answers.
+
+    One that starts with "failing" fails 30% of its requests.
+    """
 
     def __init__(self, commands: Terminal, namespace: str) -> None:
         self._commands, self._namespace = commands, namespace
         self.serving, self.plan = "v1", PLAN
+        self.failing: list[str] = []
         self.fields: dict[str, Any] = {}
         """Further fields of the predictor."""
         host = f"iris-{namespace}.example.com"
@@ -68,7 +72,9 @@ class Team:
             finally:
                 loop.run(self.traffic.stop())
         print(f"{self.traffic.sent} requests, {len(self.traffic.failures)} failed")
-        assert not self.traffic.failures, self.traffic.failures
+        expected = [f'"{version}"' for version in self.failing]
+        failures = self.traffic.failures
+        assert all(any(name in item.text for name in expected) for item in failures), failures
 
     def read(self) -> dict[str, Any]:
         """Return the stored service."""
@@ -79,6 +85,8 @@ class Team:
         env = [{"name": "VERSION", "value": version}]
         if version.startswith("bad"):
             env.append({"name": "NAMESPACE", "value": "wrong"})
+        if version.startswith("failing"):
+            env.append({"name": "FAIL_PERCENT", "value": "30"})
         model = {"modelFormat": {"name": "echo"}, "storageUri": f"gs://iris/{version}", "env": env}
         manifest = {
             "apiVersion": "serving.kserve.io/v1beta1",
@@ -106,6 +114,14 @@ class Team:
         self.commit(version)
         self.wait_for("RolledBack", 0)
         self.expect_only(self.serving)
+
+    def ship_failing(self, version: str) -> None:
+        """Commit a model that the gates must roll back. Only its own requests may fail."""
+        self.traffic.versions |= {version}
+        self.commit(version)
+        self.wait_for("RolledBack", 0)
+        self.expect_only(self.serving)
+        self.failing.append(version)
 
     def restart_controller(self) -> None:
         """Stop the controller, and start another."""

@@ -74,7 +74,7 @@ class RequestLog:
             and all(series.attempts for series in state.series)
             and not any(pod.canary.get("active") for pod in scrape.pods.values())
         )
-        results = tuple(self._check_gate(gate, state, scrape.problem, now) for gate in plan.gates)
+        results = tuple(self._check_gate(gate, state, scrape, now) for gate in plan.gates)
         return GateCheck(now, results, is_idle, delay=timedelta())
 
     def _add(self, scrape: Scrape, now: datetime, oldest: datetime) -> None:
@@ -93,7 +93,7 @@ class RequestLog:
             self._totals.popleft()
 
     def _check_gate(
-        self, gate: Gate, state: RolloutState, problem: str, now: datetime
+        self, gate: Gate, state: RolloutState, scrape: Scrape, now: datetime
     ) -> GateResult:
         *earlier, (_, totals) = self._totals
         start = now - (gate.window or DEFAULT_WINDOW)
@@ -101,8 +101,10 @@ class RequestLog:
         window = Versions(*map(_subtract, totals, base))
         hour = _subtract(totals.stable, self._first_stable)
         values = _list_values(gate, state, window, hour)
-        if problem and not values:
-            return GateResult("inconclusive", f"gate {gate.title}: {problem}")
+        if scrape.problem and not values:
+            return GateResult("inconclusive", f"gate {gate.title}: {scrape.problem}")
+        if not scrape.pods:  # the window has only what earlier checks have judged
+            return GateResult("unproven", f"gate {gate.title}: {scrape.problem}")
         if now - earlier[0][0] < state.plan.interval / 2:  # as after a change of leader
             return GateResult("unproven", f"gate {gate.title}: counting has only just begun")
         canary = _list_samples(gate, ever=totals.canary, window=window.canary)

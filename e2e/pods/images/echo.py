@@ -4,7 +4,7 @@ One port serves HTTP/1.1, WebSockets, server-sent events, cleartext HTTP/2 and g
 connection's first bytes. After SIGTERM it fails its readiness probe but keeps serving until DRAIN
 seconds have passed and no request is in flight. It is configured by the environment variables PORT,
 GRPC_PORT (an identical second port), DRAIN, READY_AFTER, and the STATUS and DELAY of HTTP/1.1 echo
-responses. With HANG_EVERY=N, every Nth POST gets no response.
+responses. With HANG_EVERY=N, every Nth POST gets no response. FAIL_PERCENT of the POSTs get 500.
 """
 
 from __future__ import annotations
@@ -42,6 +42,7 @@ class Echo:
         self._status = int(os.environ.get("STATUS", "200"))
         self._delay = float(os.environ.get("DELAY", "0"))
         self._hang_every = int(os.environ.get("HANG_EVERY", "0"))
+        self._fail_percent = int(os.environ.get("FAIL_PERCENT", "0"))
         self._posts = 0
         self._failing = False
         self._busy = 0
@@ -115,6 +116,8 @@ class Echo:
         return stream
 
     async def _handle_echo(self, request: web.Request) -> web.Response:
+        is_due = self._posts * self._fail_percent % 100 < self._fail_percent
+        status = 500 if is_due and request.method == "POST" else self._status
         body = await request.read()
         if self._delay:
             await asyncio.sleep(self._delay)
@@ -135,7 +138,7 @@ class Echo:
                 "headers": {name.lower(): value for name, value in request.headers.items()},
                 "body": body.decode(errors="replace"),
             },
-            status=self._status,
+            status=status,
             headers=headers,
         )
 

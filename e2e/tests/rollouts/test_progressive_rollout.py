@@ -111,8 +111,8 @@ def test_rollout_survives_a_controller_kill_at_each_step(under_load):
         scenario.roll_out(200)
         assert scenario.progress.phase == "Succeeded", scenario.progress
         assert scenario.serves_only("v2")
-    assert scenario.weights == [10, 50, 100]
-    assert len(scenario.proxy.killed) == 3
+    assert scenario.weights == [0, 10, 50, 100]
+    assert len(scenario.proxy.killed) == 4
     assert scenario.traffic.failures == []
     assert scenario.traffic.sent == scenario.traffic.answered
     assert scenario.get("isvc", "good")["metadata"]["generation"] == 2
@@ -129,5 +129,5 @@ def test_canary_that_responds_with_500_is_rolled_back(under_load):
         scenario.wait("recovery", lambda: scenario.serves_only("v1"))
         selector = "--field-selector=reason=RolloutRolledBack"
         scenario.wait("the Event", lambda: scenario.get("events", selector)["items"])
-    assert scenario.weights == [10, 0]
+    assert scenario.weights == [0, 10, 0]
     assert {failure.text[:3] for failure in scenario.traffic.failures} == {"500"}

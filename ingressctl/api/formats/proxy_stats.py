@@ -5,6 +5,7 @@ These are the series that `request_metrics` selects, and they have the same mean
 
 from __future__ import annotations
 
+import math
 import re
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping
@@ -68,7 +69,7 @@ def build_filter(proxy: Proxy, backends: Iterable[str], *, has_durations: bool) 
 
 
 def parse(text: str) -> dict[str, Stats]:
-    """Return the counters of each backend, by ``NAMESPACE/NAME``. Raises ValueError."""
+    """Return each backend's counters, by ``NAMESPACE/NAME`` or else by host. Raises ValueError."""
     backends: dict[str, dict[str | float, int]] = defaultdict(lambda: defaultdict(int))
     find_labels = cache(_LABEL.findall)
     for line in text.splitlines():
@@ -82,15 +83,24 @@ def parse(text: str) -> dict[str, Stats]:
         metric, labels = sample[1], dict(find_labels(shared) + _LABEL.findall(separator + rest))
         list_keys = _list_istio_keys if metric.startswith("istio_") else _list_envoy_keys
         for backend, key in list_keys(metric, labels):
-            backends[backend][key] += int(sample[3])
+            backends[backend][key] += _parse_count(sample[3])
     return {backend: dict(stats) for backend, stats in backends.items()}
 
 
+def _parse_count(text: str) -> int:
+    count = float(text)
+    if not math.isfinite(count):
+        raise ValueError("a counter is not a number")
+    return round(count)
+
+
 def _list_istio_keys(metric: str, labels: Mapping[str, str]) -> Iterator[tuple[str, str | float]]:
-    host = _ISTIO_HOST.match(labels.get("destination_service", ""))
-    if host is None or labels.get("reporter") != "source":
+    if labels.get("reporter") != "source":
         return
-    backend, is_timeout = f"{host[2]}/{host[1]}", "UT" in labels.get("response_flags", "")
+    host = labels.get("destination_service", "")
+    service = _ISTIO_HOST.match(host)
+    backend = f"{service[2]}/{service[1]}" if service else host.replace("/", "")
+    is_timeout = "UT" in labels.get("response_flags", "")
     if metric == _ISTIO_REQUESTS:
         yield from _list_response_keys(backend, labels.get("response_code", ""))
         if is_timeout:

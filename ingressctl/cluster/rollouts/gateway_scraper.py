@@ -24,6 +24,7 @@ from ingressctl.rollouts.gateway_counts import Scrape, Versions
 
 TIMEOUT_SECONDS, CONNECT_SECONDS = 5.0, 2.0
 MAX_RESPONSE_BYTES = 2 << 20
+MAX_REASON_LENGTH = 200
 LIST_SECONDS = 5.0
 """How long rollouts share one list of a gateway's pods."""
 
@@ -106,11 +107,14 @@ class GatewayScraper:
         try:
             async with self._slots.hold(namespace):
                 stats = await _fetch(session, url)
-        except (aiohttp.ClientError, TimeoutError, ValueError) as error:
-            reason = api_errors.describe_failure(error)
-            remedy = f"let the controller reach their port {port}, or set prometheusUrl"
-            return _ReadError(f"{reason}; {remedy}")
-        return Versions(stats.get(canary, {}), stats.get(stable, {}))
+        except TimeoutError:
+            reason = "the request timed out"
+        except (aiohttp.ClientError, ValueError) as error:
+            reason = api_errors.describe_failure(error)[:MAX_REASON_LENGTH]
+        else:
+            return Versions(stats.get(canary, {}), stats.get(stable, {}))
+        remedy = f"let the controller reach their port {port}, or set prometheusUrl"
+        return _ReadError(f"{reason}; {remedy}")
 
 
 async def _fetch(session: aiohttp.ClientSession, url: URL) -> dict[str, Stats]:

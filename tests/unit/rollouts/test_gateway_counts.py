@@ -45,6 +45,11 @@ def test_each_request_counts_at_most_once(later, window):
     assert result.measurement.canary.window == Counters(*window)
 
 
+def test_earlier_requests_pass_no_gate_while_no_pod_responds():
+    (result,) = check(scrape(a=(0, 0)), scrape(a=(50, 0)), scrape("refused")).results
+    assert (result.verdict, result.message) == ("unproven", "gate error-rate: refused")
+
+
 def test_errors_leave_the_window():
     scrapes = [scrape(a=(10 * number, 10)) for number in range(1, 6)]
     values = [check(scrape(a=(0, 0)), *scrapes[:end]).results[0].value for end in (1, 4, 5)]

@@ -24,7 +24,7 @@ def test_istio_counts_by_host_as_the_client_reports_it():
     bucket = "request_duration_milliseconds_bucket"
     lines = (
         "# TYPE istio_requests_total counter\n\n",
-        istio("requests_total", 90),
+        istio("requests_total", 90.0),
         istio("requests_total", 4, code=404),
         istio("requests_total", 3, code=503),
         istio("requests_total", 2, code=0, flags="DC"),
@@ -43,6 +43,7 @@ def test_istio_counts_by_host_as_the_client_reports_it():
     counters = {"answered": 100, "client_errors": 4, "errors": 6, "timeouts": 1}
     assert proxy_stats.parse("".join(lines)) == {
         "ns/a": {**counters, 0.5: 80, math.inf: 93},
+        "example.com": {"answered": 1000},
         "other/a": {"answered": 7},
     }
 
@@ -70,7 +71,7 @@ envoy_cluster_upstream_rq_retry{envoy_cluster_name="ns/a-b"} 3
     ["<html>Sign in</html>", istio("requests_total", "NaN"), istio("requests_total", 1)[:60]],
 )
 def test_other_text_is_an_error(text):
-    with pytest.raises(ValueError, match=r"format|literal"):
+    with pytest.raises(ValueError, match=r"format|number"):
         proxy_stats.parse(text)
 
 

@@ -107,7 +107,7 @@ async def test_a_bad_response_names_the_cause_and_the_remedy(cluster, respond, r
 async def test_a_pod_that_never_responds_times_out(cluster, monkeypatch):
     monkeypatch.setattr(gateway_scraper, "TIMEOUT_SECONDS", 0.2)
     cluster.respond = lambda: asyncio.sleep(3600)
-    assert (await cluster.read()).verdict == "inconclusive"
+    assert "edge/public: the request timed out; " in (await cluster.read()).message
 
 
 @pytest.mark.parametrize(

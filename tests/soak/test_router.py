@@ -24,10 +24,8 @@ pytestmark = pytest.mark.slow
 
 SECONDS = float(os.environ.get("INGRESSCTL_SOAK_SECONDS", "10"))
 CONNECTIONS = 64
-GROWTH = 16.0
-"""MiB that memory may grow after the first third; a leak of 1 KiB a request is more."""
-
-"""What each graph may answer."""
+MAX_GROWTH_MIB = 16.0
+"""The limit after the first third of the run. A leak of 1 KiB per request exceeds it."""
 
 
 class Load:
@@ -35,32 +33,34 @@ class Load:
 
     def __init__(self, port: int) -> None:
         self.port = port
-        self.seen: Counter[tuple[str, int]] = Counter()
-        self.left = 0
+        self.statuses: Counter[tuple[str, int]] = Counter()
+        self.disconnects = 0
 
-    async def client(self, until: float) -> None:
+    async def run_client(self, until: float) -> None:
         loop = asyncio.get_running_loop()
         while loop.time() < until:
             async with await RawClient.to(self.port) as raw:
                 for _ in range(random.randint(1, 50)):
-                    if loop.time() >= until or not await self.ask(raw):
+                    if loop.time() >= until or not await self.send_request(raw):
                         break
 
-    async def ask(self, raw: RawClient) -> bool:
+    async def send_request(self, raw: RawClient) -> bool:
+        """Return whether the connection can take another request."""
         kind = random.choice(tuple(ALLOWED))
         body = json.dumps({"kind": kind, "pad": "x" * random.choice((10, 1000, 30_000))})
         raw.send(post(body.encode()))
         if random.random() < 0.03:
             await asyncio.sleep(random.random() * 0.02)
-            self.left += 1
+            self.disconnects += 1
             return False
         status, headers = await asyncio.wait_for(raw.head(), 30)
-        whole = await asyncio.wait_for(self.body(raw, headers), 30)
-        self.seen[kind, status] += 1
-        assert whole or kind == "broken", "only a step that breaks off ends an answer early"
-        return whole
+        is_complete = await asyncio.wait_for(self.read_body(raw, headers), 30)
+        self.statuses[kind, status] += 1
+        assert is_complete or kind == "broken", "only a step that breaks off ends a response early"
+        return is_complete
 
-    async def body(self, raw: RawClient, headers: dict[bytes, bytes]) -> bool:
+    async def read_body(self, raw: RawClient, headers: dict[bytes, bytes]) -> bool:
+        """Return whether the body was complete."""
         try:
             if b"content-length" in headers:
                 await raw.reader.readexactly(int(headers[b"content-length"]))
@@ -73,47 +73,51 @@ class Load:
         return True
 
 
-def memory(router: RouterProcess) -> float:
-    """Resident MiB."""
+def read_resident_mib(router: RouterProcess) -> float:
     with open(f"/proc/{router.process.pid}/statm") as file:
         return int(file.read().split()[1]) * 4096 / 1024 / 1024
 
 
-def files(router: RouterProcess) -> int:
+def count_open_files(router: RouterProcess) -> int:
     return len(os.listdir(f"/proc/{router.process.pid}/fd"))
 
 
-async def test_nothing_is_lost_and_nothing_is_left() -> None:
-    async with steps.running() as served:
-        text = json.dumps(graph(served.ports))
+async def test_failing_steps_give_allowed_statuses_and_leak_no_memory_or_connection() -> None:
+    async with steps.running() as servers:
+        text = json.dumps(graph(servers.ports))
         async with start_router("--graph-json", text, "--drain-seconds", "0") as router:
-            before = files(router)
+            files_before = count_open_files(router)
             load = Load(router.port)
             end = asyncio.get_running_loop().time() + SECONDS
-            clients = [asyncio.create_task(load.client(end)) for _ in range(CONNECTIONS)]
+            clients = [asyncio.create_task(load.run_client(end)) for _ in range(CONNECTIONS)]
             await asyncio.sleep(SECONDS / 3)
-            warm = memory(router)
+            warm = read_resident_mib(router)
             await asyncio.gather(*clients)
-            grown = memory(router) - warm
-            wrong = {key: n for key, n in load.seen.items() if key[1] not in ALLOWED[key[0]]}
-            assert wrong == {}
-            assert {kind for kind, _ in load.seen} == set(ALLOWED)
-            assert load.left > 0
-            assert grown < GROWTH, f"{grown:.1f} MiB over {load.seen.total()} requests"
-            await left(router, served, before)
+            grown = read_resident_mib(router) - warm
+            unexpected = {
+                key: n for key, n in load.statuses.items() if key[1] not in ALLOWED[key[0]]
+            }
+            assert unexpected == {}
+            assert {kind for kind, _ in load.statuses} == set(ALLOWED)
+            assert load.disconnects > 0
+            assert grown < MAX_GROWTH_MIB, f"{grown:.1f} MiB over {load.statuses.total()} requests"
+            await assert_idle(router, servers, files_before)
             router.signal()
             code, _, stderr = await router.end()
     assert code == 0
     assert b"defect" not in stderr
 
 
-async def left(router: RouterProcess, served: Steps, before: int) -> None:
+async def assert_idle(router: RouterProcess, servers: Steps, files_before: int) -> None:
+    """Wait until the connections have closed, and check that no gauge counts a request."""
     async with asyncio.timeout(30):
-        while served.open or files(router) > before + 2:
+        while servers.open or count_open_files(router) > files_before + 2:
             await asyncio.sleep(0.2)
     assert await router.number("ingressctl_router_in_flight") == 0
     assert await router.number("ingressctl_router_waiting") == 0
     _, text = await router.get(b"/metrics", router.metrics)
-    flying = [line for line in text.splitlines() if line.startswith(b"ingressctl_router_step_in")]
-    assert flying
-    assert all(line.endswith(b" 0.0") for line in flying)
+    step_gauges = [
+        line for line in text.splitlines() if line.startswith(b"ingressctl_router_step_in")
+    ]
+    assert step_gauges
+    assert all(line.endswith(b" 0.0") for line in step_gauges)

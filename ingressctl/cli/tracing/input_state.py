@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Iterator, Mapping
 
 from ingressctl.api.formats.spelling import build_word_pattern
 from ingressctl.api.records import replace
@@ -10,7 +11,8 @@ from ingressctl.api.refs import Ref
 from ingressctl.cli import command_state
 from ingressctl.cli.inputs.command_context import CommandContext
 from ingressctl.cli.output.console import Printer
-from ingressctl.core.table import Request
+from ingressctl.core import finding_facts
+from ingressctl.core.table import Hop, Request
 from ingressctl.plan.explain import tracer
 from ingressctl.plan.explain.model import walk as walk_hops
 from ingressctl.plan.routing import effective_state, knative_ingresses
@@ -66,15 +68,13 @@ def skip_other_invalid_objects(
     """Only warn about invalid objects that a routed request neither passes nor reaches."""
     if explanation.missed or not state.is_incomplete:
         return state
-    trace = tracer.render_text(explanation, trace=False)
-    host = explanation.request.bare_host
+    names, host = " ".join(_list_names(explanation)), explanation.request.bare_host
 
     def may_affect_request(ref: Ref) -> bool:
-        if ref.kind == "ConfigMap" or re.search(build_word_pattern(ref.name), trace):
+        # Generated objects contain their owner's name, as `iris-predictor` does.
+        if ref.kind == "ConfigMap" or re.search(build_word_pattern(ref.name), names):
             return True
-        # The object may claim the host by its name or by a wildcard, such as '*.example.com'.
-        content = repr(context.overlay.snapshot.get(ref))
-        return host in content or "'*" in content
+        return _may_claim_host(context.overlay.snapshot.get(ref), host)
 
     invalid = {ref for item in (*state.rejections, *state.failures) for ref in item.refs[:1]}
     others = {ref for ref in invalid if not may_affect_request(ref)}
@@ -87,3 +87,27 @@ def skip_other_invalid_objects(
         failures=tuple(item for item in state.failures if others.isdisjoint(item.refs[:1])),
         errors=tuple(item for item in state.errors if item[0] not in others),
     )
+
+
+def _list_names(explanation: tracer.Explanation) -> Iterator[str]:
+    """Yield the request's URL, and the gateways, routes, hosts and backends on its way."""
+    yield from (explanation.request.host, explanation.request.path)
+    yield from (str(ref) for finding in explanation.findings for ref in finding.refs)
+    yield from filter(None, map(finding_facts.FAILING_STEP_URL.read, explanation.findings))
+    calls = (traced.attempt for traced in explanation.calls if traced.attempt)
+    for attempt in (hop for first in (*explanation.attempts, *calls) for hop in walk_hops(first)):
+        yield from (attempt.entry, *attempt.also, attempt.request.host)
+        yield from (branch.backend for branch in attempt.branches)
+        yield from (backend for backend, _ in attempt.mirrors)
+        if isinstance(attempt.answer, Hop):
+            yield from (str(attempt.answer.rule.source), attempt.answer.host)
+        else:
+            yield from (str(loser.source) for loser in attempt.answer.losers)
+
+
+def _may_claim_host(value: object, host: str) -> bool:
+    """Return whether any field has the host or a wildcard. An invalid object cannot be parsed."""
+    if isinstance(value, str):
+        return host in value or value.startswith("*")
+    parts = list(value.values()) if isinstance(value, Mapping) else value
+    return isinstance(parts, list) and any(_may_claim_host(part, host) for part in parts)

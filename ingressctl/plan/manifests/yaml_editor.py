@@ -19,12 +19,14 @@ from ingressctl.plan.manifests.yaml_spans import Entry, Node
 
 _BOM = b"\xef\xbb\xbf"
 _MERGE_KEY = "<<"
-_ABSENT = object()
+_MISSING = object()
+"""The default of a lookup in which None is a value."""
 _LINE_END = re.compile(r"\r?\n|\Z")
 
-_Kept = dict[int, tuple[Any, Any]]
-"""The old and new value of each entry that stays, by its index."""
+_Kept = dict[int, tuple[Any, Any] | None]
+"""The old and new value of each entry that stays, by its index. None leaves its text as it is."""
 _Added = list[tuple[str | None, Any]]
+"""The key and value of each new entry. A list item has no key."""
 
 
 class YamlEditError(ValueError):
@@ -101,7 +103,7 @@ class _Editor:
     def update(self, node: Node, old: Any, new: Any, *, in_flow: bool) -> bool:
         """Edit a node in place. Return False if its whole entry must be rewritten instead."""
         if node.kind == "alias":
-            return bool(self._anchors.get(node.value, _ABSENT) == new)
+            return bool(self._anchors.get(node.value, _MISSING) == new)
         if node.kind == "scalar":
             updated = old == new or self._update_scalar(node, new, in_flow)
         else:
@@ -132,8 +134,10 @@ class _Editor:
             if index not in kept:
                 self._remove(node, index, kept)
                 continue
-            before, after = kept[index]
-            if after is _ABSENT or self.update(entry.node, before, after, in_flow=node.is_flow):
+            if (values := kept[index]) is None:
+                continue
+            before, after = values
+            if self.update(entry.node, before, after, in_flow=node.is_flow):
                 continue
             text = self._format_entry(entry.key, after, node, entry)
             self._replacements.append((entry.start, entry.node.end, text))
@@ -142,7 +146,11 @@ class _Editor:
         return True
 
     def _match_keys(self, node: Node, old: Raw, new: Raw) -> tuple[_Kept, _Added]:
-        """Match entries by key. Those that need no visit are kept with absent values."""
+        """Match a mapping's entries by key. Those that are not returned as kept are removed.
+
+        From ``{<<: *base, a: 1, b: 2}`` to base's fields with ``a: 5`` and ``c: 3``, the result is
+        ``{0: None, 1: (1, 5)}`` and ``[("c", 3)]``. The merge key stays, and `b` is removed.
+        """
         effective = {entry.key: entry for entry in node.entries}  # the last duplicate wins
         kept: _Kept = {}
         implied = {} if _MERGE_KEY in effective else old  # keys such as `on` are read as "true"
@@ -151,15 +159,15 @@ class _Editor:
             if key == _MERGE_KEY:
                 merged = self._resolve_merge(entry.node)
                 if merged is not None and merged.keys() <= new.keys():
-                    kept[index], implied = (_ABSENT, _ABSENT), {**merged, **implied}
+                    kept[index], implied = None, {**merged, **implied}
             elif key in old and key in new and effective[key] is entry:
                 kept[index] = (old[key], new[key])
             elif key in new or key not in old:
-                kept[index] = (_ABSENT, _ABSENT)
+                kept[index] = None  # an earlier duplicate, or a key that the parser has renamed
         return kept, [
             (key, value)
             for key, value in new.items()
-            if key not in effective and implied.get(key, _ABSENT) != value
+            if key not in effective and implied.get(key, _MISSING) != value
         ]
 
     def _resolve_merge(self, node: Node) -> Raw | None:

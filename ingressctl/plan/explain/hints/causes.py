@@ -1,4 +1,15 @@
-"""Select the hints for a traced request."""
+"""Select the hints for a traced request.
+
+A trace is a tree, which `plan.explain.model` defines:
+
+- An *attempt* is the request at one gateway. Its *answer* is a `Hop` if a rule matches there, and
+  otherwise `NoRoute`.
+- A *branch* is one backend of that rule. If the backend is another gateway, an attempt follows.
+- A *leaf* is where one share of the traffic ends, with the attempts that lead there.
+
+The *addressee* is the service or graph that the request is meant for: the one whose pods a leaf
+reaches or, if no route matches, the one that the URL names.
+"""
 
 from __future__ import annotations
 

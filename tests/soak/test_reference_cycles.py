@@ -23,41 +23,42 @@ from tests.soak import steps
 from tests.soak.graphs import ALLOWED, graph
 
 
-async def asked(graph: RequestHandler, kind: str) -> None:
-    until = asyncio.get_running_loop().time() + 10
+async def send_request(router: RequestHandler, kind: str) -> None:
+    """Send a request to the step that behaves as `kind` says, and read the whole response."""
+    deadline = asyncio.get_running_loop().time() + 10
     body = f'{{"kind":"{kind}"}}'.encode()
-    answer = await graph.run(Request(b"POST", b"/", (), body, until))
-    if answer.stream is not None:
+    response = await router.run(Request(b"POST", b"/", (), body, deadline))
+    if response.stream is not None:
         with contextlib.suppress(UpstreamError):
-            async for _ in answer.stream:
+            async for _ in response.stream:
                 pass
 
 
 @pytest.mark.slow
 @pytest.mark.parametrize("kind", tiers.sample(list(ALLOWED)))
-async def test_no_fate_of_a_request_leaves_a_circle(kind: str) -> None:
-    async with steps.running() as served:
+async def test_no_outcome_of_a_request_creates_a_reference_cycle(kind: str) -> None:
+    async with steps.running() as servers:
         client = HttpClient()
-        made = engine.build(
-            parse_spec(graph(served.ports)), propagate=None, upstream=client, compat=BETTER
+        router = engine.build(
+            parse_spec(graph(servers.ports)), propagate=None, upstream=client, compat=BETTER
         )
-        for _ in range(3):
-            await asked(made, kind)
+        for _ in range(3):  # open the connections first
+            await send_request(router, kind)
         await asyncio.sleep(0.2)
         gc.collect()
         gc.disable()
         try:
             for _ in range(10):
-                await asked(made, kind)
+                await send_request(router, kind)
             await asyncio.sleep(0.2)
-            left = frames_left()
+            in_cycles = list_frames_in_cycles()
         finally:
             gc.enable()
         client.close()
-    assert left == []
+    assert in_cycles == []
 
 
-def frames_left() -> list[str]:
+def list_frames_in_cycles() -> list[str]:
     """Return the router's functions whose frames were freed only by the cyclic collector."""
     gc.set_debug(gc.DEBUG_SAVEALL)
     try:

@@ -20,9 +20,6 @@ from ingressctl.rollouts.gate_evidence import MIN_REQUESTS, Measurement, Reading
 SCRAPE_DELAY = timedelta(minutes=1)
 """The time until a counted request is in Prometheus, which is its default scrape interval."""
 
-URGENT_ERRORS = 0.5
-"""A canary that fails more of its requests is worse than an overloaded stable version."""
-
 _PARTS: Mapping[str, request_metrics.Part] = {
     "error-rate": "errors",
     "client-error-rate": "client_errors",
@@ -62,7 +59,6 @@ class CountedCheck(NamedTuple):
     progress: Progress
     problem: str = ""
     is_rejected: bool = False
-    is_urgent: bool = False
 
 
 def build_query(gate: Gate, state: RolloutState, now: datetime) -> str:
@@ -242,8 +238,7 @@ def count_check(state: RolloutState, check: GateCheck, *, is_final: bool) -> Cou
     message = "; ".join(result.message for result in results if result.verdict != "passed")
     if "failed" in verdicts:
         message += f" (failed check {progress.failures} of {plan.failure_limit})"
-        is_urgent = any(map(_fails_most_requests, plan.gates, results))
-        return CountedCheck(progress, message, progress.failures >= plan.failure_limit, is_urgent)
+        return CountedCheck(progress, message, progress.failures >= plan.failure_limit)
     is_lacking = "quiet" in verdicts and plan.inconclusive_limit is not None
     if "inconclusive" in verdicts or is_lacking:
         lack = "data" if "inconclusive" in verdicts else "requests"
@@ -282,11 +277,6 @@ def _add_requests(
     }
     requests = progress.requests + new
     return replace(progress, counters=counters, requests=requests, latency_bounds=bounds)
-
-
-def _fails_most_requests(gate: Gate, result: GateResult) -> bool:
-    is_error_gate = gate.metric in ("error-rate", "client-error-rate")
-    return is_error_gate and result.verdict == "failed" and (result.value or 0) > URGENT_ERRORS
 
 
 def _count_inconclusive(

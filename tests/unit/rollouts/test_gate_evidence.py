@@ -276,12 +276,6 @@ def test_a_success_names_its_requests_and_the_limit_that_was_checked():
     )
 
 
-@pytest.mark.parametrize(("errors", "is_urgent"), [(70, False), (71, True)])
-def test_only_a_canary_that_fails_most_requests_is_urgent(errors, is_urgent):
-    last = run([((errors, 140), (0, 1260))] * 3)[-1]
-    assert (last.is_rejected, last.is_urgent) == (True, is_urgent)
-
-
 @pytest.mark.parametrize(("later_errors", "phase"), [(0.005, "Progressing"), (0.3, "RolledBack")])
 def test_chance_does_not_add_up_over_days_but_a_late_fault_is_found(later_errors, phase):
     days = timedelta(days=2).total_seconds()

@@ -200,15 +200,20 @@ def test_an_edit_that_cannot_be_spread_draws_a_warning_whose_remedy_works(team):
     finish(team, load, "v1")
 
 
-@pytest.mark.parametrize("setup", ["alone-Standard"])
-@pytest.mark.parametrize("is_by_name", tiers.sample([True, False]))
-def test_after_an_exchange_a_promotion_waits_for_room_or_adopts_the_pods(
-    team, monkeypatch, is_by_name
-):
+@pytest.fixture
+def storage_uris(monkeypatch):
+    """Admission accepts a new name for the predictor only with a new `storageUri`."""
+
     def build_with_uri(version, build=model_series._build_predictor):
         return {"model": {**build(version)["model"], "storageUri": f"gs://models/{version}"}}
 
-    monkeypatch.setattr(model_series, "_build_predictor", build_with_uri)  # a rename needs one
+    monkeypatch.setattr(model_series, "_build_predictor", build_with_uri)
+
+
+@pytest.mark.usefixtures("storage_uris")
+@pytest.mark.parametrize("setup", ["alone-Standard"])
+@pytest.mark.parametrize("is_by_name", tiers.sample([True, False]))
+def test_after_an_exchange_a_promotion_waits_for_room_or_adopts_the_pods(team, is_by_name):
     load = add_load(team, fields=BY_MINIMUM)
     load.limit_room("quota", 1)
     team.propose()

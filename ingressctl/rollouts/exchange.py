@@ -16,7 +16,7 @@ from __future__ import annotations
 from datetime import datetime
 
 from ingressctl.api.formats.timestamps import format_timestamp
-from ingressctl.api.kserve.rollout_sizes import Exchange, Handover, Size
+from ingressctl.api.kserve.rollout_sizes import Exchange, Handover, Scale, Size
 from ingressctl.api.kserve.rollout_waits import PATIENCE, Lack
 from ingressctl.api.records import replace
 from ingressctl.api.traffic import FULL_PERCENT
@@ -53,6 +53,17 @@ def update(split: Split, size: Size, now: datetime) -> Size:
     return replace(size, exchange_at=size.exchange_at or now, exchange=exchange)
 
 
+def _is_under_quota(size: Size) -> bool:
+    return bool(size.exchange_at and size.exchange.surge) and not size.exchange.keeps_pending
+
+
+def scale_taker(size: Size, taker: Pool, pods: int, *, is_handing_over: bool) -> Scale:
+    """Return the scale of the version that gets the room. Its autoscaler must not ask early."""
+    if is_handing_over and _is_under_quota(size):
+        return Scale(max(pods, taker.placed), is_capped=True)
+    return Scale(pods)
+
+
 def limit_growth(split: Split, size: Size, pods: int, own: Pool, others: int) -> int:
     """Return how many of `pods` a version may ask for, while the other one has `others`.
 
@@ -62,7 +73,7 @@ def limit_growth(split: Split, size: Size, pods: int, own: Pool, others: int) ->
     free = size.needed - min(others, size.needed)
     if split.max_surge:
         pods = min(pods, max(free + split.max_surge.count_pods(size.needed), own.ready))
-    if size.exchange_at and size.exchange.surge and not size.exchange.keeps_pending:
+    if _is_under_quota(size):
         pods = min(pods, max(free + size.exchange.surge - split.retired, own.ready))
     return max(pods, 1)
 

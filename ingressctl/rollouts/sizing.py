@@ -117,7 +117,8 @@ def _advance(split: Split, size: Size, now: datetime, *, has_expired: bool) -> S
         split, size, size.wanted, canary, exchange.count_held(size, stable)
     )
     stable_scale = Scale(kept, bool(capped_until)) if size.wanted else None
-    result = _unblock(split, Sizing(share, size, stable_scale, Scale(asked), due=capped_until))
+    canary_scale = exchange.scale_taker(size, canary, asked, is_handing_over=bool(capped_until))
+    result = _unblock(split, Sizing(share, size, stable_scale, canary_scale, due=capped_until))
     # Beside a stable version that is down, too few pods get the whole weight. That is no success.
     is_short = canary.ready < _count_part(needed, split.weight) and split.can_scale
     if result.share < split.weight or (is_short and not (is_content or split.is_promoting)):
@@ -160,7 +161,8 @@ def _return(split: Split, size: Size, now: datetime) -> Sizing:
         subject += f": {stable.shortage}"
     wait = Wait(Reason.PODS, f"{subject}; ingressctl canary abort moves all traffic at once")
     scale = Scale(min(kept, max(canary.placed, 1)), bool(capped_until))
-    return Sizing(share, size, Scale(asked), scale, wait, capped_until)
+    stable_scale = exchange.scale_taker(size, stable, asked, is_handing_over=bool(capped_until))
+    return Sizing(share, size, stable_scale, scale, wait, capped_until)
 
 
 def _expire(split: Split, result: Sizing) -> Sizing:

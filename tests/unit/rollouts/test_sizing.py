@@ -154,6 +154,15 @@ def test_a_cap_ends_one_window_after_the_pod_has_gone():
     assert decide(running(3), running(1), 100, 25, freed.size, 660).stable == Scale(3)
 
 
+def test_under_a_quota_the_canary_asks_for_a_pod_only_once_the_old_one_has_gone():
+    stable, canary = running(3, placed=4), running(1, desired=3, floor=4, shortage=QUOTA)
+    leaving = decide(stable, canary, 100, 25, FULL)
+    assert leaving.canary == Scale(1, True)
+    freed = decide(running(3), running(1), 100, 25, leaving.size)
+    assert freed.canary == Scale(2, True)
+    assert decide(running(3), running(1), 100, 25, freed.size, 60).canary == Scale(2)
+
+
 def test_a_request_that_freezes_the_route_is_withdrawn_until_the_share_has_risen():
     stable = running(3, desired=4, floor=4, shortage=QUOTA, is_blocking=True)
     result = decide(stable, running(2), 100, 25, FULL)

@@ -163,6 +163,8 @@ def test_a_rollback_is_announced_only_once_the_traffic_has_gone(tmp_path):
         f'ingressctl_rollout_stage{{{CONTROLLER},name="{stage}",stage="{stage}"}}': "1x40"
         for stage in ("Serving", *stages.values())
     }
+    regrowing = f'{CONTROLLER},name="regrowing",stage="RollingBack",wait="Pods"'
+    series[f"ingressctl_rollout_stage{{{regrowing}}}"] = "1x40"
     series[f'ingressctl_rollout_bypassed{{{CONTROLLER},name="Bypassed"}}'] = "1x40"
     expected = {
         queries[alert]: {f'{{namespace="ingressctl",name="{stage}"}}': 1}

@@ -139,7 +139,10 @@
   for: 2m
   expr: >-
     count by (namespace, exported_namespace, name)
-    (ingressctl_rollout_stage{CONTROLLER, stage="RollingBack"}) > 0
+    (ingressctl_rollout_stage{CONTROLLER, stage="RollingBack", wait!="Pods"}
+    or (ingressctl_rollout_stage{CONTROLLER, stage="RollingBack"}
+    and on (exported_namespace, name, canary)
+    ingressctl_rollout_stage{CONTROLLER, stage="RollingBack"} offset 30m)) > 0
   summary: A rejected model still gets traffic.
   description: >-
     `ingressctl canary {{ $labels.name }} status -n {{ $labels.exported_namespace }}`

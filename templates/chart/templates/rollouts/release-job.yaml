@@ -30,6 +30,7 @@ metadata:
   (dict "apiGroups" (list "serving.knative.dev") "resources" (list "routes" "services") "verbs" (list "get" "list" "patch"))
   (dict "apiGroups" (list "serving.knative.dev") "resources" (list "revisions") "verbs" (list "get" "list" "patch"))
   (dict "apiGroups" (list "autoscaling.internal.knative.dev") "resources" (list "podautoscalers") "verbs" (list "list" "patch"))
+  (dict "apiGroups" (list "apps") "resources" (list "deployments/scale") "verbs" (list "patch"))
   (dict "apiGroups" (list "events.k8s.io") "resources" (list "events") "verbs" (list "create")) }}
 {{- range .Values.namespaces | default (list "") }}
 {{ include "ingressctl.role" (merge (dict "name" (printf "%s-release-rollouts" $configuration) "namespace" . "rules" (toYaml $rules)) $role) }}

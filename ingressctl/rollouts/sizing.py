@@ -159,7 +159,7 @@ def _return(split: Split, size: Size, now: datetime) -> Sizing:
     subject = f"the stable version's pods ({stable.ready} of {needed} are ready)"
     if stable.shortage:
         subject += f": {stable.shortage}"
-    wait = Wait(Reason.PODS, f"{subject}; ingressctl canary abort moves all traffic at once")
+    wait = Wait(Reason.PODS, f"{subject}; an abort moves all traffic at once")
     scale = Scale(min(kept, max(canary.placed, 1)), bool(capped_until))
     stable_scale = exchange.scale_taker(size, stable, asked, is_handing_over=bool(capped_until))
     return Sizing(share, size, stable_scale, scale, wait, capped_until)

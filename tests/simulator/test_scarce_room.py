@@ -10,9 +10,7 @@ from ingressctl.api.refs import annotations_of
 from ingressctl.sources.kserve.checks import canary_sizes
 from tests import tiers
 from tests.simulator import failures, model_series, pod_objects
-from tests.simulator.failures import KNATIVE_SETUPS, abort
-from tests.simulator.load import EXPIRY_SECONDS
-from tests.simulator.test_several_pods import (
+from tests.simulator.busy_services import (
     BY_LOAD,
     BY_MINIMUM,
     SIZED_SETUPS,
@@ -22,6 +20,8 @@ from tests.simulator.test_several_pods import (
     in_each_setup,
     pause_at,
 )
+from tests.simulator.failures import KNATIVE_SETUPS, abort
+from tests.simulator.load import EXPIRY_SECONDS
 
 for_each_size = pytest.mark.parametrize("fields", tiers.sample([BY_MINIMUM, BY_LOAD]))
 in_knative_mode = pytest.mark.parametrize("setup", tiers.sample(KNATIVE_SETUPS))

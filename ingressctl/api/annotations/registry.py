@@ -306,6 +306,7 @@ INTERNAL_KEYS = frozenset(
         "secret-namespaces",
         "selector",
         "served-routes",
+        "sized",
         "stable-revisions",
         "stalled",
         "start-timeout",

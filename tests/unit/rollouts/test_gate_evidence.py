@@ -18,23 +18,16 @@ from benchmarks.gate_odds import (
     Scenario,
     measure_odds,
 )
-from ingressctl.api.formats import request_metrics
-from ingressctl.api.kserve import rollout_plans, rollouts
+from ingressctl.api.kserve import rollouts
 from ingressctl.api.kserve.gate_tallies import Counters, Counts, Tally
 from ingressctl.api.records import replace
 from ingressctl.rollouts import gate_checks, gate_evidence
 from ingressctl.rollouts.gate_checks import GateCheck, GateResult
 from ingressctl.rollouts.gate_evidence import Measurement, Reading
+from tests.unit.rollouts.gate_states import build_state
 
 CLIENT_ERRORS = STEPS + "gates: [{metric: client-error-rate, max: 0.05}]"
 QUERY = STEPS + "gates: [{name: a, query: up, max: 1}]"
-SERIES = (request_metrics.select_envoy_cluster("a"),)
-
-
-def build_state(text=ERRORS, **stored):
-    plan = rollout_plans.parse(text)
-    progress = replace(rollouts.start_step(plan, 1, "next", "a"), serving_since=START, **stored)
-    return rollouts.RolloutState(plan, progress, {}, True, None, SERIES, SERIES)
 
 
 def count_checks(state, results):

@@ -9,7 +9,7 @@ from benchmarks.gate_odds import ERRORS, LATENCY, START, STEPS
 from ingressctl.api.kserve.gate_tallies import Counters
 from ingressctl.api.records import replace
 from ingressctl.rollouts.gateway_counts import RequestLog, Scrape, Versions
-from tests.unit.rollouts.test_gate_evidence import build_state
+from tests.unit.rollouts.gate_states import build_state
 
 
 def scrape(problem="", **pods):

@@ -6,18 +6,7 @@ import re
 import pytest
 
 from ingressctl.api.formats import proxy_stats
-
-
-def istio(
-    metric, value, code=200, flags="-", reporter="source", host="a.ns.svc.cluster.local", le=""
-):
-    labels = (
-        f'response_code="{code}",reporter="{reporter}",source_workload="gateway",'
-        f'destination_service="{host}",destination_service_name="b",response_flags="{flags}",'
-        'grpc_response_status=""'
-    )
-    bound = f',le="{le}"' if le else ""
-    return f"istio_{metric}{{{labels}{bound}}} {value}\n"
+from tests.unit.api.formats.istio_stats import istio
 
 
 def test_istio_counts_by_host_as_the_client_reports_it():

@@ -14,8 +14,8 @@ from ingressctl.api.refs import Ref
 from ingressctl.cluster.client.api_errors import ApiStatusError
 from ingressctl.cluster.rollouts import gateway_scraper
 from ingressctl.cluster.rollouts.gate_reader import GateReader
-from tests.unit.api.formats.test_proxy_stats import istio
-from tests.unit.rollouts.test_gate_evidence import build_state
+from tests.unit.api.formats.istio_stats import istio
+from tests.unit.rollouts.gate_states import build_state
 
 REF = Ref("", "", "ns", "iris")
 GATEWAYS = tuple(Gateway("istio", "edge", name) for name in ("public", "local"))

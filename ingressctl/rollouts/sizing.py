@@ -82,12 +82,21 @@ def decide(split: Split, stored: Size | None, now: datetime) -> Sizing:
 
 def _release(split: Split, known: Size, now: datetime) -> Sizing | None:
     """Keep the serving version at the need until its autoscaler has seen the whole load."""
+    canary, needed = split.canary, max(known.needed, split.stable.minimum)
+    is_freeing = bool(known.exchange_at) and canary.placed > canary.ready
     release_at = known.release_at or now + split.window
     is_raised = known.needed > max(split.stable.minimum, 1) or split.has_scaled_followers
-    if now >= release_at or not ((is_raised or known.exchange_at) and split.can_scale):
+    if not ((is_raised or known.exchange_at) and split.can_scale):
         return None
-    size = Size(known.needed, known.measured, exchange_at=known.exchange_at, release_at=release_at)
-    stable = Scale(max(known.needed, split.stable.minimum))
+    if now >= release_at and not (is_freeing and split.stable.placed < needed):
+        return None
+    size = Size(known.needed, known.measured, release_at=release_at)
+    size = replace(size, exchange_at=known.exchange_at, exchange=known.exchange)
+    # After an abort, the room returns only as the canary's pods terminate.
+    asked = needed
+    if known.exchange_at and canary.placed:
+        asked = exchange.limit_growth(split, size, needed, split.stable, canary.placed)
+    stable = exchange.scale_taker(size, split.stable, asked, is_handing_over=asked < needed)
     return Sizing(0, size, stable, Scale(1) if split.is_open else None, due=release_at)
 
 

@@ -229,7 +229,7 @@ def _decode(kind: type, value: object) -> Duration | Surge:
     if kind is Duration:
         return _decode_duration(value)
     if not (isinstance(value, str) and re.fullmatch(r"[1-9][0-9]{0,5}%?", value)):
-        raise ValueError("expected at least one pod, or a percentage above 0")
+        raise ValueError("expected at least one pod, as a whole number or percentage")
     return Surge(value)
 
 

@@ -190,6 +190,17 @@ def test_an_abort_or_a_canary_without_a_pod_moves_everything(ready, is_gradual):
     assert decide(running(1), canary, 0, 100, FULL, is_gradual=is_gradual).share == 0
 
 
+@pytest.mark.parametrize(
+    ("terminating", "expected"), [(3, Scale(2, True)), (2, Scale(3, True)), (1, Scale(4))]
+)
+def test_after_an_abort_the_stable_version_asks_for_each_pod_as_the_quota_frees_it(
+    terminating, expected
+):
+    stable, canary = running(1), Pool(placed=terminating)
+    first = decide(stable, canary, 0, 0, FULL, is_open=False)
+    assert decide(stable, canary, 0, 0, first.size, 300, is_open=False).stable == expected
+
+
 def test_a_long_pause_frees_both_autoscalers_and_the_need_follows_them():
     freed = decide(running(6), running(3), 50, 50, SIX, paused_since=LONG_AGO)
     assert (summarize(freed), freed.size.needed) == ((50, None, 1), 6)

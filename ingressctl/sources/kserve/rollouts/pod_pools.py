@@ -45,7 +45,8 @@ def decide(
     if scope.now is None:
         return Sizing(progress.weight)
     size = stored.size if stored else None
-    if size and not (size.leaving or _select_same(progress, stored)):  # it has its own exchange
+    is_new = split.is_open and not _select_same(progress, stored)
+    if size and is_new and not size.leaving:  # a new rollout has its own exchange
         size = Size(size.needed, size.measured, wanted=size.wanted, release_at=size.release_at)
     result = sizing.decide(split, size, scope.now)
     if scope.reader.snapshot.is_live:

@@ -19,7 +19,6 @@ from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw
 from ingressctl.api.traffic import FULL_PERCENT
 from ingressctl.core.results.outcome import Patch
-from ingressctl.core.status import conditions
 from ingressctl.core.values import Value
 from ingressctl.rollouts import verdicts
 from ingressctl.rollouts.sizing import Sizing
@@ -141,16 +140,20 @@ def build_patches(
         needed += (item.latest for item in versions)
     is_draining = wait is not None and wait.reason == Reason.DRAINING
     is_exchanging = bool(sizing.size and sizing.size.exchange_at)
-    is_short = is_exchanging or any(revision.shortage for revision in needed)
+    has_shortage = any(revision.shortage for revision in needed)
+    is_short = is_exchanging or has_shortage
     needs_room = is_quota_full or is_draining or is_short
-    is_ready = conditions.get_status(scope.service.status, "Ready") == "True"
-    is_over = progress.is_complete and is_ready and not (sizing.size or needs_room)
+    if progress.is_complete:
+        # A released revision starts the pods that its autoscaler last wanted, until that has seen
+        # them idle. Parking it again for the quota that they fill would repeat this without end.
+        needs_room = has_shortage
+    is_over = progress.is_complete and not (sizing.size or needs_room)
     for item in versions:
         # Until the gateways have the latest split, any revision may still get traffic.
         is_settled = revision_traffic.is_final(scope, item.routing)
         upkeep = Upkeep(
             unchanged=_list_overtaken(item, progress),
-            keeps_all_sizes=not is_settled,
+            keeps_all_sizes=not is_settled or (progress.is_complete and is_exchanging),
             protected=_list_protected(item, progress),
             used=_list_used(item, progress),
             needs_room=needs_room and is_settled,

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import asyncio
 import json
 import logging
 from pathlib import Path
@@ -67,6 +68,11 @@ async def test_every_promised_name_is_kept_up(
     async with fake_controllers.run(server), running_replica(kubeconfig, given):
         server.put(builders.service("iris"))
         await eventually("refused", lambda: server.refused("patch", "httproutes"))
+        async with asyncio.timeout(60):  # another event can reconcile it before the retry is queued
+            while not samples((await scrape(unused_tcp_port))[1]).get(
+                "workqueue_retries_total{name}"
+            ):
+                await asyncio.sleep(0.05)
         server.forbidden.clear()
         await eventually("route", lambda: server.get("HTTPRoute", "iris"))
         found = samples((await scrape(unused_tcp_port))[1])

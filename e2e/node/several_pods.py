@@ -80,7 +80,9 @@ class Rollout:
         if self._limit == "node":
             plan += "\nmaxSurge: 1"
             for model in (stable, canary):
-                model["model"]["resources"] = {"limits": {self._resource: "1"}}
+                resources = model["model"]["resources"]
+                limits = {**resources.get("limits", {}), self._resource: "1"}
+                model["model"]["resources"] = {**resources, "limits": limits}
         spec: dict[str, Any] = {"predictor": {**stable, "minReplicas": PODS}}
         if version and self._mode == "Knative":
             spec["predictor"] |= canary

@@ -17,7 +17,7 @@ from datetime import datetime
 
 from ingressctl.api.formats.timestamps import format_timestamp
 from ingressctl.api.kserve.rollout_sizes import Exchange, Handover, Scale, Size
-from ingressctl.api.kserve.rollout_waits import PATIENCE, Lack
+from ingressctl.api.kserve.rollout_waits import LONG_WAIT, Lack
 from ingressctl.api.records import replace
 from ingressctl.api.traffic import FULL_PERCENT
 from ingressctl.rollouts.pools import Pool, Split
@@ -42,7 +42,7 @@ def update(split: Split, size: Size, now: datetime) -> Size:
     size = replace(size, unschedulable_since=since)
     if not (is_short and canary.placed):
         return size  # without a first pod, nothing can move
-    if shortage and (shortage.lack is Lack.QUOTA or (since and now >= since + PATIENCE)):
+    if shortage and (shortage.lack is Lack.QUOTA or (since and now >= since + LONG_WAIT)):
         placed = min(split.stable.placed, size.needed) + canary.placed + split.retired
         exchange = Exchange(shortage.message, max(placed - size.needed, 1), is_pending)
         size = replace(size, unschedulable_since=since and now)
@@ -111,7 +111,7 @@ def hand_over(split: Split, size: Size, pods: int, now: datetime) -> tuple[Size,
     elif handover.freed_at is None and not is_over:
         handover = replace(handover, freed_at=now)
     elif handover.freed_at and is_over and taker.placed < goal:  # the autoscaler took it back
-        is_due = now >= handover.freed_at + PATIENCE
+        is_due = now >= handover.freed_at + LONG_WAIT
         handover = replace(handover, freed_at=None) if is_due else handover
     ends_at = (handover.freed_at or now) + split.window
     return replace(size, handover=handover), ends_at if now < ends_at else None
@@ -132,7 +132,7 @@ def explain(split: Split, size: Size) -> str:
         cause = f"they replace stable pods as those go, because {size.exchange.cause}"
         return cause if size.exchange_at else ""
     text = str(shortage)
-    if shortage.lack not in (Lack.QUOTA, Lack.NODE):
+    if not shortage.is_capacity:
         return text
     if size.exchange_at:
         return f"{text}; the stable version gives up a pod only once the canary has a spare one"
@@ -141,6 +141,6 @@ def explain(split: Split, size: Size) -> str:
     if not is_allowed(split, size):
         return f"{text}, or lower maxSurge so that the stable version gives up pods"
     if size.unschedulable_since:
-        start = format_timestamp(size.unschedulable_since + PATIENCE)
+        start = format_timestamp(size.unschedulable_since + LONG_WAIT)
         return f"{text}; the stable version gives up pods from {start}, or at once with maxSurge: 1"
     return text

@@ -1,8 +1,8 @@
 """Measure a service's need from its autoscalers. Lack of room never lowers it.
 
 A size that the rollout has asked for says nothing about load. So the need only rises while a
-rollout moves. Once it has stood still for `PATIENCE`, its minima *expire*, and the need follows the
-autoscalers in both directions.
+rollout moves. Once it has stood still for `LONG_WAIT`, its minima *expire*, and the need follows
+the autoscalers in both directions.
 """
 
 from __future__ import annotations
@@ -10,7 +10,7 @@ from __future__ import annotations
 from datetime import datetime
 
 from ingressctl.api.kserve.rollout_sizes import Size
-from ingressctl.api.kserve.rollout_waits import PATIENCE
+from ingressctl.api.kserve.rollout_waits import LONG_WAIT
 from ingressctl.api.traffic import FULL_PERCENT
 from ingressctl.rollouts.pools import Pool, Split, divide_up
 
@@ -21,13 +21,13 @@ def find_expiry(split: Split, stored: Size) -> datetime | None:
     since = split.short_since if may_be_stuck else None
     if split.served == split.weight:
         since = split.paused_since
-    return since + PATIENCE if since else None
+    return since + LONG_WAIT if since else None
 
 
 def measure(split: Split, known: Size, *, has_expired: bool) -> tuple[int, int]:
     """Return the need, and the part of it that the autoscalers have shown."""
     stable, canary, stable_share = split.stable, split.canary, FULL_PERCENT - split.served
-    measured = _follow(split, known) if has_expired else _raise(split, known)
+    measured = _measure_after_expiry(split, known) if has_expired else _measure_growth(split, known)
     if stable_share and (has_expired or not split.can_scale):
         measured = min(measured, divide_up(stable.desired * FULL_PERCENT, stable_share))
     if split.served and has_expired and split.has_canary_autoscaler:
@@ -39,7 +39,7 @@ def measure(split: Split, known: Size, *, has_expired: bool) -> tuple[int, int]:
     return min((max(measured, stable.minimum, 1), *bounds)), measured
 
 
-def _raise(split: Split, known: Size) -> int:
+def _measure_growth(split: Split, known: Size) -> int:
     """Only a size above every minimum is evidence."""
     stable, canary, measured = split.stable, split.canary, known.measured
     if stable.desired > max(stable.minimum, known.needed):
@@ -52,7 +52,7 @@ def _raise(split: Split, known: Size) -> int:
     return measured
 
 
-def _follow(split: Split, known: Size) -> int:
+def _measure_after_expiry(split: Split, known: Size) -> int:
     """An autoscaler keeps a size for a while after its cause has gone, so only growth counts."""
     pools = (split.stable, split.canary)
     if any(pool.desired > max(pool.floor, pool.ready) for pool in pools):

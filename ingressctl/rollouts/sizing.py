@@ -11,7 +11,7 @@ from datetime import datetime
 from operator import floordiv
 
 from ingressctl.api.kserve.rollout_sizes import Scale, Size
-from ingressctl.api.kserve.rollout_waits import PATIENCE, Reason, Wait
+from ingressctl.api.kserve.rollout_waits import LONG_WAIT, Reason, Wait
 from ingressctl.api.records import replace
 from ingressctl.api.traffic import FULL_PERCENT
 from ingressctl.core.values import Value
@@ -74,7 +74,7 @@ def decide(split: Split, stored: Size | None, now: datetime) -> Sizing:
         result = _expire(split, result)
     size = replace(result.size or size, waiting_for=result.wait.subject if result.wait else "")
     starts = (size.unschedulable_since, size.handover and size.handover.freed_at)
-    times = (result.due, expiry, *(start + PATIENCE for start in starts if start))
+    times = (result.due, expiry, *(start + LONG_WAIT for start in starts if start))
     due = min((time for time in times if time and time > now), default=None)
     has_shortage = bool(split.stable.shortage or split.canary.shortage)
     return replace(result, size=size, due=due, has_shortage=has_shortage)
@@ -114,8 +114,8 @@ def _advance(split: Split, size: Size, now: datetime, *, has_expired: bool) -> S
     """Grow the canary to its step's size. Only an exchange shrinks the stable version."""
     stable, canary, needed = split.stable, split.canary, size.needed
     is_free = has_expired and split.served == split.weight and split.has_canary_autoscaler
-    is_content = is_free and canary.ready >= canary.desired
-    share = split.weight if is_content else _limit_share(split, size)
+    has_desired_pods = is_free and canary.ready >= canary.desired
+    share = split.weight if has_desired_pods else _limit_share(split, size)
     taken_over = min(canary.ready, _count_part(needed, split.moved))
     kept, capped_until = max(needed - taken_over, min(needed, stable.desired), stable.minimum), None
     if size.exchange_at:
@@ -130,7 +130,7 @@ def _advance(split: Split, size: Size, now: datetime, *, has_expired: bool) -> S
     result = _unblock(split, Sizing(share, size, stable_scale, canary_scale, due=capped_until))
     # Beside a stable version that is down, too few pods get the whole weight. That is no success.
     is_short = canary.ready < _count_part(needed, split.weight) and split.can_scale
-    if result.share < split.weight or (is_short and not (is_content or split.is_promoting)):
+    if result.share < split.weight or (is_short and not (has_desired_pods or split.is_promoting)):
         return replace(result, wait=_explain(split, size))
     return result
 
@@ -158,20 +158,21 @@ def _return(split: Split, size: Size, now: datetime) -> Sizing:
 
     taken_over = min(stable.ready, needed * split.moved // FULL_PERCENT)
     kept = max(needed - taken_over, 1)
+    canary_pods = min(kept, max(canary.placed, 1))
     if share == split.weight:
         asked = exchange.limit_growth(
             split, size, max(needed, stable.minimum), stable, canary.placed
         )
-        return Sizing(share, size, Scale(asked), Scale(min(kept, max(canary.placed, 1))))
+        return Sizing(share, size, Scale(asked), Scale(canary_pods))
     size, capped_until = exchange.hand_over(split, size, kept, now)
     asked = exchange.limit_growth(split, size, needed, stable, exchange.count_held(size, canary))
     subject = f"the stable version's pods ({stable.ready} of {needed} are ready)"
     if stable.shortage:
         subject += f": {stable.shortage}"
     wait = Wait(Reason.PODS, f"{subject}; an abort moves all traffic at once")
-    scale = Scale(min(kept, max(canary.placed, 1)), bool(capped_until))
+    canary_scale = Scale(canary_pods, bool(capped_until))
     stable_scale = exchange.scale_taker(size, stable, asked, is_handing_over=bool(capped_until))
-    return Sizing(share, size, stable_scale, scale, wait, capped_until)
+    return Sizing(share, size, stable_scale, canary_scale, wait, capped_until)
 
 
 def _expire(split: Split, result: Sizing) -> Sizing:

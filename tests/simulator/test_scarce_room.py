@@ -76,10 +76,13 @@ def test_a_node_autoscaler_sees_the_pending_pods_and_the_stable_version_keeps_it
 
 @pytest.mark.slow
 @in_each_setup
-@pytest.mark.parametrize("steps", [[10, 50, 100], [75, 100]])
-def test_a_full_pool_starts_an_exchange_after_a_quarter_of_an_hour(team, steps):
-    load = add_load(team, fields=BY_MINIMUM, steps=[{"weight": weight} for weight in steps])
-    load.limit_room("nodes", 1)
+@pytest.mark.parametrize(
+    ("steps", "fields", "spare"),
+    [([10, 50, 100], BY_MINIMUM, 1), ([75, 100], BY_MINIMUM, 1), ([10, 50, 100], BY_LOAD, 2)],
+)
+def test_a_full_pool_starts_an_exchange_after_a_quarter_of_an_hour(team, steps, fields, spare):
+    load = add_load(team, fields=fields, steps=[{"weight": weight} for weight in steps])
+    load.limit_room("nodes", spare)
     team.propose()
     team.cluster.run(EXPIRY_SECONDS - 60)
     assert team.cluster.pods.list_unschedulable()
@@ -156,9 +159,10 @@ def test_a_rollback_moves_what_the_stable_version_can_carry(team, fields, weight
 
 
 @in_a_sample_of_setups
+@for_each_size
 @pytest.mark.parametrize("is_rolling_back", tiers.sample([False, True]))
-def test_an_abort_moves_the_traffic_at_once(team, is_rolling_back):
-    load = exchange_until(team, 75, failureLimit=1)
+def test_an_abort_moves_the_traffic_at_once(team, fields, is_rolling_back):
+    load = exchange_until(team, 75, fields, failureLimit=1)
     if is_rolling_back:
         crash_one_pod(team, load)
         team.cluster.run(5)

@@ -25,7 +25,7 @@ PROTECTED = "truE"
 """A rollout's value of `no-gc`. Knative ignores the case, which tells it from a user's value."""
 _PROTECTED_FALSE = "trUE"
 """The same, where the user has set the value "false"."""
-_WITNESS = "ingressctl.dev/sized"
+_SIZED = "ingressctl.dev/sized"
 """Marks a PodAutoscaler with overrides. From 1.21, Knative removes those, but not this key."""
 
 
@@ -56,13 +56,13 @@ def needs_first_pod(obj: Raw) -> bool:
 
 def is_reverted(autoscaler: Raw) -> bool:
     """Return whether Knative has removed a PodAutoscaler's overrides."""
-    return _WITNESS in annotations_of(autoscaler) and ORIGINALS not in annotations_of(autoscaler)
+    return _SIZED in annotations_of(autoscaler) and ORIGINALS not in annotations_of(autoscaler)
 
 
-def diff_witness(autoscaler: Raw, *, is_needed: bool) -> dict[str, str | None]:
+def diff_sized_mark(autoscaler: Raw, *, is_needed: bool) -> dict[str, str | None]:
     """Return the change that adds or removes the mark for `is_reverted`."""
-    has_witness = _WITNESS in annotations_of(autoscaler)
-    return {} if has_witness == is_needed else {_WITNESS: "true" if is_needed else None}
+    has_mark = _SIZED in annotations_of(autoscaler)
+    return {} if has_mark == is_needed else {_SIZED: "true" if is_needed else None}
 
 
 def diff_overrides(obj: Raw, overrides: Mapping[str, str | None]) -> dict[str, str | None]:
@@ -91,7 +91,7 @@ def diff_protection(revision: Raw, *, is_needed: bool) -> dict[str, str | None]:
 def build_restore_patch(obj: Raw) -> Raw:
     """Return the merge patch that removes all that a rollout has set, or {} if there is nothing."""
     changes = {**diff_overrides(obj, {}), **diff_protection(obj, is_needed=False)}
-    changes |= diff_witness(obj, is_needed=False)
+    changes |= diff_sized_mark(obj, is_needed=False)
     return {"metadata": {"annotations": changes}} if changes else {}
 
 

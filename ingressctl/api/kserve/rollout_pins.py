@@ -78,7 +78,12 @@ def is_releasable(obj: Raw, component: str) -> bool:
 
 
 def abort(progress: Progress, reason: str) -> Progress:
-    """Return the progress that makes the controller roll the canary back."""
+    """Return the progress that makes the controller roll the canary back at once.
+
+    A rollback that has already begun keeps its reason.
+    """
+    if progress.phase == "RolledBack":
+        return hasten(progress)
     aborted = replace(progress, phase="RolledBack", weight=0, served=progress.share or None)
     return replace(hasten(aborted), message=reason, shortcut="", next_stable="")
 

@@ -8,8 +8,8 @@ from typing import NamedTuple
 
 STABLE_DOWN = "the stable model is down"
 STABLE_LOST = "the stable revision was lost, so no model serves"
-PATIENCE = timedelta(minutes=15)
-"""How long a wait or a pause counts as brief. The Cluster Autoscaler gives a new node that long."""
+LONG_WAIT = timedelta(minutes=15)
+"""From when a wait or a pause counts as long. The Cluster Autoscaler gives a new node that time."""
 
 
 class Reason(StrEnum):
@@ -58,6 +58,11 @@ class Shortage(NamedTuple):
 
     lack: Lack
     message: str
+
+    @property
+    def is_capacity(self) -> bool:
+        """Whether more quota or another node would end it."""
+        return self.lack in (Lack.QUOTA, Lack.NODE)
 
     def __str__(self) -> str:
         return f"{self.message}; {self.lack.value}"

@@ -40,10 +40,7 @@ def record(target: Target, edit: Edit, cluster: options.BaselineFlags, printer: 
         progress = rollouts.read_progress(live)
         if progress is None or progress.model != aborted.model:
             return live
-        if progress.phase == "RolledBack":
-            progress = rollout_pins.hasten(progress)
-        else:
-            progress = rollout_pins.abort(progress, rollouts.ABORTED)
+        progress = rollout_pins.abort(progress, rollouts.ABORTED)
         return {**live, "status": rollouts.with_progress(live["status"], progress)}
 
     try:

@@ -7,13 +7,13 @@ import pytest
 
 from ingressctl.api.kserve.rollout_plans import Surge
 from ingressctl.api.kserve.rollout_sizes import Exchange, Scale, Size
-from ingressctl.api.kserve.rollout_waits import PATIENCE, Lack, Shortage
+from ingressctl.api.kserve.rollout_waits import LONG_WAIT, Lack, Shortage
 from ingressctl.api.records import replace
 from ingressctl.rollouts import sizing
 from ingressctl.rollouts.pools import Pool, Split
 
 NOW = datetime(2030, 1, 1, tzinfo=UTC)
-LONG_AGO, LATE = NOW - PATIENCE, PATIENCE.total_seconds()
+LONG_AGO, LATE = NOW - LONG_WAIT, LONG_WAIT.total_seconds()
 SIX = Size(6, measured=6, wanted=1)
 FOUR = Size(4, measured=4, wanted=4)
 FULL = replace(FOUR, exchange_at=NOW)
@@ -125,7 +125,7 @@ def test_what_starts_an_exchange(shortage, seconds, surge, stable):
 
 def test_pending_pods_stay_and_the_wait_says_when_the_exchange_starts():
     waiting = decide(running(4), short(NO_NODE), 100, 25, FOUR)
-    assert (waiting.canary, waiting.due) == (Scale(4), NOW + PATIENCE)
+    assert (waiting.canary, waiting.due) == (Scale(4), NOW + LONG_WAIT)
     assert "0/3 nodes; add a node" in waiting.wait.subject
     assert "from 2030-01-01T00:15:00Z" in waiting.wait.subject
     assert decide(running(4), short(NO_NODE), 100, 25, waiting.size, LATE).canary == Scale(4)

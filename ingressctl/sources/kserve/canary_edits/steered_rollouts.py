@@ -61,11 +61,8 @@ def apply(
             f"there is no rollout to abort: the {component}'s model is already accepted",
             f"to go back, {_REVERT}",
         )
-    aborted = replace(
-        rollout_pins.hasten(progress), kserve=replace(progress.kserve, is_skipping=False)
-    )
-    if progress.phase != "RolledBack":
-        aborted = rollout_pins.abort(aborted, rollouts.ABORTED)
+    unskipped = replace(progress, kserve=replace(progress.kserve, is_skipping=False))
+    aborted = rollout_pins.abort(unskipped, rollouts.ABORTED)
     if aborted != progress:  # an earlier, accepted model keeps its turn
         obj = _with_progress(obj, replace(aborted, next_stable=progress.next_stable))
     return Edit(

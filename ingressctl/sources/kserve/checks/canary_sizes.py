@@ -11,7 +11,7 @@ from datetime import datetime
 
 from ingressctl.api.formats.timestamps import format_timestamp
 from ingressctl.api.kserve import rollouts
-from ingressctl.api.kserve.rollout_waits import PATIENCE
+from ingressctl.api.kserve.rollout_waits import LONG_WAIT
 from ingressctl.api.kserve.rollouts import PLAN_PATH, Progress
 from ingressctl.api.refs import Raw, ref_of
 from ingressctl.api.traffic import FULL_PERCENT
@@ -26,7 +26,7 @@ from ingressctl.sources.kserve.rollouts.deployments import sizes
 def check_wait(obj: Raw, now: datetime | None) -> Iterator[Finding]:
     """Report a long wait for pods. Only the controller's own progress can show one."""
     progress = rollouts.read_progress(obj)
-    if progress and progress.short_since and now and now > progress.short_since + PATIENCE:
+    if progress and progress.short_since and now and now > progress.short_since + LONG_WAIT:
         yield Finding.of(
             codes.ROLLOUT_LACKS_PODS,
             ref_of(obj),

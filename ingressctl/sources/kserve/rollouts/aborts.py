@@ -21,8 +21,7 @@ def remember(scope: ServiceScope) -> ModelRecord | None:
     progress = stored if stored and stored.is_abortable else record.aborted
     if progress is None or not _is_withdrawn(scope, progress):
         return None
-    if progress.phase != "RolledBack":
-        progress = rollout_pins.abort(progress, rollouts.ABORTED)
+    progress = rollout_pins.abort(progress, rollouts.ABORTED)
     # A plan that is added accepts the model that serves by then, which may be another one.
     return ModelRecord(
         rejected=record.rejected, skips=record.skips, aborted=storage.build_copy(progress)

@@ -45,8 +45,8 @@ def decide(
     if scope.now is None:
         return Sizing(progress.weight)
     size = stored.size if stored else None
-    is_new = split.is_open and not _select_same(progress, stored)
-    if size and is_new and not size.leaving:  # a new rollout has its own exchange
+    same = _select_same(progress, stored)
+    if size and split.is_open and not (same or size.leaving):  # a new rollout has its own exchange
         size = Size(size.needed, size.measured, wanted=size.wanted, release_at=size.release_at)
     result = sizing.decide(split, size, scope.now)
     if scope.reader.snapshot.is_live:
@@ -54,12 +54,12 @@ def decide(
             scope.reader.requeue_after((result.due - scope.now).total_seconds())
         return result
     # A preview shows the end of a change, but keeps the limit that the controller has set.
-    if stored is None or not (stored.has_same_model(progress) and stored.weight == progress.weight):
+    if same is None or same.weight != progress.weight:
         return Sizing(progress.weight)
-    if result.size and result.size.release_at and not (stored.size and stored.size.release_at):
+    if result.size and result.size.release_at and not (same.size and same.size.release_at):
         return Sizing(progress.weight)
-    is_limited = stored.wait == Reason.PODS
-    return replace(result, share=stored.share if is_limited else progress.weight)
+    is_limited = same.wait == Reason.PODS
+    return replace(result, share=same.share if is_limited else progress.weight)
 
 
 def add_size(state: RolloutState, progress: Progress, result: Sizing) -> RolloutState:

@@ -210,7 +210,7 @@ def _explain(scope: ServiceScope, stable: Revision, canary: Revision, *, has_sta
     service = labels_of(canary.raw).get(keys.SERVICE, "")
     if retired := find_retired(scope, service, stable.name, canary.name):
         return Wait(Reason.DRAINING, f"the pods of revision {retired} to make room")
-    if shortage.lack not in (Lack.QUOTA, Lack.NODE):
+    if not shortage.is_capacity:
         return Wait(Reason.CAPACITY, f"a pod of {canary.name}: {shortage}")
     return Wait(
         Reason.CAPACITY,

@@ -125,7 +125,7 @@ def _patch_revision(
         is_sized = ref_of(scaled) == ref_of(autoscaler) and bool(
             overrides or (is_kept and ORIGINALS in annotations_of(scaled))
         )
-        marks = revision_overrides.diff_witness(autoscaler, is_needed=is_sized)
+        marks = revision_overrides.diff_sized_mark(autoscaler, is_needed=is_sized)
         changes.setdefault(ref_of(autoscaler), {}).update(marks)
     for ref, changed in changes.items():
         if changed:

@@ -11,7 +11,7 @@ from typing import Any, NoReturn
 import pytest
 
 from e2e import charts
-from e2e.bed import gateways, prerequisites, timing
+from e2e.bed import gateways, prerequisites, timing, versions
 from e2e.bed.bed import ALL, CRDS, Bed
 from e2e.groups import catalog
 from e2e.knative.network_layers import NetworkLayer
@@ -172,8 +172,12 @@ def _skip_or_fail(error: prerequisites.UnavailableError) -> NoReturn:
 
 
 def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter) -> None:
-    """Print how long each component took to build and start."""
+    """Print how long each component took to build and start, and the recorded versions."""
     if timing.spans:
         terminalreporter.section("test cluster components")
         for span in timing.spans:
             terminalreporter.write_line(timing.format_span(*span))
+    if versions.used:
+        terminalreporter.section("versions")
+        for component, version in versions.used.items():
+            terminalreporter.write_line(f"{component}: {version}")

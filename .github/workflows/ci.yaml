@@ -111,7 +111,8 @@ jobs:
           cache: restore
       - run: make ${{ matrix.group }}
 
-  # KServe is not built here. Without its archive, these groups fail for a tag, and otherwise do not run.
+  # KServe and net-istio are not built here. Without their archive, these groups fail for a tag, and
+  # otherwise do not run.
   kserve:
     name: make ${{ matrix.group }}
     if: vars.KSERVE_ARCHIVE_URL != '' || github.ref_type == 'tag'
@@ -135,7 +136,7 @@ jobs:
       - uses: ./.github/actions/setup
         with:
           cache: restore
-      - name: Download KServe's programs and manifests
+      - name: Download the programs and manifests of KServe and net-istio
         env:
           URL: ${{ vars.KSERVE_ARCHIVE_URL }}
           SHA256: ${{ vars.KSERVE_ARCHIVE_SHA256 }}

@@ -1,6 +1,7 @@
-"""Install KServe's real controller from a folder that the tester supplies.
+"""Install the real controllers of KServe and net-istio from a folder that the tester supplies.
 
-The folder has the programs `manager` and `router`, and `kserve.yaml` with KServe's manifests.
+The folder has the programs `manager` and `router`, and `kserve.yaml` with KServe's manifests. Its
+subfolder `net-istio` has that project's program `controller` and its folder `config`.
 """
 
 from __future__ import annotations
@@ -13,16 +14,22 @@ from typing import Any
 
 import yaml
 
-from e2e.addons import manifests
+from e2e.addons import knative, manifests
 from e2e.addons.manifests import Object
-from e2e.bed import certificates
+from e2e.bed import certificates, versions
 from e2e.bed.bed import Bed
 from e2e.bed.prerequisites import UnavailableError
 
 VARIABLE = "INGRESSCTL_KSERVE"
 NAMESPACE = "kserve"
 
-_FILES = ("manager", "router", "kserve.yaml")
+_NET_ISTIO = "net-istio/controller"
+_NET_ISTIO_MANIFESTS = tuple(
+    f"net-istio/config/{name}.yaml"
+    for name in ("200-clusterrole", "400-config-istio", "500-controller")
+)
+"""The harness has its own Gateways, and net-istio's webhook is not needed to serve routes."""
+_FILES = ("manager", "router", "kserve.yaml", _NET_ISTIO, *_NET_ISTIO_MANIFESTS)
 _CONFIG = ("configmap", "inferenceservice-config", "-n", NAMESPACE)
 
 
@@ -37,15 +44,26 @@ def find_folder() -> Path:
 
 
 def list_images() -> dict[str, list[str]]:
-    """Return the command for each of KServe's images."""
+    """Return the command for each image of KServe and net-istio."""
     folder = find_folder()
-    return {"kserve-controller": [str(folder / "manager")], "router": [str(folder / "router")]}
+    return {
+        "kserve-controller": [str(folder / "manager")],
+        "router": [str(folder / "router")],
+        "ko://knative.dev/net-istio/cmd/controller": [str(folder / _NET_ISTIO)],
+    }
+
+
+def install_net_istio(bed: Bed) -> None:
+    """Install Knative's network layer for Istio, after both of them."""
+    versions.record("net-istio", versions.describe_program(find_folder() / _NET_ISTIO))
+    manifests.apply(bed, (obj for name in _NET_ISTIO_MANIFESTS for obj in _load(name)))
+    manifests.wait_for_deployments(bed, knative.NAMESPACE)
 
 
 def install(bed: Bed, **ingress: Any) -> None:
     """Install with these `ingress` settings. KServe looks for other CRDs only at its start."""
-    text = (find_folder() / "kserve.yaml").read_text("utf-8")
-    objects: list[Object] = list(filter(None, yaml.load_all(text, yaml.CSafeLoader)))
+    versions.record("KServe", versions.describe_program(find_folder() / "manager"))
+    objects = _load("kserve.yaml")
     bed.add_crds(_take(objects, "CustomResourceDefinition"))
     (deployment,) = _take(objects, "Deployment")
     _replace_cert_manager(objects, bed.folder / "kserve-certificates")
@@ -61,6 +79,11 @@ def configure(bed: Bed, **ingress: Any) -> None:
     stored = json.loads(bed.kubectl("get", *_CONFIG, "-o=jsonpath={.data.ingress}"))
     patch = {"data": {"ingress": json.dumps(stored | ingress)}}
     bed.kubectl("patch", *_CONFIG, "--type=merge", "-p", json.dumps(patch))
+
+
+def _load(name: str) -> list[Object]:
+    text = (find_folder() / name).read_text("utf-8")
+    return list(filter(None, yaml.load_all(text, yaml.CSafeLoader)))
 
 
 def _take(objects: list[Object], kind: str) -> list[Object]:

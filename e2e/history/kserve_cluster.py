@@ -1,15 +1,16 @@
-"""A cluster with the real KServe and Knative Serving on Istio. As a program, it opens a shell.
+"""A cluster with the real KServe, Knative Serving, net-istio and istiod.
 
-ingressctl stands in for net-istio throughout, and reconciles KServe's kinds only after `take_over`.
+No ingressctl runs in it until a test installs a release. As a program, it opens a shell.
 """
 
 from __future__ import annotations
 
+import json
 import sys
 
-from e2e import charts, gateway_config, terminal
+from e2e import gateway_config, terminal
 from e2e.addons import chart, istio, knative, kserve, manifests
-from e2e.bed import gateways, helm, prerequisites
+from e2e.bed import gateways, go_modules, helm, prerequisites, versions
 from e2e.bed.bed import Bed
 from e2e.history.installations import Installation
 from e2e.knative import network_layers
@@ -25,7 +26,7 @@ INSTALL_ROLLOUTS = """
 helm upgrade --install ingressctl templates/chart -n rollouts --create-namespace --wait \
     -f templates/chart/values/rollouts.yaml --set replicas=1
 """
-"""Installs the rollouts-only chart, apart from the release that stands in for net-istio."""
+"""Installs the rollouts-only chart, apart from any release that stands in for net-istio."""
 
 _KNATIVE_CONFIG = {
     "config-features": {"kubernetes.podspec-fieldref": "enabled"},
@@ -37,34 +38,46 @@ _KNATIVE_CONFIG = {
 }
 
 
+def install(bed: Bed) -> None:
+    """Install KServe so that it writes its own routes, in an empty cluster that runs pods."""
+    _install_knative(bed)
+    network_layers.ISTIO.prepare(bed)
+    _add_gateway(bed)
+    kserve.install_net_istio(bed)
+    kserve.install(bed, enableGatewayApi=True, kserveIngressGateway=GATEWAY)
+    bed.apply(scenarios.RUNTIME)
+    versions.record("Knative Serving", go_modules.KNATIVE_SERVING)
+    versions.record("Istio", go_modules.ISTIO)
+    server = json.loads(bed.kubectl("get", "--raw=/version"))
+    versions.record("Kubernetes", server["gitVersion"])
+
+
 def install_knative_on_istio(bed: Bed, layer_namespace: str) -> None:
-    """Install what KServe depends on, in an empty cluster that runs pods."""
-    layer = network_layers.ISTIO
+    """Install what KServe depends on, with a release of ingressctl in the place of net-istio.
+
+    This needs no folder from the tester, so CI can run it.
+    """
+    _install_knative(bed)
+    network_layers.ISTIO.install(bed, {"replicas": 1}, layer_namespace)
+    _add_gateway(bed)
+
+
+def _install_knative(bed: Bed) -> None:
     network_layers.GATEWAY_API.add_crds(bed)
-    knative.install(bed, layer.knative_config, _KNATIVE_CONFIG)
-    layer.install(bed, {"replicas": 1}, layer_namespace)
+    knative.install(bed, network_layers.ISTIO.knative_config, _KNATIVE_CONFIG)
+
+
+def _add_gateway(bed: Bed) -> None:
+    """Create the Gateway of KServe's HTTPRoutes."""
     service = f"{istio.PUBLIC_SERVICE}.{istio.NAMESPACE}.svc.cluster.local"
     gateway = gateway_config.build_gateway_api_gateway(GATEWAY, gateways.PLAIN, service)
     manifests.apply(bed, [gateway])
 
 
-def install(bed: Bed, layer_namespace: str = charts.NAMESPACE) -> None:
-    """Install KServe so that it writes its own routes, in an empty cluster that runs pods."""
-    install_knative_on_istio(bed, layer_namespace)
-    kserve.install(bed, enableGatewayApi=True, kserveIngressGateway=GATEWAY)
-    bed.apply(scenarios.RUNTIME)
-
-
-def install_for_tutorial(bed: Bed) -> None:
-    """Install KServe alone, and leave the namespace `ingressctl` to the reader's release."""
-    install(bed, knative.NAMESPACE)
-
-
 def take_over(bed: Bed) -> None:
     """Turn off KServe's routing, and run ingressctl beside it."""
     kserve.configure(bed, disableIngressCreation=True, disableIstioVirtualHost=True)
-    values = {"replicas": 1, "knative": {"ingressClasses": ["istio"]}}
-    chart.install(bed, helm.load_values("beside-kserve") | values)
+    chart.install(bed, helm.load_values("beside-kserve") | {"replicas": 1})
     chart.wait_for_release(bed)
 
 
@@ -75,7 +88,7 @@ def _install_beside(bed: Bed) -> None:
 
 def main() -> int:
     """Open a shell on a cluster with KServe `alone`, ingressctl `beside` it, or only `rollouts`."""
-    variants = {"alone": install_for_tutorial, "beside": _install_beside, "rollouts": install}
+    variants = {"alone": install, "beside": _install_beside, "rollouts": install}
     name = " ".join(sys.argv[1:])
     selected = variants.get(name)
     if selected is None:

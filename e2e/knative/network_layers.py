@@ -65,6 +65,12 @@ class NetworkLayer:
         """Create this layer's CRDs, and no others, in a cluster that started without any."""
         bed.add_crds(list(crds.load_vendor_crds(self.crd_modules)))
 
+    def prepare(self, bed: Bed) -> None:
+        """Create the namespaces and the gateways, but no adapter."""
+        charts.make_namespaces(bed)
+        if self.install_gateways:
+            self.install_gateways(bed)
+
     def install(
         self, bed: Bed, values: Mapping[str, Any] | None = None, namespace: str = charts.NAMESPACE
     ) -> str:
@@ -72,9 +78,7 @@ class NetworkLayer:
 
         `values` replace top-level keys of the chart's values for Knative.
         """
-        charts.make_namespaces(bed)
-        if self.install_gateways:
-            self.install_gateways(bed)
+        self.prepare(bed)
         chart.install(bed, {**self._build_values(), **(values or {})}, namespace)
         return manifests.expose(bed, *self.public_service)
 

@@ -19,6 +19,6 @@ def images():
 
 
 def test_the_tutorial_works_as_typed(bed, pods):
-    kserve_cluster.install_for_tutorial(bed)
+    kserve_cluster.install(bed)
     tutorial.Reader(terminal.Terminal(bed)).follow()
     assert "tutorial" not in bed.kubectl("get", "namespaces")

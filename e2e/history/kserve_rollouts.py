@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import shlex
+from collections import Counter
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from typing import Any
@@ -17,6 +18,8 @@ from e2e.load.traffic import ANY_HOST, BODY, PATH, Traffic
 from e2e.mesh import scenarios
 from e2e.terminal import Terminal
 from ingressctl.api.kserve import rollout_pins, rollouts
+from ingressctl.api.refs import is_terminating
+from ingressctl.core.status import conditions
 
 RATE = 15
 SAMPLE = 45
@@ -48,6 +51,8 @@ class Team:
         self.failing: list[str] = []
         self.fields: dict[str, Any] = {}
         """Further fields of the predictor."""
+        self.timeout_seconds = 300
+        """The longest wait for a stage of the rollout."""
         host = f"iris-{namespace}.example.com"
         self.traffic = Traffic(
             manifests.LOAD_BALANCER, host, [self.serving], rate=RATE, backend_host=ANY_HOST
@@ -79,6 +84,27 @@ class Team:
     def read(self) -> dict[str, Any]:
         """Return the stored service."""
         return dict(json.loads(self._kubectl("get isvc iris -o=json")))
+
+    def count_pods(self) -> Counter[str]:
+        """Count each version's pods that are ready and not terminating."""
+        pods = json.loads(self._kubectl("get pods -o=json"))["items"]
+        return Counter(
+            variable["value"]
+            for pod in pods
+            if _is_serving(pod)
+            for variable in pod["spec"]["containers"][0]["env"]
+            if variable["name"] == "VERSION"
+        )
+
+    def wait_for_pods(self, expected: dict[str, int], *, fewest: int = 0) -> None:
+        """Wait for exactly these ready pods. Their total must not fall below `fewest` meanwhile."""
+
+        def has_pods() -> bool:
+            pods = self.count_pods()
+            assert pods.total() >= fewest, f"only {pods} are ready"
+            return pods == expected
+
+        poll.until(f"the pods {expected}", has_pods, seconds=self.timeout_seconds, interval=1)
 
     def commit(self, version: str) -> None:
         """Apply the manifest of a version."""
@@ -150,9 +176,16 @@ class Team:
 
     def _wait(self, what: str, condition: Callable[[dict[str, Any]], bool]) -> None:
         try:
-            poll.until(what, lambda: condition(self.read()), seconds=300, interval=1)
+            poll.until(
+                what, lambda: condition(self.read()), seconds=self.timeout_seconds, interval=1
+            )
         except poll.WaitTimeoutError:
             pytest.fail(f"timed out waiting for {what}: {rollouts.read_progress(self.read())}")
 
     def _kubectl(self, arguments: str) -> str:
         return self._commands.run(f"kubectl -n {self._namespace} {arguments}")
+
+
+def _is_serving(pod: dict[str, Any]) -> bool:
+    is_ready = conditions.get_status(pod["status"], "Ready") == "True"
+    return is_ready and not is_terminating(pod)

@@ -105,14 +105,8 @@ class KServeHistory(History):
         )
 
 
-class AloneHistory(KServeHistory):
-    """The yardstick: KServe writes the routes, and no command of ingressctl is used."""
-
-    def _preview(self, state: State) -> None:
-        pass
-
-    def _compare_with_preview(self) -> None:
-        pass
+class PredictedHistory(KServeHistory):
+    """KServe and net-istio write the routes, and `preview` predicts each step."""
 
     def _wait_for_first_routes(self) -> None:
         if self._service.mode == "Standard":
@@ -122,6 +116,16 @@ class AloneHistory(KServeHistory):
 
     def _wait(self) -> None:
         self._wait_for_kserve()
+
+
+class AloneHistory(PredictedHistory):
+    """The yardstick: the same, but no command of ingressctl is used."""
+
+    def _preview(self, state: State) -> None:
+        pass
+
+    def _compare_with_preview(self) -> None:
+        pass
 
 
 class BesideHistory(KServeHistory):

@@ -10,7 +10,7 @@ import pytest
 from e2e.addons import kserve
 from e2e.bed import bed as beds
 from e2e.history import kserve_cluster, load
-from e2e.history.kserve_runner import AloneHistory, BesideHistory, KServeService
+from e2e.history.kserve_runner import AloneHistory, BesideHistory, KServeService, PredictedHistory
 from e2e.history.service import MODES
 from e2e.terminal import Terminal
 
@@ -54,14 +54,14 @@ def images():
 
 @pytest.fixture(scope="module")
 def run(bed, pods):
-    """Provide a function that runs both modes at once, and returns a future for each."""
+    """Provide a function that runs the modes at once, and returns a future for each."""
     kserve_cluster.install(bed)
     shell = Terminal(bed)
 
-    def run(history_class, name):
+    def run(history_class, name, modes=MODES):
         futures = {}
         with ThreadPoolExecutor(len(MODES)) as pool:
-            for mode in MODES:
+            for mode in modes:
                 service = KServeService(kserve_cluster.INSTALLATION, mode, f"{name}-{mode.lower()}")
                 history = history_class(bed, shell, service)
                 futures[mode] = pool.submit(history.run_edits, EDITS[mode])
@@ -76,7 +76,13 @@ def alone(run):
 
 
 @pytest.fixture(scope="module")
-def beside(bed, run, alone):
+def predicted(run):
+    return run(PredictedHistory, "predicted", ["Knative"])["Knative"]
+
+
+@pytest.fixture(scope="module")
+def beside(bed, run, alone, predicted):
+    """The take-over is not undone, so the runs without ingressctl come first."""
     kserve_cluster.take_over(bed)
     return run(BesideHistory, "beside")
 
@@ -96,6 +102,11 @@ def is_short_outage(failures):
 def classify(failure):
     """Tell lost requests from answers of the wrong model, and the graph's from the gateway's."""
     return failure.url.kind == "graph", bool(failure.response.pod)
+
+
+def test_preview_predicts_the_routes_that_net_istio_serves(predicted):
+    """The history fails at the first step whose backends or shares differ from the preview."""
+    assert predicted.result().keys() >= EDITS["Knative"].keys()
 
 
 @pytest.mark.parametrize("mode", MODES)

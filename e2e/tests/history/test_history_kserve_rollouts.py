@@ -3,6 +3,8 @@
 These tests need KServe's programs and manifests; see `e2e.addons.kserve`.
 """
 
+from contextlib import contextmanager
+
 import pytest
 
 from e2e.addons import istio, kserve
@@ -11,9 +13,11 @@ from e2e.bed import poll
 from e2e.history import kserve_cluster
 from e2e.history.kserve_rollouts import Team
 from e2e.terminal import Terminal
+from ingressctl.api.knative import revision_overrides
 from ingressctl.api.kserve import rollout_legacy, rollouts
 
 PARTS = (beds.CONTROLLERS,)
+PODS = 3
 
 
 @pytest.fixture(scope="module")
@@ -74,6 +78,49 @@ def test_gates_read_the_gateway_without_prometheus(bed, shell):
         assert "requests failed; the stable version had 0 of" in read_message()
         team.ship("v3", midway=team.restart_controller)
         assert "the gates checked" in read_message()
+
+
+@contextmanager
+def serve_with_one_spare_pod(shell, namespace, steps):
+    team = Team(shell, namespace)
+    team.plan, team.timeout_seconds = {"steps": steps}, 600
+    team.fields = {"minReplicas": PODS, "maxReplicas": PODS}
+    with team.serve():
+        team.wait_for_pods({"v1": PODS})
+        shell.run(f"kubectl create quota pods -n {namespace} --hard=pods={PODS + 1}")
+        yield team
+
+
+def test_an_exchange_under_a_full_quota_keeps_the_need_and_leaves_nothing(shell):
+    steps = [{"weight": 50, "pause": "5s"}, {"weight": 100}]
+    with serve_with_one_spare_pod(shell, "exchange", steps) as team:
+        team.traffic.versions |= {"v2"}
+        team.commit("v2")
+        team.wait_for_pods({"v2": PODS}, fewest=PODS)
+        team.wait_for("Succeeded", 100)
+        team.expect_only("v2")
+        assert "RolloutExchangeStarted" in shell.run("kubectl get events -n exchange")
+
+        def is_restored():
+            objects = shell.run("kubectl get revisions,podautoscalers -n exchange -o=json")
+            return revision_overrides.ORIGINALS not in objects
+
+        poll.until("the end of all overrides", is_restored, seconds=300, interval=2)
+
+
+def test_an_abort_under_a_full_quota_warns_and_returns_every_pod(shell):
+    steps = [{"weight": 60, "pause": "6h"}, {"weight": 100}]
+    with serve_with_one_spare_pod(shell, "aborted", steps) as team:
+        team.traffic.versions |= {"v2"}
+        team.commit("v2")
+        team.wait_for("Serving", 60)
+        assert team.count_pods()["v1"] < PODS
+
+        output = shell.run("ingressctl canary iris abort -n aborted --timeout=3m 2>&1")
+        assert "until it has grown back" in " ".join(output.split())
+        team.wait_for("RolledBack", 0)
+        team.expect_only("v1")
+        team.wait_for_pods({"v1": PODS})
 
 
 def test_an_uninstall_releases_only_accepted_models(shell):

@@ -77,7 +77,7 @@ def _check_route(route: Raw, subject: Ref, snapshot: Snapshot) -> Iterator[Findi
             codes.TRAFFIC_TARGET_NOT_ROUTABLE,
             subject,
             path="spec.traffic",
-            effect="the previous traffic split is kept" if is_served else "no traffic is served",
+            effect="the new traffic split is not applied" if is_served else "no traffic is served",
             reason=error.reason,
             problem=": ".join(filter(None, (str(error).removesuffix("."), failure))),
             remedy=_FIX_TEMPLATE if failure and not target.get("revisionName") else fix_target,

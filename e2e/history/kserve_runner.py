@@ -51,8 +51,14 @@ class KServeService(Service):
         return [service, graph]
 
     def _build_model(self, version: int) -> Object:
-        """KServe accepts a new predictor name only together with a new storageUri."""
-        return super()._build_model(version) | {"storageUri": f"gs://models/v{version}"}
+        """KServe accepts a new predictor name only together with a new storageUri.
+
+        Its router would keep a connection until the pod exits. That can lose a request at the exit,
+        and it delays the outage of a deleted Service until the next step.
+        """
+        model = super()._build_model(version)
+        env = [*model["env"], {"name": "CLOSE_ON_DRAIN", "value": "true"}]
+        return model | {"storageUri": f"gs://models/v{version}", "env": env}
 
 
 class KServeHistory(History):

@@ -5,6 +5,7 @@ connection's first bytes. After SIGTERM it fails its readiness probe but keeps s
 seconds have passed and no request is in flight. It is configured by the environment variables PORT,
 GRPC_PORT (an identical second port), DRAIN, READY_AFTER, and the STATUS and DELAY of HTTP/1.1 echo
 responses. With HANG_EVERY=N, every Nth POST gets no response. FAIL_PERCENT of the POSTs get 500.
+With CLOSE_ON_DRAIN, each response after SIGTERM closes its connection.
 """
 
 from __future__ import annotations
@@ -39,6 +40,7 @@ class Echo:
         self.version = os.environ.get("VERSION", "")
         self._ready_at = time.monotonic() + float(os.environ.get("READY_AFTER", "0"))
         self._drain = float(os.environ.get("DRAIN", "1"))
+        self._closes_on_drain = "CLOSE_ON_DRAIN" in os.environ
         self._status = int(os.environ.get("STATUS", "200"))
         self._delay = float(os.environ.get("DELAY", "0"))
         self._hang_every = int(os.environ.get("HANG_EVERY", "0"))
@@ -53,9 +55,12 @@ class Echo:
         """Dispatch a request by its path, echoing it as JSON by default."""
         self._busy += 1
         try:
-            return await self._select_handler(request)(request)
+            response = await self._select_handler(request)(request)
         finally:
             self._busy -= 1
+        if self._closes_on_drain and self.terminating.is_set():
+            response.force_close()
+        return response
 
     async def drain(self) -> None:
         """Wait for the drain period and then for all requests to finish."""

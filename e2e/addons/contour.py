@@ -54,7 +54,11 @@ def _build_permissions(namespace: str) -> Iterator[Object]:
         "apiVersion": "rbac.authorization.k8s.io/v1",
         "kind": "ClusterRoleBinding",
         "metadata": {"name": namespace},
-        "roleRef": {"kind": "ClusterRole", "name": "contour"},
+        "roleRef": {
+            "apiGroup": "rbac.authorization.k8s.io",
+            "kind": "ClusterRole",
+            "name": "contour",
+        },
         "subjects": [{"kind": "ServiceAccount", **account}],
     }
 

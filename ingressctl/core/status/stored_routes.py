@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Container, Iterable, Iterator, Mapping
 from typing import Any
 
+from ingressctl.api.records import replace
 from ingressctl.api.refs import Kind, Owner, Raw, Ref, kind_of, owner_of
 from ingressctl.core import route_format
 from ingressctl.core.extensions import get_format
@@ -96,7 +97,8 @@ def iter_route_backends(routes: Iterable[Route]) -> Iterator[Backend]:
 def _iter_rule_backends(rule: Rule, hosts: tuple[str, ...], namespace: str) -> Iterator[Backend]:
     changes, rewrite = rule.filter(SetHeaders), rule.filter(RewriteHost)
     shared = (*(changes.headers if changes else ()), *([("host", rewrite.host)] if rewrite else ()))
-    for split in (*rule.splits, *rule.mirrors):
+    mirrors = (replace(mirror, weight=None) for mirror in rule.mirrors)  # a copy is no share
+    for split in (*rule.splits, *mirrors):
         target = split.target
         service = (
             route_format.parse_service(target.host, namespace)

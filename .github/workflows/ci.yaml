@@ -122,7 +122,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        group: [e2e-kserve, e2e-kserve-history]
+        group: [e2e-kserve, e2e-kserve-history, e2e-kserve-upgrade]
     container:
       image: python:3.11-bookworm
       options: --privileged --init

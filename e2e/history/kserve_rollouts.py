@@ -46,11 +46,12 @@ class Team:
     """
 
     def __init__(self, commands: Terminal, namespace: str) -> None:
-        self._commands, self._namespace = commands, namespace
+        self._commands, self.namespace = commands, namespace
         self.serving, self.plan = "v1", PLAN
         self.failing: list[str] = []
         self.fields: dict[str, Any] = {}
         """Further fields of the predictor."""
+        self.annotations: dict[str, str] = {}
         self.timeout_seconds = 300
         """The longest wait for a stage of the rollout."""
         host = f"iris-{namespace}.example.com"
@@ -62,11 +63,11 @@ class Team:
     def serve(self) -> Iterator[None]:
         """Create the service, and send requests of which none may fail or reach another version."""
         rows = "\n".join(json.dumps({"instances": [row]}) for row in range(20))
-        self._commands.run(f"kubectl create namespace {self._namespace}")
-        self._kubectl(f"create configmap requests --from-literal=rows.jsonl={shlex.quote(rows)}")
+        self._commands.run(f"kubectl create namespace {self.namespace}")
+        self.kubectl(f"create configmap requests --from-literal=rows.jsonl={shlex.quote(rows)}")
         self.commit(self.serving)
-        self._kubectl("wait isvc/iris --for=condition=Ready --timeout=5m")
-        self._wait("the pin", lambda obj: bool(rollout_pins.get_pinned(obj, "predictor")))
+        self.kubectl("wait isvc/iris --for=condition=Ready --timeout=5m")
+        self._wait("the plan's start", self._is_steered)
         # KServe reports Ready before the gateway has loaded its route, with or without a plan.
         host = self.traffic.host
         poll.until("the route", lambda: scenarios.fetch(host, PATH, BODY)[0] == 200, seconds=60)
@@ -81,13 +82,17 @@ class Team:
         failures = self.traffic.failures
         assert all(any(name in item.text for name in expected) for item in failures), failures
 
+    def kubectl(self, arguments: str) -> str:
+        """Run kubectl in the team's namespace, and return its output."""
+        return self._commands.run(f"kubectl -n {self.namespace} {arguments}")
+
     def read(self) -> dict[str, Any]:
         """Return the stored service."""
-        return dict(json.loads(self._kubectl("get isvc iris -o=json")))
+        return dict(json.loads(self.kubectl("get isvc iris -o=json")))
 
     def count_pods(self) -> Counter[str]:
         """Count each version's pods that are ready and not terminating."""
-        pods = json.loads(self._kubectl("get pods -o=json"))["items"]
+        pods = json.loads(self.kubectl("get pods -o=json"))["items"]
         return Counter(
             variable["value"]
             for pod in pods
@@ -108,22 +113,14 @@ class Team:
 
     def commit(self, version: str) -> None:
         """Apply the manifest of a version."""
-        env = [{"name": "VERSION", "value": version}]
-        if version.startswith("bad"):
-            env.append({"name": "NAMESPACE", "value": "wrong"})
-        if version.startswith("failing"):
-            env.append({"name": "FAIL_PERCENT", "value": "30"})
-        model = {"modelFormat": {"name": "echo"}, "storageUri": f"gs://iris/{version}", "env": env}
+        annotations = {rollouts.PLAN_ANNOTATION: json.dumps(self.plan), **self.annotations}
         manifest = {
             "apiVersion": "serving.kserve.io/v1beta1",
             "kind": "InferenceService",
-            "metadata": {
-                "name": "iris",
-                "annotations": {rollouts.PLAN_ANNOTATION: json.dumps(self.plan)},
-            },
-            "spec": {"predictor": {"model": model, **self.fields}},
+            "metadata": {"name": "iris", "annotations": annotations},
+            "spec": self._build_spec(version),
         }
-        self._kubectl(f"apply -f - <<< {shlex.quote(json.dumps(manifest))}")
+        self.kubectl(f"apply -f - <<< {shlex.quote(json.dumps(manifest))}")
 
     def ship(self, version: str, midway: Callable[[], object] | None = None) -> None:
         """Commit a good model, and call `midway` while it has half of the traffic."""
@@ -169,7 +166,7 @@ class Team:
         """Wait until the rollout of the last commit has this stage and share."""
 
         def is_reported(obj: dict[str, Any]) -> bool:
-            progress = rollout_pins.read_current_progress(obj, "predictor")
+            progress = self._read_current_progress(obj)
             return progress is not None and (progress.stage, progress.share) == (stage, share)
 
         self._wait(f"{stage} at {share}%", is_reported)
@@ -182,8 +179,23 @@ class Team:
         except poll.WaitTimeoutError:
             pytest.fail(f"timed out waiting for {what}: {rollouts.read_progress(self.read())}")
 
-    def _kubectl(self, arguments: str) -> str:
-        return self._commands.run(f"kubectl -n {self._namespace} {arguments}")
+    def _is_steered(self, obj: dict[str, Any]) -> bool:
+        return bool(rollout_pins.get_pinned(obj, "predictor"))
+
+    def _read_current_progress(self, obj: dict[str, Any]) -> rollouts.Progress | None:
+        return rollout_pins.read_current_progress(obj, "predictor")
+
+    def _build_spec(self, version: str) -> dict[str, Any]:
+        return {"predictor": self._build_predictor(version)}
+
+    def _build_predictor(self, version: str) -> dict[str, Any]:
+        env = [{"name": "VERSION", "value": version}]
+        if version.startswith("bad"):
+            env.append({"name": "NAMESPACE", "value": "wrong"})
+        if version.startswith("failing"):
+            env.append({"name": "FAIL_PERCENT", "value": "30"})
+        model = {"modelFormat": {"name": "echo"}, "storageUri": f"gs://iris/{version}", "env": env}
+        return {"model": model, **self.fields}
 
 
 def _is_serving(pod: dict[str, Any]) -> bool:

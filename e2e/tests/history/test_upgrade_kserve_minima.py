@@ -1,4 +1,4 @@
-"""An upgrade and a rollback of the rollouts-only chart, during a rollout beside the real KServe."""
+"""Beside the real KServe, an upgrade from 0.9.0 and a rollback to it, which lowers no minimum."""
 
 import json
 
@@ -19,7 +19,7 @@ PARTS = (beds.CONTROLLERS,)
 
 @pytest.fixture(scope="module")
 def released():
-    return releases.ensure_checkout(releases.LATEST)
+    return releases.ensure_checkout(releases.LAST_WITHOUT_SIZES)
 
 
 @pytest.fixture(scope="module")

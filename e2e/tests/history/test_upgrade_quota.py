@@ -1,0 +1,41 @@
+"""An upgrade and a rollback under a full quota, in both deployment modes without KServe."""
+
+import pytest
+
+from e2e import terminal
+from e2e.addons import chart
+from e2e.bed import bed as beds
+from e2e.bed import releases
+from e2e.history import installations, quota_upgrade
+from e2e.history.own_rollouts import OwnTeam
+from e2e.history.service import MODES
+from e2e.pods.images import table
+
+PARTS = (beds.CONTROLLERS,)
+
+
+@pytest.fixture(scope="module")
+def released():
+    return releases.ensure_checkout(releases.LATEST)
+
+
+@pytest.fixture(scope="module")
+def images(released):
+    return {"*/ingressctl:released": table.build_ingressctl_command(released)}
+
+
+def test_a_shrunken_and_a_parked_revision_stay_and_no_cap_is_left(bed, pods, released):
+    shell = installations.ENVOY.install(bed, "--set image.tag=released", released)
+
+    def upgrade():
+        shell.run(terminal.read_commands("Update the CRDs")[0])
+        shell.run(terminal.read_commands("Upgrade the release")[0])
+        chart.wait_for_release(bed)
+
+    def roll_back():
+        chart.check_controllers(bed)
+        shell.run("helm rollback ingressctl 1 -n ingressctl")
+        chart.wait_for_release(bed)
+
+    shrunken = [OwnTeam(shell, mode.lower(), mode) for mode in MODES]
+    quota_upgrade.check(shrunken, OwnTeam(shell, "parked", "Knative"), upgrade, roll_back)

@@ -13,6 +13,7 @@ from e2e.bed import poll
 from e2e.knative import client
 from e2e.mesh import scenarios
 from e2e.mesh.scenarios import build_model, fetch
+from ingressctl.api.kserve import rollouts
 
 PARTS = (beds.CONTROLLERS,)
 PAGE = terminal.ROOT / "docs" / "operations" / "monitoring.md"
@@ -31,6 +32,8 @@ ON_THE_NODE = {
     "IngressctlNamespaceUnreadable",
 }
 """The alerts that test_node_incidents.py provokes. A starting canary may make one pending here."""
+BRIEF = {"IngressctlRollbackStuck"}
+"""Pending only if Prometheus scrapes in the moment that a rollback takes."""
 
 
 @pytest.fixture(scope="module")
@@ -128,15 +131,16 @@ def test_faults_raise_their_alerts_and_every_panel_has_data(bed, shell):
         seconds=30,
         interval=1,
     )
+    _bypass_a_plan(bed, shell)
+    wait_for_alerts("IngressctlRolloutBypassed")
     chart.check_controllers(bed)
 
     bed.kubectl("scale", "deployment/ingressctl", "-n", charts.NAMESPACE, "--replicas=0")
     wait_for_alerts(
         "IngressctlNoLeader", "IngressctlControllerDown", "IngressctlActivatorDisconnected"
     )
-    assert (
-        list_alerts(period="1h") - ON_THE_NODE == list_rules(bed).keys() - UNPROVOKED - ON_THE_NODE
-    )
+    optional = ON_THE_NODE | BRIEF
+    assert list_alerts(period="1h") - optional == list_rules(bed).keys() - UNPROVOKED - optional
 
 
 def _start_from_zero(bed, shell):
@@ -162,3 +166,15 @@ def _overload_a_revision(bed):
     with ThreadPoolExecutor(4) as pool:
         statuses = set(pool.map(lambda _: fetch(host, "/slow?seconds=2")[0], range(16)))
     assert 504 in statuses
+
+
+def _bypass_a_plan(bed, shell):
+    """No plan can hold back a runtime's edit from a Standard-mode canary that has all traffic."""
+    rollout = rollout_gates.Rollout(bed, shell, "bypassed", "Standard")
+    rollout.annotations[rollouts.PLAN_ANNOTATION] = "steps: [{weight: 100}]"
+    predictor = {"model": build_model("v1")}
+    second_hop.deploy(shell, "bypassed", "Standard", rollout.annotations, predictor=predictor)
+    assert rollout.run("good").phase == "Succeeded"
+    env = [{"name": "EDITED", "value": "true"}]
+    patch = json.dumps([{"op": "add", "path": "/spec/containers/0/env", "value": env}])
+    bed.kubectl("patch", "clusterservingruntime/echo", "--type=json", "-p", patch)

@@ -71,6 +71,7 @@ jobs:
         group:
           - e2e
           - e2e-cases
+          - e2e-cases-field
           - e2e-chart
           - e2e-cli
           - e2e-conformance
@@ -95,6 +96,7 @@ jobs:
           - e2e-node-upgrade
           - e2e-pins
           - e2e-rollouts
+          - e2e-rollouts-envoy-gateway
           - e2e-second-hop
           - e2e-serving
           - e2e-upgrade
@@ -122,7 +124,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        group: [e2e-kserve, e2e-kserve-history, e2e-kserve-upgrade]
+        group: [e2e-kserve, e2e-kserve-history, e2e-kserve-rollouts, e2e-kserve-upgrade]
     container:
       image: python:3.11-bookworm
       options: --privileged --init

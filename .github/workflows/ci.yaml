@@ -79,6 +79,8 @@ jobs:
           - e2e-conformance-gateway-api
           - e2e-conformance-istio
           - e2e-controller
+          - e2e-domains
+          - e2e-domains-istio
           - e2e-gateways
           - e2e-harness
           - e2e-history

@@ -34,6 +34,7 @@ class Group:
 
 
 _CONFORMANCE = (("conformance/*",), needs.prepare_conformance)
+_DOMAINS = ("history/test_domain_moves.py",)
 _HISTORY = ("history/test_history.py",)
 
 GROUPS = (
@@ -60,7 +61,9 @@ GROUPS = (
     Group("e2e-load", ("load/*",)),
     Group("e2e-llama", ("inference/test_llama.py",), needs.prepare_llama),
     Group("e2e-inference", ("inference/*",), needs.prepare_inference),
-    Group("e2e-moves", ("history/test_move*", "history/test_domain_moves.py")),
+    Group("e2e-moves", ("history/test_move*",)),
+    Group("e2e-domains-istio", _DOMAINS, layers=("istio",)),
+    Group("e2e-domains", _DOMAINS),
     Group("e2e-history-envoy", _HISTORY, layers=("envoy", "envoy_gateway")),
     Group("e2e-history-others", _HISTORY, layers=("kubeflow", "contour")),
     Group("e2e-history", ("history/*",)),

@@ -84,13 +84,13 @@ class Lab:
                 outcomes.add(echo["version"] if is_picked else "unpicked")
         return outcomes
 
-    def expect(self, prefix, *outcomes, **options):
-        """Wait until a whole sample has exactly these outcomes."""
+    def expect(self, prefix, *outcomes, optional=(), **options):
+        """Wait until a whole sample has exactly these outcomes, apart from the optional ones."""
         seen = []
 
         def is_reached():
             seen[:] = [self.sample(prefix, **options)]
-            return seen[0] == set(outcomes)
+            return seen[0] - set(optional) == set(outcomes)
 
         try:
             poll.until(f"{outcomes} at {prefix}", is_reached, seconds=90, interval=1)
@@ -212,7 +212,7 @@ def poet(lab):
     service = m.member("poet", adapters=["sql"], api_keys="keys")
     lab.apply(m.keys(key=key))
     children = deploy_service(lab, service)
-    lab.expect("/lab/poet", 500)
+    lab.expect("/lab/poet", 500, optional=["unpicked"])  # KServe's pools have FailOpen
     assert "poet-epp-service.lab.svc.cluster.local" in lab.list_problems()["IC8213"]
     lab.apply(m.destination_rule("poet-epp-service"))
     lab.expect("/lab/poet", "poet-kserve")

@@ -11,14 +11,14 @@ from typing import Any, NoReturn
 import pytest
 
 from e2e import charts
-from e2e.bed import gateways, prerequisites, timing, versions
+from e2e.bed import gateways, prerequisites, releases, timing, versions
 from e2e.bed.bed import ALL, CRDS, Bed
 from e2e.groups import catalog
 from e2e.knative.network_layers import NetworkLayer
 from e2e.llama import files as llama_files
 from e2e.node import bucket
 from e2e.node.node import Node
-from e2e.pods.images import kserve_home
+from e2e.pods.images import kserve_home, table
 from e2e.pods.runtime import PodRuntime
 
 # Without this, a failed assertion in a shared scenario shows no values.
@@ -119,9 +119,22 @@ def bed(
 
 
 @pytest.fixture(scope="module")
-def images() -> Mapping[str, Sequence[str]]:
-    """Provide commands by image pattern. A module overrides this to add its own images."""
-    return {}
+def released(request: pytest.FixtureRequest) -> Path | None:
+    """Provide a checkout of the commit in the module's RELEASE, or None if it has none."""
+    commit = getattr(request.module, "RELEASE", None)
+    try:
+        return releases.ensure_checkout(commit) if commit else None
+    except prerequisites.UnavailableError as error:
+        _skip_or_fail(error)
+
+
+@pytest.fixture(scope="module")
+def images(released: Path | None) -> Mapping[str, Sequence[str]]:
+    """Provide commands by image pattern. A module overrides this to add its own images.
+
+    The tag `released` runs the module's RELEASE.
+    """
+    return {"*ingressctl:released": table.build_ingressctl_command(released)} if released else {}
 
 
 @pytest.fixture(scope="module")

@@ -7,38 +7,21 @@ import contextlib
 import json
 from concurrent.futures import ThreadPoolExecutor
 
-import pytest
-
 from e2e import terminal
 from e2e.addons import chart, manifests
 from e2e.bed import bed as beds
-from e2e.bed import poll, prerequisites, releases
+from e2e.bed import poll, releases
 from e2e.history import installations, load
 from e2e.history.runner import History
 from e2e.history.service import MODES, NAME, Service
 from e2e.history.steps import State
-from e2e.pods.images import table
 from ingressctl.api.kserve import rollouts
 
 PARTS = (beds.CONTROLLERS,)
+RELEASE = releases.LATEST
 LAYERS = (installations.ISTIO, installations.ENVOY_GATEWAY, installations.ENVOY)
 PLAN = "steps: [{weight: 10, pause: 6h}, {weight: 100}]"
 STATES = {"open": State(has_domain=True), "keys": State(has_domain=True, has_keys=True)}
-
-
-@pytest.fixture(scope="module")
-def released():
-    try:
-        return releases.ensure_checkout(releases.LATEST)
-    except prerequisites.UnavailableError as error:
-        if prerequisites.is_failure():
-            raise
-        pytest.skip(str(error))
-
-
-@pytest.fixture(scope="module")
-def images(released):
-    return {"*/ingressctl:released": table.build_ingressctl_command(released)}
 
 
 def list_replica_sets(bed):

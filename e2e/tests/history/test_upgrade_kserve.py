@@ -7,21 +7,15 @@ from e2e.bed import bed as beds
 from e2e.bed import releases
 from e2e.history import kserve_cluster, quota_upgrade
 from e2e.history.kserve_rollouts import Team
-from e2e.pods.images import table
 from e2e.terminal import Terminal
 
 PARTS = (beds.CONTROLLERS,)
+RELEASE = releases.LATEST
 
 
 @pytest.fixture(scope="module")
-def released():
-    return releases.ensure_checkout(releases.LATEST)
-
-
-@pytest.fixture(scope="module")
-def images(released):
-    command = table.build_ingressctl_command(released)
-    return {"*/ingressctl:released": command, **kserve.list_images()}
+def images(images):
+    return images | kserve.list_images()
 
 
 def test_a_shrunken_and_a_parked_revision_stay_and_no_cap_is_left(bed, pods, released):

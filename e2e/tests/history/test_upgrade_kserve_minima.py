@@ -9,23 +9,17 @@ from e2e.bed import bed as beds
 from e2e.bed import poll, releases
 from e2e.history import kserve_cluster
 from e2e.history.kserve_rollouts import CONTROLLER, Team
-from e2e.pods.images import table
 from e2e.terminal import Terminal
 from ingressctl.api.knative import revision_overrides
 from ingressctl.api.kserve import rollouts
 
 PARTS = (beds.CONTROLLERS,)
+RELEASE = releases.LAST_WITHOUT_SIZES
 
 
 @pytest.fixture(scope="module")
-def released():
-    return releases.ensure_checkout(releases.LAST_WITHOUT_SIZES)
-
-
-@pytest.fixture(scope="module")
-def images(released):
-    command = table.build_ingressctl_command(released)
-    return {"*/ingressctl:released": command, **kserve.list_images()}
+def images(images):
+    return images | kserve.list_images()
 
 
 def test_a_rollout_continues_and_no_minimum_stays_raised(bed, pods, released):

@@ -1,7 +1,5 @@
 """An upgrade and a rollback under a full quota, in both deployment modes without KServe."""
 
-import pytest
-
 from e2e import terminal
 from e2e.addons import chart
 from e2e.bed import bed as beds
@@ -9,19 +7,9 @@ from e2e.bed import releases
 from e2e.history import installations, quota_upgrade
 from e2e.history.own_rollouts import OwnTeam
 from e2e.history.service import MODES
-from e2e.pods.images import table
 
 PARTS = (beds.CONTROLLERS,)
-
-
-@pytest.fixture(scope="module")
-def released():
-    return releases.ensure_checkout(releases.LATEST)
-
-
-@pytest.fixture(scope="module")
-def images(released):
-    return {"*/ingressctl:released": table.build_ingressctl_command(released)}
+RELEASE = releases.LATEST
 
 
 def test_a_shrunken_and_a_parked_revision_stay_and_no_cap_is_left(bed, pods, released):

@@ -10,13 +10,13 @@ import pytest
 from e2e import charts, terminal
 from e2e.addons import chart, istio, manifests
 from e2e.bed import bed as beds
-from e2e.bed import prerequisites, releases
+from e2e.bed import releases
 from e2e.load.loop import BackgroundLoop
 from e2e.load.traffic import Traffic
-from e2e.pods.images import table
 from e2e.terminal import Terminal
 
 PARTS = (beds.CRDS, beds.CONTROLLERS)
+RELEASE = releases.FIRST
 HOST = "model-default.example.com"
 VALUES = {
     "write": ["routes", "workloads"],
@@ -48,19 +48,6 @@ spec:
   predictor:
     model: {modelFormat: {name: sklearn}, storageUri: "s3://models/iris"}
 """
-
-
-@pytest.fixture(scope="module")
-def released():
-    try:
-        return releases.ensure_checkout(releases.FIRST)
-    except prerequisites.UnavailableError as error:
-        pytest.skip(str(error))
-
-
-@pytest.fixture(scope="module")
-def images(released):
-    return {"ingressctl:released": table.build_ingressctl_command(released)}
 
 
 @pytest.fixture(scope="module")

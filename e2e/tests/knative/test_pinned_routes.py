@@ -12,34 +12,19 @@ import pytest
 
 from e2e.addons import knative, manifests
 from e2e.bed import bed as beds
-from e2e.bed import prerequisites, releases
+from e2e.bed import releases
 from e2e.history.kserve_cluster import INSTALL_ROLLOUTS
 from e2e.history.kserve_rollouts import START_CONTROLLER, STOP_CONTROLLER
 from e2e.knative import client, network_layers
 from e2e.knative.client import NAMESPACE
 from e2e.knative.planned_service import ROUTE, serve_canary, start_canary
-from e2e.pods.images import table
 from e2e.terminal import Terminal
 from ingressctl.api.kserve import rollout_legacy, route_pins
 from tests.apiserver import builders
 
 PARTS = (beds.CRDS, beds.CONTROLLERS)
+RELEASE = releases.LAST_WITHOUT_PINS
 REST_SECONDS = 10
-
-
-@pytest.fixture(scope="module")
-def released():
-    try:
-        return releases.ensure_checkout(releases.LAST_WITHOUT_PINS)
-    except prerequisites.UnavailableError as error:
-        if prerequisites.is_failure():
-            raise
-        pytest.skip(str(error))
-
-
-@pytest.fixture(scope="module")
-def images(released):
-    return {"ingressctl:released": table.build_ingressctl_command(released)}
 
 
 @pytest.fixture(scope="module")

@@ -8,7 +8,9 @@ import pytest
 
 from ingressctl.api.knative import revision_overrides
 from ingressctl.api.kserve import rollout_legacy, rollout_pins, rollouts, route_labels, route_pins
+from ingressctl.api.kserve.rollout_sizes import Size
 from ingressctl.api.kserve.rollouts import Observed, Pin, Progress
+from ingressctl.api.records import replace
 from ingressctl.cluster.rollouts import release_hook
 from ingressctl.sources.kserve.inferenceservice.workloads import knative_traffic
 from tests.apiserver import builders
@@ -156,6 +158,16 @@ async def test_a_hold_replaces_the_pin_of_an_unaccepted_model(
     observed = rollouts.read_progress(cluster.service).kserve
     assert (observed.edit, observed.pins) == ("", {})
     assert rollout_legacy.has_own_percent(cluster.service, "predictor") == (0 in percents)
+
+
+@pytest.mark.parametrize("missing", [0, 1])
+async def test_a_stable_revision_that_has_given_up_pods_draws_a_warning(cluster, missing):
+    cluster.store("Progressing", predictor=3)
+    progress = rollouts.read_progress(cluster.service)
+    cluster.set_progress(replace(progress, size=Size(needed=3, missing=missing)))
+    result = await cluster.release(cluster.run_kserve, cluster.run_knative)
+    assert (result.code, cluster.is_pinned()) == (0, False), result.err
+    assert ("of the 3 ready pods" in " ".join(result.err.split())) == bool(missing)
 
 
 async def test_an_edit_that_no_controller_has_seen_is_held(cluster):

@@ -26,7 +26,7 @@ from ingressctl.api.kserve import (
 )
 from ingressctl.api.kserve.pin_handover import Pinned
 from ingressctl.api.kserve.rollout_legacy import PERCENT_FIELD
-from ingressctl.api.records import Record
+from ingressctl.api.records import Record, replace
 from ingressctl.api.refs import Kind, Raw, Ref, is_terminating, labels_of, ref_of
 from ingressctl.api.traffic import FULL_PERCENT
 from ingressctl.cluster.client import api_errors, codec, object_patch, retries
@@ -158,6 +158,9 @@ class _Releaser:
             if error.status == api_errors.NOT_FOUND and not await self._get(ref):
                 return Release(ref)
             result = Release(ref, prefix + error.message, has_failed=True)
+        progress = rollouts.read_progress(obj)
+        if result.problem and progress and (overload := progress.describe_overload()):
+            result = replace(result, problem=f"{result.problem}; {overload}")
         if result.problem:
             await self._recorder.write(obj, Event("Warning", "RolloutStranded", result.problem))
         return result

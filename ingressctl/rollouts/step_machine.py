@@ -270,7 +270,10 @@ def _finish_step(state: RolloutState, check: GateCheck) -> Progress:
     counted_at = since + timedelta(seconds=seconds) + check.delay
     if check.time >= counted_at:
         return _advance(plan, progress)
-    message = f"pausing until {format_timestamp(counted_at)}, so that hanging requests are counted"
+    message = (
+        f"pausing until {format_timestamp(counted_at)}, so that hanging requests reach the "
+        f"component's timeout of {state.request_timeout:.0f} s and are counted"
+    )
     return replace(progress, message=message)
 
 

@@ -201,6 +201,14 @@ def test_with_room_for_one_model_the_status_names_a_way_out(team):
     assert team.reached == {"v2"}
 
 
+@pytest.mark.parametrize("setup", ["alone-Knative"])
+def test_a_refusal_that_may_be_stale_is_no_reason_to_interrupt_the_service(team):
+    team.cluster.pods.limit(quota=1)
+    team.propose()
+    team.cluster.run(60)
+    assert "ResourceQuota; as a last resort and only if it is still full" in team.progress.message
+
+
 @pytest.mark.parametrize("setup", tiers.sample(SETUPS))
 def test_a_canary_that_never_starts_keeps_no_host_public(team):
     team.propose(seconds=NEVER)

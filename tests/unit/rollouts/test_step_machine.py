@@ -383,7 +383,7 @@ def test_a_gate_that_does_not_pass_gives_the_reason(metric, values, ending):
     ("verdict", "second", "stored", "message"),
     [
         ("passed", 30, {}, "pausing until"),
-        ("passed", 100, {}, "hanging requests"),
+        ("passed", 100, {}, "hanging requests reach the component's timeout of 60 s"),
         ("failed", 30, {}, "reason (failed check 1 of 3)"),
         ("failed", 30, {"failures": 2}, "reason (failed check 3 of 3)"),
         ("inconclusive", 100, {}, "reason (inconclusive check 1 of 10)"),

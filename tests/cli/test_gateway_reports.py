@@ -143,3 +143,26 @@ def test_an_edit_of_the_route_may_fix_its_failure(ask, tmp_path):
     previewed = ask(cluster, "preview", "-f", tmp_path / "edit.json")
     assert "[IC4607]" in previewed
     assert "[IC4606]" not in previewed
+
+
+@pytest.mark.parametrize("reported", [reported for reported, _ in FAILURES])
+def test_a_failed_route_fails_no_preview_of_another_service_on_its_host(ask, tmp_path, reported):
+    cluster = build_cluster(reported)
+    config, service, route = (
+        next(obj for obj in cluster if obj["kind"] == kind)
+        for kind in ("ConfigMap", "InferenceService", "HTTPRoute")
+    )
+    template = {"pathTemplate": "/serving/{{ .Namespace }}/{{ .Name }}"}
+    config["data"]["ingress"] = json.dumps(json.loads(config["data"]["ingress"]) | template)
+    route["metadata"]["name"] = "fraud-path"
+    route["spec"]["hostnames"] = ["models.test"]
+    prefix = {"type": "PathPrefix", "value": "/serving/risk/fraud"}
+    route["spec"]["rules"][0]["matches"] = [{"path": prefix}]
+    other = {key: service[key] for key in ("apiVersion", "kind", "spec")}
+    (tmp_path / "new.json").write_text(json.dumps(other | {"metadata": {"name": "iris"}}))
+
+    previewed = ask(cluster, "preview", "-f", tmp_path / "new.json")
+
+    assert "models.test/serving/risk/iris" in previewed
+    assert "[IC4606]" not in previewed
+    assert "fraud-path" in ask(cluster, "check")

@@ -78,12 +78,22 @@ class UrlChecker:
             if finding.code == codes.POLICY_DENIES_REQUEST:
                 if is_for_model:
                     yield finding.lower_if(self._is_allowed_with_credentials(url, request))
-            elif _is_failure(finding, url):
+            elif _is_failure(finding, url) and not self._is_unrelated(finding, url, leaves):
                 yield finding
 
         # Check where the request ends.
         if not url.is_published or self._should_be_serving(url.subject):
             yield from self._report_first_failure(url, request, leaves)
+
+    def _is_unrelated(self, finding: Finding, url: TracedUrl, leaves: Sequence[Leaf]) -> bool:
+        """Return whether a finding is about another owner's route that only shares the host."""
+        hops = [hop for leaf in leaves for hop in leaf.hops]
+        skipped = {loss.source for hop in hops for loss in hop.losers}
+        # An invalid regular expression can make the gateway refuse the whole host.
+        if finding.code == codes.INVALID_REGEX or skipped.isdisjoint(finding.refs[:1]):
+            return False
+        involved = {url.subject, *(hop.rule.source for hop in hops)}
+        return involved.isdisjoint((*finding.refs, *map(self._context.get_owner, finding.refs)))
 
     def _report_first_failure(
         self, url: TracedUrl, request: Request, leaves: Sequence[Leaf]

@@ -18,6 +18,7 @@ class Health:
         self._cluster, self._desired = cluster, desired
         self._is_excused = False
         self._has_new_stable = False
+        self._bypassing_model = None
         self._ready = {}
         cluster.api.watchers.append(self._watch)
         cluster.on_event = self._handle_event
@@ -51,9 +52,13 @@ class Health:
             self._report(ref, f"Ready is False: {ready.get('reason')}: {ready.get('message')}")
 
     def _handle_event(self, obj, event):
-        # No plan can hold back a Standard-mode predictor that is changed in place.
-        can_bypass = self._desired.mode == "Standard" and self._has_new_stable
-        if event.type == "Warning" and not (can_bypass and event.reason == "RolloutBypassed"):
+        # No plan can hold back a Standard-mode predictor that is changed in place. A restarted
+        # controller repeats the warning for as long as that model is in the manifest.
+        desired = self._desired
+        can_bypass = self._has_new_stable or desired.stable == self._bypassing_model
+        if event.reason == "RolloutBypassed" and desired.mode == "Standard" and can_bypass:
+            self._bypassing_model = desired.stable
+        elif event.type == "Warning":
             self._report(ref_of(obj), f"Warning {event.reason}: {event.message}")
 
     def _report(self, ref, text):

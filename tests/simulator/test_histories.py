@@ -80,6 +80,12 @@ def test_ready_waits_for_the_gateway_if_a_closing_service_becomes_private():
 
 
 @pytest.mark.slow
+def test_a_predictor_that_never_starts_is_replaced_under_a_new_plan():
+    edits = steps.Step("port", 124), steps.Step("comparison", 396, 0.37)
+    History("envoy_gateway", Desired("Standard", "Knative"), edits, seed=186).check()
+
+
+@pytest.mark.slow
 def test_a_closing_label_is_removed_although_writes_fail_meanwhile():
     History.draw(215).check()
 

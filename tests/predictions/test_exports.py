@@ -104,6 +104,36 @@ def test_a_runtime_in_the_input_is_not_replaced_by_an_assumed_one():
     assert "IC3001" in ask([obj, runtime], "check").out
 
 
+def compare(old, new, setup, folder):
+    """Return the kinds of traffic changes that `preview` reports."""
+    metadata = {"name": "config-domain", "namespace": "knative-serving"}
+    config = {"apiVersion": "v1", "kind": "ConfigMap", "metadata": metadata}
+    config["data"] = {"example.com": ""}
+    for name, obj in (("old.json", old), ("new.json", new)):
+        (folder / name).write_text(json.dumps(config) + json.dumps(obj))
+    files = ("-f", folder / "new.json", "--against", folder / "old.json")
+    result = json.loads(run("preview", *files, "--setup", setup, "-o", "traffic-json").out)
+    return [group["kind"] for group in result["groups"]]
+
+
+@pytest.mark.parametrize("setup", ["kserve", "routes"])
+@pytest.mark.parametrize("domain", ["example.com", "acme.org"])
+@pytest.mark.parametrize("name", EXPORTS)
+def test_an_export_does_not_differ_from_itself(name, domain, setup, tmp_path):
+    obj = EXPORTS[name](domain)
+    assert compare(obj, obj, setup, tmp_path) == []
+
+
+@pytest.mark.parametrize("setup", ["kserve", "routes"])
+def test_an_edit_that_publishes_a_private_export_is_reported(setup, tmp_path):
+    private, public = export_knative("svc.cluster.local"), service("Knative", predictor=CUSTOM)
+    metadata = private["metadata"]
+    metadata["labels"] = {"networking.knative.dev/visibility": "cluster-local"}
+    applied = json.dumps({"metadata": {"labels": metadata["labels"]}})
+    metadata["annotations"]["kubectl.kubernetes.io/last-applied-configuration"] = applied
+    assert "public" in compare(private, public, setup, tmp_path)
+
+
 def list_recorded():
     for step in recordings.list_steps():
         for obj in step.read_after():

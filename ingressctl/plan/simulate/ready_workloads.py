@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from typing import Any
 
-from ingressctl.api.formats.mappings import get_mapping
+from ingressctl.api.formats.mappings import get_mapping, get_text
 from ingressctl.api.knative import names
 from ingressctl.api.knative.admission import defaulting
 from ingressctl.api.kserve import route_pins
 from ingressctl.api.kserve.configmaps import ConfigError
-from ingressctl.api.refs import Raw, controller_ref, kind_of, ref_of
+from ingressctl.api.refs import Raw, controller_ref, kind_of, labels_of, ref_of
 from ingressctl.core import naming
 from ingressctl.core.kinds import HTTP_PROXY, HTTP_ROUTE
 from ingressctl.core.routing import knative_hosts
@@ -95,6 +95,8 @@ def _set_latest_revision(obj: Raw, revision: str, reader: Reader) -> Raw:
 def update_route(obj: Raw, reader: Reader) -> Raw:
     """Return a Knative Service whose status has the traffic and URLs that its spec asks for."""
     status, ref = dict(obj.get("status") or {}), ref_of(obj)
+    if not status and (revision := _find_exported_revision(obj, reader)):
+        return _set_latest_revision(obj, revision, reader)
     if not (latest := status.get("latestReadyRevisionName")):
         return obj
     status["traffic"] = []
@@ -108,6 +110,14 @@ def update_route(obj: Raw, reader: Reader) -> Raw:
         internal = naming.internal_host(ref.name, ref.namespace, reader.settings.cluster_domain)
         status |= {"url": url, "address": status.get("address") or {"url": f"http://{internal}"}}
     return _with_status(obj, status)
+
+
+def _find_exported_revision(obj: Raw, reader: Reader) -> str:
+    """Return the ready revision that the status of a Knative Service's exported owner names."""
+    owner, component = controller_ref(obj), labels_of(obj).get("component", "")
+    if owner is None or owner not in reader.settings.exported:
+        return ""
+    return get_text(reader.get(owner), "status", "components", component, "latestReadyRevision")
 
 
 def predict_url(obj: Raw, reader: Reader, tag: str = "") -> str:

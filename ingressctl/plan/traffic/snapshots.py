@@ -11,6 +11,7 @@ from datetime import datetime
 
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, annotations_of, controller_ref, labels_of, ref_of
+from ingressctl.core import presence
 from ingressctl.core.kinds import KNATIVE_INGRESS, KNATIVE_SERVICE
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Reader, Snapshot
@@ -66,19 +67,19 @@ def simulate_base(preview: Preview, reader: Reader, now: datetime) -> Simulation
     }
     base = base.overlay(_iter_missing_configuration(preview))
     result = _reconcile(base, owners, preview.overlay, reader, now)
-    # Of everything that was generated, add only the workloads that the base lacks.
-    workloads = (
+    # Of everything that was generated, add only the workloads that the base lacks. An export
+    # without any of its objects does not show that it has no routes, so it gets those too.
+    bare = {ref for ref in reader.settings.exported if presence.is_bare_export(ref, reader)}
+    missing = (
         obj
         for snapshot, refs in ((result.snapshot, owners), (after.snapshot, shared))
         if refs
         for obj in snapshot
-        if workload_updates.is_workload(obj)
+        if (workload_updates.is_workload(obj) or (bare and controller_ref(obj) in bare))
         and controller_ref(obj) in refs
         and base.get(ref_of(obj)) is None
     )
-    return replace(
-        result, snapshot=base.overlay(workloads), steps=(*result.steps, *shared.values())
-    )
+    return replace(result, snapshot=base.overlay(missing), steps=(*result.steps, *shared.values()))
 
 
 def _iter_missing_configuration(preview: Preview) -> Iterator[Raw]:

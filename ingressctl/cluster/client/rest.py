@@ -324,7 +324,8 @@ async def get_if_exists(client: RestClient, path: str) -> Raw | None:
 async def sleep_unless_stopped(seconds: float, stop: asyncio.Event) -> None:
     """Sleep for `seconds`, or until `stop` is set."""
     with contextlib.suppress(TimeoutError):
-        await asyncio.wait_for(stop.wait(), seconds)
+        async with asyncio.timeout(seconds):
+            await stop.wait()
 
 
 @lru_cache(maxsize=64)

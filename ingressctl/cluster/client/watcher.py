@@ -113,7 +113,8 @@ async def _run_watches(
         is_changed = True
         while not condition(_take_snapshot(watches)):
             with contextlib.suppress(TimeoutError):
-                await asyncio.wait_for(changed.wait(), recheck_seconds if is_changed else None)
+                async with asyncio.timeout(recheck_seconds if is_changed else None):
+                    await changed.wait()
             await asyncio.sleep(DEBOUNCE_SECONDS)
             is_changed = changed.is_set()
             changed.clear()

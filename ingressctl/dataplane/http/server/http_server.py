@@ -110,7 +110,8 @@ class HttpServer:
         if self.connections:
             self._empty.clear()
             try:
-                await asyncio.wait_for(self._empty.wait(), within)
+                async with asyncio.timeout(within):
+                    await self._empty.wait()
             except TimeoutError:
                 LOG.warning("drain timed out", extra={"keys": {"n": len(self.connections)}})
         return self.close()

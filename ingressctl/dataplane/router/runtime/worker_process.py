@@ -262,7 +262,8 @@ class WorkerProcess:
         keys = {"drain_seconds": seconds, "another_signal": next_signal_effect}
         LOG.info("router is shutting down", extra={"keys": keys})
         with contextlib.suppress(TimeoutError):
-            await asyncio.wait_for(self._signals.get(), seconds)
+            async with asyncio.timeout(seconds):
+                await self._signals.get()
         draining = asyncio.create_task(server.drain())
         next_signal = asyncio.create_task(self._signals.get())
         await asyncio.wait((draining, next_signal), return_when=asyncio.FIRST_COMPLETED)

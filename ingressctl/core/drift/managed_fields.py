@@ -57,6 +57,10 @@ class _ManagedFieldsEntry(Value, frozen=True, omit_defaults=True):
     def is_ingressctl(self) -> bool:
         return self.manager.startswith(PREFIX)
 
+    @property
+    def is_kserve_status(self) -> bool:
+        return self.manager in KSERVE_MANAGERS and self.subresource == "status"
+
 
 _ENTRIES = msgspec.json.Decoder(tuple[_ManagedFieldsEntry, ...])
 
@@ -176,6 +180,12 @@ def get_last_status_time(obj: Raw) -> datetime | None:
 def get_last_foreign_time(obj: Raw) -> datetime | None:
     """Return when another field manager last changed the object or its status, to the second."""
     times = [item.time for item in _read_entries(obj) if item.time and not item.is_ingressctl]
+    return datetime.fromisoformat(max(times)) if times else None
+
+
+def get_last_time_without_kserve_status(obj: Raw) -> datetime | None:
+    """Return when the object last changed, to the second, apart from KServe's status updates."""
+    times = [item.time for item in _read_entries(obj) if item.time and not item.is_kserve_status]
     return datetime.fromisoformat(max(times)) if times else None
 
 

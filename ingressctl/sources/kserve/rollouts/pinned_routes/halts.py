@@ -22,7 +22,7 @@ from ingressctl.sources.kserve.rollouts.knative import revision_state
 from ingressctl.sources.kserve.rollouts.pinned_routes.revisions import Component
 
 RESPONSE_TIME = timedelta(minutes=2)
-"""How long a service may go without any write before its rollout counts as halted."""
+"""How long a service may go without an edit or progress before its rollout counts as halted."""
 
 
 def wait_for_revision(scope: ServiceScope, component: Component) -> Wait:
@@ -88,8 +88,9 @@ def check(
     if stored is None or stored.kserve is None or stored.wait != wait.reason:
         return None
     obj = scope.service.raw
-    writes = (managed_fields.get_last_foreign_time(obj), managed_fields.get_last_status_time(obj))
-    remaining = max(filter(None, writes), default=now) + RESPONSE_TIME - now
+    # Under a full quota, KServe writes a new error at each retry, which is no progress.
+    changed_at = managed_fields.get_last_time_without_kserve_status(obj) or now
+    remaining = changed_at + RESPONSE_TIME - now
     if remaining > timedelta(0) and not stored.kserve.is_halted:
         scope.reader.requeue_after(remaining.total_seconds())
         return None

@@ -122,6 +122,16 @@ def test_a_write_of_the_status_postpones_a_halt(service):
     )
 
 
+def test_the_errors_of_kserves_retries_do_not_postpone_a_halt(service):
+    service.store(wait="KServe")
+    list_events(service, 119)
+    entry = {"manager": "manager", "subresource": "status", "time": format_timestamp(NOW)}
+    service.obj["metadata"]["managedFields"].append(entry)
+    later = NOW + timedelta(seconds=1)
+    finding = halts.check(service.build_scope(), service.state.wait, service.progress, later)
+    assert finding.code == "IC7218"
+
+
 @pytest.mark.parametrize("stored", [None, replace(SERVING, wait="KServe")])
 def test_a_rollout_cannot_halt_at_its_first_reconcile(service, stored):
     assert halts.check(service.build_scope(), service.state.wait, stored, NOW) is None

@@ -534,7 +534,8 @@ traffic. ingressctl never takes a service below the pods that it needs, so the w
 Example: The stable version has given up a pod, and another team's pod has taken the node.
 
 Fix: Do what the message names, such as raising the quota or adding a node. To give up instead,
-revert the model.
+revert the model. If a Knative-mode service can never have one more pod, the last resort is to add
+`skip: REASON` to the plan and delete the stable Revision, which interrupts the service.
 """
 
 MAX_SURGE_IGNORED = define(

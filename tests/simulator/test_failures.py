@@ -206,7 +206,8 @@ def test_a_refusal_that_may_be_stale_is_no_reason_to_interrupt_the_service(team)
     team.cluster.pods.limit(quota=1)
     team.propose()
     team.cluster.run(60)
-    assert "ResourceQuota; as a last resort and only if it is still full" in team.progress.message
+    assert "raise that ResourceQuota" in team.progress.message
+    assert "delete Revision" not in team.progress.message
 
 
 @pytest.mark.parametrize("setup", tiers.sample(SETUPS))

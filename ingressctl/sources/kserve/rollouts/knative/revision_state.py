@@ -212,13 +212,15 @@ def _explain(scope: ServiceScope, stable: Revision, canary: Revision, *, has_sta
         return Wait(Reason.DRAINING, f"the pods of revision {retired} to make room")
     if not shortage.is_capacity:
         return Wait(Reason.CAPACITY, f"a pod of {canary.name}: {shortage}")
-    # A ReplicaSet keeps a quota's refusal until its next try, which can be minutes after the room
-    # has returned.
-    condition = " and only if it is still full" if shortage.lack is Lack.QUOTA else ""
+    subject = f"room for a pod of {canary.name}: {shortage}"
+    if shortage.lack is Lack.QUOTA:
+        # A ReplicaSet keeps a quota's refusal until its next try, which can be minutes after the
+        # room has returned. So a refusal is no reason to advise an outage.
+        return Wait(Reason.CAPACITY, subject)
     return Wait(
         Reason.CAPACITY,
-        f"room for a pod of {canary.name}: {shortage}; as a last resort{condition}, add "
-        f"skip: REASON to the plan and delete Revision {stable.name}, which interrupts the service",
+        f"{subject}; as a last resort, add skip: REASON to the plan and delete Revision "
+        f"{stable.name}, which interrupts the service",
     )
 
 

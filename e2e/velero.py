@@ -18,6 +18,8 @@ _KEPT_METADATA = ("name", "namespace", "annotations", "finalizers")
 _FIRST = ("serviceaccounts", "secrets", "configmaps", "pods", "replicasets.apps", "endpoints")
 _PRIORITIES = (*_FIRST, "services")
 _TOKEN_VOLUME = "kube-api-access-"
+_RESOURCES_PER_CALL = 10
+"""kubectl lists one resource after another, and all of them share the timeout of one call."""
 
 
 def back_up(bed: Bed, namespace: str) -> dict[str, list[Object]]:
@@ -31,8 +33,11 @@ def back_up(bed: Bed, namespace: str) -> dict[str, list[Object]]:
     )
     backup: dict[str, list[Object]] = {name: [] for name in (*_PRIORITIES, *others)}
     options = ("-n", namespace, "-o=json", "--show-managed-fields")
-    for obj in json.loads(bed.kubectl("get", ",".join(backup), *options))["items"]:
-        backup[names[obj["apiVersion"], obj["kind"]]].append(obj)
+    resources = list(backup)
+    for start in range(0, len(resources), _RESOURCES_PER_CALL):
+        batch = ",".join(resources[start : start + _RESOURCES_PER_CALL])
+        for obj in json.loads(bed.kubectl("get", batch, *options))["items"]:
+            backup[names[obj["apiVersion"], obj["kind"]]].append(obj)
     return backup
 
 

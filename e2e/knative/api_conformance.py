@@ -28,7 +28,8 @@ FURTHER = (
 )
 """The other tests."""
 
-SUITE_SECONDS = 420
+SUITE_SECONDS = 900
+"""Ends a suite that hangs. Beside other test clusters, a healthy run takes about half of it."""
 PARALLEL_TESTS = 4
 """Each test starts pods, and a burst of them starves the control plane on two cores. An update
 then takes seconds, conflicts with a status write, and the suite gives up after five attempts.

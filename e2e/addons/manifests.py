@@ -19,7 +19,8 @@ LOAD_BALANCER = "10.96.0.100"
 
 def apply(bed: Bed, objects: Iterable[Object]) -> None:
     """Apply objects in order. Unquoted dates in vendor manifests are written as strings."""
-    bed.apply(json.dumps({"apiVersion": "v1", "kind": "List", "items": list(objects)}, default=str))
+    # For a List, kubectl would download the OpenAPI v2 schema, which is rebuilt after every CRD.
+    bed.apply("\n".join(json.dumps(obj, default=str) for obj in objects))
 
 
 def build_config_map(namespace: str, name: str, data: Mapping[str, str]) -> Object:

@@ -25,12 +25,23 @@ def configure(log_format: LogFormat, level: str) -> None:
     """Log to stderr at `level` (debug, info, warning or error) and above."""
     handler = logging.StreamHandler(sys.stderr)
     handler.setFormatter(_JsonFormatter() if log_format == "json" else _TextFormatter())
+    handler.addFilter(lambda record: not _is_closed_connection(record))
     levels = {"ingressctl": level.upper(), **dict.fromkeys(LIBRARIES, "WARNING")}
     for name, min_level in levels.items():
         logger = logging.getLogger(name)
         logger.handlers[:] = [handler]
         logger.propagate = False
         logger.setLevel(min_level)
+
+
+def _is_closed_connection(record: logging.LogRecord) -> bool:
+    """uvloop logs a traceback if a TLS connection closes while it has data left to send.
+
+    asyncio logs no other lost connection, and the request that used it reports its own error.
+    """
+    error = record.exc_info[1] if record.exc_info else None
+    is_closed = isinstance(error, RuntimeError) and str(error).endswith("the handler is closed")
+    return is_closed and record.getMessage().startswith("Fatal error on SSL protocol")
 
 
 class _JsonFormatter(logging.Formatter):

@@ -43,8 +43,9 @@ def shell(bed, pods, layer):
 def run(bed, shell, layer):
     def run(name, sequences):
         failures = runner.run_all(bed, shell, layer, name, sequences, state=MAPPED)
+        print(*load.summarize(failures), sep="\n")  # a traceback must not hide them
         for log in (bed.logs / "pods").glob("ingressctl-*-controller.log"):
-            assert "Traceback" not in log.read_text(), log
+            assert [line for line in log.read_text().splitlines() if "Traceback" in line] == [], log
         if failures and has_outrun_hop(failures):
             pytest.xfail("a starting controller closes a host before the second hop has its route")
         assert not failures, "\n".join(load.summarize(failures))

@@ -28,8 +28,6 @@ FURTHER = (
 )
 """The other tests."""
 
-SUITE_SECONDS = 900
-"""Ends a suite that hangs. Beside other test clusters, a healthy run takes about half of it."""
 PARALLEL_TESTS = 4
 """Each test starts pods, and a burst of them starves the control plane on two cores. An update
 then takes seconds, conflicts with a status write, and the suite gives up after five attempts.
@@ -80,7 +78,6 @@ def run(bed: Bed, layer: NetworkLayer, tests: Collection[str]) -> dict[str, suit
         bed,
         programs.API_CONFORMANCE,
         flags,
-        seconds=SUITE_SECONDS,
         parallel=PARALLEL_TESTS,
         environment={"GATEWAY_NAMESPACE_OVERRIDE": namespace, "GATEWAY_OVERRIDE": service},
     )

@@ -19,11 +19,12 @@ BETA = ("host-rewrite", "headers/tags")
 ALPHA = ("httpoption",)
 TESTS = (*STABLE, *BETA, *ALPHA)
 
-SUITE_SECONDS = 420
 _ROOT = "TestIngressConformance"
 
 
-def run(bed: Bed, ingress_class: str, tests: Collection[str]) -> dict[str, suites.Result]:
+def run(
+    bed: Bed, ingress_class: str, tests: Collection[str], parallel: int = suites.PARALLEL_TESTS
+) -> dict[str, suites.Result]:
     """Run these tests against an ingress class and return their results by name."""
     images = programs.INGRESS_TEST_IMAGES[0].image.rpartition("/")[0]
     flags = (
@@ -33,5 +34,5 @@ def run(bed: Bed, ingress_class: str, tests: Collection[str]) -> dict[str, suite
         "-enable-alpha",
         f"-skip-tests={','.join(name for name in TESTS if name not in tests)}",
     )
-    results = suites.run(bed, programs.INGRESS_CONFORMANCE, flags, seconds=SUITE_SECONDS)
+    results = suites.run(bed, programs.INGRESS_CONFORMANCE, flags, parallel=parallel)
     return {name.removeprefix(f"{_ROOT}/"): result for name, result in results.items()}

@@ -18,6 +18,8 @@ from e2e.bed.programs import Program
 from e2e.pods import objects
 
 NAMESPACE = "serving-tests"
+SUITE_SECONDS = 900
+"""Ends a suite that hangs. Beside other test clusters, a healthy run takes about half of it."""
 PARALLEL_TESTS = 32
 """The tests mostly wait. With a slot for each, one that hangs does not hold up the others."""
 
@@ -38,17 +40,16 @@ def run(
     suite: Program,
     flags: Sequence[str],
     *,
-    seconds: int,
     parallel: int = PARALLEL_TESTS,
     environment: Mapping[str, str] | None = None,
 ) -> dict[str, Result]:
-    """Run a suite for at most `seconds` and return its results by full test name."""
+    """Run a suite and return its results by full test name."""
     manifests.apply(bed, [objects.build_namespace(NAMESPACE)])
     path = bed.logs / f"{suite.name}.log"
     command = (
         go_build.ensure_built(suite),
         "-test.v=test2json",
-        f"-test.timeout={seconds}s",
+        f"-test.timeout={SUITE_SECONDS}s",
         f"-test.parallel={parallel}",
         f"-kubeconfig={bed.kubeconfig}",
         *flags,

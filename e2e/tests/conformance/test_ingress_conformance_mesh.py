@@ -32,13 +32,16 @@ PARTS = (beds.CONTROLLERS,)
 LAYERS = (
     dataclasses.replace(network_layers.ISTIO, crd_modules=(), install_gateways=install_gateways),
 )
+PARALLEL_TESTS = 6
+"""Each pod has a sidecar, and two cores cannot keep those of all tests ready at once."""
 
 
 @pytest.fixture(scope="module")
 def results(request, bed, pods, layer):
     knative.install_api(bed, layer.knative_config)
     layer.install(bed)
-    yield ingress_conformance.run(bed, layer.ingress_class, suites.list_selected(request, layer))
+    selected = suites.list_selected(request, layer)
+    yield ingress_conformance.run(bed, layer.ingress_class, selected, PARALLEL_TESTS)
     chart.check_controllers(bed)
 
 

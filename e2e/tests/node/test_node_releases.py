@@ -6,6 +6,7 @@ import re
 import yaml
 
 from e2e import stub, terminal
+from e2e.addons import manifests
 from e2e.bed import poll
 from e2e.node import workloads
 from e2e.terminal import SCALE_TO_ZERO, SIZING, Terminal
@@ -37,9 +38,7 @@ def test_each_release_wakes_and_serves_only_its_own_services(node):
     shell.run("\n".join(crds))
     shell.run(re.sub(r"$", f" {ONE_REPLICA}", script, flags=re.MULTILINE))
     for release in TEAMS:
-        shell.run(
-            f"kubectl -n {release} wait deployment --all --for=condition=Available --timeout=5m"
-        )
+        manifests.wait_for_deployments(node, release)
     workloads.apply_and_wait(node, *map(build_service, TEAMS.values()))
 
     for release, team in TEAMS.items():
@@ -57,8 +56,8 @@ def test_each_release_wakes_and_serves_only_its_own_services(node):
         assert "Traceback" not in node.read_pod_logs(release)
 
     assert {finding["code"] for finding in shell.check()} == {"IC5708"}, "no load balancer"
-    manifests = shell.folder / "models.yaml"
-    manifests.write_text(yaml.safe_dump_all(map(build_service, TEAMS.values())))
-    assert shell.run(f"ingressctl preview -f {manifests}").count("Environment") == len(TEAMS)
+    models = shell.folder / "models.yaml"
+    models.write_text(yaml.safe_dump_all(map(build_service, TEAMS.values())))
+    assert shell.run(f"ingressctl preview -f {models}").count("Environment") == len(TEAMS)
     upgrade = terminal.read_commands("Upgrade the release")[0]
     shell.run(upgrade.replace("ingressctl", "west"))

@@ -76,6 +76,7 @@ jobs:
           - e2e-cli
           - e2e-conformance
           - e2e-conformance-contour
+          - e2e-conformance-envoy-gateway
           - e2e-conformance-gateway-api
           - e2e-conformance-istio
           - e2e-controller
@@ -84,8 +85,10 @@ jobs:
           - e2e-gateways
           - e2e-harness
           - e2e-history
+          - e2e-history-contour
           - e2e-history-envoy
-          - e2e-history-others
+          - e2e-history-envoy-gateway
+          - e2e-history-kubeflow
           - e2e-inference
           - e2e-install
           - e2e-knative
@@ -93,6 +96,7 @@ jobs:
           - e2e-load
           - e2e-mesh
           - e2e-moves
+          - e2e-moves-istio
           - e2e-node
           - e2e-node-production
           - e2e-node-upgrade

@@ -77,7 +77,7 @@ def test_each_pattern_of_a_group_has_a_module(group):
 @pytest.mark.parametrize(
     ("module", "layer", "group"),
     [
-        ("history/test_history.py", "contour", "e2e-history-others"),
+        ("history/test_history.py", "contour", "e2e-history-contour"),
         ("history/test_history.py", "new", "e2e-history"),
         ("history/test_new.py", "contour", "e2e-history"),
         ("new/test_new.py", "", None),

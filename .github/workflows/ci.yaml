@@ -99,6 +99,7 @@ jobs:
           - e2e-moves-istio
           - e2e-node
           - e2e-node-production
+          - e2e-node-restore
           - e2e-node-upgrade
           - e2e-pins
           - e2e-rollouts

@@ -75,10 +75,11 @@ GROUPS = (
     Group("e2e-conformance-envoy-gateway", *_CONFORMANCE, layers=("envoy_gateway",)),
     Group("e2e-conformance-contour", *_CONFORMANCE, layers=("contour",)),
     Group("e2e-conformance", *_CONFORMANCE),
+    Group("e2e-node-upgrade", ("node/test_node_upgrade*",), needs.prepare_node_upgrades),
     Group(
-        "e2e-node-upgrade",
-        ("node/test_node_upgrade*", "node/test_node_restore.py", "node/test_node_releases.py"),
-        needs.prepare_node_upgrades,
+        "e2e-node-restore",
+        ("node/test_node_restore.py", "node/test_node_releases.py"),
+        needs.prepare_node,
     ),
     Group(
         "e2e-node-production",

@@ -7,7 +7,7 @@ the managedFields list with a JSON digest. The functions here accept both forms.
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable
 from datetime import datetime
 
 import msgspec
@@ -163,29 +163,26 @@ def _is_field_set(value: object) -> bool:
 
 def get_last_write_time(obj: Raw) -> datetime | None:
     """Return when ingressctl last changed the object, to the second, ignoring status."""
-    times = [
-        item.time
-        for item in _read_entries(obj)
-        if item.time and item.is_ingressctl and not item.subresource
-    ]
-    return datetime.fromisoformat(max(times)) if times else None
+    return _get_last_time(obj, lambda entry: entry.is_ingressctl and not entry.subresource)
 
 
 def get_last_status_time(obj: Raw) -> datetime | None:
     """Return when any field manager last changed the object's status, to the second."""
-    times = [item.time for item in _read_entries(obj) if item.time and item.subresource == "status"]
-    return datetime.fromisoformat(max(times)) if times else None
+    return _get_last_time(obj, lambda entry: entry.subresource == "status")
 
 
 def get_last_foreign_time(obj: Raw) -> datetime | None:
     """Return when another field manager last changed the object or its status, to the second."""
-    times = [item.time for item in _read_entries(obj) if item.time and not item.is_ingressctl]
-    return datetime.fromisoformat(max(times)) if times else None
+    return _get_last_time(obj, lambda entry: not entry.is_ingressctl)
 
 
 def get_last_time_without_kserve_status(obj: Raw) -> datetime | None:
     """Return when the object last changed, to the second, apart from KServe's status updates."""
-    times = [item.time for item in _read_entries(obj) if item.time and not item.is_kserve_status]
+    return _get_last_time(obj, lambda entry: not entry.is_kserve_status)
+
+
+def _get_last_time(obj: Raw, counts: Callable[[_ManagedFieldsEntry], bool]) -> datetime | None:
+    times = [entry.time for entry in _read_entries(obj) if entry.time and counts(entry)]
     return datetime.fromisoformat(max(times)) if times else None
 
 

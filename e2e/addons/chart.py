@@ -31,8 +31,19 @@ def check_controllers(bed: Bed) -> None:
         name, status = pod["metadata"]["name"], pod["status"]
         path = bed.logs / "pods" / f"{charts.NAMESPACE}-{name}-controller.log"
         assert not status["containerStatuses"][0]["restartCount"], f"{name} restarted; see {path}"
-        assert "Traceback" not in path.read_text(), f"{name} logged a traceback; see {path}"
+        _check_log(path)
         check_permissions(pod, log=path)
+
+
+def check_controller_logs(bed: Bed) -> None:
+    """Fail if any controller pod has logged a traceback, including those that were replaced."""
+    for path in (bed.logs / "pods").glob("ingressctl-*-controller.log"):
+        _check_log(path)
+
+
+def _check_log(path: Path) -> None:
+    lines = [line for line in path.read_text().splitlines() if "Traceback" in line]
+    assert not lines, f"{path} has a traceback: {lines[0]}"
 
 
 def check_permissions(pod: Mapping[str, Any], *, log: Path) -> None:

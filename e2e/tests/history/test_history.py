@@ -5,6 +5,7 @@ from collections import defaultdict
 
 import pytest
 
+from e2e.addons import chart
 from e2e.bed import bed as beds
 from e2e.history import installations, load, runner, steps
 
@@ -44,8 +45,7 @@ def run(bed, shell, layer):
     def run(name, sequences):
         failures = runner.run_all(bed, shell, layer, name, sequences, state=MAPPED)
         print(*load.summarize(failures), sep="\n")  # a traceback must not hide them
-        for log in (bed.logs / "pods").glob("ingressctl-*-controller.log"):
-            assert [line for line in log.read_text().splitlines() if "Traceback" in line] == [], log
+        chart.check_controller_logs(bed)
         if failures and has_outrun_hop(failures):
             pytest.xfail("a starting controller closes a host before the second hop has its route")
         assert not failures, "\n".join(load.summarize(failures))

@@ -7,7 +7,7 @@ from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 
-from e2e.addons import kserve
+from e2e.addons import chart, kserve
 from e2e.bed import bed as beds
 from e2e.history import kserve_cluster, load
 from e2e.history.kserve_runner import AloneHistory, BesideHistory, KServeService, PredictedHistory
@@ -139,5 +139,4 @@ def test_no_loss_outlasts_its_step(beside, mode):
 
 
 def test_the_controller_logged_no_traceback(bed, beside):
-    for log in (bed.logs / "pods").glob("ingressctl-*-controller.log"):
-        assert "Traceback" not in log.read_text(), log
+    chart.check_controller_logs(bed)

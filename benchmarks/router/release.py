@@ -13,14 +13,16 @@ import subprocess
 from benchmarks.router.__main__ import run_load, run_module, run_router
 from e2e.bed import releases
 
-SIZE, ROUNDS = 1000, 9
+SIZE = 1000
+ROUNDS = {1: 9, 64: 41}
+"""By number of connections. With both cores busy, a router's rate can halve between two rounds."""
 
 
 def compare(router: tuple[int, int], base: tuple[int, int], connections: int) -> float:
     """Return the ratio of the throughputs."""
     return statistics.median(
         run_load(*router, connections, SIZE)["rps"] / run_load(*base, connections, SIZE)["rps"]
-        for _ in range(ROUNDS)
+        for _ in range(ROUNDS[connections])
     )
 
 

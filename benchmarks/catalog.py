@@ -299,6 +299,7 @@ BENCHMARKS = (
             ("mb", "probe, 1,000 services: peak memory", "MB", "< 300"),
         ),
         runs=1,
+        goals=("seconds",),
     ),
     Benchmark(
         "gate-reads",

@@ -96,7 +96,7 @@ def test_the_workflow_has_a_job_for_each_group():
 
 def test_the_table_has_each_group_and_marks_those_of_a_release():
     text = (ROOT / "CONTRIBUTING.md").read_text("utf-8")
-    rows = re.findall(r"(?m)^\| `make ([\w-]+)` \| ~?(\d+) \| ([\w ]*?) ?\|", text)
+    rows = re.findall(r"(?m)^\| `make ([\w-]+)` \| (\d+) \| ([\w ]*?) ?\|", text)
     assert {name for name, _, _ in rows} == GROUPS
     assert max(int(minutes) for _, minutes, _ in rows) <= 30
     release = GROUPS.intersection(list_commands("release-check")[0])

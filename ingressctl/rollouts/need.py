@@ -19,6 +19,8 @@ def find_expiry(split: Split, stored: Size) -> datetime | None:
     """Return when the minima expire. A stable version that has never shrunk keeps its size."""
     may_be_stuck = split.is_returning or stored.exchange_at
     since = split.short_since if may_be_stuck else None
+    if since and stored.exchange_at:  # the wait for a node, before the exchange, does not count
+        since = max(since, stored.exchange_at)
     if split.served == split.weight:
         since = split.paused_since
     return since + LONG_WAIT if since else None
@@ -46,7 +48,8 @@ def _measure_growth(split: Split, known: Size) -> int:
         by_load = _extrapolate(stable, FULL_PERCENT - split.served)
         measured = max(stable.desired, by_load if stable.desired > stable.floor else 0)
     # An exchange needs its spare pod, so it does not stop for one that an autoscaler rounds up to.
-    tolerance = 1 if known.exchange_at else 0
+    # If that pod has no room, an exchange is about to begin.
+    tolerance = 1 if known.exchange_at or canary.placed < canary.desired else 0
     if canary.desired > max(canary.floor, known.wanted + tolerance) and not split.is_returning:
         measured = max(measured, _extrapolate(canary, split.served))
     return measured

@@ -213,8 +213,20 @@ def test_a_long_pause_frees_both_autoscalers_and_the_need_follows_them():
 @pytest.mark.parametrize(("stable", "served", "needed"), [(4, 20, 4), (5, 17, 6)])
 def test_a_peak_that_has_stopped_an_exchange_expires(stable, served, needed):
     stored = replace(FULL, needed=stable + 1, measured=stable + 1, initial=4)
-    result = decide(running(stable), running(1), 100, served, stored, short_since=LONG_AGO)
+    result = decide(running(stable), running(1), 100, served, stored, LATE, short_since=NOW)
     assert result.size.needed == needed
+
+
+def test_the_wait_for_a_node_does_not_expire_the_exchange_that_follows_it():
+    stable = running(3, desired=4, floor=3)  # the autoscaler's status lags behind the cap
+    canary = short(NO_NODE, 2, placed=3)
+    assert decide(stable, canary, 100, 50, FULL, short_since=LONG_AGO).size.needed == 4
+
+
+@pytest.mark.parametrize(("placed", "desired", "needed"), [(2, 3, 3), (3, 3, 5), (2, 4, 7)])
+def test_one_more_pod_raises_the_need_only_if_it_has_room(placed, desired, needed):
+    canary, stored = running(2, placed=placed, desired=desired, floor=2), Size(3, 3, wanted=2)
+    assert decide(running(3), canary, 50, 50, stored).size.needed == needed
 
 
 def test_expiry_undoes_no_exchange():

@@ -1,5 +1,6 @@
 """Follow a request through the gateways, Services and pods as they are at this moment."""
 
+from collections import Counter
 from typing import NamedTuple
 
 from ingressctl.api.knative import ingresses, keys
@@ -146,10 +147,11 @@ class Network:
             version = next((pods.program.version for pods in selected), "")
             return message.fail(503, f"{ref} has no ready pod", version)
         answers = []
-        for pods in serving:
-            part = message._replace(share=message.share / len(serving))
-            if targets[0] in (pods.program.port, pods.program.port_name):
-                answers += self._run(pods.program, pods.deployment, part)
+        counts = Counter((pods.program, pods.deployment) for pods in serving)
+        for (program, deployment), count in counts.items():
+            part = message._replace(share=message.share * count / len(serving))
+            if targets[0] in (program.port, program.port_name):
+                answers += self._run(program, deployment, part)
             else:
                 answers += part.fail(CLOSED_PORT, f"{ref} leads to the closed port {targets[0]}")
         return answers

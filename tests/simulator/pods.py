@@ -149,9 +149,9 @@ class Pods:
         return any(pods.is_ready or (pods.is_loading and not pods.restarts) for pods in current)
 
     def list_serving(self, service):
-        """Return one pod for each program that gets a Service's requests."""
-        ready = {(pods.deployment, pods.program): pods for pods in self._list_ready(service)}
-        return [*ready.values(), *(pods for pods in self.draining if pods.is_selected(service))]
+        """Return the pods that get a Service's requests."""
+        draining = (pods for pods in self.draining if pods.is_selected(service))
+        return [*self._list_ready(service), *draining]
 
     def _list_ready(self, service):
         return [pods for pods in self.list_all() if pods.is_ready and pods.is_selected(service)]

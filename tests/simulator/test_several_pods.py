@@ -82,6 +82,17 @@ def test_a_revert_and_the_next_model_get_their_pods_too(team):
     finish(team, load, team.predictor)
 
 
+@pytest.mark.parametrize("setup", ["alone-Standard"])
+@pytest.mark.parametrize("weights", [[100], [50, 100]])
+def test_the_next_model_starts_only_once_the_predictor_has_the_promoted_one(team, weights):
+    load = add_load(team, steps=[{"weight": weight} for weight in weights])
+    team.ship_good()
+    team.propose()
+    team.run_until(lambda: team.cluster.pods.list_all("v3"), "the next model does not start")
+    assert load.count_ready("v1") == 0
+    finish(team, load, "v3")
+
+
 @pytest.mark.slow
 @pytest.mark.parametrize("setup", KNATIVE_SETUPS)
 def test_removing_the_plan_removes_what_it_has_raised(team):

@@ -12,6 +12,7 @@ spec:
     minReplicas: 4
     model: {modelFormat: {name: sklearn}, storageUri: gs://models/iris/2}
 status:
+  clusterServingRuntimeName: kserve-sklearnserver
   annotations:
     ingressctl.dev/rollout-progress: >-
       {"canary":"predictor","phase":"Progressing","step":1,"steps":2,"weight":50,"served":25,"wait":"Pods",

@@ -38,6 +38,7 @@ ENTRIES = {
 }
 """Where requests come in; one listener of Envoy stands for the gateways of both modes."""
 REQUESTS = 12
+DEFAULT_HEADERS = ("kserve-isvc-name", "kserve-isvc-namespace")
 PROVIDERS = plugins.load_providers()
 
 
@@ -97,7 +98,7 @@ def _only_inside(finding: Finding) -> bool:
     return all(what.startswith("in-cluster host") for what in lost)
 
 
-def summarize(answer: Hop | NoRoute) -> Any:
+def summarize(answer: Hop | NoRoute, ignored_headers: tuple[str, ...] = ()) -> Any:
     """Return the status, or each backend's weight and the request that it receives."""
     if isinstance(answer, NoRoute):
         return answer.status
@@ -107,9 +108,19 @@ def summarize(answer: Hop | NoRoute) -> Any:
     for split, share in answer.rule.shares():
         if share:
             shares[_backend(split)] = round(share, 6)
-    ours = {key: value for key, value in answer.headers.items() if key.startswith("kserve-")}
+    ours = {
+        key: value
+        for key, value in answer.headers.items()
+        if key.startswith("kserve-") and key not in ignored_headers
+    }
     mirrors = {_backend(split): share for split, share in answer.rule.mirrors}
     return (shares, answer.host, answer.path, ours, mirrors)
+
+
+def is_same(expected: Hop | NoRoute, got: Hop | NoRoute, provider: str) -> bool:
+    """No finding reports the default headers of a provider that cannot set any."""
+    ignored = () if "set-headers" in PROVIDERS[provider].capabilities else DEFAULT_HEADERS
+    return summarize(expected, ignored) == summarize(got, ignored)
 
 
 def _backend(split: WeightedBackend) -> tuple[str, int]:
@@ -133,7 +144,7 @@ def test_one_answer_or_a_finding_that_names_the_loss(provider: str, seed: int) -
         expected, got = reference.send(request), other.send(request)
         if isinstance(got, Hop) and got.rule.source[:2] == KNATIVE_SERVICE:
             continue  # the second hop, which only an Envoy of ours serves by itself
-        if summarize(expected) == summarize(got):
+        if is_same(expected, got, provider):
             continue
         owners = reference.owners(expected) | other.owners(got)
         assert owners & other.losing, (
@@ -183,7 +194,7 @@ def test_ingress_provider_may_drop_routes_but_never_misroutes(seed: int) -> None
             and isinstance(expected, Hop)
             and not other.owners(got) & other.losing
         ):
-            assert summarize(expected) == summarize(got), f"seed {seed}: {request}"
+            assert is_same(expected, got, "ingress"), f"seed {seed}: {request}"
         if isinstance(got, Hop):
             assert isinstance(expected, Hop), f"seed {seed}: {request}: only the Ingress takes it"
 

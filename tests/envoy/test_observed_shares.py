@@ -103,8 +103,10 @@ async def test_prometheus_shows_shares_and_no_error_rate_for_an_idle_variant(pat
         with running_prometheus(path.parent, address) as url:
             flags = ("--prometheus-url", url)
             async with asyncio.timeout(TIMEOUT_SECONDS):
-                while None in (shares := await observe(path, *flags)):
+                while None in await observe(path, *flags):
                     await asyncio.sleep(0.5)
+            # The first counts may have appeared between the queries for two variants.
+            shares = await observe(path, *flags)
             done = await asyncio.to_thread(run, "canary", "iris", "-f", path, *flags)
     assert shares[0] > shares[1] > shares[2] == 0
     titles, stable, _, idle = (line.split() for line in done.out.splitlines()[2:6])

@@ -48,7 +48,7 @@ def _measure_growth(split: Split, known: Size) -> int:
         by_load = _extrapolate(stable, FULL_PERCENT - split.served)
         measured = max(stable.desired, by_load if stable.desired > stable.floor else 0)
     # An exchange needs its spare pod, so it does not stop for one that an autoscaler rounds up to.
-    # If that pod has no room, an exchange is about to begin.
+    # That also holds before the exchange, as long as the extra pod has no room.
     tolerance = 1 if known.exchange_at or canary.placed < canary.desired else 0
     if canary.desired > max(canary.floor, known.wanted + tolerance) and not split.is_returning:
         measured = max(measured, _extrapolate(canary, split.served))

@@ -141,9 +141,9 @@ def _keep_promoted_canaries(scope: ServiceScope, result: ComponentsResult, now: 
     for canary in service.canaries:
         name = service.canary_name(canary)
         current = canary_updates.get_current_weight(scope, canary)
-        # Under a plan, the next model must have the loaded predictor to roll back to.
-        needs_fallback = PLAN_ANNOTATION in service.annotations and current > 0
-        if not ((current > canary.trafficPercent or needs_fallback) and _is_serving(scope, name)):
+        # A plan may roll the next model back, so any of the traffic may go to the predictor.
+        lowest_weight = 0 if PLAN_ANNOTATION in service.annotations else canary.trafficPercent
+        if current <= lowest_weight or not _is_serving(scope, name):
             continue
         is_promoted = _is_updating(scope, result) and _is_promoted(scope, result, canary)
         if is_promoted and not _has_enough_pods(scope, result, now):

@@ -8,7 +8,7 @@ from functools import partial
 from typing import Any
 
 from ingressctl.api.refs import Kind, Raw, Ref
-from ingressctl.core import route_format, waits
+from ingressctl.core import namespace_selectors, route_format, waits
 from ingressctl.core.provider import Traits, get_traits
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.settings import Settings
@@ -145,3 +145,8 @@ class OwnerPruneSet(PruneSet):
         """Return the deletions to run now, routes first, and the objects to delete later."""
         usage = self._build_usage(context, is_propagating=propagation_delay > 0)
         return super().partition(pruned_routes, paused, context, usage)
+
+
+def is_selector_match(selector: Mapping[str, Any], labels: Mapping[str, str]) -> bool:
+    """Return whether the labels satisfy matchLabels and matchExpressions."""
+    return bool(namespace_selectors.match_labels(selector, labels))

@@ -609,21 +609,6 @@ def _build_no_input_error(base: options.BaselineFlags) -> CommandError:
     )
 
 
-def add_base_routes(
-    overlaid: Overlay,
-    settings: Settings,
-    now: datetime,
-    providers: Mapping[str, Provider],
-    *,
-    whole: bool,
-) -> Overlay:
-    """Add generated routes to a directory base. Programs for the first releases call this."""
-    borrowed = borrowed_inputs.select(overlaid, settings, (), compares=False, is_copy=False)
-    return directory_base.deploy_base(
-        overlaid, settings, now=now, providers=providers, whole=whole, borrowed=borrowed
-    )
-
-
 def report_unused_templates(
     overlaid: Overlay, settings: Settings, provider_flags: options.ProviderFlags, printer: Printer
 ) -> None:

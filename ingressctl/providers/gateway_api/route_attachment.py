@@ -226,11 +226,6 @@ def _check_namespace(rule: Mapping[str, Any], ref: Ref, namespace: str, reader: 
     return f"allows only namespaces with labels {dict(selector.get('matchLabels') or selector)}"
 
 
-def is_selector_match(selector: Mapping[str, Any], labels: Mapping[str, str]) -> bool:
-    """Return whether the labels satisfy matchLabels and matchExpressions."""
-    return bool(namespace_selectors.match_labels(selector, labels))
-
-
 def intersect_hostnames(listener: str, hostnames: tuple[str, ...]) -> tuple[str, ...]:
     """Return the hostnames that both the listener and the route accept."""
     listener = listener.lower()

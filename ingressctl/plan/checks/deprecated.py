@@ -1,6 +1,6 @@
 """Released helpers that list the hosts and matches of VirtualServices.
 
-They exist only for compatibility. The checks use `route_tables` instead.
+Only `_deprecated/moved.toml` refers to them. The checks use `route_tables` instead.
 """
 
 from __future__ import annotations

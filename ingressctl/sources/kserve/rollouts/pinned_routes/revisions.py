@@ -43,6 +43,7 @@ class Component(Versions, frozen=True):
     is_written: bool
     """Whether KServe has written that model to the Knative Service."""
     pin: Pin
+    """Its next entry in the progress: the last written model, and the pinned revision."""
 
 
 def observe(scope: ServiceScope, name: str, stored: Pin, now: datetime) -> Component:
@@ -50,7 +51,7 @@ def observe(scope: ServiceScope, name: str, stored: Pin, now: datetime) -> Compo
     service, route = read_objects(scope, name)
     source = identify_source(scope, name)
     current = Pin(source=source, generation=get_generation(service))
-    is_written = bool(service) and _is_written(scope, name, service, (stored, current), now)
+    is_written = bool(service) and _is_written(scope, name, service, source, stored, now)
     stable = revision_state.read(scope, _find_stable(scope, name, service, route))
     latest = _find_latest(scope, service if is_written else {})
     return Component(
@@ -88,7 +89,11 @@ def identify_source(scope: ServiceScope, name: str) -> str:
 
 
 def _find_stable(scope: ServiceScope, name: str, service: Raw, route: Raw) -> str:
-    """Return the pinned revision, or else the one that KServe treats as rolled out."""
+    """Return the pinned revision.
+
+    Without a pin, it is the first of these that exists: the one that an earlier pin has recorded,
+    the one that a hold of 0.8.0 has kept, one that KServe names beside a canary, the latest ready.
+    """
     if route_pins.is_pinned(route):
         return route_pins.get_stable(route)
     known = [route_pins.get_stable(route), route_pins.get_stable(service)]
@@ -100,27 +105,33 @@ def _find_stable(scope: ServiceScope, name: str, service: Raw, route: Raw) -> st
 
 
 def _is_written(
-    scope: ServiceScope, name: str, service: Raw, pins: tuple[Pin, Pin], now: datetime
+    scope: ServiceScope, name: str, service: Raw, source: str, last_match: Pin, now: datetime
 ) -> bool:
-    """KServe does not report which generation it has seen, so compare with what it would write.
+    """Return whether KServe has written the spec's model, `source`, to the Knative Service.
 
-    Releases and forks write other templates. So once KServe has written anything since the last
-    match, it is enough that the template has the values that the user chose for the model.
+    KServe does not report which edit it has seen, so this is inferred. `last_match` has the model
+    and the Knative Service's generation from the last time that the answer was yes. Since then:
+
+    | KServe has written | The spec                | The answer                                    |
+    |--------------------|-------------------------|-----------------------------------------------|
+    | nothing            | has the same model      | Yes, still                                    |
+    | nothing            | has another model       | Yes, if the template equals the predicted one |
+    | something          | can be built            | Yes, if the template has the user's values    |
+    | something          | cannot be built         | Yes, for lack of better evidence              |
+
+    The third row asks for less than the second, because releases and forks write other templates.
     """
-    stored, current = pins
-    is_rewritten = stored.generation != current.generation
-    if stored.source == current.source and not is_rewritten:
+    actual = get_mapping(service, "spec", "template")
+    if get_generation(service) == last_match.generation:
+        if source == last_match.source:
+            return True
+        predicted = _predict_template(scope, service, now)
+        return bool(predicted) and predicted == model_identity.describe_template(actual)
+    predicted = _predict_template(scope, service, now)
+    if not predicted:
         return True
-    actual, expected = (
-        get_mapping(service, "spec", "template"),
-        _predict_template(scope, service, now),
-    )
-    if not expected:
-        return is_rewritten
-    if not is_rewritten:
-        return expected == model_identity.describe_template(actual)
     chosen = scope.get_component_spec(name)
-    return not pod_texts.is_missing_any(chosen, desired=expected, stored=actual)
+    return not pod_texts.is_missing_any(chosen, desired=predicted, stored=actual)
 
 
 def _predict_template(scope: ServiceScope, service: Raw, now: datetime) -> tuple[Raw, ...]:

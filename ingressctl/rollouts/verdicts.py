@@ -98,7 +98,10 @@ def decide_revision(
         continued = None
     else:
         continued = _continue(candidate, first, stored)
-    if known := continued or _recall_rejection(first, history):
+    rejected = _recall_rejection(first, history)
+    if rejected and is_stable and (stored is None or stored.is_idle):
+        return _leave_unchecked(first, "a rejected model was promoted while the plan was removed")
+    if known := continued or rejected:
         return known
     if is_stable:
         return _complete(first, NO_ROLLOUT)  # a percentage below 100 would be a rollback

@@ -61,7 +61,9 @@ class ModelRecord(msgspec.Struct, frozen=True, omit_defaults=True, rename="camel
     accepted_spec: str = ""
     """The `Progress.own_spec` of the last rollout that was accepted."""
     aborted: Progress | None = None
-    """While an abort has removed the plan, the rollout that it ended."""
+    """The rollout that an abort has ended, while the spec has its model at 0% and no plan."""
+    unplanned: str | None = None
+    """From an abort until the plan returns, the predictor's model, or "" in Knative mode."""
 
     @property
     def models(self) -> tuple[str, ...]:
@@ -115,6 +117,15 @@ class ModelRecord(msgspec.Struct, frozen=True, omit_defaults=True, rename="camel
             if model not in (entry.model, split_digest(entry.model)[0])
         )
         return replace(self, accepted=accepted[-MAX_ENTRIES:], rejected=rejected)
+
+    def reject(self, progress: Progress) -> ModelRecord:
+        """Return the record with a rollback, which also ends an earlier acceptance of its model."""
+        if progress.model not in self.accepted:
+            return self.add_result(progress)
+        accepted = tuple(other for other in self.accepted if other != progress.model)
+        is_spec_rejected = progress.own_spec == self.accepted_spec and not progress.changed_runtime
+        accepted_spec = "" if is_spec_rejected else self.accepted_spec
+        return replace(self, accepted=accepted, accepted_spec=accepted_spec).add_result(progress)
 
     def use_skip(self, skip: str) -> ModelRecord:
         """Return the record in which this value of `skip` accepts no further model."""

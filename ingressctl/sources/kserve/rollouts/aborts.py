@@ -1,7 +1,13 @@
-"""Remember an abort although it has removed the plan, which Flux or Argo CD will restore.
+"""Keep a service's record of models through an abort, although the abort removes the plan.
 
-`canary abort` removes the plan and sets the canary to 0%. While the spec stays like that, the
-record of models keeps the rollout as rolled back. A plan that returns continues from there.
+`canary abort` removes the plan and sets the canary to 0%, and Flux or Argo CD later restores the
+plan. The controller recognizes an abort by that 0%, or by a last rollout that was rolled back. A
+plan that is removed in any other state takes the record with it.
+
+| Without the plan, the spec has | The record keeps                   | When the plan returns    |
+|--------------------------------|------------------------------------|--------------------------|
+| the aborted model at 0%        | its verdicts, and that rollout     | the rollout continues    |
+| anything else                  | its verdicts, with the abort's own | the verdicts apply again |
 """
 
 from __future__ import annotations
@@ -15,25 +21,33 @@ from ingressctl.sources.kserve.rollouts import model_identity, storage, target
 
 
 def remember(scope: ServiceScope) -> ModelRecord | None:
-    """Return the record for a service without a plan, or None unless its model is aborted."""
+    """Return the record for a service without a plan, or None unless an abort removed the plan."""
     stored, record = storage.read(scope)
     record = record or ModelRecord()
-    progress = stored if stored and stored.is_abortable else record.aborted
-    if progress is None or not _is_withdrawn(scope, progress):
+    stable = model_identity.identify_component(scope, "predictor") if scope.is_standard else ""
+    last = stored if stored and stored.is_abortable else record.aborted
+    is_withdrawn = last is not None and _is_withdrawn(scope, last)
+    if last and (is_withdrawn or last.phase == "RolledBack"):
+        aborted = storage.build_copy(rollout_pins.abort(last, rollouts.ABORTED))
+        if aborted.model != stable:  # such a canary tests something else, like its resources
+            record = record.reject(aborted)
+        return replace(record, aborted=aborted if is_withdrawn else None, unplanned=stable)
+    if record.unplanned is None:
         return None
-    progress = rollout_pins.abort(progress, rollouts.ABORTED)
-    # A plan that is added accepts the model that serves by then, which may be another one.
-    return ModelRecord(
-        rejected=record.rejected, skips=record.skips, aborted=storage.build_copy(progress)
-    )
+    return replace(record, unplanned=stable)
 
 
 def restore(stored: Progress | None, record: ModelRecord) -> tuple[Progress | None, ModelRecord]:
-    """Return the state with which a plan continues that was removed by an abort."""
-    if record.aborted is None:
-        return stored, record
-    size = stored.size if stored else None
-    return replace(record.aborted, size=size), replace(record, aborted=None)
+    """Return the state with which a plan continues that was removed by an abort.
+
+    Like any plan that is added, it accepts the model that served without it, unless that one was
+    rejected. A model that arrives together with the plan is not accepted.
+    """
+    if record.unplanned and all(entry.model != record.unplanned for entry in record.rejected):
+        record = record.accept(record.unplanned)
+    if record.aborted:
+        stored = replace(record.aborted, size=stored.size if stored else None)
+    return stored, replace(record, aborted=None, unplanned=None)
 
 
 def _is_withdrawn(scope: ServiceScope, progress: Progress) -> bool:

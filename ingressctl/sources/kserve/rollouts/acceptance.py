@@ -20,8 +20,9 @@ from ingressctl.sources.kserve.rollouts import aborts, model_identity, storage
 def load_history(scope: ServiceScope, plan: Plan) -> History:
     """Read the stored history, and add the models that the manifest itself accepts."""
     progress, record = storage.read(scope)
-    is_new, is_first = record is None, not (record and record.accepted)
+    is_new = record is None
     progress, record = aborts.restore(progress, record or ModelRecord())
+    is_first = not record.accepted
     record = record.add_result(progress)
     stable = model_identity.identify_component(scope, "predictor") if scope.is_standard else ""
     record = _add_suffixes(scope, plan, record, stable)

@@ -105,7 +105,7 @@ def reconcile(scope: ServiceScope, build: Build) -> Outcome:
 
 
 def _release(scope: ServiceScope, build: Build) -> Outcome:
-    """Build a service whose plan was removed. Of the record of models, only an abort stays."""
+    """Build a service whose plan was removed. Its record of models stays only after an abort."""
     stored = None if scope.service.stopped else rollouts.read_progress(scope.service.raw)
     if scope.mode == "Knative":
         outcome, kept = wind_down.release_revisions(scope, build(scope), stored)

@@ -174,7 +174,7 @@ def _narrow(
 
 def list_findings(context: CommandContext) -> tuple[Finding, ...]:
     """Return the findings for the objects once the inputs are applied, before any suppression."""
-    return _check_overlay(context, None)
+    return _check_overlay(context, None, _predict(context.overlay, context))
 
 
 def require_permission(context: CommandContext) -> None:
@@ -202,12 +202,12 @@ def _check(
             switches="never",
             whole=True,
         )
-        after = _check_overlay(context, installed, preview.simulation) + preview.rejections
+        after = _check_overlay(context, installed, preview)
         after += _check_traffic(context, preview, exit_flags)
         comparison = finding_report.compare(before, after)
         comparison = standing_findings.introduce_blocking(comparison, context.overlay, preview)
     else:
-        after = _check_overlay(context, installed)
+        after = _check_overlay(context, installed, _predict(context.overlay, context))
         after += unchecked.find(context, context.overlay.snapshot, (), exit_flags)
         comparison = finding_report.compare(before, after)
     return _apply_suppressions(comparison, context, exit_flags)
@@ -237,8 +237,7 @@ def _check_base(context: CommandContext, installed: Installation | None) -> tupl
     context = replace(context, settings=context.overlay.to_base_settings(context.settings))
     if not context.on_cluster:
         reverted = replace(context, overlay=context.overlay.revert(), findings=())
-        predicted = _predict(reverted.overlay, reverted)
-        return _check_overlay(reverted, installed, predicted.simulation) + predicted.rejections
+        return _check_overlay(reverted, installed, _predict(reverted.overlay, reverted))
     base = context.overlay.base
     simulation = _predict(overlay.merge(base, ()), context).simulation
     return _run_checks(simulation, base, context.settings, installed)
@@ -255,18 +254,17 @@ def _predict(overlaid: Overlay, context: CommandContext) -> prediction.Predictio
 def _check_overlay(
     context: CommandContext,
     installed: Installation | None,
-    simulation: engine.Simulation | None = None,
+    predicted: prediction.Prediction | builder.Preview,
 ) -> tuple[Finding, ...]:
     """Return the findings once the inputs are applied. Admission sees the inputs undefaulted."""
-    settings, raw = context.settings, context.overlay.snapshot
-    if simulation is None:
-        simulation = _predict(context.overlay, context).simulation
+    settings, raw, simulation = context.settings, context.overlay.snapshot, predicted.simulation
     return (
         *context.findings,
         *context.overlay.duplicates,
         *dry_run.review_updates(context.overlay, context.settings),
         *mode_settings.find(context.overlay, simulation, settings),
         *_run_checks(simulation, raw, settings, installed),
+        *predicted.rejections,
     )
 
 

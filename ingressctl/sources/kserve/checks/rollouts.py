@@ -6,10 +6,12 @@ from collections.abc import Iterable, Iterator
 from typing import TYPE_CHECKING
 
 from ingressctl.api.kserve import rollouts
+from ingressctl.api.kserve.inferenceservices import InferenceService
 from ingressctl.api.refs import Raw
 from ingressctl.core.deferred import DeferredModule
 from ingressctl.core.results.outcome import Finding
 from ingressctl.core.snapshot import Reader
+from ingressctl.finding_codes import codes
 from ingressctl.sources.kserve import admission
 from ingressctl.sources.kserve.checks.context import KServeContext
 from ingressctl.sources.kserve.rollouts import target
@@ -35,6 +37,7 @@ def check(context: KServeContext) -> Iterator[Finding]:
         if old and old is not context.base.get(service.ref):
             old = {**_apply_defaults(old, context), "status": obj.get("status") or {}}
             yield from rollout_edits.check(_apply_defaults(obj, context), old, context.reader)
+        yield from _check_stored_plan(service, context)
         yield from rollout_edits.check_auto_update(obj, context.reader)
         yield from canary_sizes.check_surge(obj, context.reader)
         yield from canary_sizes.check_wait(obj, context.simulation.now)
@@ -44,6 +47,13 @@ def check(context: KServeContext) -> Iterator[Finding]:
             current = context.snapshot.get(service.ref) or obj
             yield from rollout_results.check(current, state.progress, context.reader)
             yield from canary_sizes.check(current, state.progress, context.reader)
+
+
+def _check_stored_plan(service: InferenceService, context: KServeContext) -> Iterator[Finding]:
+    """Report an invalid plan that was stored before the webhook ran. KServe itself ignores it."""
+    if context.settings.controller.drives_revisions:
+        for error in target.find_errors(service, context.get_mode(service)):
+            yield Finding.of_error(codes.REJECTED_AT_ADMISSION, service.ref, error)
 
 
 def check_write(obj: Raw, old: Raw | None, reader: Reader) -> Iterable[Finding]:

@@ -115,7 +115,7 @@ def report_errors(
         origin = origins.get(ref)
         where = str(_find_field_origin(origin, error.path, context)) if origin else ""
         text = f"{ref}: {error.path + ': ' if error.path else ''}{error.message}"
-        printer.print_error(Problem(text, _REMEDIES[error.where], where))
+        printer.print_error(Problem(text, error.remedy or _REMEDIES[error.where], where))
     return has_errors
 
 

@@ -184,7 +184,7 @@ RECONCILE_FAILED = define(
     "error",
     "reconcile failed",
     "{text}",
-    "fix the reported problem; nothing is generated for this object until then",
+    "{remedy}; nothing is generated for this object until then",
 )
 """Cause: Reconciling the object failed for a reason that has no code of its own. Nothing new is
 generated for the object until the error is gone.

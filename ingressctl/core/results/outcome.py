@@ -129,6 +129,7 @@ class ReconcileFailure:
     message: str
     where: Literal["config", "admission", "components", "routes"]
     path: str = ""
+    remedy: str = ""
 
 
 class PrunePolicy(Value, frozen=True, rename={"remove_public": "hidden"}):

@@ -132,7 +132,13 @@ def _report_remaining_errors(
     """Return findings for the reconcile errors that no other finding covers."""
     reported = tuple(findings)
     return tuple(
-        Finding.of(codes.RECONCILE_FAILED, result.ref, path=error.path, text=error.message)
+        Finding.of(
+            codes.RECONCILE_FAILED,
+            result.ref,
+            path=error.path,
+            text=error.message,
+            remedy=error.remedy or "fix the reported problem",
+        )
         for result in simulation.steps
         for error in result.errors
         if not finding_report.is_reported(result.ref, error, reported)

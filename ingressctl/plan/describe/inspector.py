@@ -93,7 +93,8 @@ class RootCause(Record):
     @staticmethod
     def from_error(error: ReconcileFailure, ref: Ref) -> RootCause:
         """Convert a reconcile error."""
-        return RootCause(ref, "", field_paths.prefix_message(error.path, error.message))
+        message = field_paths.prefix_message(error.path, error.message)
+        return RootCause(ref, "", message, error.remedy)
 
     def format_for(self, ref: Ref) -> str:
         """Format the cause in a message about `ref`, without naming that object again."""

@@ -42,7 +42,7 @@ def check_triggers(scope: GraphScope) -> tuple[ReconcileFailure, ...]:
     if scope.graph.annotations.get(CLASS_ANNOTATION) != "keda" or _build_triggers(scope):
         return ()
     text = f'ScaledObject.keda.sh "{scope.graph.name}" is invalid: spec.triggers: Required value'
-    return (ReconcileFailure(text, "components"),)
+    return (ReconcileFailure(text, "components", remedy=f"set {CLASS_ANNOTATION} to hpa"),)
 
 
 def should_keep_hpa(scope: GraphScope) -> bool:

@@ -9,9 +9,10 @@ from typing import Any
 class ComponentError(ValueError):
     """An error that stops the components phase and leaves the routes unchanged."""
 
-    def __init__(self, text: str, component: str = "predictor") -> None:
+    def __init__(self, text: str, component: str = "predictor", remedy: str = "") -> None:
         super().__init__(text)
         self.component = component
+        self.remedy = remedy
 
 
 class ModelError(ComponentError):
@@ -21,10 +22,9 @@ class ModelError(ComponentError):
     """
 
     def __init__(self, text: str, reason: str, message: str, remedy: str = "") -> None:
-        super().__init__(text)
+        super().__init__(text, remedy=remedy)
         self.reason = reason
         self.message = message
-        self.remedy = remedy
 
     def build_model_status(self, stored: Mapping[str, Any]) -> dict[str, Any]:
         """Return modelStatus for this failure, keeping the active model's state."""
@@ -50,8 +50,10 @@ class TwoLocationsError(ComponentError):
 class InvalidObjectError(ComponentError):
     """The API server would reject an object. Reported in the component's condition."""
 
-    def __init__(self, refusal: str, component: str = "predictor", *, of: str = "") -> None:
-        super().__init__(f"fails to reconcile {of or component}: {refusal}", component)
+    def __init__(
+        self, refusal: str, component: str = "predictor", *, of: str = "", remedy: str = ""
+    ) -> None:
+        super().__init__(f"fails to reconcile {of or component}: {refusal}", component, remedy)
         self.refusal = refusal
 
 

@@ -45,7 +45,8 @@ def record(scope: ServiceScope, result: ComponentsResult, error: ComponentError)
             is_runtime_missing=_is_runtime_missing(error),
         )
     )
-    result.errors = (ReconcileFailure(f"fails to reconcile component: {text}", "components"),)
+    message = f"fails to reconcile component: {text}"
+    result.errors = (ReconcileFailure(message, "components", remedy=remedy),)
 
 
 def record_canary(
@@ -68,7 +69,7 @@ def wrap_canary_error(name: str | None, error: ComponentError) -> ComponentError
     """Wrap a canary's error so it stays out of modelStatus, which covers only the stable."""
     if isinstance(error, InvalidObjectError):
         refusal = f"fails to reconcile canary {name}: {error.refusal}"
-        return InvalidObjectError(refusal, of="canary deployments")
+        return InvalidObjectError(refusal, of="canary deployments", remedy=error.remedy)
     built = f"fails to build resources for canary {name}: {error}"
     return ComponentError(f"fails to reconcile canary deployments: {built}")
 
@@ -90,10 +91,8 @@ def _suggest_fix(scope: ServiceScope, error: ComponentError) -> str:
         if scope.service.canaries and not scope.reader.is_enabled(Switch.SELECT_CANARY_RUNTIME):
             return "a canary inherits both fields from spec.predictor, so use the same one in each"
         return "remove storageUri or storage.path"
-    if not isinstance(error, ModelError):
-        return "correct the component"
-    if error.remedy:
-        return error.remedy
+    if error.remedy or not isinstance(error, ModelError):
+        return error.remedy or "correct the component"
     model = get_mapping(scope.get_component_spec("predictor"), "model")
     is_vllm = get_text(model, "modelFormat", "name") == "vLLM"
     if is_vllm and not scope.reader.settings.controller.has(Feature.VLLM_RUNTIME):

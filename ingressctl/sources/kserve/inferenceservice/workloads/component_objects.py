@@ -17,6 +17,7 @@ from ingressctl.core.results.outcome import Finding
 from ingressctl.core.source import scaling
 from ingressctl.finding_codes import codes
 from ingressctl.sources.kserve.common import configuration, template_metadata, visibility
+from ingressctl.sources.kserve.common.autoscaling import CLASS_ANNOTATION
 from ingressctl.sources.kserve.inferenceservice import workload as workloads
 from ingressctl.sources.kserve.inferenceservice.errors import ComponentError, InvalidObjectError
 from ingressctl.sources.kserve.inferenceservice.phase_result import ComponentsResult
@@ -195,7 +196,16 @@ def _add_standard_objects(
         if scaler is not None:
             result.add(scaler[1], scaler[0], deployment)
     if lacks_metrics and not fixed:
-        _raise_if_invalid(work, api_validation.format_missing_triggers(work.name))
+        refusal = api_validation.format_missing_triggers(work.name)
+        raise InvalidObjectError(refusal, work.component, remedy=_suggest_scaler(work))
+
+
+def _suggest_scaler(work: Workload) -> str:
+    """Return the fix for a KEDA component without metrics. A canary cannot have any."""
+    annotation = f"set {CLASS_ANNOTATION} to none or hpa in the annotations of"
+    if work.name == work.service.object_name(work.component):
+        return f"add autoScaling.metrics, or {annotation} the {work.component}"
+    return f"{annotation} the canary's predictor; a canary inherits KEDA, but not its metrics"
 
 
 def _add_deployment(scope: ServiceScope, result: ComponentsResult, service: Raw, body: Raw) -> None:

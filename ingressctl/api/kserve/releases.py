@@ -49,6 +49,11 @@ class Feature(Enum):
         "removing additional rules and backends from an HTTPRoute",
         "they stay; releases before 0.16 also removed them",
     )
+    KEPT_WORKERS = (
+        "workloads",
+        "keeping the workers of a multi-node predictor",
+        "each reconcile deletes them, so the model never starts; releases before 0.20 kept them",
+    )
     CANARY_FIELDS = "workloads", "`spec.canary` or `spec.predictor.name`", _NO_FIELD
     TRAFFIC_GROUPS = "workloads", "`router.route.group` or `weight`", _NO_FIELD
     STORAGE_CONTAINER_NAME = "workloads", "`storageContainerName`", _NO_FIELD
@@ -186,6 +191,7 @@ _ADDED_FEATURES: dict[str, set[Feature]] = {
         Feature.OPTIONAL_INGRESS_SERVICE,
         Feature.TOKEN_AUTOMOUNT,
         Feature.MULTI_NODE,
+        Feature.KEPT_WORKERS,
     },
     "0.15.0": {
         Feature.GATEWAY_API,
@@ -234,10 +240,14 @@ _ADDED_FEATURES: dict[str, set[Feature]] = {
         Feature.FIXED_PREDICTOR_HOST,
         Feature.HEADLESS_TARGET_PORT,
         Feature.ROUTE_LENGTH_COMPARISON,
+        Feature.KEPT_WORKERS,
     },
 }
 
-_DROPPED_FEATURES: dict[str, set[Feature]] = {"0.16": {Feature.ROUTE_LENGTH_COMPARISON}}
+_DROPPED_FEATURES: dict[str, set[Feature]] = {
+    "0.16": {Feature.ROUTE_LENGTH_COMPARISON},
+    "0.20": {Feature.KEPT_WORKERS},
+}
 """The features that a release has lost. A later row of `_ADDED_FEATURES` restores each."""
 
 

@@ -21,6 +21,7 @@ from ingressctl.finding_codes import codes
 _Path = tuple[str | int, ...]
 
 STOP_PATH = format_annotation_path(STOP_ANNOTATION)
+WORKERS_PATH = "spec.predictor.workerSpec"
 CANARY_PATH = "spec.canary"
 CANARY_REMEDY = "install ingressctl beside KServe, or use canaryTrafficPercent in Knative mode"
 
@@ -117,8 +118,14 @@ def _find(obj: Raw, mode: str, reader: Reader) -> Iterator[Finding]:
     if name in configmaps.OLD_MODE_NAMES and not controller.has(Feature.NEW_MODE_NAMES):
         yield _report_mode_name(obj, name, mode, reader)
     stop = select_stop_feature(obj, mode)
-    if annotations.get(STOP_ANNOTATION, "").lower() == "true" and not controller.has(stop):
+    is_stopped = annotations.get(STOP_ANNOTATION, "").lower() == "true"
+    if is_stopped and not controller.has(stop):
         yield report(stop, ref, reader, path=STOP_PATH, remedy="delete it, or upgrade KServe")
+    predictor = get_mapping(obj, "spec", "predictor") if controller.has(Feature.MULTI_NODE) else {}
+    has_workers = predictor.get("workerSpec") is not None
+    if has_workers and not is_stopped and not controller.has(Feature.KEPT_WORKERS):
+        remedy = "run this service on KServe 0.19, or on a release after 0.20"
+        yield report(Feature.KEPT_WORKERS, ref, reader, path=WORKERS_PATH, remedy=remedy)
     canaries = (
         list_items(obj.get("spec"), "canary") if controller.has(Feature.CANARY_FIELDS) else ()
     )

@@ -12,7 +12,7 @@ import yaml
 from ingressctl.api.formats.merge_patch import apply_merge_patch
 from ingressctl.api.kserve.inferenceservices import MODE_ANNOTATION, STOP_ANNOTATION
 from ingressctl.api.kserve.rollouts import PLAN_ANNOTATION
-from ingressctl.api.refs import ref_of
+from ingressctl.api.refs import annotations_of, ref_of
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.plan.simulate import engine
@@ -118,9 +118,9 @@ def list_refusals(obj, old, settings):
     """Call the webhooks that the chart registers for a set-up."""
     reader = Reader(Snapshot.of((CONFIG,)), settings, providers=registry.load_providers())
     refusals = ()
-    if settings.controller.drives_revisions and obj["kind"] == "InferenceService":
-        if any(PLAN_ANNOTATION in item["metadata"]["annotations"] for item in (obj, old or obj)):
-            refusals += decisions.review_rollout(obj, old, reader).errors
+    has_plan = any(PLAN_ANNOTATION in annotations_of(item) for item in (obj, old or obj))
+    if settings.controller.drives_revisions and has_plan:
+        refusals += decisions.review_rollout(obj, old, reader).errors
     if settings.has_only_rollouts:
         return refusals
     if obj["kind"] == "ConfigMap":

@@ -78,8 +78,10 @@ def _check_annotations(
     for key in sorted(
         annotations_of(obj).keys() & {*registry.BY_KEY, GATEWAYS_ANNOTATION, TLS_ANNOTATION}
     ):
-        path = format_annotation_path(key)
-        if key in registry.BY_KEY and registry.BY_KEY[key].access == "credentials":
+        path, known = format_annotation_path(key), registry.BY_KEY.get(key)
+        if known and not known.applies_to(ref.group_kind):
+            continue  # no set-up reads it there, which has a finding of its own
+        if known and known.access == "credentials":
             yield Finding.of(codes.AUTHENTICATION_NEEDS_INGRESSCTL, ref, path=path, annotation=key)
         elif key == PLAN_ANNOTATION and is_steerable:
             if not context.settings.controller.drives_revisions:

@@ -20,7 +20,7 @@ from ingressctl.core.source.installation import (
     InstalledController,
     list_selected_labels,
 )
-from ingressctl.core.source.permissions import WORKLOADS, WRITES
+from ingressctl.core.source.permissions import OBJECTS, WORKLOADS, WRITES
 from ingressctl.finding_codes import codes
 from ingressctl.sources.kserve.checks import handover
 from ingressctl.sources.kserve.checks.context import KServeContext
@@ -75,14 +75,20 @@ def _check_configuration(
 
 
 def _select_default_provider(controller: InstalledController, context: KServeContext) -> str:
-    """Return the provider for the default deployment mode, or "" if the ConfigMap is invalid."""
+    """Return the provider with which a controller routes the default mode, or "" for none."""
+    if OBJECTS not in controller.features:
+        return ""
     settings = replace(context.settings, provider=controller.provider)
     reader = Reader(context.snapshot, settings, providers=context.reader.providers)
     try:
         mode, ingress = configuration.load(reader).default_mode, configuration.load_ingress(reader)
     except configmaps.ConfigError:
         return ""
-    return deployment_modes.select_provider(mode or "Knative", ingress, reader)
+    mode = mode or "Knative"
+    is_disabled = (
+        ingress.disableIngressCreation if mode == "Standard" else ingress.disableIstioVirtualHost
+    )
+    return "" if is_disabled else deployment_modes.select_provider(mode, ingress, reader)
 
 
 def _list_gateways(provider: str, context: KServeContext) -> Iterator[Ref]:

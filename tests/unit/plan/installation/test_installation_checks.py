@@ -73,6 +73,8 @@ ENVOY_PODS = deployment("gateway", GATEWAY_LABELS)
 BESIDE = controller("--beside=kserve", "--providers=gateway_api")
 HANDED_OVER = config(enableGatewayApi=True, disableIngressCreation=True)
 HANDED_OVER["data"]["deploy"] = CONFIG["data"]["deploy"]
+ROLLOUTS = controller("--beside=kserve", "--write=rollouts")
+ON_KOURIER = config(disableIstioVirtualHost=True)
 SELECTING = service("ingressctl-webhook", selector={"app": "webhook"})
 
 
@@ -97,6 +99,9 @@ def endpoints(*, ready):
         {"webhook_service": SELECTING, "pods": webhook_pods(1), "slices": ()},
         {"controller": ENVOY, "envoy": ENVOY_PODS, "gateway": None},
         {"controller": controller(*STANDALONE, "--dry-run"), "kserve": KSERVE},
+        {"controller": ROLLOUTS, "kserve": KSERVE, "config": ON_KOURIER, "model": None},
+        {"controller": ROLLOUTS, "kserve": KSERVE, "config": config(), "model": None},
+        {"controller": controller("--write=routes,workloads"), "config": ON_KOURIER, "model": None},
         {"webhooks": None},
         {"webhooks": (webhook(), webhook("removed", failurePolicy="Ignore"))},
         {"absent": [("keda.sh", "ScaledObject")]},

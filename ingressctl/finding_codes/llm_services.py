@@ -49,7 +49,7 @@ LLM_PRESET_ASSUMED = define(
     "info",
     "KServe's preset assumed",
     "LLMInferenceServiceConfig {name} was not found, so the routes of KServe {version} are assumed",
-    "pass your installation's presets with another -f; other releases have other rules",
+    "pass your installation's presets with -f too; other releases have other rules",
 )
 """Cause: KServe builds an LLMInferenceService's route from a preset, which is not in the input.
 ingressctl uses its own copy, from the KServe version in the message. Other versions have other

@@ -9,7 +9,7 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Iterator
 from functools import partial
-from itertools import chain
+from itertools import chain, product
 
 from ingressctl.api.formats.mappings import get_mapping, get_text
 from ingressctl.api.kserve import inferencegraphs, inferenceservices, route_labels
@@ -135,12 +135,12 @@ def _iter_bare_exports(services: Collection[Ref], reader: Reader) -> Iterator[st
 
 
 def _rank_request(point: EntryPoint, reader: Reader) -> tuple[int, bool, bool]:
-    """Prefer a request without headers, below the service's own URL, whose path a rule names."""
+    """Prefer a request without headers, whose path a rule names, below the service's own URL."""
     request = point.request or Request("", "", "/")
     url = get_text(reader.get(point.service), "status", "url")
     own_path = "/" + url.partition("://")[2].partition("/")[2]
     is_own = request.path.startswith(own_path)
-    return len(request.headers), not is_own, request.path.endswith(probes.OTHER)
+    return len(request.headers), point.address.endswith("*"), not is_own
 
 
 def _identify(point: EntryPoint) -> tuple[object, ...]:
@@ -197,8 +197,8 @@ class _Finder:
                 if any(self._may_publish(rule.source) for rule in item.rules)
                 for request in self._iter_requests(pattern, item)
             )
-            for request in requests:
-                yield from self._iter_routed(request)
+            for request, url in requests:
+                yield from self._iter_routed(request, url)
         for service in self._reader.list(SERVICE):
             yield from self._iter_unrouted(service)
         for mapping in self._reader.list(DOMAIN_MAPPING):
@@ -228,8 +228,10 @@ class _Finder:
             return True
         return self._with_own and root in self._services
 
-    def _iter_requests(self, pattern: str, virtual_host: VirtualHost) -> Iterator[Request]:
-        """Yield the requests that tell a host's rules apart, for each public listener."""
+    def _iter_requests(
+        self, pattern: str, virtual_host: VirtualHost
+    ) -> Iterator[tuple[Request, str]]:
+        """Yield the requests that tell a host's rules apart at each public listener, with URLs."""
         gateways = self._state.list_gateways(virtual_host, is_public=True)
         if not gateways:
             return
@@ -237,11 +239,10 @@ class _Finder:
             matches = probes.list_matches(self._state.collect_hops(host))
             name = host.replace("*", probes.WILDCARD_LABEL)
             for scheme, port in probes.list_listeners([virtual_host], matches):
-                yield from (
-                    replace(probe, host=name, entry=gateway, scheme=scheme, port=port)
-                    for gateway in gateways
-                    for probe in probes.list_probes(matches)
-                )
+                origin = _format_origin(scheme, host, port)
+                for gateway, probe in product(gateways, probes.list_probes(matches)):
+                    request = replace(probe, host=name, entry=gateway, scheme=scheme, port=port)
+                    yield request, origin + probes.format_path(probe.path, matches)
 
     def _list_hosts(self, pattern: str, virtual_host: VirtualHost) -> list[str]:
         """Return the hosts to try. A wildcard may hand any host that it matches to a gateway."""
@@ -253,7 +254,7 @@ class _Finder:
             hosts += (host for host in state.hosts if host_matches(pattern, host))
         return [host for host in dict.fromkeys(hosts) if not state.is_short_form(host)]
 
-    def _iter_routed(self, request: Request) -> Iterator[EntryPoint]:
+    def _iter_routed(self, request: Request, url: str) -> Iterator[EntryPoint]:
         """Yield an entry point for each of the services that one request can reach."""
         step = self._state.walk(request)
         if not isinstance(step.answer, Hop):
@@ -270,7 +271,7 @@ class _Finder:
         if is_generated and topology.exposes_local_host(request.entry, request.host):
             publisher = topology.find_definition(request.entry)  # no label closes this host
         for arrival in self._select_arrivals(self._arrivals.iter_direct(step)):
-            point = self._build_point(arrival, publisher, _format_url(request))
+            point = self._build_point(arrival, publisher, url)
             guard = self._state.find_guard(request, rule) or point.guard
             yield replace(point, request=request, guard=guard)
 
@@ -331,8 +332,6 @@ def _find_inherited(publisher: Ref, target: Ref, reader: Reader) -> Access | Non
     return next((access for access in declared if access and access.requires_credentials), None)
 
 
-def _format_url(request: Request) -> str:
-    is_default = (request.scheme, request.port) in probes.DEFAULT_LISTENERS
-    port = "" if is_default else f":{request.port}"
-    host = request.host.replace(probes.WILDCARD_LABEL, "*")
-    return f"{request.scheme}://{host}{port}{request.path}"
+def _format_origin(scheme: str, host: str, port: int) -> str:
+    is_default = (scheme, port) in probes.DEFAULT_LISTENERS
+    return f"{scheme}://{host}" if is_default else f"{scheme}://{host}:{port}"

@@ -83,6 +83,7 @@ def list_probes(
 ) -> tuple[Request, ...]:
     """Return requests without a host that exercise the matches and their overlaps.
 
+    Those whose path a rule names come first, because callers show the first one that has an effect.
     Each of `model_paths` names a model. No client adds a header that names another one, so they are
     not combined with the conditions of rules for any path.
     """
@@ -107,11 +108,24 @@ def _list_probes(
     for path in _collect_paths(matches, index):
         paths_by_fit.setdefault(_find_fitting(path, matches, index, model_paths), []).append(path)
     # Two of them are kept to tell rewrites apart, and combined with the matches' other conditions.
+    named = _collect_named_paths(matches)
     requests: list[Request] = []
     for fitting, paths in paths_by_fit.items():
-        for path in dict.fromkeys((paths[0], max(paths, key=len))):
+        example = next((path for path in paths if path in named), paths[0])
+        for path in dict.fromkeys((example, paths[0], max(paths, key=len))):
             requests += _combine(path, [matches[position] for position in fitting])
-    return tuple(requests)
+    return tuple(sorted(requests, key=lambda request: request.path.partition("?")[0] not in named))
+
+
+def format_path(path: str, matches: tuple[TableMatch, ...]) -> str:
+    """Return a probe's path for a reader: ``/v1/*`` for ``/v1/other``, which no client calls."""
+    is_invented = path.endswith(OTHER) and path not in _collect_named_paths(matches)
+    return f"{path.removesuffix(OTHER)}*" if is_invented else path
+
+
+@lru_cache(maxsize=256)
+def _collect_named_paths(matches: tuple[TableMatch, ...]) -> frozenset[str]:
+    return frozenset(("/", *(path for match in matches for path in _list_named_paths(match))))
 
 
 def _collect_paths(matches: tuple[TableMatch, ...], index: PathIndex) -> list[str]:
@@ -150,6 +164,17 @@ def list_values(match: HeaderMatch) -> tuple[str, ...]:
 
 def _list_paths(match: TableMatch) -> tuple[str, ...]:
     """Return paths in and near a match: ``/v1/``, ``/v1``, ``/v1/other``, ``/v1other``."""
+    named, path = _list_named_paths(match), match.match.path
+    if not (named and path) or path.kind == "exact":
+        return named
+    bare = named[0].rstrip("/")
+    if path.kind == "regex":
+        return (*named, f"{bare}/{OTHER}")
+    return (*named, f"{bare}/{OTHER}", bare + OTHER)
+
+
+def _list_named_paths(match: TableMatch) -> tuple[str, ...]:
+    """Return the paths that a match spells out, or samples of its regex."""
     path = match.match.path
     if (
         path is None
@@ -159,13 +184,9 @@ def _list_paths(match: TableMatch) -> tuple[str, ...]:
         return ()
     if path.kind == "regex":
         samples = regex_samples.list_samples(path.value)
-        rooted = [text if text.startswith("/") else f"/{text}" for text in samples]
-        return (*rooted, f"{rooted[0].rstrip('/')}/{OTHER}")
+        return tuple(text if text.startswith("/") else f"/{text}" for text in samples)
     spellings = (path.value, path.value.swapcase()) if match.ignore_case else (path.value,)
-    if path.kind == "exact":
-        return spellings
-    bare = path.value.rstrip("/")
-    return (*spellings, bare, f"{bare}/{OTHER}", bare + OTHER)
+    return spellings if path.kind == "exact" else (*spellings, path.value.rstrip("/"))
 
 
 def _iter_overlaps(

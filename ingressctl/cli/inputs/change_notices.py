@@ -40,7 +40,7 @@ def _select_related(
     # The notices that list many files or objects are written again for the changed ones.
     touched = replace(
         loaded,
-        skipped=list(filter(changed.has, loaded.skipped)),
+        skipped={name: rank for name, rank in loaded.skipped.items() if changed.has(name)},
         unlisted={
             name: rank for name, rank in loaded.unlisted.items() if changed.trace(Origin(name))
         },

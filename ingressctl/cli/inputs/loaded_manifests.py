@@ -13,7 +13,7 @@ from ingressctl.core.results.outcome import Finding, Origin
 from ingressctl.finding_codes import codes
 from ingressctl.plan.manifests import folder_filter, helm_releases, kserve_chart, loader
 from ingressctl.plan.manifests.loader import Diagnostic, Document
-from ingressctl.plan.repository import unrendered
+from ingressctl.plan.repository import relevance, unrendered
 from ingressctl.plan.repository.layout import UnitKey
 from ingressctl.plan.repository.source_files import SourceFiles
 from ingressctl.plan.repository.unrendered import Part, Unrendered
@@ -86,8 +86,8 @@ class LoadedManifests:
     notices: list[Diagnostic] = field(default_factory=list)
     problems: list[Problem] = field(default_factory=list)
     texts: dict[str, bytes] = field(default_factory=dict)
-    skipped: list[str] = field(default_factory=list)
-    """The files in folders that are not manifests."""
+    skipped: dict[str, int] = field(default_factory=dict)
+    """The files in folders that are not manifests, each with its rank in the notice."""
     unlisted: dict[str, int] = field(default_factory=dict)
     """The manifests below a kustomization that none lists, each with its rank in the notice."""
     warnings: list[Diagnostic] = field(default_factory=list)
@@ -137,14 +137,14 @@ class LoadedManifests:
         If it `is_built` by kustomize when it is deployed, a duplicate key is an error.
         """
         if in_directory and folder_filter.is_other_json(data):
-            self.skipped.append(name)
+            self.skipped[name] = relevance.rank_file(data)
             return
         is_optional = folder_filter.is_optional if in_directory else None
         parsed = loader.parse(data, name, prepare=prepare, is_optional=is_optional)
         has_errors = any(item.text != loader.EMPTY_FILE_MESSAGE for item in parsed.errors)
         is_invalid = has_errors or (parsed.notices and not parsed.documents)
         if in_directory and is_invalid and not folder_filter.is_broken_manifest(data):
-            self.skipped.append(name)
+            self.skipped[name] = relevance.rank_file(data)
             return
         self.texts[name] = data
         self.documents.extend(parsed.documents)
@@ -181,7 +181,7 @@ class LoadedManifests:
         self.problems += other.problems
         self.findings += other.findings
         self.texts |= other.texts
-        self.skipped += other.skipped
+        self.skipped |= other.skipped
         self.unlisted |= other.unlisted
         self.warnings += other.warnings
         self.units.update(other.units)
@@ -192,17 +192,24 @@ class LoadedManifests:
 
     def report_skipped(self) -> Iterator[Diagnostic]:
         """Yield one notice for each sort of skipped file."""
-        if names := list(dict.fromkeys(self.skipped)):
+        if names := list(self.skipped):
             count = f"{len(names)} files that are not manifests"
             count = count if names[1:] else "1 file that is not a manifest"
             has_kustomization = any(name.endswith(folder_filter.KUSTOMIZATIONS) for name in names)
             remedy = "use -R or -k to build a kustomization" if has_kustomization else ""
-            text = f"skipped {count}: {format_list(names, limit=3)}"
-            yield Diagnostic(text, remedy, Origin("inputs"), is_routine=not remedy)
+            text = f"skipped {count}: {_format_files(self.skipped)}"
+            is_routine = not remedy and relevance.MODEL_RANK not in self.skipped.values()
+            yield Diagnostic(text, remedy, Origin("inputs"), is_routine=is_routine)
         if self.unlisted:
-            names = sorted(self.unlisted, key=self.unlisted.__getitem__)
-            text = f"skipped what no kustomization lists: {format_list(names, limit=3)}"
+            text = f"skipped what no kustomization lists: {_format_files(self.unlisted)}"
             yield Diagnostic(text, "add it to resources, or pass it with -f", Origin("inputs"))
+
+
+def _format_files(ranks: Mapping[str, int]) -> str:
+    """List the most relevant files, including every one with a model, and count the others."""
+    models = sum(rank == relevance.MODEL_RANK for rank in ranks.values())
+    names = sorted(ranks, key=ranks.__getitem__)
+    return format_list(names, limit=max(models, 3))
 
 
 def is_version(names: set[str], baseline: set[str]) -> bool:

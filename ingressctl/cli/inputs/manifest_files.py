@@ -25,6 +25,7 @@ from ingressctl.cluster.client.kubeconfig.paths import list_search_paths
 from ingressctl.core.results.outcome import Origin
 from ingressctl.plan.manifests import folder_filter
 from ingressctl.plan.manifests.loader import Diagnostic
+from ingressctl.plan.repository import relevance
 from ingressctl.plan.repository.layout import ReadSettings
 from ingressctl.plan.repository.unrendered import Part
 
@@ -94,7 +95,7 @@ def parse_folder(files: Mapping[str, bytes], loaded: LoadedManifests, *, prefix:
     tool_files = folder_filter.find_tool_files(files)
     for name, data in files.items():
         if name in tool_files:
-            loaded.skipped.append(prefix + name)
+            loaded.skipped[prefix + name] = relevance.rank_file(data)
         else:
             loaded.add_file(data, prefix + name, in_directory=True)
     parts = {os.path.basename(name): Part(Origin(prefix + name), files[name]) for name in files}

@@ -94,6 +94,7 @@ class Printer:
         self._deferred: list[str] | None = None
         self.omitted_notices: set[str] | None = None
         """The texts of the notices that are only counted, or None if all are printed."""
+        self._lists_all = False
         self._summarized_level = 0
         self.setup_line = SetupLine()
         self.folds_assumptions = False
@@ -123,7 +124,7 @@ class Printer:
     @contextmanager
     def count_unrelated_notices(self, *, show_all: bool) -> Iterator[None]:
         """Let the block omit the notices about unchanged files, and count them at its end."""
-        self.omitted_notices = None if show_all else set()
+        self.omitted_notices, self._lists_all = None if show_all else set(), show_all
         try:
             yield
         finally:
@@ -230,12 +231,12 @@ class Printer:
             notes = tuple(note for note in notes if not note.is_routine)
         notes = tuple(note for note in notes if note.topic not in self._printed_topics)
         self._printed_topics.update(note.topic for note in notes if note.topic)
-        for line in _group_notices(notes):
+        for line in _group_notices(notes, lists_all=self._lists_all):
             self.info(f"{self.paint_stderr('cyan', 'notice:')} {line}")
 
     def print_warnings(self, notes: Iterable[Diagnostic]) -> None:
         """Print warnings about the inputs, even with -q."""
-        for line in _group_notices(notes):
+        for line in _group_notices(notes, lists_all=self._lists_all):
             self.warn(f"warning: {line}")
 
     def print_error(self, problem: Problem) -> None:
@@ -287,18 +288,26 @@ def merge_as_printed(
     return tuple(findings)
 
 
-def _group_notices(notes: Iterable[Diagnostic]) -> Iterator[str]:
-    """Format equal notices as one line, with the first location and the first details."""
+def _group_notices(notes: Iterable[Diagnostic], *, lists_all: bool) -> Iterator[str]:
+    """Format equal notices as one line, with the first details.
+
+    The line names each location that has a model, or else the first one, and counts the others.
+    """
     groups: dict[tuple[str, str], list[Diagnostic]] = {}
     for note in dict.fromkeys(notes):
         groups.setdefault((note.text, note.remedy), []).append(note)
-    for (text, remedy), (first, *others) in groups.items():
-        where = f"{first.origin}: {first.path}" if first.path else str(first.origin)
-        details = list(dict.fromkeys(item.detail for item in (first, *others) if item.detail))
+    for (text, remedy), group in groups.items():
+        named = group if lists_all else [note for note in group if note.has_model] or group[:1]
+        places = (
+            f"{note.origin}: {note.path}" if note.path else str(note.origin) for note in named
+        )
+        where = ", ".join(dict.fromkeys(places))
+        if rest := len(group) - len(named):
+            where += f" and {rest} more"
+        details = list(dict.fromkeys(item.detail for item in (*named, *group) if item.detail))
         listed = "; ".join(details[:MAX_LISTED_OBJECTS])
         listed += "; ..." if details[MAX_LISTED_OBJECTS:] else ""
-        parts = (f"{where} and {len(others)} more" if others else where, text, listed)
-        yield ": ".join(filter(None, parts)) + (f" ({remedy})" if remedy else "")
+        yield ": ".join(filter(None, (where, text, listed))) + (f" ({remedy})" if remedy else "")
 
 
 def _dump_json(value: Any) -> str:

@@ -79,8 +79,8 @@ def skip_other_invalid_objects(
     invalid = {ref for item in (*state.rejections, *state.failures) for ref in item.refs[:1]}
     others = {ref for ref in invalid if not may_affect_request(ref)}
     if others:
-        more = f" and {len(others) - 1} more" if len(others) > 1 else ""
-        printer.warn(f"warning: skipped the invalid {min(others)}{more}; run check for details")
+        names = ", ".join(map(str, sorted(others)))
+        printer.warn(f"warning: skipped the invalid {names}; run check for details")
     return replace(
         state,
         rejections=tuple(item for item in state.rejections if others.isdisjoint(item.refs[:1])),

@@ -57,6 +57,8 @@ class Diagnostic(Record):
     duplicate_key: str = ""
     topic: str = ""
     """Of several environments, only the first that has notices with this topic prints them."""
+    has_model: bool = False
+    """Whether a model was skipped there. Its location is then named, however many there are."""
 
     def __str__(self) -> str:
         where = f"{self.origin}: {self.path}" if self.path else str(self.origin)
@@ -301,7 +303,11 @@ def _add_object(
 ) -> None:
     origin = Origin(collector.file, line)
     if isinstance(value, dict) and isinstance(value.get("sops"), dict):
-        collector.notices.append(Diagnostic("skipped an object encrypted with SOPS", "", origin))
+        text, is_model = (
+            "skipped an object encrypted with SOPS",
+            str(value.get("apiVersion")).startswith("serving."),
+        )
+        collector.notices.append(Diagnostic(text, "", origin, has_model=is_model))
         return
     if collector.prepare and isinstance(value, dict):
         value = collector.prepare(value)

@@ -37,9 +37,14 @@ _ROUTE_KINDS = frozenset(
 _GATEWAY_NAME = re.compile(
     r"activator|contour|envoy|(?<!push)gateway|ingress|istio|knative|kourier|kserve|traefik"
 )
+MODEL_RANK = 0
+
 _SERVING = re.compile(rb"kserve\.io/v1|knative\.dev/v1|inferenceservice-config|config-domain")
 _MODEL = re.compile(rb"serving\.(?:kserve\.io|knative\.dev)/|inference\.networking\.|isvc\.")
-_MODEL_KIND = re.compile(rb"kind[\"']?: *[\"']?(?:LLM)?Inference(?:Service|Graph)\b")
+_MODEL_KIND = re.compile(
+    rb"kind[\"']?: *[\"']?(?:LLM)?Inference(?:Service|Graph)\b"
+    rb"|apiVersion[\"']?: *[\"']?serving\.knative\.dev/v1\b"
+)
 _RENAMING = re.compile(r'/metadata/name|"(?:namePrefix|nameSuffix|replacements|transformers)"')
 _WORD = re.compile(r"[a-z0-9][a-z0-9-]{0,62}")
 
@@ -70,11 +75,21 @@ def mentions_models(contents: Iterable[bytes]) -> bool:
     return any(map(_SERVING.search, contents))
 
 
+def defines_model(data: bytes) -> bool:
+    """Return whether a file seems to define a service, a graph or a Knative Service."""
+    return bool(_MODEL_KIND.search(data))
+
+
+def builds_model(build: Build) -> bool:
+    """Return whether one of a build's files does."""
+    return any(map(defines_model, list_model_files(build)))
+
+
 def rank_file(data: bytes) -> int:
     """Return a sort key that puts the files with models first, and then those with routing."""
-    if _MODEL_KIND.search(data):
-        return 0
-    return 1 if folder_filter.mentions_routing(data) else 2
+    if defines_model(data):
+        return MODEL_RANK
+    return MODEL_RANK + (1 if folder_filter.mentions_routing(data) else 2)
 
 
 def list_model_files(build: Build) -> list[bytes]:

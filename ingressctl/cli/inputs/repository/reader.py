@@ -98,7 +98,8 @@ class Repository:
                 loaded.units.unbuilt[unit.key] = render
         # Record the files that yield no objects.
         for path in (name for name in self._layout.tool_files if name not in self._used):
-            result[files[path]].skipped.append(tree.format_path(path))
+            rank = relevance.rank_file(tree.read(path) or b"")
+            result[files[path]].skipped[tree.format_path(path)] = rank
         for path in (name for name in self._layout.unlisted if name not in self._used):
             rank = relevance.rank_file(tree.read(path) or b"")
             result[files[path]].unlisted[tree.format_path(path)] = rank
@@ -200,7 +201,8 @@ class Repository:
             if self.settings.roots or not self._selection.deployed:
                 text = "skipped, because no root reaches it"
             remedy = "if it is deployed in another way, declare it as a root"
-            yield Diagnostic(text, remedy, Origin(self.tree.format_path(top.path)))
+            origin = Origin(self.tree.format_path(top.path))
+            yield Diagnostic(text, remedy, origin, has_model=relevance.builds_model(top.build))
 
     def _render(self, unit: Unit, baseline: UnitIndex | None) -> LoadedManifests:
         """Return a unit's objects. Its problems are errors if the change can have caused them."""
@@ -227,13 +229,13 @@ class Repository:
         # Excuse the problems of samples, of undeployed units, and of those that were broken.
         loaded.units.broken[unit.key] = loaded.problems
         if unit not in deployed and not roots.SAMPLE_DIRECTORIES.isdisjoint(unit.location):
-            _excuse(loaded, "nothing deploys it")
+            _excuse(unit, loaded, "nothing deploys it")
             return loaded
         self.deployments.renderer.mark_unknown(unit, loaded)
         if is_undeployed:
-            _excuse(loaded, "nothing is known to deploy it")
+            _excuse(unit, loaded, "nothing is known to deploy it")
         elif baseline is not None and _was_broken(unit, loaded, baseline):
-            _excuse(loaded, "it was already broken")
+            _excuse(unit, loaded, "it was already broken")
         return loaded
 
 
@@ -268,11 +270,12 @@ def _was_broken(unit: Unit, loaded: LoadedManifests, baseline: UnitIndex) -> boo
     return is_same or (unit.key in loaded.units.failed and unit.key in baseline.failed)
 
 
-def _excuse(loaded: LoadedManifests, reason: str) -> None:
+def _excuse(unit: Unit, loaded: LoadedManifests, reason: str) -> None:
     """Turn a unit's problems into warnings."""
     text = f"skipped because {reason}, so its objects are unknown"
+    has_model = relevance.builds_model(unit.build)
     loaded.warnings += (
-        Diagnostic(text, item.remedy, Origin(item.where), detail=item.cause)
+        Diagnostic(text, item.remedy, Origin(item.where), detail=item.cause, has_model=has_model)
         for item in loaded.problems
     )
     loaded.problems = []

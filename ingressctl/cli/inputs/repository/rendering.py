@@ -65,7 +65,8 @@ class Renderer:
             text = "the objects are unknown, because a setting is not supported"
             detail = f"{', '.join(unit.deployer.unsupported)} of {unit.deployer.name}"
             remedy = "pass the rendered manifests with -f"
-            loaded.notices.append(Diagnostic(text, remedy, origin, detail=detail))
+            notice = Diagnostic(text, remedy, origin, detail=detail)
+            loaded.notices.append(replace(notice, has_model=relevance.builds_model(unit.build)))
             self.mark_unknown(unit, loaded)
             return loaded
         # Build it. A failure is an error only if the unit may have routes.
@@ -217,7 +218,8 @@ class Renderer:
             origin = self._to_origin(unit.path)
             if self.program:
                 text = "the objects are unknown, because the build needs what was left out"
-                loaded.warnings.append(Diagnostic(text, "use -k", origin, detail=str(error)))
+                note = Diagnostic(text, "use -k", origin, detail=str(error))
+                loaded.warnings.append(replace(note, has_model=relevance.builds_model(unit.build)))
                 self.mark_unknown(unit, loaded)
             elif relevance.has_routing(unit.build):
                 text = f"only the namespace is applied, not the patches: {error}"

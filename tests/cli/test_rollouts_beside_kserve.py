@@ -595,3 +595,17 @@ def test_check_reports_a_stranded_service(api, tmp_path, state, flags):
 
 def test_a_service_with_its_controller_is_not_stranded(api, tmp_path):
     assert check(api, tmp_path, load("rejected", *ROLLOUTS)[0]) == []
+
+
+@pytest.mark.parametrize(("action", "is_named"), [("abort", True), ("promote", False)])
+def test_no_sync_undoes_an_abort_or_a_promotion(api, tmp_path, action, is_named):
+    objects, _ = load("step", *ROLLOUTS)
+    flux = {"kustomize.toolkit.fluxcd.io/name": "ml", "kustomize.toolkit.fluxcd.io/namespace": "cd"}
+    next(obj for obj in objects if ref_of(obj) == SERVICE)["metadata"]["labels"] = flux
+    api.manifests += json.loads(json.dumps(objects))
+    api.groups += ("serving.knative.dev",)
+    flags = ("--kubeconfig", api.kubeconfig(tmp_path / "config"), "-n", SERVICE.namespace)
+    result = run("canary", SERVICE.name, action, *flags, "--dry-run")
+    assert result.code == 0, result.err
+    assert ("cd/ml still has the aborted model. It stays at 0%" in result.err) == is_named
+    assert not re.search("flux suspend|-f FILE|restores", result.err)

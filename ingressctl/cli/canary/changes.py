@@ -52,6 +52,9 @@ def prepare(target: Target, request: Request, printer: Printer, *, on_cluster: b
 
 def _survives_sync(target: Target, edit: Edit) -> bool:
     """Return whether an abort takes traffic only from a plan's canary, which stays rolled back."""
+    if _edits_status(target, edit):  # beside KServe in Knative mode
+        progress = rollouts.read_progress(edit.obj)
+        return progress is not None and progress.phase == "RolledBack"
     aborted = rollback.find_aborted(target.obj, edit.obj)
     old, new = _get_weights(target.obj), _get_weights(edit.obj)
     lowered = {name for name in old if new.get(name) != old[name]}

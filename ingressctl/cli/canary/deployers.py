@@ -6,7 +6,7 @@ import shlex
 from collections.abc import Iterator
 from typing import NamedTuple
 
-from ingressctl.api.formats.mappings import get_mapping
+from ingressctl.api.formats.mappings import get_mapping, omit_keys
 from ingressctl.api.refs import MAPPINGS, Raw, annotations_of, labels_of, ref_of
 from ingressctl.cli.canary.storage import FIELD_MANAGER
 from ingressctl.core.drift import managed_fields
@@ -14,6 +14,7 @@ from ingressctl.core.drift import managed_fields
 _KUSTOMIZE, _HELM = "kustomize.toolkit.fluxcd.io", "helm.toolkit.fluxcd.io"
 _NOT_APPLIED = {"reconcile": ("disabled",), "ssa": ("ignore", "ifnotpresent")}
 """The values of Flux's control keys under which it does not update an existing object."""
+_STAYS_ABORTED = "stays at 0%; revert it in Git, or raise attempt to retry it"
 _ARGO_MANAGER = "argocd-controller"
 _APPLICATION_SET = (
     " (under an ApplicationSet, first add /spec/syncPolicy to its ignoreApplicationDifferences, or "
@@ -35,10 +36,13 @@ def list_warnings(before: Raw, after: Raw, *, is_kept_abort: bool = False) -> It
     deployer = _find_flux(before) or _find_argo(before)
     if deployer is None or after == before:
         return
-    if deployer.occasion and is_kept_abort:
+    if omit_keys(after, "status") == omit_keys(before, "status"):  # which no deployer writes
+        if is_kept_abort:
+            yield f"{deployer.name} still has the aborted model. It {_STAYS_ABORTED}"
+    elif deployer.occasion and is_kept_abort:
         yield (
             f"{deployer.name} manages {ref_of(before)}, and restores the plan {deployer.occasion}. "
-            "The aborted model then stays at 0%; revert it in Git, or raise attempt to retry it"
+            f"The aborted model then {_STAYS_ABORTED}"
         )
     elif deployer.occasion:
         yield (

@@ -67,6 +67,8 @@ class WorkloadWriter(Record, kw_only=True):
     """Whether it deletes the objects of a transformer or explainer that leaves the spec."""
     waits_for_graph_routers: bool
     """Whether a graph is Ready only once its router has a ready pod."""
+    keeps_plan_off_pods: bool
+    """Whether it leaves a rollout plan's annotation out of the pods without being told to."""
 
 
 class Controller(Record, kw_only=True):
@@ -129,6 +131,7 @@ _INGRESSCTL_WORKLOADS = WorkloadWriter(
     closes_private_hosts=True,
     deletes_removed_components=True,
     waits_for_graph_routers=True,
+    keeps_plan_off_pods=True,
 )
 _KSERVE_WORKLOADS = WorkloadWriter(
     obeys_flags=False,
@@ -142,6 +145,7 @@ _KSERVE_WORKLOADS = WorkloadWriter(
     closes_private_hosts=False,
     deletes_removed_components=False,
     waits_for_graph_routers=False,
+    keeps_plan_off_pods=False,
 )
 
 _BY_SETUP: dict[Setup, Controller] = {

@@ -131,7 +131,7 @@ ROLLOUT_PLAN_IGNORED = define(
 )
 """Cause: The service has a rollout plan, but ingressctl does not control its traffic split. In
 Knative mode beside KServe, KServe writes the split. In Standard mode, KServe before 0.20 creates
-no canaries.
+no canaries, and the canary of a multi-node predictor gets no workers.
 
 Example: The plan never starts.
 
@@ -290,8 +290,9 @@ MODEL_BYPASSES_PLAN = define(
     "{remedy}",
 )
 """Cause: A plan controls one canary, or in Knative mode one component. It cannot hold back an edit
-of a Standard-mode predictor or of its runtime, and it holds nothing back once it is removed or
-skipped. Files do not show which models a cluster has accepted, so there a revert is reported too.
+of a Standard-mode predictor or of its runtime, or of a ConfigMap or Secret that the pods read. It
+holds nothing back once it is removed or skipped. Files do not show which models a cluster has
+accepted, so there a revert is reported too.
 
 Example: The new model was never a canary.
 
@@ -586,6 +587,90 @@ Example: A rollout has succeeded under a full quota, and a commit moves its `sto
 
 Fix: Add room until the promotion has ended. Or let that change give the predictor the canary's name
 too, if no pod calls the predictor's Service by its old name. The next canary needs another name.
+"""
+
+PLAN_REACHES_PODS = define(
+    "IC7250",
+    "warning",
+    "edit of the plan replaces pods",
+    "KServe copies the rollout plan to the pods, so {effect}",
+    "{remedy}",
+)
+"""Cause: KServe copies every annotation that its configuration does not list. Adding, approving or
+removing a plan then loads the models again, and in Knative mode returns a canary to 0% meanwhile.
+It also stalls Flux's health check for good. The level is `info` until the plan is edited.
+
+Example: An approval adds a step.
+
+```diff
+ apiVersion: serving.kserve.io/v1beta1
+ kind: InferenceService
+ metadata:
+   name: iris
+   annotations:
+-    ingressctl.dev/rollout: "steps: [{weight: 50}]"
++    ingressctl.dev/rollout: "steps: [{weight: 50}, {weight: 100}]"
+ spec:
+   predictor:
+     model: {modelFormat: {name: sklearn}, storageUri: gs://models/iris/1}
+```
+
+```sh
+ingressctl check -f example.yaml --against before.yaml --setup rollouts
+```
+
+Fix: List the annotation before any service has a plan, with the command in
+docs/getting-started/tutorial.md. An upgrade of KServe can drop the entry.
+"""
+
+SIZES_FORM_GANGS = define(
+    "IC7251",
+    "warning",
+    "scheduler evicts a rollout's pods",
+    "{name} takes the min-scale that a rollout sets for the size of a gang, and evicts every pod "
+    "of a revision that stays below it for a minute",
+    "unless you have done so, set gangScheduleKnative to false in KAI's pod-grouper",
+)
+"""Cause: The KAI Scheduler makes one gang of each Knative Revision, with its `min-scale` as the
+minimum. A rollout raises that value to size both versions.
+
+Example: The stable revision has four pods during a step, and loses one with its node. KAI evicts
+the other three.
+
+Fix: Turn off gang scheduling for Knative. No command can see that setting, so then suppress this
+finding with the annotation `ingressctl.dev/ignore`.
+"""
+
+UPDATE_STOPS_ALL_PODS = define(
+    "IC7252",
+    "warning",
+    "update stops every pod",
+    "this change stops every pod of {workload} before a new one is ready, so its requests fail "
+    "until that one has loaded",
+    "if there is room for another pod, use a deploymentStrategy of type RollingUpdate with "
+    "maxSurge: 1 and maxUnavailable: 0; otherwise apply it when no client needs the model",
+)
+"""Cause: The change replaces the pods of a Deployment whose strategy is `Recreate`, or whose
+`maxUnavailable` covers all of them.
+
+Example: The model changes.
+
+```diff
+ apiVersion: serving.kserve.io/v1beta1
+ kind: InferenceService
+ metadata:
+   name: iris
+   annotations:
+     serving.kserve.io/deploymentMode: Standard
+ spec:
+   predictor:
+     deploymentStrategy: {type: Recreate}
+-    model: {modelFormat: {name: sklearn}, storageUri: gs://models/iris/1}
++    model: {modelFormat: {name: sklearn}, storageUri: gs://models/iris/2}
+```
+
+Fix: Use a rolling update that starts a pod first. If the model's pods hold every GPU, plan for the
+outage.
 """
 
 ABANDONED_REVISION_GAINS_TRAFFIC = define(

@@ -1,5 +1,7 @@
 """The webhooks hold back the revisions that KServe creates for a service with a plan."""
 
+import json
+
 import pytest
 
 from ingressctl.api.formats import selectors
@@ -167,3 +169,14 @@ async def test_the_server_answers_at_the_paths_of_the_chart(server, kubeconfig):
         metadata["annotations"] = {"ingressctl.dev/pins-routes": "true"}  # as in 0.9.0
         response = await webhooks.review("/validate-rollouts", controller, controller)
         assert not any("at 0%" in warning for warning in response.get("warnings", ()))
+
+
+@pytest.mark.parametrize("is_listed", [False, True])
+@pytest.mark.parametrize("old", [None, build_pinned("Succeeded")], ids=["create", "edit"])
+def test_a_plan_that_kserve_copies_to_the_pods_draws_a_warning(old, is_listed):
+    config = builders.config()
+    listed = {"serviceAnnotationDisallowedList": [rollouts.PLAN_ANNOTATION] * is_listed}
+    config["data"]["inferenceService"] = json.dumps(listed)
+    reader = Reader(Snapshot.of([config]), SETTINGS, providers={})
+    review = decisions.review_rollout(build_manifest(plan="steps: [{weight: 20}]"), old, reader)
+    assert [finding.code for finding in review.warnings] == ([] if is_listed else ["IC7250"])

@@ -37,6 +37,7 @@ from ingressctl.cli.inputs import (
     installation_reader,
     knative_serving,
     manifest_files,
+    model_config_maps,
     platforms,
     project_lookup,
     release_selection,
@@ -511,7 +512,8 @@ class _Loader:
             namespace=self.namespace,
         )
         if self.on_cluster:
-            objects = (item.obj for item in documents)
+            objects = [item.obj for item in documents]
+            self.baseline = model_config_maps.add_to_baseline(self.baseline, objects, self.base)
             self.baseline = tls_secrets.add_to_baseline(
                 self.baseline, objects, self.base, self.settings, self.printer
             )

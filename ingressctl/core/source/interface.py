@@ -163,6 +163,8 @@ class Prediction(Record, kw_only=True):
     """Admission that another project's webhook performs in a cluster. It is never registered."""
     list_workloads: Callable[[Raw, Reader], Iterable[Raw]] | None = None
     """Outlines the Deployments that the other controller creates, for the checks of selectors."""
+    describe_pods: Callable[[Raw, Reader], Mapping[str, object]] | None = None
+    """Returns a value for each sort of pod that it creates. A new value replaces those pods."""
 
 
 class Checks(Record, kw_only=True):

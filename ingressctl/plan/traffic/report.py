@@ -34,6 +34,7 @@ from ingressctl.plan.traffic.checks import (
     gateway_moves,
     kserve_shifts,
     started_rollouts,
+    stopped_pods,
     unknown_changes,
 )
 from ingressctl.plan.traffic.model import ChangeKind, TrafficChange
@@ -123,6 +124,7 @@ def build_report(
         unready=tuple(unready_canaries.find(preview.changed | routed_owners, after.snapshot)),
         risks=(
             *kserve_shifts.check(certain, models, new.reader),
+            *stopped_pods.check(certain),
             *gateway_moves.check(certain, old, new),
             *kserve_shifts.check_modes(before, after, settings),
             *started_rollouts.check(base, preview.simulation),

@@ -12,18 +12,17 @@ from ingressctl.api.kserve import rollouts
 from ingressctl.api.kserve.configmaps import ConfigError
 from ingressctl.api.kserve.inferenceservices import FieldTypeError
 from ingressctl.api.kserve.rollout_plans import Plan
-from ingressctl.api.kserve.rollouts import PLAN_PATH, Progress
+from ingressctl.api.kserve.rollouts import PLAN_ANNOTATION, PLAN_PATH, Progress
 from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, annotations_of
 from ingressctl.api.traffic import FULL_PERCENT
 from ingressctl.core.results.outcome import Finding
-from ingressctl.core.snapshot import Reader
+from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.finding_codes import codes
-from ingressctl.sources.kserve.checks import component_pairs
+from ingressctl.sources.kserve.checks import component_pairs, config_edits, plan_copies
 from ingressctl.sources.kserve.inferenceservice import validation
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
 from ingressctl.sources.kserve.inferenceservice.status import revisions
-from ingressctl.sources.kserve.inferenceservice.views import DISABLE_AUTO_UPDATE
 from ingressctl.sources.kserve.rollouts import (
     acceptance,
     gate_metrics,
@@ -44,7 +43,8 @@ def review(obj: Raw, old: Raw | None, reader: Reader) -> Iterator[Finding]:
         yield from filter(None, (ignored or blocked,))
         if not ignored:
             yield from _check_gates(scope, plan)
-            yield from check_auto_update(obj, reader)
+            yield from _check_obstacles(scope)
+            yield from () if old else plan_copies.check(scope)
         yield from acceptance.check(scope, acceptance.load_history(scope, plan), None)
     if old:
         yield from check(obj, old, reader)
@@ -55,6 +55,7 @@ def check(obj: Raw, old: Raw, reader: Reader) -> Iterator[Finding]:
     before, after = _build_scope(old, reader), _build_scope(obj, reader)
     if not (before and after) or obstacles.check_controller(after):
         return
+    yield from plan_copies.check_edit(before, after)
     plan = rollouts.read_plan(obj)
     if plan:
         yield from _check_skip(before, after, plan)
@@ -125,12 +126,22 @@ def _check_promotion(
         yield Finding.of(codes.PROMOTION_LACKS_ROOM, ref, path="spec.predictor", canary=canary)
 
 
-def check_auto_update(obj: Raw, reader: Reader) -> Iterator[Finding]:
-    """Report a plan to which KServe passes no new model."""
-    is_disabled = annotations_of(obj).get(DISABLE_AUTO_UPDATE) == "true"
-    scope = _build_scope(obj, reader) if is_disabled and rollouts.read_plan(obj) else None
-    if scope and (ignored := obstacles.check_auto_update(scope)):
-        yield ignored
+def check_surroundings(obj: Raw, reader: Reader, previous: Snapshot | None) -> Iterator[Finding]:
+    """Report what undermines a plan from outside. `previous` is the state before a change."""
+    scope = _build_scope(obj, reader) if rollouts.read_plan(obj) else None
+    if scope is None or obstacles.check_controller(scope):
+        return
+    old = previous.get(scope.service.ref) if previous else None
+    yield from _check_obstacles(scope)
+    if old is None or PLAN_ANNOTATION in annotations_of(old):  # adding it gets a warning instead
+        yield from plan_copies.check(scope)
+    if previous and old and (running := scopes.build(old, reader)):
+        yield from config_edits.check(running, previous, reader.snapshot)
+
+
+def _check_obstacles(scope: ServiceScope) -> Iterator[Finding]:
+    checks = (obstacles.check_auto_update, obstacles.check_workers, obstacles.check_gangs)
+    return filter(None, (check(scope) for check in checks))
 
 
 def _check_gates(scope: ServiceScope, plan: Plan) -> Iterable[Finding]:

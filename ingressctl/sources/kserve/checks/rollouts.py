@@ -38,7 +38,7 @@ def check(context: KServeContext) -> Iterator[Finding]:
             old = {**_apply_defaults(old, context), "status": obj.get("status") or {}}
             yield from rollout_edits.check(_apply_defaults(obj, context), old, context.reader)
         yield from _check_stored_plan(service, context)
-        yield from rollout_edits.check_auto_update(obj, context.reader)
+        yield from rollout_edits.check_surroundings(obj, context.reader, previous)
         yield from canary_sizes.check_surge(obj, context.reader)
         yield from canary_sizes.check_wait(obj, context.simulation.now)
         step = context.steps.get(service.ref)

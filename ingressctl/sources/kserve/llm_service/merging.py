@@ -7,7 +7,7 @@ from functools import reduce
 from typing import Any
 
 from ingressctl.api.formats.gotemplate import Value as TemplateValue
-from ingressctl.api.formats.mappings import get_mapping, list_items
+from ingressctl.api.formats.mappings import get_mapping, get_text, list_items
 from ingressctl.api.kserve import configmaps, llm_services
 from ingressctl.api.refs import Raw, Ref, annotations_of, labels_of, ref_of
 from ingressctl.core import presence
@@ -20,7 +20,11 @@ from ingressctl.sources.kserve.llm_service.errors import PredictionError
 from ingressctl.sources.kserve.llm_service.templates import Expander
 
 _DEFAULT_GATEWAY = "kserve/kserve-ingress-gateway"
-_MERGE_KEYS = {"containers": "name", "ports": "containerPort"}
+_MERGE_KEYS = {
+    **dict.fromkeys(("containers", "initContainers", "env", "volumes"), "name"),
+    "ports": "containerPort",
+    "volumeMounts": "mountPath",
+}
 """The lists that a strategic merge combines by item. All others are replaced."""
 _CONDITION = "PresetsCombined"
 
@@ -76,6 +80,20 @@ def merge(obj: Raw, reader: Reader) -> MergedService:
     expander = Expander(dict(_iter_template_fields(obj, model, ingress, reader)))
     assumed = tuple(name for name, config in found.items() if config is None)
     return MergedService(ref, _expand(merged, expander), ingress, assumed)
+
+
+def merge_all_fields(obj: Raw, reader: Reader) -> Raw:
+    """Combine the whole specs, unvalidated. A baseRef that is not known is kept by its name."""
+    ref, own = ref_of(obj), get_mapping(obj, "spec")
+    bases = []
+    for name in (get_text(base, "name") for base in list_items(own, "baseRefs")):
+        config = _find_config(name, ref, reader)
+        bases.append(get_mapping(config, "spec") if config else {"unknown": {name: True}})
+    requested = reduce(_merge_values, bases, own)
+    found = (_find_preset(name, obj, reader) for name in presets.select(requested))
+    layers = (get_mapping(config, "spec") for config in found)
+    merged: Raw = reduce(_merge_values, (*layers, *bases, own))
+    return merged
 
 
 def _read(obj: Raw, reader: Reader) -> Raw:

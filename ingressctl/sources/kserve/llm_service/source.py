@@ -25,9 +25,16 @@ from ingressctl.core.source.permissions import PolicyRule
 from ingressctl.sources.kserve.llm_service import names
 
 if TYPE_CHECKING:
-    from ingressctl.sources.kserve.llm_service import model_host, prediction, simulation, spec
+    from ingressctl.sources.kserve.llm_service import (
+        model_host,
+        pod_inputs,
+        prediction,
+        simulation,
+        spec,
+    )
 else:
     model_host = DeferredModule("ingressctl.sources.kserve.llm_service.model_host")
+    pod_inputs = DeferredModule("ingressctl.sources.kserve.llm_service.pod_inputs")
     prediction = DeferredModule("ingressctl.sources.kserve.llm_service.prediction")
     simulation = DeferredModule("ingressctl.sources.kserve.llm_service.simulation")
     spec = DeferredModule("ingressctl.sources.kserve.llm_service.spec")
@@ -68,6 +75,7 @@ LLM_SERVICE = Source(
             spec.admit,
         ),
         list_workloads=prediction.list_workloads,
+        describe_pods=pod_inputs.describe,
     ),
     commands=Commands(
         short_names=("llmisvc",),

@@ -106,14 +106,16 @@ def hash_own_spec(scope: ServiceScope, canary: str) -> str:
 def hash_spec(scope: ServiceScope, canary: str) -> str:
     """Hash all that can decide whether a canary's pods start: its whole spec, and its runtime."""
     spec = omit_keys(target.get_spec(scope.service, scope.mode, canary), "canaryTrafficPercent")
+    return _hash([spec, find_runtime(scope, canary if scope.is_standard else None)])
+
+
+def find_runtime(scope: ServiceScope, canary: str | None = None) -> Raw | None:
+    """Return the spec of the runtime of the predictor or a Standard-mode canary, if it is known."""
     try:
-        if scope.is_standard:
-            choice = _resolve_canary(scope, canary).choice
-        else:
-            choice = _resolve_predictor(scope).choice
+        resolved = _resolve_predictor(scope) if canary is None else _resolve_canary(scope, canary)
     except ComponentError:
-        choice = None
-    return _hash([spec, choice.serves.spec if choice else None])
+        return None
+    return resolved.choice.serves.spec if resolved.choice else None
 
 
 def _resolve_predictor(scope: ServiceScope) -> ResolvedPredictor:

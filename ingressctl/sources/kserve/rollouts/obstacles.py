@@ -2,6 +2,9 @@
 
 from __future__ import annotations
 
+import re
+
+from ingressctl.api.formats.mappings import get_text
 from ingressctl.api.kserve.releases import Feature
 from ingressctl.api.kserve.rollouts import PLAN_PATH
 from ingressctl.api.refs import format_annotation_path
@@ -12,6 +15,10 @@ from ingressctl.sources.kserve.common import release_gaps
 from ingressctl.sources.kserve.inferenceservice.scope import ServiceScope
 from ingressctl.sources.kserve.inferenceservice.views import DISABLE_AUTO_UPDATE
 from ingressctl.sources.kserve.inferenceservice.workloads import split_bypass
+from ingressctl.sources.kserve.rollouts import model_identity
+
+_KAI = re.compile(r"\bkai\b")
+"""The KAI Scheduler's name is kai-scheduler, unless an installation has changed it."""
 
 
 def check_controller(scope: ServiceScope) -> Finding | None:
@@ -69,3 +76,32 @@ def check_transformer(scope: ServiceScope) -> Finding | None:
     if not remedy:
         return None
     return Finding.of(codes.ROLLOUT_BLOCKED, scope.service.ref, path=PLAN_PATH, remedy=remedy)
+
+
+def check_workers(scope: ServiceScope) -> Finding | None:
+    """Report a plan on a multi-node predictor, whose canary is only a head."""
+    if not scope.is_standard or scope.service.spec.predictor.workerSpec is None:
+        return None
+    return Finding.of(
+        codes.ROLLOUT_PLAN_IGNORED,
+        scope.service.ref,
+        path=PLAN_PATH,
+        reason="a canary of a multi-node predictor gets no workers, and adding one replaces the "
+        "predictor's own pods",
+        remedy="use no plan or canary here; deploy the new model as a second service, and move "
+        "the traffic with an InferenceGraph's Splitter",
+    )
+
+
+def check_gangs(scope: ServiceScope) -> Finding | None:
+    """Report a scheduler that takes the `min-scale` of a rollout for the size of a gang."""
+    if scope.mode != "Knative":
+        return None
+    specs = {name: scope.get_component_spec(name) for name, _ in scope.service.components}
+    specs["predictor"] = {**(model_identity.find_runtime(scope) or {}), **specs["predictor"]}
+    for name, spec in specs.items():
+        scheduler = get_text(spec, "schedulerName")
+        if _KAI.search(scheduler):
+            path = f"spec.{name}.schedulerName"
+            return Finding.of(codes.SIZES_FORM_GANGS, scope.service.ref, path=path, name=scheduler)
+    return None

@@ -3,6 +3,8 @@ kind: InferenceService
 metadata:
   name: iris
   namespace: tutorial
+  annotations:
+    serving.kserve.io/enable-tag-routing: "true" # optional: a host for each revision
 spec:
   predictor:
     containers:

@@ -8,4 +8,4 @@ from e2e import tutorial
 
 def test_the_tutorial_works_without_kserve(shell, standalone):
     """The release that deploys the models also runs their plans, so no other one is installed."""
-    tutorial.Reader(shell).follow(skipped=("helm install", "helm uninstall"))
+    tutorial.Reader(shell).follow(skipped=("helm install", "kubectl -n kserve", "helm uninstall"))

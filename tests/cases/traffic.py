@@ -14,6 +14,7 @@ from typing import Any, Literal
 from ingressctl.api.refs import Ref
 from ingressctl.core.kinds import HTTP_PROXY
 from ingressctl.core.provider import Provider
+from ingressctl.core.routing import knative_gateways
 from ingressctl.core.settings import Settings
 from ingressctl.core.snapshot import Reader, Snapshot
 from ingressctl.core.table import Hop, Request, Table
@@ -21,7 +22,6 @@ from ingressctl.plan.explain import tracer
 from ingressctl.plan.explain.model import Attempt, Branch, iter_leaves
 from ingressctl.providers.contour import config as contour_config
 from ingressctl.reconcile import registry
-from ingressctl.sources.knative.common import gateways
 
 ENTRY_KEYS = frozenset({"via", "request", "expect", "repeat", "clients", "start", "stub"})
 REQUEST_KEYS = frozenset({"method", "host", "path", "headers", "grpc"})
@@ -128,7 +128,7 @@ def _find_public_gateway(reads: Reader) -> str:
     """Return the public entry point of the class that the KIngresses use, or of the default one."""
     if reads.has_any(HTTP_PROXY):
         return f"ingress {contour_config.load(reads).public.ingress_class}"
-    return f"gateway {gateways.find_in_use(reads).public[-1][0]}"
+    return f"gateway {knative_gateways.find_in_use(reads).public[-1][0]}"
 
 
 def parse_request(spec: Mapping[str, Any]) -> Request:

@@ -27,7 +27,7 @@ from ingressctl.core.kinds import (
 )
 from ingressctl.core.model import External, Service, Target
 from ingressctl.core.naming import internal_host, is_in_cluster
-from ingressctl.core.routing import gateway_services
+from ingressctl.core.routing import gateway_services, knative_gateways
 from ingressctl.core.routing.gateway_services import GatewayService
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.table import Table
@@ -38,7 +38,6 @@ from ingressctl.providers.contour import config as contour_config
 from ingressctl.providers.envoy.knative import gateways as envoy_gateways
 from ingressctl.providers.istio.gateways import qualify_name
 from ingressctl.providers.istio.knative import config as istio_config
-from ingressctl.sources.knative.common import gateways
 from ingressctl.sources.kserve.common import configuration as config
 
 MESH = "mesh"
@@ -118,7 +117,7 @@ class GatewayTopology(Record):
         reader, host = self.reader, get_dns_name(target, self.reader)
         if host == envoy_gateways.get_local(reader.settings).host:
             return False
-        of_istio = gateways.find_for_class(gateways.ISTIO_CLASS, reader).local
+        of_istio = knative_gateways.find_for_class(knative_gateways.ISTIO_CLASS, reader).local
         is_istio = any(host == service for _, service in of_istio)
         return (
             is_istio and is_in_use("kourier", reader) and host not in _map_kourier_services(reader)
@@ -171,7 +170,7 @@ class GatewayTopology(Record):
 
 def discover(reader: Reader) -> GatewayTopology:
     """Discover the gateways in the snapshot."""
-    knative, contour = gateways.find_in_use(reader), find_contour_classes(reader)
+    knative, contour = knative_gateways.find_in_use(reader), find_contour_classes(reader)
     istio_public, istio_local = _list_istio_gateways(reader)
     by_host = _match_by_selector(reader)
     local = {MESH, *(name for name, _ in (*knative.local, *contour.local)), *istio_local}
@@ -270,18 +269,22 @@ def _iter_llm_gateways(reader: Reader) -> Iterator[tuple[str, GatewayService]]:
 
 def _uses_only(ingress_class: str, reader: Reader) -> bool:
     """Return whether a class is in use instead of Istio's, which is the default."""
-    return is_in_use(ingress_class, reader) and not gateways.is_class_in_use("istio", reader)
+    return is_in_use(ingress_class, reader) and not knative_gateways.is_class_in_use(
+        "istio", reader
+    )
 
 
 def is_in_use(ingress_class: str, reader: Reader) -> bool:
     """Return whether config-network or a KIngress selects a class."""
-    is_default = gateways.read_default_class(reader) == ingresses.expand_class(ingress_class)
-    return is_default or gateways.is_class_in_use(ingress_class, reader)
+    is_default = knative_gateways.read_default_class(reader) == ingresses.expand_class(
+        ingress_class
+    )
+    return is_default or knative_gateways.is_class_in_use(ingress_class, reader)
 
 
 def _list_istio_gateways(reader: Reader) -> tuple[set[str], set[str]]:
     """Return the public and the local gateways of config-istio, also those with a selector."""
-    if not gateways.is_class_in_use("istio", reader):
+    if not knative_gateways.is_class_in_use("istio", reader):
         return set(), set()
     try:
         found = istio_config.load(reader)
@@ -290,7 +293,7 @@ def _list_istio_gateways(reader: Reader) -> tuple[set[str], set[str]]:
     return {item.name for item in found.external}, {item.name for item in found.local}
 
 
-def find_contour_classes(reader: Reader) -> gateways.KnativeGateways:
+def find_contour_classes(reader: Reader) -> knative_gateways.KnativeGateways:
     """Return the classes in config-contour, each with the DNS name of its Service."""
     is_used = reader.has_any(HTTP_PROXY) or is_in_use("contour", reader)
     try:
@@ -298,13 +301,13 @@ def find_contour_classes(reader: Reader) -> gateways.KnativeGateways:
     except configmaps.ConfigError:
         found = None
     if found is None:
-        return gateways.KnativeGateways((), ())
+        return knative_gateways.KnativeGateways((), ())
     domain = reader.settings.cluster_domain
     public, local = (
         (item.ingress_class, internal_host(item.service.name, item.service.namespace, domain))
         for item in (found.public, found.local)
     )
-    return gateways.KnativeGateways((public,), (local,))
+    return knative_gateways.KnativeGateways((public,), (local,))
 
 
 def _normalize(gateway: str) -> str:

@@ -12,13 +12,13 @@ from ingressctl.core.kinds import CONFIG_MAP, KNATIVE_SERVICE, SERVICE
 from ingressctl.core.model import External, RewriteHost, Service, SetHeaders, WeightedBackend
 from ingressctl.core.provider import Traits
 from ingressctl.core.results.outcome import Finding
+from ingressctl.core.routing import knative_gateways
 from ingressctl.core.snapshot import Reader
 from ingressctl.core.source import route_tables
 from ingressctl.core.source.checks import CheckContext, get_spec
 from ingressctl.core.table import Request, TableRule, apply_filters, set_headers
 from ingressctl.extensions.kingress import classes
 from ingressctl.finding_codes import codes
-from ingressctl.sources.knative.common import gateways
 from ingressctl.sources.knative.domain_mapping import checks as mapping_checks
 from ingressctl.sources.knative.route import hosts
 
@@ -37,7 +37,7 @@ def check(context: CheckContext) -> Iterator[Finding]:
         if finding := mapping_checks.check_claim(ref, context.reader):
             yield finding
     if context.snapshot.has_any(KNATIVE_SERVICE):
-        local = dict(gateways.find(context.reader).local)
+        local = dict(knative_gateways.find(context.reader).local)
         yield from _check_local_gateway(context, local)
         yield from _check_network_layer(context)
         yield from _check_tag_hosts(context)
@@ -112,14 +112,16 @@ def _check_local_gateway(context: CheckContext, local: dict[str, str]) -> Iterat
 def _check_network_layer(context: CheckContext) -> Iterator[Finding]:
     """Report the VirtualServices that forward to Istio while Knative programs another gateway."""
     reader = context.reader
-    default = gateways.read_default_class(reader)
+    default = knative_gateways.read_default_class(reader)
     for owner, traits, target in _list_gateway_targets(context):
         annotations = annotations_of(context.snapshot.get(owner) or {})
         selected = next(filter(None, map(annotations.get, classes.ANNOTATIONS)), default)
-        if selected == gateways.ISTIO_CLASS or traits.route_api != "VirtualService":
+        if selected == knative_gateways.ISTIO_CLASS or traits.route_api != "VirtualService":
             continue
-        unserved = _list_local_services(gateways.ISTIO_CLASS, reader)
-        if selected == gateways.GATEWAY_API_CLASS:  # its Gateway may be behind the same Service
+        unserved = _list_local_services(knative_gateways.ISTIO_CLASS, reader)
+        if (
+            selected == knative_gateways.GATEWAY_API_CLASS
+        ):  # its Gateway may be behind the same Service
             unserved -= _list_local_services(selected, reader)
         if target.host in unserved:
             layer = selected.partition(".")[0]
@@ -129,7 +131,7 @@ def _check_network_layer(context: CheckContext) -> Iterator[Finding]:
 
 
 def _list_local_services(ingress_class: str, reader: Reader) -> set[str]:
-    return {host for _, host in gateways.find_for_class(ingress_class, reader).local}
+    return {host for _, host in knative_gateways.find_for_class(ingress_class, reader).local}
 
 
 def _check_forwarded_hosts(context: CheckContext, local: dict[str, str]) -> Iterator[Finding]:

@@ -8,9 +8,9 @@ from ingressctl.api.formats.mappings import get_mapping
 from ingressctl.api.refs import Raw, annotations_of, ref_of
 from ingressctl.core.kinds import DEPLOYMENT, KNATIVE_SERVING
 from ingressctl.core.results.outcome import Finding
+from ingressctl.core.routing import knative_gateways
 from ingressctl.core.source.checks import CheckContext
 from ingressctl.finding_codes import codes
-from ingressctl.sources.knative.common import gateways
 
 _LAYERS = ("contour", "istio", "kourier")
 """The network layers that every release of the operator can install."""
@@ -19,7 +19,7 @@ _LAYERS = ("contour", "istio", "kourier")
 def check(context: CheckContext) -> Iterator[Finding]:
     """Report each KnativeServing that installs only other network layers."""
     for ref, serving in context.list_objects(KNATIVE_SERVING):
-        ingress_class = gateways.read_default_class(context.reader)
+        ingress_class = knative_gateways.read_default_class(context.reader)
         layer, installed = ingress_class.partition(".")[0], _list_installed(serving)
         if layer not in _LAYERS or not installed or layer in installed:
             continue

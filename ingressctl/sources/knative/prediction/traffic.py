@@ -20,10 +20,11 @@ from ingressctl.api.records import replace
 from ingressctl.api.refs import Raw, Ref, controller_ref, kind_of, owner_of, ref_of
 from ingressctl.core import model
 from ingressctl.core.kinds import KNATIVE_CONFIGURATION, KNATIVE_ROUTE, KNATIVE_SERVICE
+from ingressctl.core.routing import knative_gateways
 from ingressctl.core.snapshot import Kind, Reader
 from ingressctl.core.source.checks import get_spec
 from ingressctl.core.status import conditions
-from ingressctl.sources.knative.common import gateways, resolution
+from ingressctl.sources.knative.common import resolution
 from ingressctl.sources.knative.common.private_rules import TAG_HEADER
 from ingressctl.sources.knative.common.resolution import TrafficTarget
 from ingressctl.sources.knative.route import kingress
@@ -44,7 +45,7 @@ def build_route(obj: Raw, *, reader: Reader) -> model.Route | None:
     tags = {
         host: tag for tag, names in traffic.hosts.items() for host in (*names.local, names.public)
     }
-    converter = _RuleConverter(ref, targets, gateways.find(reader))
+    converter = _RuleConverter(ref, targets, knative_gateways.find(reader))
     rules = kingress.build_spec(drop_annotations(obj), traffic, reader)["rules"]
     groups = tuple(converter.build_group(rule, tags[rule["hosts"][0]]) for rule in rules)
     return model.Route(ref._replace(name=get_route_name(ref)), owner_of(obj), groups)
@@ -122,7 +123,10 @@ class _RuleConverter:
     """Converts the rules of a Service's KIngress to the route model, keeping their tags."""
 
     def __init__(
-        self, service: Ref, targets: Iterable[TrafficTarget], known: gateways.KnativeGateways
+        self,
+        service: Ref,
+        targets: Iterable[TrafficTarget],
+        known: knative_gateways.KnativeGateways,
     ) -> None:
         self._reason = f"traffic of {service}"
         # The envoy provider speaks plain HTTP to revisions, even with system-internal-tls.

@@ -1,4 +1,10 @@
-"""Let a listener of the activator's Envoy find, count and refuse warm requests."""
+"""Configure the listener of the activator's Envoy for warm requests.
+
+A revision is *warm* while it has recent requests, a usable pod and no `containerConcurrency`.
+Nothing needs to be queued then, so Envoy forwards its requests without the activator's Python
+process. Envoy itself must therefore find the revision's routes, count the load for the autoscaler,
+and explain a timeout or an overload.
+"""
 
 from __future__ import annotations
 
@@ -58,6 +64,11 @@ def _set_request_id(http: manager.HttpConnectionManager) -> None:
 def _add_counter(
     http: manager.HttpConnectionManager, event: str, name: str, tags: dict[str, str], time: str
 ) -> None:
+    """Add the time of each request's `event`, in milliseconds, to a counter.
+
+    Adding 1 would give only the number of requests. From the sums of their start and end times,
+    `warm_load` also computes how long they were in progress, and so the average concurrency.
+    """
     stat = {"name": name, "tags": [{"name": tag, "value_format": tags[tag]} for tag in tags]}
     config = stats_pb2.Config(
         stat_prefix=warm_load.PREFIX, counters=[{"stat": stat, "value_format": f"%{time}(%s%3f)%"}]

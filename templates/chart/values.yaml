@@ -253,8 +253,8 @@ settleSeconds: null
 prometheusUrl: ""
 
 # -- Services (NAMESPACE/NAME) of the Istio or Kourier gateways that gates read without Prometheus.
-# Empty means those that Knative and KServe are configured with. With `namespaces`, list them to
-# grant access to their pods.
+# Empty means those that Knative and KServe are configured with. Each must exist. With `namespaces`,
+# list them to grant access to their pods.
 rolloutGateways: []
 
 # -- File in the controller's container with a bearer token for Prometheus.
@@ -399,6 +399,10 @@ networkPolicy:
   # so if Helm finds Kubeflow's policy for the activator. Set true only if another NetworkPolicy selects
   # the activator, because the first one to do so blocks all other clients.
   knativeActivator: null
+  # -- Admit the controller to the counters of the gateways in `istio-system`, for rollout gates
+  # without Prometheus. Null does so if Helm finds Kubeflow's policy for that namespace. Set true only
+  # if another NetworkPolicy isolates all of its pods, because the first one blocks all other clients.
+  istioGateways: null
 
 serviceMonitor:
   # -- Create a ServiceMonitor. Its CRD must be installed.

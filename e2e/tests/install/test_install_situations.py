@@ -135,6 +135,29 @@ def test_the_chart_finds_kserve_in_kubeflows_namespace(bed, shell):
         shell.run("kubectl delete deployments,configmaps --all -n kubeflow")
 
 
+def test_the_chart_opens_istios_counters_only_where_they_are_isolated(bed, shell):
+    values = helm.CHART / "values" / "rollouts.yaml"
+    render = f"helm template ingressctl {helm.CHART} -n ingressctl -f {values} --dry-run=server"
+    forced = f"{render} --set networkPolicy.istioGateways=true"
+
+    def add_policy(name, selector):
+        metadata = {"name": name, "namespace": "istio-system"}
+        kind = {"apiVersion": "networking.k8s.io/v1", "kind": "NetworkPolicy"}
+        bed.apply(json.dumps({**kind, "metadata": metadata, "spec": {"podSelector": selector}}))
+
+    shell.run("kubectl create namespace istio-system --dry-run=client -o yaml | kubectl apply -f -")
+    try:
+        add_policy("istiod", {"matchLabels": {"app": "istiod"}})
+        assert "ingressctl-gates" not in shell.run(render)
+        assert "no NetworkPolicy isolates all pods" in shell.run(f"! {forced} 2>&1")
+        add_policy("default-allow-same-namespace-istio-system", {})
+        assert "ingressctl-gates" in shell.run(render)
+        assert "ingressctl-gates" in shell.run(forced)
+        assert "ingressctl-gates" not in shell.run(f"{render} --set prometheusUrl=http://a:9090")
+    finally:
+        shell.run("kubectl delete networkpolicy --all -n istio-system")
+
+
 def test_the_chart_opens_knatives_activator_only_where_it_is_isolated(bed, shell):
     values = helm.CHART / "values" / "rollouts.yaml"
     render = f"helm template ingressctl {helm.CHART} -n ingressctl -f {values} --dry-run=server"
